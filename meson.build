@@ -23,6 +23,10 @@ add_project_arguments(
     '-Wno-subobject-linkage',
     # g++ 12 sees dangling and overlapping memory in inlined std::string code that is sound.
     '-Wno-restrict', '-Wno-stringop-overflow', '-Wno-array-bounds', '-Wno-maybe-uninitialized',
+    # Our libraries are static, so nothing can replace their functions, and they may be inlined.
+    '-fno-semantic-interposition',
+    # Calls of memcpy and malloc take one jump instead of two.
+    '-fno-plt',
   ),
   '-DBOOST_ASIO_SEPARATE_COMPILATION', '-DBOOST_BEAST_SEPARATE_COMPILATION',
   '-DBOOST_ASIO_NO_DEPRECATED',
@@ -31,6 +35,10 @@ add_project_arguments(
   '-DSPDLOG_COMPILED_LIB', '-DSPDLOG_FMT_EXTERNAL',
   language : 'cpp',
 )
+
+# For the folders that every HTTP request passes. Files compiled as one soon reach g++'s limit on
+# inlining, and then even moving a string is a call.
+hot_args = cpp.get_supported_arguments('--param=inline-unit-growth=150')
 
 # Includes are written from the top: "common/id.h", "server/raft/node.h".
 root_inc = include_directories('.')

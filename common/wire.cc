@@ -17,7 +17,8 @@ std::optional<std::uint64_t> Reader::varint() {
   return {};
 }
 
-std::optional<Reader::Field> Reader::next() {
+// Flattened: the optional values of the calls inside then stay in registers.
+[[gnu::flatten]] std::optional<Reader::Field> Reader::next() {
   while (auto field = read()) {
     if (field->type == Type::group_end) return fail();
     if (field->type != Type::group_begin) return field;
@@ -29,7 +30,7 @@ std::optional<Reader::Field> Reader::next() {
 
 // Up to the end of the group whose beginning was just read; a loop, since they nest as deeply as
 // somebody likes.
-bool Reader::skip_group(std::uint32_t number) {
+[[gnu::noinline]] bool Reader::skip_group(std::uint32_t number) {
   std::vector<std::uint32_t> open{number};
   while (!open.empty()) {
     const auto field = read();

@@ -18,6 +18,7 @@ keyspace_lib = static_library(
   'tree.cc',
   'tree_walk.cc',
   'watchers.cc',
+  cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [common_dep, json_dep, message_json_dep],
 )

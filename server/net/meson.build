@@ -33,6 +33,7 @@ net_lib = static_library(
   'tls_wire.cc',
   'websocket.cc',
   'websocket_frames.cc',
+  cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [common_dep, beast_dep, nghttp2_dep, openssl_dep],
 )

@@ -11,6 +11,7 @@ v2_lib = static_library(
   'pages.cc',
   'statistics.cc',
   'users.cc',
+  cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [
     api_dep, common_dep, json_dep, keyspace_auth_dep, message_json_dep, net_dep, peer_dep,

@@ -2,7 +2,7 @@
 
 namespace quorate::boltfile {
 Cursor::Cursor(const Bucket& bucket, std::shared_ptr<PageClaims> claims)
-    : bucket_{bucket}, claims_{std::move(claims)} {}
+    : bucket_{bucket}, claims_{std::move(claims)}, resident_{bucket.file_->mapped_} {}
 
 Result<std::optional<Pair>> Cursor::next() {
   Status moved = has_begun_ ? Status{} : begin();
@@ -15,7 +15,10 @@ Result<std::optional<Pair>> Cursor::next() {
     levels_.clear();
     return moved.error();
   }
-  if (levels_.empty()) return std::optional<Pair>{};
+  if (levels_.empty()) {
+    resident_.release_all();
+    return std::optional<Pair>{};
+  }
   const auto& [page, at, from, end, is_bounded] = levels_.back();
   return std::optional<Pair>{{page.key(at), page.value(at), page.is_bucket(at)}};
 }
@@ -55,6 +58,7 @@ Status Cursor::descend() {
     const Status pushed = push(*child, bounds);
     if (!pushed) return pushed;
   }
+  for (const Level& level : levels_) resident_.use(level.page.bytes());
   return {};
 }
 

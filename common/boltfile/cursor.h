@@ -9,6 +9,7 @@
 
 #include "common/boltfile/file.h"
 #include "common/boltfile/page_claims.h"
+#include "common/boltfile/resident_set.h"
 #include "common/result.h"
 
 namespace quorate::boltfile {
@@ -42,6 +43,7 @@ class Cursor {
   Bucket bucket_;
   std::shared_ptr<PageClaims> claims_;
   std::vector<Level> levels_;
+  ResidentSet resident_;
   bool has_begun_ = false;
 };
 

@@ -13,6 +13,10 @@ Error damaged(const std::string& what) {
   return {Code::data_loss, what};
 }
 
+Error damaged_page(PageId id, const std::string& what) {
+  return damaged("page " + std::to_string(id) + ": " + what);
+}
+
 // Calls `visit` for the pairs of a bucket in order, until it fails.
 template <class Visitor>
 Status for_each(Cursor cursor, Visitor visit) {
@@ -40,16 +44,15 @@ Result<File> File::open(const std::filesystem::path& path) {
 }
 
 Result<std::string_view> File::page_span(PageId id, PageClaims* claims) const {
-  const std::string where = "page " + std::to_string(id) + ": ";
-  if (id < 2 || id >= page_count()) return damaged(where + "not a page of the file");
+  if (id < 2 || id >= page_count()) return damaged_page(id, "not a page of the file");
   const std::string_view from_here =
       mapped_.bytes().substr(id * page_bytes(), (page_count() - id) * page_bytes());
   const Head head = load_head(from_here);
-  if (head.id != id) return damaged(where + "says it is page " + std::to_string(head.id));
+  if (head.id != id) return damaged_page(id, "says it is page " + std::to_string(head.id));
   const std::uint64_t span = std::uint64_t{head.overflow} + 1;
-  if (span > page_count() - id) return damaged(where + "reaches past the end of the file");
+  if (span > page_count() - id) return damaged_page(id, "reaches past the end of the file");
   if (claims != nullptr && !claims->claim(id, span)) {
-    return damaged(where + "reachable more than once");
+    return damaged_page(id, "reachable more than once");
   }
   return from_here.substr(0, span * page_bytes());
 }
@@ -58,7 +61,7 @@ Result<Page> File::page(PageId id, PageClaims* claims) const {
   const auto span = page_span(id, claims);
   if (!span) return span.error();
   auto page = Page::parse(*span);
-  if (!page) return damaged("page " + std::to_string(id) + ": " + page.error().message);
+  if (!page) return damaged_page(id, page.error().message);
   return page;
 }
 
@@ -104,13 +107,12 @@ Status File::check_freelist(PageClaims& claims) const {
   if (count > room) return damaged("the freelist is longer than its page");
   for (std::uint64_t i = 0; i < count; ++i) {
     const auto id = load<std::uint64_t>(ids, (i + (is_long ? 1 : 0)) * sizeof(PageId));
-    const std::string where = "page " + std::to_string(id) + ": ";
-    if (id < 2 || id >= page_count()) return damaged(where + "free, but not of the file");
-    if (!claims.claim(id, 1)) return damaged(where + "free and in use");
+    if (id < 2 || id >= page_count()) return damaged_page(id, "free, but not of the file");
+    if (!claims.claim(id, 1)) return damaged_page(id, "free and in use");
   }
   for (PageId id = 2; id < page_count(); ++id) {
     if (!claims.has(id)) {
-      return damaged("page " + std::to_string(id) + ": neither free nor in use");
+      return damaged_page(id, "neither free nor in use");
     }
   }
   return {};

@@ -62,9 +62,6 @@ class File {
   [[nodiscard]] std::uint64_t image_bytes() const { return page_count() * page_bytes(); }
   [[nodiscard]] std::uint64_t transaction() const { return meta_.transaction; }
 
-  // See MappedFile. For walks through large files.
-  void release_memory() const { mapped_.release_memory(); }
-
   // Whose pairs are the buckets.
   [[nodiscard]] Bucket root() const { return {*this, meta_.root, {}}; }
   // Nothing when there is no bucket of that name.

@@ -21,8 +21,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
+
+#include <boost/endian/conversion.hpp>
 
 namespace quorate::boltfile {
 
@@ -53,18 +56,15 @@ constexpr std::uint64_t kPagesMax = std::uint64_t{1} << 28;
 // Requires: the bytes are there.
 template <class T>
 [[nodiscard]] T load(std::string_view bytes, std::size_t at) {
-  T value = 0;
-  for (std::size_t i = sizeof(T); i > 0; --i) {
-    value = static_cast<T>(value << 8) | static_cast<unsigned char>(bytes[at + i - 1]);
-  }
-  return value;
+  T value;
+  std::memcpy(&value, bytes.data() + at, sizeof value);
+  return boost::endian::little_to_native(value);
 }
 
 template <class T>
 void append(T value, std::string& out) {
-  for (std::size_t i = 0; i < sizeof(T); ++i) {
-    out.push_back(static_cast<char>(value >> (8 * i)));
-  }
+  const T stored = boost::endian::native_to_little(value);
+  out.append(reinterpret_cast<const char*>(&stored), sizeof stored);
 }
 
 struct Head {

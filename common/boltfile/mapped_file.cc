@@ -1,5 +1,6 @@
 #include "common/boltfile/mapped_file.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 
 #include "common/boltfile/bus_guard.h"
+#include "common/ensure.h"
 
 namespace quorate::boltfile {
 namespace {
@@ -46,8 +48,9 @@ Result<MappedFile> MappedFile::open(const std::filesystem::path& path) {
   return MappedFile{address, size};
 }
 
-void MappedFile::release_memory() const {
-  if (address_ != nullptr) ::madvise(address_, size_, MADV_DONTNEED);
+void MappedFile::release_memory(std::size_t offset, std::size_t bytes) const {
+  ENSURE(offset < size_);
+  ::madvise(static_cast<char*>(address_) + offset, std::min(bytes, size_ - offset), MADV_DONTNEED);
 }
 
 MappedFile::~MappedFile() {

@@ -26,8 +26,9 @@ class MappedFile {
   [[nodiscard]] std::string_view bytes() const {
     return {static_cast<const char*>(address_), size_};
   }
-  // What was read so far no longer counts as this process's memory; looked at again, it comes back.
-  void release_memory() const;
+  // This part no longer counts as the process's memory, until it is read again.
+  // Requires: a page of the system begins at `offset`, inside the file.
+  void release_memory(std::size_t offset, std::size_t bytes) const;
 
  private:
   MappedFile(void* address, std::size_t size) : address_{address}, size_{size} {}

@@ -10,6 +10,7 @@ boltfile_lib = static_library(
   'meta.cc',
   'page.cc',
   'page_buffer.cc',
+  'resident_set.cc',
   'trailer.cc',
   'tree_shape.cc',
   'tree_writer.cc',

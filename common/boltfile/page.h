@@ -16,6 +16,7 @@ class Page {
   // elements that reach outside or into each other, and keys out of order.
   static Result<Page> parse(std::string_view bytes);
 
+  [[nodiscard]] std::string_view bytes() const { return bytes_; }
   [[nodiscard]] bool is_leaf() const { return is_leaf_; }
   [[nodiscard]] std::uint32_t count() const { return count_; }
   [[nodiscard]] std::string_view key(std::uint32_t i) const;

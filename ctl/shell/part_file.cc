@@ -14,8 +14,8 @@
 namespace quorate::ctl {
 namespace {
 
-// Synced at a time, while more is written.
-constexpr std::uint64_t kStretchBytes = std::uint64_t{32} << 20;
+// Synced at a time, while more is written. A server's log on the same disk waits for each stretch.
+constexpr std::uint64_t kStretchBytes = std::uint64_t{1} << 20;
 
 Error failed(const std::string& what) {
   return {Code::unknown, fmt::format("{}: {}", what, go_errno(errno))};

@@ -17,6 +17,8 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::size_t kWriteBytes = 256 * 1024;
+// The log may share the disk. One sync of the whole file would hold up its writes for seconds.
+constexpr std::size_t kSyncBytes = 8 * kWriteBytes;
 constexpr const char* kTimeForm = "%Y%m%dT%H%M%SZ";
 constexpr std::string_view kEnding = ".db";
 constexpr std::string_view kPartEnding = ".db.part";
@@ -61,7 +63,7 @@ Result<std::uint64_t> write_image(const std::string& table_path, wal::DiskFile& 
   const auto append = [&](std::string_view chunk) -> Status {
     const Status written = file.write(bytes, chunk);
     bytes += chunk.size();
-    return written;
+    return written && bytes % kSyncBytes == 0 ? file.sync() : written;
   };
   const Status written = writer->write_to(
       [&](std::string_view chunk) {

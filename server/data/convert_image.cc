@@ -4,44 +4,56 @@
 
 #include "server/data/copy_rows.h"
 #include "server/data/read_area.h"
-#include "server/data/write_keyspace.h"
+#include "server/data/table_filler.h"
 #include "server/keyspace/document.h"
+#include "server/keyspace/tree_walk.h"
 #include "server/replica/conf_state_json.h"
 #include "server/store/row_loader.h"
 #include "server/store/schema.h"
-#include "server/store/table_writer.h"
 
 namespace quorate::data {
+namespace {
+
+Status copy_document(const std::string& document, TableFiller& table) {
+  keyspace::Keyspace keys;
+  if (const Status loaded = keyspace::load_document(document, keys); !loaded) return loaded;
+  const keyspace::History& history = keys.history();
+  table.begin_keyspace(keys.index(), history.begin(), keys.statistics());
+  const keyspace::Node& root = keys.tree().root();
+  const auto enter = [&](const keyspace::Node& node) {
+    if (&node != &root) table.add(keyspace::NodeChange{keyspace::path_of(node), node});
+    return keyspace::Step::down;
+  };
+  keyspace::walk(root, enter, [](const keyspace::Node&) {});
+  for (auto index = history.begin(); index < history.next(); index = index.next()) {
+    table.add(history.at(index));
+  }
+  return {};
+}
+
+}  // namespace
 
 Status convert_image(const std::filesystem::path& image, const std::string& document,
                      const raft::SnapshotMeta& snapshot, const std::filesystem::path& table,
                      FunctionRef<Status()> go_on) {
   const auto file = boltfile::File::open(image);
   if (!file) return file.error();
-  store::Options options;
-  options.path = table;
   {
-    store::RowLoader rows{options.path};
+    store::RowLoader rows{table.string()};
     const auto last = copy_rows(*file, {}, rows, [&](std::uint64_t) { return go_on(); });
     if (!last) return last.error();
     rows.finish();
   }
-  replica::TableBatch batch;
-  batch.applied = snapshot.index;
-  batch.term = snapshot.term;
+  TableFiller filler{table, snapshot.index, snapshot.term};
+  const auto add = [&](replica::AreaChange pair) { filler.add(std::move(pair)); };
   for (const replica::Area area : store::kAreas) {
-    if (const Status read = read_area(*file, area, batch.changes); !read) return read;
+    if (const Status read = read_area(*file, area, add); !read) return read;
   }
-  batch.changes.push_back({replica::Area::meta, "confState", replica::to_json(snapshot.conf)});
-  store::TableWriter writer{options};
-  (void)writer.write({std::move(batch)});
+  add({replica::Area::meta, "confState", replica::to_json(snapshot.conf)});
   if (!document.empty()) {
-    keyspace::Keyspace keyspace;
-    const Status loaded = keyspace::load_document(document, keyspace);
-    if (!loaded) return loaded;
-    write_keyspace(keyspace, snapshot.index, snapshot.term, writer);
+    if (const Status copied = copy_document(document, filler); !copied) return copied;
   }
-  (void)writer.checkpoint();
+  filler.finish();
   return {};
 }
 

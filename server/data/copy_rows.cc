@@ -8,8 +8,7 @@
 namespace quorate::data {
 namespace {
 
-// So much of the snapshot stays in memory: what was read is not needed again.
-constexpr std::uint64_t kMappedBytesMax = 8 << 20;
+constexpr std::uint64_t kBytesPerReport = 8 << 20;
 
 Error damaged(const std::string& what) {
   return {Code::data_loss, "the snapshot is damaged: " + what};
@@ -25,7 +24,7 @@ Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Re
   if (!*bucket) return Error{Code::data_loss, "the file is a database, but not one of etcd"};
   mvcc::Row::Fields last;
   std::uint64_t bytes = 0;
-  std::uint64_t bytes_released = 0;
+  std::uint64_t bytes_reported = 0;
   auto cursor = (*bucket)->cursor();
   for (;;) {
     const auto pair = cursor.next();
@@ -41,9 +40,8 @@ Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Re
     last = row->fields;
     rows.add(last, row->key, row->value);
     bytes += (*pair)->key.size() + (*pair)->value.size();
-    if (bytes - bytes_released < kMappedBytesMax) continue;
-    file.release_memory();
-    if (const Status go_on = progress(bytes_released = bytes); !go_on) return go_on.error();
+    if (bytes - bytes_reported < kBytesPerReport) continue;
+    if (const Status go_on = progress(bytes_reported = bytes); !go_on) return go_on.error();
   }
 }
 

@@ -12,12 +12,12 @@
 #include "server/data/copy_rows.h"
 #include "server/data/new_directory.h"
 #include "server/data/read_area.h"
+#include "server/data/table_filler.h"
 #include "server/keyspace/stored_node.h"
 #include "server/membership/member_json.h"
 #include "server/replica/conf_state_json.h"
 #include "server/store/row_loader.h"
 #include "server/store/schema.h"
-#include "server/store/table_writer.h"
 #include "server/wal/new_log.h"
 #include "server/wal/posix_disk.h"
 
@@ -28,7 +28,6 @@ using replica::Area;
 using replica::AreaChange;
 
 constexpr const char* kScheduled = "scheduledCompactRev";
-constexpr std::size_t kNodesPerBatch = 1000;
 
 Error damaged(const Error& found) {
   return {Code::data_loss, "the snapshot is damaged: " + found.message};
@@ -43,14 +42,11 @@ class Import {
 
  private:
   Status copy();
-  Status read_areas();
   Status copy_keys();
   void skip_revisions(const mvcc::Row::Fields& last, store::RowLoader& rows);
-  void begin_cluster();
-  void write_areas(store::TableWriter& table) const;
-  Status copy_keyspace(store::TableWriter& table) const;
-  Status write_tables() const;
-  [[nodiscard]] replica::TableBatch empty_batch() const;
+  Status copy_areas(TableFiller& table) const;
+  Status copy_keyspace(TableFiller& table) const;
+  void begin_cluster(TableFiller& table) const;
   Status write_log() const;
 
   [[nodiscard]] Revision compacted() const;
@@ -63,8 +59,8 @@ class Import {
   const Log& log_;
   std::unique_ptr<NewDirectory> directory_;
   std::optional<SnapshotFile> snapshot_;
-  std::stop_source is_stopped_;  // for whoever checks the hash
-  std::vector<AreaChange> areas_;
+  std::stop_source is_stopped_;   // for whoever checks the hash
+  std::vector<AreaChange> meta_;  // how far the keys are compacted
 };
 
 Status Import::run() {
@@ -98,33 +94,26 @@ Status Import::run() {
 }
 
 Status Import::copy() {
-  if (const Status read = read_areas(); !read) return read;
+  const auto keep = [this](AreaChange pair) { meta_.push_back(std::move(pair)); };
+  if (const Status read = read_area(snapshot_->file(), Area::meta, keep); !read) return read;
   if (const Status copied = copy_keys(); !copied) return copied;
-  begin_cluster();
-  return write_tables();
-}
-
-// ---- The small tables
-
-Status Import::read_areas() {
-  for (const Area area : store::kAreas) {
-    // These are the new cluster's own. It finds out its version when it starts.
-    if (area == Area::members || area == Area::members_removed || area == Area::cluster) continue;
-    if (const Status read = read_area(snapshot_->file(), area, areas_); !read) return read;
-  }
+  TableFiller table{directory_->parts().table, applied(), kTerm};
+  if (const Status copied = copy_areas(table); !copied) return copied;
+  if (const Status copied = copy_keyspace(table); !copied) return copied;
+  begin_cluster(table);
+  table.finish();
   return {};
 }
 
+// ---- The keys
+
 Revision Import::compacted() const {
   Revision newest;
-  for (const auto& each : areas_) {
-    if (each.area != Area::meta) continue;
+  for (const auto& each : meta_) {
     newest = std::max(newest, replica::decode_revision(*each.value).value_or(Revision{}));
   }
   return newest;
 }
-
-// ---- The keys
 
 Status Import::copy_keys() {
   const Revision compacted = this->compacted();
@@ -135,7 +124,6 @@ Status Import::copy_keys() {
   }
   store::RowLoader rows{directory_->parts().table.string()};
   const auto last = copy_rows(snapshot_->file(), import_.at, rows, [this](std::uint64_t bytes) {
-    snapshot_->release(bytes);
     const bool goes_on =
         !import_.progress || import_.progress(bytes, snapshot_->file().image_bytes());
     return goes_on ? Status{} : Status{Error{Code::cancelled, "stopped"}};
@@ -161,71 +149,56 @@ void Import::skip_revisions(const mvcc::Row::Fields& last, store::RowLoader& row
   fields.create_revision = newest;
   fields.version = 1;
   rows.add(fields, {}, {});
-  std::erase_if(areas_, [](const AreaChange& each) { return each.key == kScheduled; });
-  areas_.push_back({Area::meta, kScheduled, replica::encode_revision(newest)});
+  std::erase_if(meta_, [](const AreaChange& each) { return each.key == kScheduled; });
+  meta_.push_back({Area::meta, kScheduled, replica::encode_revision(newest)});
+}
+
+// ---- The small tables
+
+Status Import::copy_areas(TableFiller& table) const {
+  const auto add = [&](AreaChange pair) { table.add(std::move(pair)); };
+  for (const AreaChange& pair : meta_) add(pair);
+  for (const Area area : store::kAreas) {
+    if (area == Area::meta) continue;
+    // These are the new cluster's own. It finds out its version when it starts.
+    if (area == Area::members || area == Area::members_removed || area == Area::cluster) continue;
+    if (const Status read = read_area(snapshot_->file(), area, add); !read) return read;
+  }
+  return {};
+}
+
+// The keys of version 2, which only our own snapshots have. The root comes first, with the index.
+Status Import::copy_keyspace(TableFiller& table) const {
+  const auto bucket = snapshot_->file().bucket(keyspace::kBucket);
+  if (!bucket) return damaged(bucket.error());
+  if (!*bucket) return {};
+  auto cursor = (*bucket)->cursor();
+  for (bool is_root = true;; is_root = false) {
+    const auto pair = cursor.next();
+    if (!pair) return damaged(pair.error());
+    if (!*pair) return {};
+    auto node = keyspace::parse_stored_node((*pair)->value);
+    if (!node) return damaged(node.error());
+    if (is_root) {
+      const keyspace::EventIndex index = node->state->modified;
+      table.begin_keyspace(index, index.next(), {});  // no event comes along
+    } else {
+      table.add(std::move(*node));
+    }
+  }
 }
 
 // ---- The new cluster
 
-void Import::begin_cluster() {
+void Import::begin_cluster(TableFiller& table) const {
   for (const auto& member : import_.cluster.members()) {
-    areas_.push_back({Area::members, to_hex(member.id), membership::to_json(member)});
+    table.add({Area::members, to_hex(member.id), membership::to_json(member)});
     log_.info("added member", {{"cluster-id", to_hex(import_.cluster.identity().cluster)},
                                {"local-member-id", to_hex(import_.cluster.identity().member)},
                                {"added-peer-id", to_hex(member.id)},
                                {"added-peer-peer-urls", member.peer_urls}});
   }
-  areas_.push_back({Area::meta, "confState", replica::to_json(import_.cluster.conf())});
-}
-
-Status Import::write_tables() const {
-  store::Options options;
-  options.path = directory_->parts().table.string();
-  store::TableWriter table{options};
-  write_areas(table);
-  const Status copied = copy_keyspace(table);
-  (void)table.checkpoint();
-  return copied;
-}
-
-void Import::write_areas(store::TableWriter& table) const {
-  replica::TableBatch batch = empty_batch();
-  batch.changes = areas_;
-  (void)table.write({std::move(batch)});
-}
-
-// The keys of version 2, which only our own snapshots have.
-Status Import::copy_keyspace(store::TableWriter& table) const {
-  const auto bucket = snapshot_->file().bucket(keyspace::kBucket);
-  if (!bucket) return damaged(bucket.error());
-  if (!*bucket) return {};
-  auto cursor = (*bucket)->cursor();
-  replica::TableBatch batch = empty_batch();
-  keyspace::EventIndex index;
-  for (bool is_first = true;; is_first = false) {
-    const auto pair = cursor.next();
-    if (!pair) return damaged(pair.error());
-    if (!*pair || batch.keyspace.nodes.size() == kNodesPerBatch) {
-      batch.keyspace.index = index;
-      batch.keyspace.history_begin = index.next();  // no event comes along
-      (void)table.write({std::exchange(batch, empty_batch())});
-    }
-    if (!*pair) return {};
-    auto node = keyspace::parse_stored_node((*pair)->value);
-    if (!node) return damaged(node.error());
-    if (is_first) {
-      index = node->state->modified;
-    } else {
-      batch.keyspace.nodes.push_back(std::move(*node));
-    }
-  }
-}
-
-replica::TableBatch Import::empty_batch() const {
-  replica::TableBatch batch;
-  batch.applied = applied();
-  batch.term = kTerm;
-  return batch;
+  table.add({Area::meta, "confState", replica::to_json(import_.cluster.conf())});
 }
 
 Status Import::write_log() const {

@@ -15,7 +15,7 @@ data_lib = static_library(
   'running_copy.cc',
   'snapshot_file.cc',
   'state_receiver.cc',
-  'write_keyspace.cc',
+  'table_filler.cc',
   include_directories : root_inc,
   dependencies : [boltfile_dep, membership_dep, proto_dep, replica_dep, store_dep, wal_dep],
 )

@@ -15,7 +15,7 @@ Error damaged_area(const Error& found) {
 }  // namespace
 
 Status read_area(const boltfile::File& file, replica::Area area,
-                 std::vector<replica::AreaChange>& out) {
+                 FunctionRef<void(replica::AreaChange)> take) {
   const auto bucket = file.bucket(store::table_name(area));
   if (!bucket) return damaged_area(bucket.error());
   if (!*bucket) return {};  // of a version that did not have it
@@ -27,7 +27,7 @@ Status read_area(const boltfile::File& file, replica::Area area,
     const std::string_view key = (*pair)->key;
     const bool is_of_keys = key == "scheduledCompactRev" || key == "finishedCompactRev";
     if (area == replica::Area::meta && !is_of_keys) continue;
-    out.push_back({area, std::string{key}, std::string{(*pair)->value}});
+    take({area, std::string{key}, std::string{(*pair)->value}});
   }
 }
 

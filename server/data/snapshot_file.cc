@@ -15,7 +15,7 @@
 namespace quorate::data {
 namespace {
 
-constexpr std::size_t kPieceBytes = std::size_t{1} << 20;
+constexpr std::size_t kPieceBytes = 128 * 1024;  // stays in the processor's cache
 
 Error unreadable(const char* what, const std::filesystem::path& path) {
   const Code code = errno == ENOENT ? Code::not_found : Code::unavailable;
@@ -119,13 +119,6 @@ Status SnapshotFile::check_hash(const std::stop_token& stop) const {
   if (const Status unchanged = check_unchanged(); !unchanged) return unchanged;
   return Error{Code::data_loss,
                "expected sha256 " + go_bytes(stored) + ", got " + go_bytes(computed)};
-}
-
-// Each part once: pages that cannot go would be looked at again and again.
-void SnapshotFile::release(std::uint64_t bytes) {
-  if (bytes <= released_) return;  // a length of 0 would mean the whole file
-  const auto begin = static_cast<off_t>(std::exchange(released_, bytes));
-  (void)::posix_fadvise(descriptor_, begin, static_cast<off_t>(bytes) - begin, POSIX_FADV_DONTNEED);
 }
 
 Status SnapshotFile::check_unchanged() const {

@@ -35,9 +35,6 @@ class SnapshotFile {
   [[nodiscard]] Status check_hash(const std::stop_token& stop = {}) const;
   // An error if somebody wrote to the file, or put another in its place, since it was opened.
   [[nodiscard]] Status check_unchanged() const;
-  // So many bytes at its beginning were read for the last time: the system's memory for them may
-  // serve what is written. Where that is wrong they are read from the disk once more.
-  void release(std::uint64_t bytes);
 
  private:
   struct Seen {
@@ -59,7 +56,6 @@ class SnapshotFile {
   std::filesystem::path path_;
   int descriptor_;
   Seen seen_;
-  std::uint64_t released_ = 0;
   std::optional<boltfile::File> file_;
 };
 

@@ -1,20 +1,16 @@
 #include "server/mvcc/stored_form.h"
 
+#include <array>
+
+#include <boost/endian/conversion.hpp>
+
 #include "common/wire.h"
 
 namespace quorate::mvcc {
 namespace {
 
-void append_big_endian(std::int64_t value, std::string& out) {
-  for (int shift = 56; shift >= 0; shift -= 8) {
-    out += static_cast<char>(static_cast<std::uint64_t>(value) >> shift);
-  }
-}
-
 std::int64_t big_endian(std::string_view bytes) {
-  std::uint64_t value = 0;
-  for (const char c : bytes) value = value << 8 | static_cast<unsigned char>(c);
-  return static_cast<std::int64_t>(value);
+  return boost::endian::load_big_s64(reinterpret_cast<const unsigned char*>(bytes.data()));
 }
 
 constexpr std::size_t kPutKeyBytes = 8 + 1 + 8;
@@ -37,10 +33,12 @@ bool is_sound(const Row::Fields& fields, std::int64_t mod_revision) {
 }  // namespace
 
 void append_stored_key(const Row::Fields& fields, std::string& out) {
-  append_big_endian(fields.revision.main.value(), out);
-  out += '_';
-  append_big_endian(fields.revision.sub, out);
-  if (fields.kind == RowKind::tombstone) out += 't';
+  std::array<unsigned char, kPutKeyBytes + 1> key{};
+  boost::endian::store_big_s64(key.data(), fields.revision.main.value());
+  key[8] = '_';
+  boost::endian::store_big_s64(&key[9], fields.revision.sub);
+  key[kPutKeyBytes] = 't';
+  out.append(reinterpret_cast<const char*>(key.data()), stored_key_size(fields));
 }
 
 void append_stored_value(const Row::Fields& fields, std::string_view key, std::string_view value,

@@ -8,7 +8,7 @@
 #include "server/mvcc/stored_form.h"
 #include "server/store/keyspace_source.h"
 #include "server/store/keyspace_table.h"
-#include "server/store/row_reader.h"
+#include "server/store/row_scan.h"
 #include "server/store/schema.h"
 
 namespace quorate::store {
@@ -25,42 +25,66 @@ Error cancelled() {
   return {Code::cancelled, "the snapshot was given up"};
 }
 
+// Reads some rows ahead, few enough to stay in the processor's cache.
 class RowSource final : public PairSource {
  public:
   RowSource(Database& database, const std::atomic<bool>& is_cancelled)
       : is_cancelled_{is_cancelled},
-        sizes_{database,
-               "SELECT row, main, sub, length(key), length(value), create_revision, version, "
-               "lease, deleted FROM revisions ORDER BY row"},
-        rows_{database, all_rows_sql().c_str()} {}
+        size_scan_{database, RowScan::Reads::sizes},
+        pair_scan_{database, RowScan::Reads::bytes} {}
 
   Result<std::optional<Size>> next_size() override {
     if (is_cancelled_) return cancelled();
-    if (!sizes_.step()) return std::optional<Size>{};
-    const mvcc::Row::Fields fields = fields_of(sizes_);
-    return std::optional<Size>{
-        {mvcc::stored_key_size(fields),
-         mvcc::stored_value_size(fields, static_cast<std::size_t>(sizes_.column(3)),
-                                 static_cast<std::size_t>(sizes_.column(4)))}};
+    if (given_ == sizes_.size()) read_sizes();
+    if (sizes_.empty()) return std::optional<Size>{};
+    return std::optional{sizes_[given_++]};
   }
 
   Result<std::optional<Entry>> next() override {
     if (is_cancelled_) return cancelled();
-    if (!rows_.step()) return std::optional<Entry>{};
-    const mvcc::Row::Fields fields = fields_of(rows_);
-    key_.clear();
-    value_.clear();
-    mvcc::append_stored_key(fields, key_);
-    mvcc::append_stored_value(fields, rows_.bytes(3), rows_.bytes(4), value_);
-    return std::optional<Entry>{{key_, value_}};
+    if (given_ == sizes_.size()) read_pairs();
+    if (sizes_.empty()) return std::optional<Entry>{};
+    const auto [key_bytes, value_bytes] = sizes_[given_++];
+    const auto pair = std::string_view{pairs_}.substr(given_bytes_, key_bytes + value_bytes);
+    given_bytes_ += pair.size();
+    return std::optional<Entry>{{pair.substr(0, key_bytes), pair.substr(key_bytes)}};
   }
 
  private:
+  static constexpr std::size_t kSizesAhead = 128;
+  static constexpr std::size_t kBytesAhead = 8 * 1024;
+
+  void read_sizes() {
+    sizes_.clear();
+    given_ = 0;
+    size_scan_.resume([this](const RowScan::Row& row) {
+      sizes_.push_back({mvcc::stored_key_size(row.fields),
+                        mvcc::stored_value_size(row.fields, row.key_bytes, row.value_bytes)});
+      return sizes_.size() < kSizesAhead ? RowScan::Then::go_on : RowScan::Then::pause;
+    });
+  }
+
+  void read_pairs() {
+    sizes_.clear();
+    pairs_.clear();
+    given_ = given_bytes_ = 0;
+    pair_scan_.resume([this](const RowScan::Row& row) {
+      const std::size_t key_at = pairs_.size();
+      mvcc::append_stored_key(row.fields, pairs_);
+      const std::size_t value_at = pairs_.size();
+      mvcc::append_stored_value(row.fields, row.key, row.value, pairs_);
+      sizes_.push_back({value_at - key_at, pairs_.size() - value_at});
+      return pairs_.size() < kBytesAhead ? RowScan::Then::go_on : RowScan::Then::pause;
+    });
+  }
+
   const std::atomic<bool>& is_cancelled_;
-  Statement sizes_;
-  Statement rows_;
-  std::string key_;
-  std::string value_;
+  RowScan size_scan_;
+  RowScan pair_scan_;
+  std::vector<Size> sizes_;  // of the rows that were read ahead
+  std::size_t given_ = 0;
+  std::string pairs_;  // their keys and values, in the second walk
+  std::size_t given_bytes_ = 0;
 };
 
 // Of meta: these two we keep as numbers.

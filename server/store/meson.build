@@ -1,6 +1,7 @@
 # The table's file: SQLite.
 store_lib = static_library(
   'store',
+  'bulk_file.cc',
   'checkpoint.cc',
   'etcd_image.cc',
   'kept_file.cc',
@@ -15,6 +16,7 @@ store_lib = static_library(
   'piece_pipe.cc',
   'row_pipe.cc',
   'row_reader.cc',
+  'row_scan.cc',
   'scan_files.cc',
   'schema.cc',
   'snapshot_spool.cc',
@@ -26,6 +28,7 @@ store_lib = static_library(
   'table_image.cc',
   'table_writer.cc',
   'unnamed_file.cc',
+  'virtual_file.cc',
   'writer_thread.cc',
   include_directories : root_inc,
   dependencies : [boltfile_dep, common_dep, keyspace_dep, replica_dep, sqlite_dep],

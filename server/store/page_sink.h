@@ -4,32 +4,32 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <string_view>
 
-struct sqlite3;
+#include "server/store/sqlite.h"
+#include "server/store/virtual_file.h"
 
 namespace quorate::store {
 
 // Home: one thread. Opening throws SqliteError.
-class PageSink {
+class PageSink final : VirtualFile {
  public:
   // Each page comes once, and they ascend, but for the first one: SQLite changes its counters when
   // the copy is finished, and writes it then. False: the copy fails.
   using Take = std::function<bool(std::uint64_t offset, std::string_view bytes)>;
   explicit PageSink(Take take);
-  ~PageSink();
-  PageSink(const PageSink&) = delete;
-  PageSink& operator=(const PageSink&) = delete;
 
-  [[nodiscard]] sqlite3* handle() const;
+  [[nodiscard]] sqlite3* handle() const { return database_.handle(); }
   // SQLite keeps pages for a while. Afterwards all that were copied have been handed on.
   [[nodiscard]] bool flush();
 
-  struct State;
-
  private:
-  std::unique_ptr<State> state_;
+  int read(std::uint64_t offset, std::span<char> into) override;
+  int write(std::uint64_t offset, std::string_view bytes) override;
+  int sync() override;
+
+  Take take_;
+  Database database_;
 };
 
 }  // namespace quorate::store

@@ -6,13 +6,10 @@
 namespace quorate::store {
 namespace {
 
-// An end that takes less is not waited for while the table's past is held.
+// An end that takes less is not waited for while the table's past is held. Only the waiting counts:
+// on a busy machine the making end is the slow one, and a file would slow it down further.
 constexpr std::chrono::seconds kHeadStart{1};
-constexpr std::uint64_t kLeastBytesPerSecond = 50'000'000;
-
-PiecePipe::Instant latest_for(PiecePipe::Instant begun, std::uint64_t bytes) {
-  return begun + kHeadStart + std::chrono::microseconds{bytes / (kLeastBytesPerSecond / 1'000'000)};
-}
+constexpr std::chrono::nanoseconds kPatiencePerByte{50};  // 20 MB a second
 
 Error given_up() {
   return {Code::cancelled, "the snapshot was given up"};
@@ -22,15 +19,17 @@ Error given_up() {
 
 void PieceOutlet::begin(std::uint64_t bytes) {
   size_ = bytes;
-  begun_ = std::chrono::steady_clock::now();
+  patience_ = kHeadStart;
 }
 
 Status PieceOutlet::add(std::string_view chunk) {
-  made_ += chunk.size();
   if (!file_.is_open()) {
     const std::uint64_t remaining = size_ - sent_ - chunk.size();
-    const auto outcome =
-        pipe_.push(Piece{std::string{chunk}, remaining}, latest_for(begun_, made_));
+    Piece piece{std::string{chunk}, remaining};
+    patience_ += kPatiencePerByte * std::ssize(chunk);
+    const auto latest = std::chrono::steady_clock::now() + patience_;
+    const auto outcome = pipe_.push(std::move(piece), latest);
+    patience_ = latest - std::chrono::steady_clock::now();
     if (outcome == PiecePipe::Outcome::closed) return given_up();
     if (outcome == PiecePipe::Outcome::taken) {
       sent_ += chunk.size();

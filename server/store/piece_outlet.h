@@ -4,6 +4,7 @@
 // write-ahead file cannot be used anew.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -45,9 +46,8 @@ class PieceOutlet {
 
  private:
   std::filesystem::path directory_;
-  PiecePipe::Instant begun_{};
+  std::chrono::nanoseconds patience_{};  // how much longer the making end will wait
   std::uint64_t size_ = 0;
-  std::uint64_t made_ = 0;
   std::uint64_t sent_ = 0;
   UnnamedFile file_;  // of what was not sent while the image was made
   PiecePipe pipe_;

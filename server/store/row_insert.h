@@ -1,20 +1,26 @@
-// The one statement that appends rows to the table.
+// The statements that append rows to the table.
 #pragma once
 
-#include <string_view>
+#include <span>
 
-#include "server/mvcc/row.h"
+#include "server/mvcc/stored_form.h"
 #include "server/store/sqlite.h"
 
 namespace quorate::store {
 
+// Failures throw SqliteError. Some of the rows may be in the table then: roll the transaction back.
 class RowInsert {
  public:
   explicit RowInsert(Database& database);
-  void add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value);
+  // Requires: the numbers ascend, and are greater than all in the table.
+  void add(std::span<const mvcc::StoredRow> rows);
 
  private:
-  Statement insert_;
+  void add_run(std::span<const mvcc::StoredRow> rows);
+
+  Database& database_;
+  Statement one_;
+  Statement run_;
 };
 
 }  // namespace quorate::store

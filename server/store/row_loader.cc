@@ -1,34 +1,57 @@
 #include "server/store/row_loader.h"
 
-#include <fcntl.h>
+#include <algorithm>
 
 #include "server/store/schema.h"
 
 namespace quorate::store {
 namespace {
 
-// The disk begins with these while more rows come. The sync at the end then finds little left.
-constexpr std::size_t kWriteBackBytes = 8 << 20;
+// Of a batch; a larger row gets a batch of its size.
+constexpr std::size_t kLoadBytes = 512 << 10;
+constexpr std::size_t kLoadRows = 4096;
+constexpr std::size_t kLoadBatches = 4;
 
 }  // namespace
 
 RowLoader::RowLoader(const std::string& path)
-    : file_{path}, database_{path, Database::Access::write} {
+    : file_{path}, database_{path, file_}, ring_{"load-rows", kLoadBatches, [this](Batch& batch) {
+                                                   insert(batch);
+                                                 }} {
   database_.execute("PRAGMA journal_mode = OFF");
-  database_.execute("PRAGMA synchronous = OFF");
+  database_.execute("PRAGMA synchronous = NORMAL");  // the file writes its last stretch on a sync
   database_.execute("PRAGMA locking_mode = EXCLUSIVE");
-  database_.execute("PRAGMA cache_size = -8192");
+  database_.execute("PRAGMA cache_size = -512");
   prepare_schema(database_, path);
   transaction_.emplace(database_, Transaction::Kind::write);
   insert_.emplace(database_);
 }
 
 void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value) {
-  insert_->add(fields, key, value);
-  unwritten_bytes_ += key.size() + value.size();
-  if (unwritten_bytes_ < kWriteBackBytes) return;
-  ::sync_file_range(file_.descriptor(), 0, 0, SYNC_FILE_RANGE_WRITE);
-  unwritten_bytes_ = 0;
+  const std::size_t bytes = key.size() + value.size();
+  const Batch& last = ring_.filling();
+  if (last.bytes.size() + bytes > kLoadBytes || last.rows.size() == kLoadRows) ring_.hand_over();
+  Batch& batch = ring_.filling();
+  if (batch.rows.empty()) batch.bytes.reserve(std::max(bytes, kLoadBytes));
+  batch.rows.push_back({fields, batch.keep(key), batch.keep(value)});
+}
+
+void RowLoader::finish() {
+  ring_.hand_over();
+  ring_.drain();
+  transaction_->commit();
+}
+
+void RowLoader::insert(Batch& batch) {
+  insert_->add(batch.rows);
+  batch.rows.clear();
+  batch.bytes.clear();
+}
+
+std::string_view RowLoader::Batch::keep(std::string_view text) {
+  const std::size_t at = bytes.size();
+  bytes.insert(bytes.end(), text.begin(), text.end());
+  return {bytes.data() + at, text.size()};
 }
 
 }  // namespace quorate::store

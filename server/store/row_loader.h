@@ -4,16 +4,19 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "server/mvcc/row.h"
-#include "server/store/kept_file.h"
+#include "server/store/bulk_file.h"
 #include "server/store/row_insert.h"
 #include "server/store/sqlite.h"
+#include "server/store/work_ring.h"
 
 namespace quorate::store {
 
 // There is no journal: after a crash or a failure the file is worth nothing, and must be removed.
-// Home: one thread. Failures throw SqliteError.
+// Home: one thread; SQLite works on another meanwhile. Failures throw SqliteError, at the latest
+// from finish().
 class RowLoader {
  public:
   // Requires: there is no such file, or an empty one.
@@ -21,15 +24,24 @@ class RowLoader {
 
   // Requires: numbers and revisions ascend.
   void add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value);
-  // Once, at the end. The file is whole then, but not yet durable.
-  void finish() { transaction_->commit(); }
+  // Once, at the end. The file is whole and durable then.
+  void finish();
 
  private:
-  KeptFile file_;  // first: closed after the connection
+  struct Batch {
+    std::vector<char> bytes;  // never grows beyond its capacity: the rows point into it
+    std::vector<mvcc::StoredRow> rows;
+
+    std::string_view keep(std::string_view text);
+  };
+
+  void insert(Batch& batch);
+
+  BulkFile file_;  // first: closed after the connection
   Database database_;
   std::optional<Transaction> transaction_;
   std::optional<RowInsert> insert_;
-  std::size_t unwritten_bytes_ = 0;
+  WorkRing<Batch> ring_;  // last: ends before what it works on
 };
 
 }  // namespace quorate::store

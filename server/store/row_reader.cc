@@ -38,11 +38,7 @@ std::size_t list_length(std::span<const RowNumber> numbers) {
 
 }  // namespace
 
-std::string all_rows_sql() {
-  return kSelect + "ORDER BY row";
-}
-
-mvcc::Row::Fields fields_of(const Statement& statement) {
+mvcc::RowPtr row_of(const Statement& statement) {
   mvcc::Row::Fields fields;
   fields.number = RowNumber{statement.column(0)};
   fields.revision = {Revision{statement.column(1)}, statement.column(2)};
@@ -50,11 +46,7 @@ mvcc::Row::Fields fields_of(const Statement& statement) {
   fields.version = statement.column(6);
   fields.lease = LeaseId{statement.column(7)};
   fields.kind = statement.column(8) != 0 ? mvcc::RowKind::tombstone : mvcc::RowKind::put;
-  return fields;
-}
-
-mvcc::RowPtr row_of(const Statement& statement) {
-  return mvcc::RowPtr::make(fields_of(statement), statement.bytes(3), statement.bytes(4));
+  return mvcc::RowPtr::make(fields, statement.bytes(3), statement.bytes(4));
 }
 
 RowReader::RowReader(const std::string& path)

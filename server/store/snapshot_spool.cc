@@ -11,8 +11,10 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// What etcd sends in one message.
-constexpr std::size_t kPieceBytes = 32 * 1024;
+// The state thread takes one piece in each turn of its loop. Busy clients make the turns long, and
+// so slow the snapshot down. Larger pieces would take more of the disk from those clients; smaller
+// ones cost more wake-ups.
+constexpr std::size_t kPieceBytes = 128 * 1024;
 
 }  // namespace
 

@@ -5,6 +5,7 @@
 #include <sqlite3.h>
 
 #include "server/store/scan_files.h"
+#include "server/store/virtual_file.h"
 
 namespace quorate::store {
 namespace {
@@ -31,9 +32,17 @@ SqliteError::Cause cause_of(int code) {
 
 }  // namespace
 
-Database::Database(const std::string& path, Access access) : path_{path} {
+void set_up_sqlite() {
   static const bool is_configured = configure();
   if (!is_configured) throw SqliteError{"SQLite was built without threads"};
+}
+
+Database::Database(const std::string& path, VirtualFile& file) : path_{path} {
+  open(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, file.vfs_name());
+}
+
+Database::Database(const std::string& path, Access access) : path_{path} {
+  set_up_sqlite();
   if (access == Access::write) {
     open(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     return;

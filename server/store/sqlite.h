@@ -32,6 +32,11 @@ class SqliteError : public std::runtime_error {
   Cause cause_;
 };
 
+// Call it before any function of SQLite that needs no connection.
+void set_up_sqlite();
+
+class VirtualFile;
+
 // A connection. Home: one thread at a time. Every failure throws SqliteError.
 //
 // Any call can find the file locked, in WAL mode too (https://sqlite.org/wal.html, "Sometimes
@@ -49,6 +54,8 @@ class Database {
   // Unless it writes, it takes part in the file's locks at once: from then on no other file takes
   // the place of this one (replace_table.h) before this connection is closed.
   Database(const std::string& path, Access access);
+  // A new database in `file`, which outlives it. Errors name `path`.
+  Database(const std::string& path, VirtualFile& file);
   ~Database();
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;

@@ -186,14 +186,19 @@ replica::TableWritten TableWriter::drop(std::span<const RowNumber> rows) {
 }
 
 void TableWriter::write_batch(const replica::TableBatch& batch) {
-  for (const auto& row : batch.rows) insert(*row);
+  insert(batch.rows);
   for (const auto& each : batch.changes) change(each);
   statements_->keyspace.write(batch.keyspace);
 }
 
-void TableWriter::insert(const mvcc::Row& row) {
-  statements_->insert.add(row.fields(), row.key(), row.value());
-  recent_bytes_ += row.footprint();
+void TableWriter::insert(const std::vector<const mvcc::Row*>& rows) {
+  std::vector<mvcc::StoredRow> stored;
+  stored.reserve(rows.size());
+  for (const mvcc::Row* row : rows) {
+    stored.push_back({row->fields(), row->key(), row->value()});
+    recent_bytes_ += row->footprint();
+  }
+  statements_->insert.add(stored);
 }
 
 void TableWriter::change(const replica::AreaChange& change) {

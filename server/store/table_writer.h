@@ -66,7 +66,7 @@ class TableWriter {
 
  private:
   void write_batch(const replica::TableBatch& batch);
-  void insert(const mvcc::Row& row);
+  void insert(const std::vector<const mvcc::Row*>& rows);
   void change(const replica::AreaChange& change);
   void save_applied(Index applied, Term term);
   void checkpoint_if_there_is_room();

@@ -125,6 +125,12 @@ test(
   timeout : 120,
 )
 test(
+  'snapshot_memory',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('snapshot_memory_test.py'), '--server', quorate, '--ctl', quoratectl],
+  timeout : 120,
+)
+test(
   'steady',
   find_program('/usr/bin/python3'),
   args : ['-B', files('steady_test.py'), '--server', quorate, '--ctl', quoratectl],

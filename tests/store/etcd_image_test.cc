@@ -161,7 +161,7 @@ TEST_CASE("keys of version 2 are in a bucket of their own, without the members o
 TEST_CASE("pieces say what is left, and the sum comes last") {
   const TempDir dir;
   ImageFixture f{dir};
-  f.write(1, 1000, 1, std::string(300, 'v'));
+  f.write(1, 3000, 1, std::string(300, 'v'));
   const auto stream = f.file.open_snapshot();
   const std::string all = f.read_all(*stream);
   save(dir.file("image"), all);
@@ -170,7 +170,7 @@ TEST_CASE("pieces say what is left, and the sum comes last") {
   CHECK(f.left.back() == 0);
   std::uint64_t rest = all.size() - 32;
   for (std::size_t i = 0; i + 1 < f.sizes.size(); ++i) {
-    CHECK((f.sizes[i] == 32768 || i + 2 == f.sizes.size()));
+    CHECK((f.sizes[i] % 32768 == 0 || i + 2 == f.sizes.size()));
     rest -= f.sizes[i];
     CHECK(f.left[i] == rest);
   }

@@ -16,6 +16,8 @@ using replica::SnapshotStream;
 
 // Each needs as much room on the disk as the store.
 constexpr std::size_t kSnapshotsMax = 4;
+// What etcd sends in one message.
+constexpr std::size_t kBlobBytes = 32 * 1024;
 
 // Keeps itself alive until the last piece is sent or the client is gone.
 class SnapshotAnswer final : public net::Counted<SnapshotAnswer> {
@@ -54,14 +56,26 @@ class SnapshotAnswer final : public net::Counted<SnapshotAnswer> {
       call_->finish();
       return end();
     }
-    Reply reply;
-    wire::append_number(2, piece->remaining, reply.tail());
-    wire::append_bytes(3, piece->bytes, reply.tail());
-    wire::append_bytes(4, services_.replica.config().api_version, reply.tail());
-    call_->send(std::move(reply));
+    send(*piece);
     is_paused_ = call_->is_backlogged();
     if (!is_paused_) return ask();
     patience_.begin(*call_, services_.limits.answer_timeout);
+  }
+
+  void send(const SnapshotStream::Piece& piece) {
+    const std::string_view version = services_.replica.config().api_version;
+    for (std::string_view rest = piece.bytes; !rest.empty();) {
+      const std::string_view blob = rest.substr(0, kBlobBytes);
+      rest.remove_prefix(blob.size());
+      Reply reply;
+      std::string& message = reply.tail();
+      wire::append_number(2, piece.remaining + rest.size(), message);
+      message.reserve(message.size() + wire::bytes_size(3, blob.size()) +
+                      wire::bytes_size(4, version.size()));
+      wire::append_bytes(3, blob, message);
+      wire::append_bytes(4, version, message);
+      call_->send(std::move(reply));
+    }
   }
 
   void end() {

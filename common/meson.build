@@ -3,6 +3,7 @@ resolv_dep = cpp.find_library('resolv')
 # What both programs need. Each entry one idea; see the headers.
 common_lib = static_library(
   'common',
+  'appender.cc',
   'comma_list.cc',
   'crc32c.cc',
   'disk_room.cc',

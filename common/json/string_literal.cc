@@ -52,33 +52,34 @@ constexpr std::array<bool, 256> kPlain = [] {
   return plain;
 }();
 
-void append_unit_escape(char32_t unit, std::string& out) {
+void append_unit_escape(char32_t unit, Appender& out) {
   static constexpr std::string_view kDigits = "0123456789abcdef";
-  out += "\\u";
-  for (int shift = 12; shift >= 0; shift -= 4) out.push_back(kDigits[unit >> shift & 0xf]);
+  out << "\\u";
+  for (int shift = 12; shift >= 0; shift -= 4) out << kDigits[unit >> shift & 0xf];
 }
 
-void append_escaped(const Utf8Character& character, std::string& out) {
+// `bytes`: those of the character.
+void append_escaped(const Utf8Character& character, std::string_view bytes, Appender& out) {
   switch (character.code) {
     case '"':
-      out += "\\\"";
+      out << "\\\"";
       break;
     case '\\':
-      out += "\\\\";
+      out << "\\\\";
       break;
     case '\n':
-      out += "\\n";
+      out << "\\n";
       break;
     case '\r':
-      out += "\\r";
+      out << "\\r";
       break;
     case '\t':
-      out += "\\t";
+      out << "\\t";
       break;
     default: {
       const bool is_separator = character.code == 0x2028 || character.code == 0x2029;
       if (character.is_valid && character.code >= 0x80 && !is_separator) {
-        append_utf8(character.code, out);
+        out << bytes;
       } else {
         append_unit_escape(character.code, out);
       }
@@ -102,18 +103,23 @@ void unescape(std::string_view literal, std::string& out) {
 }
 
 void append_string(std::string_view text, std::string& out) {
-  out.push_back('"');
+  Appender appender{out};
+  append_string(text, appender);
+}
+
+void append_string(std::string_view text, Appender& out) {
+  out << '"';
   while (!text.empty()) {
     std::size_t plain = 0;
     while (plain < text.size() && kPlain[static_cast<unsigned char>(text[plain])]) ++plain;
-    out += text.substr(0, plain);
+    out << text.substr(0, plain);
     text.remove_prefix(plain);
     if (text.empty()) break;
     const Utf8Character character = next_character(text);
-    append_escaped(character, out);
+    append_escaped(character, text.substr(0, character.bytes), out);
     text.remove_prefix(character.bytes);
   }
-  out.push_back('"');
+  out << '"';
 }
 
 }  // namespace quorate::json

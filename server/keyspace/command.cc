@@ -60,9 +60,8 @@ std::uint64_t nanoseconds_of(Clock::Wall time) {
 }
 
 // etcd writes zeros, too.
-void append_number(Field field, std::uint64_t value, std::string& out) {
-  wire::append_varint(wire::tag(field, wire::Type::varint), out);
-  wire::append_varint(value, out);
+char* put_number(Field field, std::uint64_t value, char* at) {
+  return wire::put_varint(value, wire::put_varint(wire::tag(field, wire::Type::varint), at));
 }
 
 // The fields that together say what the operation is.
@@ -154,26 +153,31 @@ Operation delete_operation(bool compares) {
 }
 
 std::string encode_command(const Command& command) {
+  // No field takes more than two bytes for its tag and ten for its number or length.
+  constexpr std::size_t kFrameBytesMax = kIsRefresh * 12;
   std::string out;
-  out.reserve(64 + command.key.size() + command.value.size() + command.previous_value.size());
-  append_number(kId, command.id.value(), out);
-  wire::append_bytes(kMethod, method_of(command.operation), out);
-  wire::append_bytes(kPath, command.key, out);
-  wire::append_bytes(kValue, command.value.view(), out);
-  append_number(kIsDirectory, command.is_directory ? 1 : 0, out);
-  wire::append_bytes(kPreviousValue, command.previous_value, out);
-  append_number(kPreviousIndex, command.previous_index.value(), out);
-  if (command.operation == Operation::create) append_number(kMustExist, 0, out);
-  if (command.operation == Operation::update) append_number(kMustExist, 1, out);
-  append_number(kExpiration, nanoseconds_of(command.expires), out);
-  append_number(kWait, 0, out);
-  append_number(kSince, 0, out);
-  append_number(kIsRecursive, command.is_recursive ? 1 : 0, out);
-  append_number(kIsSorted, 0, out);
-  append_number(kIsQuorum, command.operation == Operation::get ? 1 : 0, out);
-  append_number(kTime, nanoseconds_of(command.time), out);
-  append_number(kIsStream, 0, out);
-  if (command.is_refresh) append_number(kIsRefresh, 1, out);
+  out.resize(kFrameBytesMax + command.key.size() + command.value.size() +
+             command.previous_value.size());
+  char* at = out.data();
+  at = put_number(kId, command.id.value(), at);
+  at = wire::put_bytes(kMethod, method_of(command.operation), at);
+  at = wire::put_bytes(kPath, command.key, at);
+  at = wire::put_bytes(kValue, command.value.view(), at);
+  at = put_number(kIsDirectory, command.is_directory ? 1 : 0, at);
+  at = wire::put_bytes(kPreviousValue, command.previous_value, at);
+  at = put_number(kPreviousIndex, command.previous_index.value(), at);
+  if (command.operation == Operation::create) at = put_number(kMustExist, 0, at);
+  if (command.operation == Operation::update) at = put_number(kMustExist, 1, at);
+  at = put_number(kExpiration, nanoseconds_of(command.expires), at);
+  at = put_number(kWait, 0, at);
+  at = put_number(kSince, 0, at);
+  at = put_number(kIsRecursive, command.is_recursive ? 1 : 0, at);
+  at = put_number(kIsSorted, 0, at);
+  at = put_number(kIsQuorum, command.operation == Operation::get ? 1 : 0, at);
+  at = put_number(kTime, nanoseconds_of(command.time), at);
+  at = put_number(kIsStream, 0, at);
+  if (command.is_refresh) at = put_number(kIsRefresh, 1, at);
+  out.resize(static_cast<std::size_t>(at - out.data()));
   return out;
 }
 

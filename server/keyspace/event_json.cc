@@ -2,6 +2,7 @@
 
 #include <limits>
 
+#include "common/appender.h"
 #include "common/json/string_literal.h"
 #include "common/rfc3339.h"
 #include "server/keyspace/path.h"
@@ -12,13 +13,9 @@ namespace quorate::keyspace {
 namespace {
 
 // ,"NAME": or without the comma right behind a brace
-std::string& add_field(std::string_view name, std::string& out) {
-  if (out.back() != '{') out += ',';
-  return out.append("\"").append(name).append("\":");
-}
-
-void add_index(std::string_view name, EventIndex index, std::string& out) {
-  if (index != EventIndex{}) add_field(name, out) += std::to_string(index.value());
+[[gnu::always_inline]] inline Appender& add_field(std::string_view name, Appender& out) {
+  if (out.back() != '{') out << ',';
+  return out << '"' << name << "\":";
 }
 
 std::string_view below_top(std::string_view key, std::string_view top) {
@@ -27,21 +24,21 @@ std::string_view below_top(std::string_view key, std::string_view top) {
 
 // Up to where the nodes of a directory stand.
 void open_node(std::string_view key, const NodeState& state, bool has_value, Clock::Wall now,
-               std::string& out) {
-  out += '{';
+               Appender& out) {
+  out << '{';
   if (!key.empty()) json::append_string(key, add_field("key", out));
   if (has_value) json::append_string(state.value.view(), add_field("value", out));
-  if (state.is_directory) add_field("dir", out) += "true";
+  if (state.is_directory) add_field("dir", out) << "true";
   if (!state.can_expire()) return;
-  add_field("expiration", out).append("\"").append(rfc3339(state.expires)).append("\"");
+  add_field("expiration", out) << '"' << rfc3339(state.expires) << '"';
   const std::int64_t ttl = seconds_left(state.expires, now);
-  if (ttl != 0) add_field("ttl", out) += std::to_string(ttl);
+  if (ttl != 0) add_field("ttl", out) << ttl;
 }
 
-void close_node(const NodeState& state, std::string& out) {
-  add_index("modifiedIndex", state.modified, out);
-  add_index("createdIndex", state.created, out);
-  out += '}';
+void close_node(const NodeState& state, Appender& out) {
+  if (state.modified != EventIndex{}) add_field("modifiedIndex", out) << state.modified.value();
+  if (state.created != EventIndex{}) add_field("createdIndex", out) << state.created.value();
+  out << '}';
 }
 
 bool is_shown(const Node& node) {
@@ -60,7 +57,7 @@ bool has_shown_children(const Directory& directory) {
 class ListingText {
  public:
   ListingText(const Node& asked, Listing listing, Clock::Wall now, std::string_view top,
-              std::string& out)
+              Appender& out)
       : asked_{asked}, listing_{listing}, now_{now}, top_{top}, out_{out} {
     // The root's children add a slash of their own.
     if (asked.parent != nullptr) path_ = path_of(asked);
@@ -69,16 +66,16 @@ class ListingText {
   Step enter(const Node& node) {
     if (&node != &asked_) {
       if (!is_shown(node)) return Step::past;
-      if (out_.back() != '[') out_ += ',';
+      if (out_.back() != '[') out_ << ',';
       path_.append("/").append(node.name());
     }
     open_node(below_top(path_, top_), node, !node.is_directory, now_, out_);
     if (!is_listed(node)) return Step::over;
-    add_field("nodes", out_) += '[';
+    add_field("nodes", out_) << '[';
     return Step::down;
   }
   void leave(const Node& node) {
-    if (is_listed(node)) out_ += ']';
+    if (is_listed(node)) out_ << ']';
     close_node(node, out_);
     if (&node != &asked_) path_.resize(path_.size() - node.name_size - 1);
   }
@@ -94,41 +91,44 @@ class ListingText {
   Listing listing_;
   Clock::Wall now_;
   std::string_view top_;
-  std::string& out_;
+  Appender& out_;
   std::string path_;
 };
 
 }  // namespace
 
 void append_event(const Event& event, std::string_view top, std::string& out) {
+  Appender body{out};
   const std::string_view key = below_top(event.key, top);
-  out.append(R"({"action":")").append(name_of(event.action)).append(R"(","node":)");
-  open_node(key, event.node, !event.node.is_directory && !event.is_removal(), event.time, out);
-  close_node(event.node, out);
+  body << R"({"action":")" << name_of(event.action) << R"(","node":)";
+  open_node(key, event.node, !event.node.is_directory && !event.is_removal(), event.time, body);
+  close_node(event.node, body);
   if (event.previous) {
-    out += R"(,"prevNode":)";
-    open_node(key, *event.previous, !event.previous->is_directory, event.time, out);
-    close_node(*event.previous, out);
+    body << R"(,"prevNode":)";
+    open_node(key, *event.previous, !event.previous->is_directory, event.time, body);
+    close_node(*event.previous, body);
   }
-  out += '}';
+  body << '}';
 }
 
 void append_get_event(const Node& node, Listing listing, Clock::Wall now, std::string_view top,
                       std::string& out) {
-  out += R"({"action":"get","node":)";
-  ListingText text{node, listing, now, top, out};
+  Appender body{out};
+  body << R"({"action":"get","node":)";
+  ListingText text{node, listing, now, top, body};
   walk(
       node, [&](const Node& each) { return text.enter(each); },
       [&](const Node& each) { text.leave(each); });
-  out += '}';
+  body << '}';
 }
 
 void append_failure(const Failure& failure, std::string_view top, std::string& out) {
-  out.append(R"({"errorCode":)").append(std::to_string(static_cast<int>(failure.code)));
-  json::append_string(message_of(failure.code), add_field("message", out));
+  Appender body{out};
+  body << R"({"errorCode":)" << static_cast<int>(failure.code);
+  json::append_string(message_of(failure.code), add_field("message", body));
   const std::string_view cause = below_top(failure.cause, top);
-  if (!cause.empty()) json::append_string(cause, add_field("cause", out));
-  add_field("index", out).append(std::to_string(failure.index.value())).append("}");
+  if (!cause.empty()) json::append_string(cause, add_field("cause", body));
+  add_field("index", body) << failure.index.value() << '}';
 }
 
 std::int64_t seconds_left(Clock::Wall expires, Clock::Wall now) {

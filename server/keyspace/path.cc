@@ -5,15 +5,11 @@
 namespace quorate::keyspace {
 namespace {
 
-bool is_clean(std::string_view path) {
-  if (path.empty() || path.front() != '/') return false;
-  for (std::size_t begin = 1; path.size() > 1 && begin <= path.size();) {
-    const std::size_t end = std::min(path.find('/', begin), path.size());
-    const std::string_view part = path.substr(begin, end - begin);
-    if (part.empty() || part == "." || part == "..") return false;
-    begin = end + 1;
-  }
-  return true;
+// True for most paths that are clean, and for no other.
+bool is_plain(std::string_view path) {
+  const auto is_suspect = [](char a, char b) { return a == '/' && (b == '/' || b == '.'); };
+  return path.starts_with('/') && !path.ends_with('/') &&
+         std::adjacent_find(path.begin(), path.end(), is_suspect) == path.end();
 }
 
 }  // namespace
@@ -24,7 +20,7 @@ bool is_within_limits(std::string_view path) {
 }
 
 std::string clean_path(std::string_view path) {
-  if (is_clean(path)) return std::string{path};
+  if (is_plain(path)) return std::string{path};
   std::string out;
   for (std::size_t begin = 0; begin <= path.size();) {
     const std::size_t end = std::min(path.find('/', begin), path.size());

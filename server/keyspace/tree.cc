@@ -1,5 +1,6 @@
 #include "server/keyspace/tree.h"
 
+#include <algorithm>
 #include <cstring>
 #include <new>
 #include <utility>
@@ -29,6 +30,17 @@ void destroy_node(Node& node) {
   }
   ::operator delete(block);
 }
+
+// As std::less. Names mostly differ early, where this loop is faster than a call of memcmp.
+struct NameOrder {
+  bool operator()(std::string_view a, std::string_view b) const {
+    const std::size_t early = std::min({a.size(), b.size(), std::size_t{8}});
+    for (std::size_t i = 0; i < early; ++i) {
+      if (a[i] != b[i]) return std::char_traits<char>::lt(a[i], b[i]);
+    }
+    return a.substr(early) < b.substr(early);
+  }
+};
 
 }  // namespace
 
@@ -62,7 +74,7 @@ Tree::Place Tree::locate(std::string_view path) const {
     if (directory == nullptr) {
       return {node, part, parts.so_far().size() - part.size() - 1};
     }
-    const auto child = directory->children.find(part);
+    const auto child = directory->children.find(part, NameOrder{});
     if (child == directory->children.end()) return {node, part, parts.so_far().size()};
     node = &*child;
   }

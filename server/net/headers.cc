@@ -1,4 +1,6 @@
-#include "server/net/http.h"
+#include "server/net/headers.h"
+
+#include <span>
 
 namespace quorate::net {
 
@@ -8,6 +10,13 @@ void Headers::add(std::string_view name, std::string_view value) {
                     static_cast<std::uint32_t>(value.size())});
   bytes_.append(name);
   bytes_.append(value);
+}
+
+void Headers::add_lowered(std::string_view name, std::string_view value) {
+  add(name, value);
+  for (char& c : std::span{bytes_}.subspan(spans_.back().at, name.size())) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
 }
 
 const Headers::Span* Headers::locate(std::string_view name) const {

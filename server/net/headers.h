@@ -14,6 +14,7 @@ namespace quorate::net {
 class Headers {
  public:
   void add(std::string_view name, std::string_view value);
+  void add_lowered(std::string_view name, std::string_view value);  // a name in any case
   // The first value of that name; empty when there is none.
   [[nodiscard]] std::string_view find(std::string_view name) const;
   [[nodiscard]] bool has(std::string_view name) const;

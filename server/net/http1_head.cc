@@ -3,30 +3,25 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
-#include <span>
 
 #include <boost/beast/http/status.hpp>
 
 namespace quorate::net {
 namespace {
 
-void append_number(int number, std::string& out) {
-  std::array<char, 12> digits;
-  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-  out.append(digits.data(), end);
+bool is_lower(char c) {
+  return c >= 'a' && c <= 'z';
 }
 
-}  // namespace
-
-void append_canonical_name(std::string_view lower, std::string& out) {
-  out += lower;
+void append_canonical_name(std::string_view name, Appender& out) {
   bool begins_word = true;
-  for (char& c : std::span{out}.last(lower.size())) {
-    if (begins_word && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  for (const char c : name) {
+    out << (begins_word && is_lower(c) ? static_cast<char>(c - 'a' + 'A') : c);
     begins_word = c == '-';
   }
 }
+
+}  // namespace
 
 std::string_view reason_phrase(int status) {
   const auto text =
@@ -42,21 +37,19 @@ std::string http_date(std::time_t when) {
   return {text.data(), size};
 }
 
-void append_status_line(MinorVersion version, int status, std::string_view phrase,
-                        std::string& out) {
-  out += version == MinorVersion::http10 ? "HTTP/1.0 " : "HTTP/1.1 ";
-  append_number(status, out);
-  out += ' ';
-  out += phrase.empty() ? reason_phrase(status) : phrase;
-  out += "\r\n";
+void append_status_line(MinorVersion version, int status, std::string_view phrase, Appender& out) {
+  out << "HTTP/1." << (version == MinorVersion::http10 ? '0' : '1') << ' ' << status << ' '
+      << (phrase.empty() ? reason_phrase(status) : phrase) << "\r\n";
 }
 
-void append_fields(const HeaderLines& headers, std::string& out) {
+void append_fields(const HeaderLines& headers, Appender& out) {
   for (const auto& line : headers) {
-    append_canonical_name(line.name, out);
-    out += ": ";
-    out += line.value;
-    out += "\r\n";
+    if (!line.name.empty() && is_lower(line.name.front())) {
+      append_canonical_name(line.name, out);
+    } else {
+      out << line.name;
+    }
+    out << ": " << line.value << "\r\n";
   }
 }
 
@@ -77,21 +70,18 @@ Target split_target(std::string_view target) {
 
 namespace {
 
-std::size_t count(const Headers& headers, std::string_view name) {
-  std::size_t found = 0;
-  for (std::size_t i = 0; i < headers.size(); ++i) found += headers[i].name == name ? 1 : 0;
-  return found;
-}
-
 // The characters of a host and port (RFC 3986 §3.2.2), as Go checks them.
-bool is_host(std::string_view host) {
-  constexpr std::string_view kAllowed = "!$%&'()*+,-.:;=[]_~";
-  for (const char c : host) {
-    const bool is_alphanumeric =
-        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (!is_alphanumeric && kAllowed.find(c) == std::string_view::npos) return false;
+constexpr std::array<bool, 256> kIsHostPart = [] {
+  std::array<bool, 256> is_part{};
+  for (std::size_t c = 0; c < 26; ++c) is_part['a' + c] = is_part['A' + c] = true;
+  for (const char c : std::string_view{"0123456789!$%&'()*+,-.:;=[]_~"}) {
+    is_part[static_cast<unsigned char>(c)] = true;
   }
-  return true;
+  return is_part;
+}();
+
+bool is_host(std::string_view host) {
+  return std::ranges::all_of(host, [](unsigned char c) { return kIsHostPart[c]; });
 }
 
 bool is_chunked(std::string_view coding) {
@@ -104,7 +94,13 @@ bool is_chunked(std::string_view coding) {
 
 // Statuses and texts are those of Go's server.
 Refusal check_head(const Headers& headers, MinorVersion version) {
-  const std::size_t hosts = count(headers, "host");
+  std::size_t hosts = 0;
+  std::size_t codings = 0;
+  for (std::size_t i = 0; i < headers.size(); ++i) {
+    const std::string_view name = headers[i].name;
+    if (name == "host") ++hosts;
+    if (name == "transfer-encoding") ++codings;
+  }
   if (version == MinorVersion::http11 && hosts == 0) {
     return {400, "Bad Request: missing required Host header",
             "400 Bad Request: missing required Host header"};
@@ -114,8 +110,7 @@ Refusal check_head(const Headers& headers, MinorVersion version) {
     return {400, "Bad Request: malformed Host header", "400 Bad Request: malformed Host header"};
   }
   // Any other coding would hide where the request ends (RFC 9112 §6.3).
-  if (count(headers, "transfer-encoding") > 1 ||
-      (headers.has("transfer-encoding") && !is_chunked(headers.find("transfer-encoding")))) {
+  if (codings > 1 || (codings == 1 && !is_chunked(headers.find("transfer-encoding")))) {
     return {501, {}, "Unsupported transfer encoding"};
   }
   return {};

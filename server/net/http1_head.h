@@ -6,12 +6,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/appender.h"
 #include "server/net/http.h"
 
 namespace quorate::net {
 
-// "Content-Type" from "content-type", as Go writes it on HTTP/1.1.
-void append_canonical_name(std::string_view lower, std::string& out);
 // "Not Found"; empty for a status without a standard phrase.
 std::string_view reason_phrase(int status);
 // "Tue, 15 Nov 1994 08:12:31 GMT" (RFC 9110 §5.6.7).
@@ -20,9 +19,10 @@ std::string http_date(std::time_t when);
 // The pieces of a head, without the empty line that ends it. The version answered is the version
 // asked in.
 enum class MinorVersion : std::uint8_t { http10, http11 };
-void append_status_line(MinorVersion version, int status, std::string_view phrase,
-                        std::string& out);
-void append_fields(const HeaderLines& headers, std::string& out);
+void append_status_line(MinorVersion version, int status, std::string_view phrase, Appender& out);
+// Names as Go writes them: "Content-Type" for "content-type". A name that begins with a capital is
+// taken to be in that form already, which is faster. HTTP/2 sends either in lower case.
+void append_fields(const HeaderLines& headers, Appender& out);
 
 // A request's target taken apart: origin form ("/path?query") or absolute form
 // ("http://host/path?query", which servers must take too: RFC 9112 §3.2.2).

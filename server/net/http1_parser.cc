@@ -40,7 +40,8 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   void use_memory_of(Impl& finished) {
     headers = std::move(finished.headers);
     headers.clear();
-    lower_ = std::move(finished.lower_);
+    target = std::move(finished.target);
+    target.clear();
   }
 
   std::string method;
@@ -58,11 +59,7 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   }
   void on_response_impl(int, string_view, int, error_code&) override {}
   void on_field_impl(http::field, string_view name, string_view value, error_code&) override {
-    lower_.assign(name.data(), name.size());
-    for (char& c : lower_) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    headers.add(lower_, std_view(value));
+    headers.add_lowered(std_view(name), std_view(value));
   }
   void on_header_impl(error_code&) override { events_.on_head(); }
   void on_body_init_impl(boost::optional<std::uint64_t> const&, error_code&) override {}
@@ -81,7 +78,6 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   void on_finish_impl(error_code&) override { events_.on_request_end(); }
 
   Http1Events& events_;
-  std::string lower_;
   std::uint64_t chunk_rest_ = 0;  // what is missing of the chunk under way
 };
 
@@ -122,7 +118,8 @@ bool Http1Parser::is_done() const {
 }
 void Http1Parser::next_request() {
   auto next = std::make_unique<Impl>(events_, header_bytes_max_);
-  if (impl_->headers.bytes() <= kKeptHeaderBytes) next->use_memory_of(*impl_);
+  if (impl_->headers.bytes() + impl_->target.size() <= kKeptHeaderBytes)
+    next->use_memory_of(*impl_);
   impl_ = std::move(next);
 }
 std::string_view Http1Parser::method() const {

@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <ctime>
+#include <optional>
 #include <string>
 
 #include "common/ensure.h"
@@ -113,7 +114,7 @@ class Http1Session final : public Session, public Http1Events {
   // ---- Http1Events
 
   void on_head() override {
-    timer_.disarm();
+    disarm();
     is_keep_alive_ = parser_.is_keep_alive();
     is_head_request_ = parser_.method() == "HEAD";
     exchange_ = new Http1Exchange{*this, timers_};
@@ -146,7 +147,7 @@ class Http1Session final : public Session, public Http1Events {
   }
   void on_request_end() override {
     if (is_raw_) return;
-    timer_.disarm();
+    disarm();
     const ResponderPtr responder = responder_;
     if (responder != nullptr) responder->on_end();
   }
@@ -155,21 +156,7 @@ class Http1Session final : public Session, public Http1Events {
 
   void head(int status, const HeaderLines& headers, std::string_view framing,
             std::string_view phrase = {}) {
-    head_.clear();
-    append_status_line(version(), status, phrase, head_);
-    append_fields(headers, head_);
-    const std::time_t now = std::time(nullptr);
-    if (now != date_second_) {
-      date_second_ = now;
-      date_ = http_date(now);
-    }
-    head_.append("Date: ").append(date_).append("\r\n");
-    if (!is_keep_alive_ || is_draining_) {
-      head_ += "Connection: close\r\n";
-    } else if (is_http10()) {
-      head_ += "Connection: keep-alive\r\n";
-    }
-    head_.append(framing).append("\r\n");
+    write_head(status, headers, framing, phrase);
     output_.add(head_);
     mark_dirty(owner_);
   }
@@ -240,6 +227,23 @@ class Http1Session final : public Session, public Http1Events {
     return is_http10() ? MinorVersion::http10 : MinorVersion::http11;
   }
 
+  void write_head(int status, const HeaderLines& headers, std::string_view framing,
+                  std::string_view phrase) {
+    const std::time_t now = std::time(nullptr);
+    if (std::exchange(date_second_, now) != now) date_ = http_date(now);
+    head_.clear();
+    Appender out{head_};
+    append_status_line(version(), status, phrase, out);
+    append_fields(headers, out);
+    out << "Date: " << date_ << "\r\n";
+    if (!is_keep_alive_ || is_draining_) {
+      out << "Connection: close\r\n";
+    } else if (is_http10()) {
+      out << "Connection: keep-alive\r\n";
+    }
+    out << framing << "\r\n";
+  }
+
   static constexpr std::size_t kAheadBytesMax = 64 * 1024;
   static constexpr std::size_t kDiscardBytesMax = 256 * 1024;
 
@@ -274,7 +278,6 @@ class Http1Session final : public Session, public Http1Events {
         on_body(bytes);
         return {};
       }
-      if (!has_begun_) begin_request();
       const std::size_t taken = parse(bytes);
       bytes.remove_prefix(taken);
       if (taken == 0) break;
@@ -288,15 +291,12 @@ class Http1Session final : public Session, public Http1Events {
     input_.insert(0, consume(input));
   }
 
-  void begin_request() {
-    has_begun_ = true;
-    arm(limits_.header_timeout);
-  }
-
   std::size_t parse(std::string_view bytes) {
     is_parsing_ = true;
+    if (!std::exchange(has_begun_, true)) arm(limits_.header_timeout);
     const std::size_t taken = parser_.put(bytes);
     is_parsing_ = false;
+    if (const auto after = std::exchange(timeout_to_arm_, std::nullopt)) arm(*after);
     switch (parser_.fault()) {
       case Http1Fault::none:
         break;
@@ -340,8 +340,14 @@ class Http1Session final : public Session, public Http1Events {
     output_.add(why.body);
   }
 
+  // Most requests come in one piece, and need no timer for their head or body.
   void arm(std::chrono::nanoseconds after) {
-    timers_.arm(timer_, after, [this] { timed_out(); });
+    if (!is_parsing_) return timers_.arm(timer_, after, [this] { timed_out(); });
+    timeout_to_arm_ = after;
+  }
+  void disarm() {
+    timer_.disarm();
+    timeout_to_arm_.reset();
   }
   // Of what has begun to arrive the rest is missing; a client that is just quiet is not told.
   void timed_out() {
@@ -382,7 +388,7 @@ class Http1Session final : public Session, public Http1Events {
 
   void cancel() {
     is_over_ = true;
-    timer_.disarm();
+    disarm();
     stall_.disarm();
     load_.unsent_bytes -= std::exchange(counted_, 0);
     if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->detach();
@@ -405,7 +411,8 @@ class Http1Session final : public Session, public Http1Events {
   ResponderPtr responder_;
   std::size_t discarded_ = 0;  // of a body after its answer
   Timer timer_;
-  Timer stall_;  // armed while the socket takes nothing
+  std::optional<std::chrono::nanoseconds> timeout_to_arm_;  // once the parser returns
+  Timer stall_;                                             // armed while the socket takes nothing
   std::time_t date_second_ = 0;
   std::string date_;
   bool has_begun_ = false;  // some of a request's head has arrived
@@ -464,11 +471,8 @@ void Http1Exchange::finish(const HeaderLines& trailers) {
   if (!is_open()) return;
   ENSURE(is_begun_);
   if (!session_->is_http10() && !session_->is_raw()) {
-    std::string end = "0\r\n";
-    for (const auto& line : trailers) {
-      append_canonical_name(line.name, end);
-      end.append(": ").append(line.value).append("\r\n");
-    }
+    std::string end;
+    append_fields(trailers, Appender{end} << "0\r\n");
     end += "\r\n";
     session_->body(std::string_view{end});
   }

@@ -39,7 +39,7 @@ Head::Head(const Context& context) {
   auto& text = texts_[size_++];
   const auto cluster = context.replica().config().cluster.value();
   const auto end = std::to_chars(text.data(), text.data() + text.size(), cluster, 16).ptr;
-  lines_.push_back({"x-etcd-cluster-id", {text.data(), end}});
+  lines_.push_back({"X-Etcd-Cluster-Id", {text.data(), end}});
 }
 
 void Head::add(std::string_view name, std::uint64_t number) {
@@ -49,14 +49,14 @@ void Head::add(std::string_view name, std::uint64_t number) {
 }
 
 Head& Head::add_index(keyspace::EventIndex index) {
-  add("x-etcd-index", index.value());
+  add("X-Etcd-Index", index.value());
   return *this;
 }
 
 Head& Head::add_raft(const Context& context) {
   const auto status = context.replica().raft_status();
-  add("x-raft-index", status.commit.value());
-  add("x-raft-term", status.term.value());
+  add("X-Raft-Index", status.commit.value());
+  add("X-Raft-Term", status.term.value());
   return *this;
 }
 

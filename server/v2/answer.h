@@ -12,7 +12,7 @@
 
 namespace quorate::v2 {
 
-inline constexpr net::HeaderLine kJson{"content-type", "application/json"};
+inline constexpr net::HeaderLine kJson{"Content-Type", "application/json"};
 
 // Content type and ids. Keeps the texts that its lines show.
 class Head {

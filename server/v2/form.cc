@@ -18,8 +18,8 @@ int hex_value(char c) {
 
 // An error names the escape that is none.
 Result<std::string> unescape(std::string_view text) {
-  const auto is_plain = [](char c) { return c != '%' && c != '+'; };
-  if (std::ranges::all_of(text, is_plain)) return std::string{text};
+  constexpr auto kNone = std::string_view::npos;
+  if (text.find('%') == kNone && text.find('+') == kNone) return std::string{text};
   std::string out;
   out.reserve(text.size());
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -112,12 +112,6 @@ void Form::add(std::string_view text) {
     }
   }
   if (error_.empty()) error_ = std::move(error);
-}
-
-const std::string* Form::find(std::string_view name) const {
-  const auto found = std::find_if(pairs_.begin(), pairs_.end(),
-                                  [&](const auto& each) { return each.first == name; });
-  return found == pairs_.end() ? nullptr : &found->second;
 }
 
 Result<std::string> media_type(std::string_view content_type) {

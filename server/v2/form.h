@@ -21,7 +21,12 @@ class Form {
   void fail(std::string error) { error_ = std::move(error); }
 
   // The first value of that name; null if there is none.
-  [[nodiscard]] const std::string* find(std::string_view name) const;
+  [[nodiscard]] const std::string* find(std::string_view name) const {
+    for (const auto& [key, value] : pairs_) {
+      if (std::string_view{key} == name) return &value;
+    }
+    return nullptr;
+  }
   [[nodiscard]] const std::string& error() const { return error_; }  // empty: none
 
  private:

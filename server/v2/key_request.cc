@@ -118,7 +118,9 @@ void check_refresh(Parameters& parameters, bool has_ttl) {
 
 std::string key_of(std::string_view path) {
   std::string key = keyspace::clean_path(path);
-  return key == "/" ? std::string{keyspace::kKeys} : std::string{keyspace::kKeys}.append(key);
+  if (key.size() == 1) key.clear();  // the root
+  key.insert(0, keyspace::kKeys);
+  return key;
 }
 
 }  // namespace

@@ -2,6 +2,7 @@ test(
   'common',
   executable(
     'common_test',
+    'appender_test.cc',
     'callback_test.cc',
     'comma_list_test.cc',
     'crc32c_test.cc',

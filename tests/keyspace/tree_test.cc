@@ -92,3 +92,19 @@ TEST_CASE("a tree of a million levels costs no stack") {
   tree.remove(*tree.find("/a"));
   CHECK(tree.size() == 0);
 }
+
+TEST_CASE("names are found whatever bytes they have, and wherever they differ") {
+  Tree tree;
+  std::vector<std::string> names;
+  for (std::size_t shared = 0; shared < 12; ++shared) {
+    for (const char last : {'\0', 'a', 'n', '\x7f', '\x80', '\xff'}) {
+      names.push_back(std::string(shared, 'n') + last);
+      tree.add(*as_directory(tree.root()), names.back(), {});
+    }
+  }
+  for (const std::string& name : names) {
+    const Node* node = tree.find("/" + name);
+    REQUIRE(node != nullptr);
+    CHECK(node->name() == name);
+  }
+}

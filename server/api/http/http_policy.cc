@@ -35,9 +35,9 @@ class CorsExchange final : public net::Exchange {
   [[nodiscard]] net::HeaderLines extended(const net::HeaderLines& headers) const {
     net::HeaderLines lines;
     lines.reserve(3 + headers.size());
-    lines.push_back({"access-control-allow-headers", "accept, content-type, authorization"});
-    lines.push_back({"access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE"});
-    lines.push_back({"access-control-allow-origin", origin_});
+    lines.push_back({"Access-Control-Allow-Headers", "accept, content-type, authorization"});
+    lines.push_back({"Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"});
+    lines.push_back({"Access-Control-Allow-Origin", origin_});
     lines.insert(lines.end(), headers.begin(), headers.end());
     return lines;
   }

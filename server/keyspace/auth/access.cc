@@ -37,7 +37,9 @@ void add_root_role(UserRecord& user) {
 }
 
 bool Access::is_enabled() {
-  return read("", "enabled") == "true";
+  static const std::string kSwitch = std::string{kAuth} + "/enabled";
+  const auto node = keyspace_.get(kSwitch);
+  return node && (*node)->value.view() == "true";
 }
 
 std::optional<UserRecord> Access::find_user(std::string_view name) {

@@ -1,0 +1,30 @@
+#include "common/appender.h"
+
+#include <cstdint>
+#include <limits>
+
+#include <doctest/doctest.h>
+
+using namespace quorate;
+
+TEST_CASE("an appender writes text, characters and the longest numbers behind what is there") {
+  std::string text = "a";
+  Appender{text} << "b" << std::string_view{} << ' ' << std::numeric_limits<std::int64_t>::min()
+                 << ' ' << std::numeric_limits<std::uint64_t>::max();
+  CHECK(text == "ab -9223372036854775808 18446744073709551615");
+}
+
+TEST_CASE("an appender loses nothing when its string grows") {
+  std::string text;
+  std::string expected;
+  {
+    Appender out{text};
+    for (std::size_t size = 1; size < 700; ++size) {
+      const std::string piece(size, static_cast<char>('a' + size % 26));
+      out << size << piece;
+      REQUIRE(out.back() == piece.back());
+      expected += std::to_string(size) + piece;
+    }
+  }
+  CHECK(text == expected);
+}

@@ -35,8 +35,8 @@ GROUPS = [
     ("lease expiry", lease_rows.measure_expiry),
     ("auth", auth_rows.measure),
     ("read 1 GB", read_rows.measure),
-    ("snapshot of 1 GB", snapshot_rows.measure),
-    ("v2 rates", v2_rows.measure_rates),
+    ("snapshot of 1 GB", snapshot_rows.measure_long_values),
+    ("snapshot of short values", snapshot_rows.measure_short_values),
     ("v2 wake", v2_rows.measure_wake),
     ("v2 nodes", v2_rows.measure_nodes),
 ]
@@ -72,8 +72,19 @@ def measure_first(servers, options, figures):
         server.wipe()
 
 
+def measure_v2_rates(servers, options, figures):
+    for server in servers:
+        server.start()
+    v2_rows.measure_rates(servers, options, figures)
+    for server in servers:
+        server.stop()
+        server.wipe()
+
+
 def measure(servers, options, figures):
     measure_first(servers, options, figures)
+    if is_wanted(options, "v2 rates"):
+        measure_v2_rates(servers, options, figures)
     for words, group in GROUPS:
         if not is_wanted(options, words):
             continue

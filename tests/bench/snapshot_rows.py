@@ -1,14 +1,14 @@
 """Backups of a large store: saving one, what clients notice of it, and restoring it."""
 
+import json
 import os
 import shutil
 import statistics
 import subprocess
 import time
+import urllib.request
 
-from harness import load
-
-VALUE_BYTES = 10_000
+from harness import load, seconds
 
 
 def timed(command):
@@ -22,37 +22,92 @@ def timed(command):
     return time.monotonic() - begun, used.ru_maxrss * 1024
 
 
-def puts_meanwhile(server, options, file):
-    """The rate of puts while a snapshot is saved, in percent of the rate without."""
-    put = ("put", "--seconds=2")
-    alone = load(server, options.load, *put)["per_second"]
-    saving = subprocess.Popen([server.client, f"--endpoints=127.0.0.1:{server.port}", "snapshot",
-                               "save", file], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    meanwhile = load(server, options.load, *put)["per_second"]
-    saving.wait()
-    return meanwhile / alone * 100
+def ask(server, method, **request):
+    """The revision in the answer to a request of the KV service."""
+    url = f"http://127.0.0.1:{server.port}/v3/kv/{method}"
+    with urllib.request.urlopen(url, json.dumps(request).encode()) as answer:
+        return int(json.load(answer)["header"]["revision"])
 
 
-def measure(server, options, figures):
-    rows = 10_000 if options.quick else 100_000
-    title = f"{rows * VALUE_BYTES / 1e9:.1g} GB"
-    load(server, options.load, "fill", f"--keys={rows}", f"--value-bytes={VALUE_BYTES}",
+def revision(server):
+    return ask(server, "range", key="YQ==", serializable=True)
+
+
+def snapshot_of(server):
+    return server.data.with_suffix(".snapshot")
+
+
+def save(server):
+    """Seconds."""
+    return timed([server.client, f"--endpoints=127.0.0.1:{server.port}", "snapshot", "save",
+                  snapshot_of(server)])[0]
+
+
+def remove(path):
+    """Also waits for the disk, so that the next measurement does not pay for this."""
+    if path.is_dir():
+        shutil.rmtree(path)
+    path.unlink(missing_ok=True)
+    os.sync()
+
+
+def put_rate(server, during):
+    first, begun = revision(server), time.monotonic()
+    during()
+    return (revision(server) - first) / (time.monotonic() - begun)
+
+
+def puts_meanwhile(server, options):
+    """The rate of puts over a whole save in percent of the rate before, and the save's MB/s."""
+    took = []
+    command = [options.load, f"--endpoint=127.0.0.1:{server.port}", "put", "--seconds=600"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as puts:
+        try:
+            time.sleep(2)  # until the table's writer has its usual work
+            alone = put_rate(server, lambda: time.sleep(seconds(options, 10)))
+            meanwhile = put_rate(server, lambda: took.append(save(server)))
+        finally:
+            puts.terminate()
+    speed = snapshot_of(server).stat().st_size / 1e6 / took[0]
+    # The next snapshot shall be as large as this one.
+    ask(server, "compaction", revision=revision(server), physical=True)
+    remove(snapshot_of(server))
+    return meanwhile / alone * 100, speed
+
+
+def measure_speeds(server, options, figures, keys, value_bytes):
+    keys //= 10 if options.quick else 1
+    load(server, options.load, "fill", f"--keys={keys}", f"--value-bytes={value_bytes}",
          "--streams=10")
-    file, restored = (str(server.data) + ending for ending in (".snapshot", ".restored"))
     time.sleep(5)  # what writing so much leaves to be done in the background
-    save = [server.client, f"--endpoints=127.0.0.1:{server.port}", "snapshot", "save", file]
-    took = statistics.median(timed(save)[0] for _ in range(3))
-    megabytes = os.path.getsize(file) / 1e6
-    figures.add(f"save a snapshot of {title}", server, megabytes / took, "MB/s", "up")
-    meanwhile = statistics.median(puts_meanwhile(server, options, file) for _ in range(7))
-    figures.add("puts while a snapshot is saved, of those before", server, meanwhile, "%", "up")
-    restore = [server.client, "snapshot", "restore", file, f"--data-dir={restored}"]
-    runs = []
+    file, restored = snapshot_of(server), server.data.with_suffix(".restored")
+    saves, restores = [], []
     for _ in range(3):
-        shutil.rmtree(restored, ignore_errors=True)
-        runs.append(timed(restore))
-    took, memory = statistics.median(took for took, _ in runs), max(used for _, used in runs)
-    figures.add(f"restore a snapshot of {title}", server, megabytes / took, "MB/s", "up")
-    figures.add(f"restore a snapshot of {title}, memory", server, memory / 1e6, "MB", "down")
-    os.remove(file)
-    shutil.rmtree(restored)
+        remove(file)
+        saves.append(save(server))
+    for _ in range(3):
+        restores.append(timed([server.client, "snapshot", "restore", file,
+                               f"--data-dir={restored}"]))
+        remove(restored)
+    megabytes = file.stat().st_size / 1e6
+    remove(file)
+    title = f"{keys // 1000}k values of {value_bytes:,} bytes"
+    took, memory = zip(*restores)
+    figures.add(f"snapshot of {title}", server, megabytes, "MB", "down")
+    figures.add(f"save {title}", server, megabytes / statistics.median(saves), "MB/s", "up")
+    figures.add(f"restore {title}", server, megabytes / statistics.median(took), "MB/s", "up")
+    figures.add(f"restore {title}, memory", server, max(memory) / 1e6, "MB", "down")
+
+
+def measure_long_values(server, options, figures):
+    measure_speeds(server, options, figures, keys=100_000, value_bytes=10_000)
+    rounds, end = [], time.monotonic() + 120  # etcd takes minutes for one
+    while len(rounds) < 3 and time.monotonic() < end:
+        rounds.append(puts_meanwhile(server, options))
+    share, speed = map(statistics.median, zip(*rounds))
+    figures.add("puts while a snapshot is saved, of those before", server, share, "%", "up")
+    figures.add("save under those puts", server, speed, "MB/s", "up")
+
+
+def measure_short_values(server, options, figures):
+    measure_speeds(server, options, figures, keys=500_000, value_bytes=256)

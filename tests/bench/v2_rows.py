@@ -4,10 +4,9 @@ import re
 import resource
 import select
 import socket
+import statistics
 import subprocess
 import time
-
-from harness import medians
 
 FORM = "content-type: application/x-www-form-urlencoded"
 CONNECTIONS = 50
@@ -33,17 +32,21 @@ def h2load(server, path, requests, method="GET", form=None, directory=None):
     return float(re.search(r"([\d.]+) req/s", output).group(1)), cpu / requests * 1e6
 
 
-def measure_rates(server, options, figures):
+def measure_rates(servers, options, figures):
+    """The servers take turns, because the machine's speed changes within seconds."""
     requests = 10_000 if options.quick else 50_000
     keys = [f"/v2/keys/services/{n % 10}/{n}" for n in range(1000)]
     form = {"method": "PUT", "form": "value=http://10.0.0.1:8080/health",
-            "directory": server.data.parent}
-    h2load(server, keys, 50_000, **form)
+            "directory": options.bodies}
+    for server in servers:
+        h2load(server, keys, 50_000, **form)
     for name, more in (("set", form), ("get", {})):
-        rate, cpu = medians(lambda: h2load(server, keys, requests, **more), runs=5)
-        title = f"version 2: {name}, {CONNECTIONS} connections"
-        figures.add(title, server, rate, "/s", "up")
-        figures.add(f"{title}, CPU", server, cpu, "us", "down")
+        rounds = [[h2load(server, keys, requests, **more) for server in servers] for _ in range(9)]
+        for server, runs in zip(servers, zip(*rounds)):
+            rate, cpu = map(statistics.median, zip(*runs))
+            title = f"version 2: {name}, {CONNECTIONS} connections"
+            figures.add(title, server, rate, "/s", "up")
+            figures.add(f"{title}, CPU", server, cpu, "us", "down")
 
 
 def open_watchers(server):

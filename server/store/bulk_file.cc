@@ -7,7 +7,7 @@
 #include <sqlite3.h>
 
 #include "common/go_text.h"
-#include "server/store/sqlite.h"
+#include "server/store/sqlite_error.h"
 
 namespace quorate::store {
 namespace {

@@ -10,6 +10,7 @@ namespace {
 // on a busy machine the making end is the slow one, and a file would slow it down further.
 constexpr std::chrono::seconds kHeadStart{1};
 constexpr std::chrono::nanoseconds kPatiencePerByte{50};  // 20 MB a second
+constexpr std::chrono::nanoseconds kPatienceMax = std::chrono::seconds{10};
 
 Error given_up() {
   return {Code::cancelled, "the snapshot was given up"};
@@ -26,7 +27,7 @@ Status PieceOutlet::add(std::string_view chunk) {
   if (!file_.is_open()) {
     const std::uint64_t remaining = size_ - sent_ - chunk.size();
     Piece piece{std::string{chunk}, remaining};
-    patience_ += kPatiencePerByte * std::ssize(chunk);
+    patience_ = std::min(patience_ + kPatiencePerByte * std::ssize(chunk), kPatienceMax);
     const auto latest = std::chrono::steady_clock::now() + patience_;
     const auto outcome = pipe_.push(std::move(piece), latest);
     patience_ = latest - std::chrono::steady_clock::now();

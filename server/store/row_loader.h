@@ -35,6 +35,7 @@ class RowLoader {
     std::string_view keep(std::string_view text);
   };
 
+  void drain();
   void insert(Batch& batch);
 
   BulkFile file_;  // first: closed after the connection

@@ -6,31 +6,15 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <stdexcept>
 #include <string>
 #include <string_view>
+
+#include "server/store/sqlite_error.h"
 
 struct sqlite3;
 struct sqlite3_stmt;
 
 namespace quorate::store {
-
-// What SQLite said, behind the name of the file.
-class SqliteError : public std::runtime_error {
- public:
-  enum class Cause : std::uint8_t {
-    busy,  // another process holds a lock: the same may succeed later
-    full,  // the disk has no room: likewise
-    other,
-  };
-  explicit SqliteError(const std::string& sentence, Cause cause = Cause::other)
-      : std::runtime_error{sentence}, cause_{cause} {}
-
-  [[nodiscard]] Cause cause() const { return cause_; }
-
- private:
-  Cause cause_;
-};
 
 // Call it before any function of SQLite that needs no connection.
 void set_up_sqlite();

@@ -21,14 +21,14 @@ Headers headers_of(std::initializer_list<Headers::Field> fields) {
 TEST_CASE("a head in HTTP/1.1's form, names as Go writes them") {
   std::string out;
   {
-    Appender head{out};
+    quorate::Appender head{out};
     append_status_line(MinorVersion::http11, 404, {}, head);
     append_fields({{"content-type", "text/plain"}, {"X-Etcd-Index", "7"}}, head);
   }
   CHECK(out == "HTTP/1.1 404 Not Found\r\nContent-Type: text/plain\r\nX-Etcd-Index: 7\r\n");
   out.clear();
   {
-    Appender head{out};
+    quorate::Appender head{out};
     append_status_line(MinorVersion::http10, 400, "Bad Request: no", head);
   }
   CHECK(out == "HTTP/1.0 400 Bad Request: no\r\n");

@@ -15,7 +15,7 @@ build_packages=(
 
 # What the tests use besides: clients and tools that nobody here wrote.
 test_packages=(
-  curl openssl python3 python3-etcd3 python3-etcd3gw python3-hpack python3-protobuf
+  curl openssl python3 python3-etcd python3-etcd3 python3-etcd3gw python3-hpack python3-protobuf
   python3-websocket sqlite3 strace
 )
 
@@ -120,7 +120,7 @@ need_patroni() {
     "${sudo[@]}" mkdir -p "$settings"
     echo 'create_main_cluster = false' | "${sudo[@]}" tee "$settings/tests.conf" >/dev/null
   fi
-  need patroni postgresql-15 python3-etcd
+  need patroni postgresql-15
   "${sudo[@]}" rm -f "$settings/tests.conf"
 }
 

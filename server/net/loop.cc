@@ -3,6 +3,7 @@
 #include <atomic>
 #include <list>
 #include <mutex>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -10,6 +11,8 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
+
+#include "server/net/poller.h"
 
 namespace quorate::net {
 namespace asio = boost::asio;
@@ -63,6 +66,8 @@ struct Ticker {
 struct Loop::State {
   asio::io_context context{1};
   asio::executor_work_guard<asio::io_context::executor_type> guard{context.get_executor()};
+  Poller poller{context};
+  std::vector<Callback<void()>> deferred;  // until after the present event
   std::vector<std::function<void()>> hooks;
   std::uint64_t events = 0;
   std::list<Ticker> tickers;
@@ -80,6 +85,15 @@ struct Loop::State {
       on_signal(signal);
       await_signal();
     });
+  }
+
+  bool await_event() { return !context.stopped() && (poller.serve_one() || context.run_one() > 0); }
+  bool poll_event() { return poller.serve_one() || context.poll_one() > 0; }
+
+  void run_deferred() {
+    while (!deferred.empty()) {
+      for (auto& work : std::exchange(deferred, {})) work();
+    }
   }
 
   void run_posted() {
@@ -118,6 +132,10 @@ void Loop::at_turn_end(std::function<void()> hook) {
   state_->hooks.push_back(std::move(hook));
 }
 
+void Loop::after_event(Callback<void()> work) {
+  state_->deferred.push_back(std::move(work));
+}
+
 std::uint64_t Loop::events() const {
   return state_->events;
 }
@@ -141,15 +159,18 @@ void Loop::on_signals(const std::vector<int>& signals, std::function<void(int)> 
 }
 
 void Loop::run() {
-  auto& context = state_->context;
-  while (context.run_one() > 0) {
+  State& state = *state_;
+  while (state.await_event()) {
     const auto end = std::chrono::steady_clock::now() + kTurnMax;
-    ++state_->events;
-    for (int i = 1; i < kHandlersPerTurn && context.poll_one() > 0; ++i) {
-      ++state_->events;
+    ++state.events;
+    state.run_deferred();
+    for (int i = 1; i < kHandlersPerTurn && state.poll_event(); ++i) {
+      ++state.events;
+      state.run_deferred();
       if (std::chrono::steady_clock::now() >= end) break;
     }
-    for (auto& hook : state_->hooks) hook();
+    for (auto& hook : state.hooks) hook();
+    state.run_deferred();
   }
 }
 
@@ -159,6 +180,10 @@ void Loop::stop() {
 
 boost::asio::io_context& Loop::context() {
   return state_->context;
+}
+
+Poller& Loop::poller() {
+  return state_->poller;
 }
 
 std::span<char> Loop::scratch() {

@@ -17,6 +17,8 @@ class io_context;
 
 namespace quorate::net {
 
+class Poller;
+
 // Home: the thread that calls run(); post() and stop() may be called from any.
 class Loop final : public Executor {
  public:
@@ -28,6 +30,10 @@ class Loop final : public Executor {
   // Called in the order added at the end of every turn. A hook that makes more work ready (by
   // posting) is served by the next turn.
   void at_turn_end(std::function<void()> hook);
+
+  // Runs `work` once the present event is handled, before the next one. Called by a hook, it runs
+  // after the last hook. Home only.
+  void after_event(Callback<void()> work);
 
   // How many events there were so far: a socket that is ready, a timer, posted work. Home only.
   [[nodiscard]] std::uint64_t events() const;
@@ -50,6 +56,7 @@ class Loop final : public Executor {
   void stop();
 
   [[nodiscard]] boost::asio::io_context& context();
+  [[nodiscard]] Poller& poller();
   // Room for one read of any connection; its content ends with the handler that filled it.
   [[nodiscard]] std::span<char> scratch();
 

@@ -21,6 +21,7 @@ net_lib = static_library(
   'parcel.cc',
   'parcel_post.cc',
   'plain_wire.cc',
+  'poller.cc',
   'port.cc',
   'relay_back.cc',
   'relay_front.cc',

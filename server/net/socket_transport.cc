@@ -1,12 +1,13 @@
 #include "server/net/socket_transport.h"
 
+#include <cerrno>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <utility>
 
-#include <boost/asio/buffer.hpp>
-
 #include "server/net/loop.h"
+#include "server/net/poller.h"
 
 namespace quorate::net {
 namespace {
@@ -18,23 +19,24 @@ using Stop = Wire::Stop;
 constexpr std::size_t kDiscardedBytesMax = std::size_t{16} << 20;
 
 // What the handlers share with the transport: they may run once more after it is gone.
-class SocketLine : public std::enable_shared_from_this<SocketLine> {
+class SocketLine final : public std::enable_shared_from_this<SocketLine>, PolledSocket::User {
  public:
   SocketLine(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop)
-      : socket_{std::move(socket)}, wire_{std::move(wire)}, loop_{loop} {}
+      : socket_{loop.poller(), socket.release(), *this}, wire_{std::move(wire)}, loop_{loop} {}
 
   void set_user(TransportUser* user) { user_ = user; }
 
   void open() {
     const Wire::Outcome done = wire_->open();
-    if (is_temporary(done.stop)) return await(done.stop, &SocketLine::open);
+    if (is_temporary(done.stop)) return await(input_wait_, done.stop);
     if (done.stop != Stop::nothing) return closed(done.error);
+    is_opened_ = true;
     if (auto name = wire_->client_name()) user_->on_secured(*std::move(name));
     read_later();
   }
 
   std::size_t write(std::string_view bytes) {
-    if (is_blocked_ || is_closing_ || !socket_.is_open()) return 0;
+    if (output_wait_ != 0 || is_closing_ || !socket_.is_open()) return 0;
     const Wire::Outcome done = wire_->write(bytes);
     if (is_temporary(done.stop)) await_room(done.stop);
     if (done.stop == Stop::failure) fail_later(done.error);
@@ -57,20 +59,33 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
   }
   [[nodiscard]] bool is_closing() const { return is_closing_ && socket_.is_open(); }
 
-  void close() {
-    error_code ignored;
-    socket_.close(ignored);
-  }
+  void close() { socket_.close(); }
 
  private:
   static bool is_temporary(Stop stop) { return stop == Stop::no_input || stop == Stop::no_room; }
 
-  void await(Stop stop, void (SocketLine::*then)()) {
-    const auto what = stop == Stop::no_room ? StreamSocket::wait_write : StreamSocket::wait_read;
-    socket_.async_wait(what, [self = shared_from_this(), then](error_code error) {
-      if (self->user_ == nullptr || !self->socket_.is_open()) return;
-      error ? self->closed(error) : ((*self).*then)();
-    });
+  [[nodiscard]] bool is_used() const { return user_ != nullptr && socket_.is_open(); }
+
+  void await(Readiness& wait, Stop stop) {
+    wait = stop == Stop::no_room ? kWritable : kReadable;
+    tell_poller();
+  }
+  void tell_poller() {
+    if (const error_code error = socket_.wait_for(input_wait_ | output_wait_)) fail_later(error);
+  }
+
+  // Mostly a read ends in the same wait again, and nothing changes for the poller.
+  void on_ready(Readiness ready) override {
+    const auto self = shared_from_this();
+    if ((output_wait_ & ready) != 0) {
+      output_wait_ = 0;
+      if (is_used()) room_came();
+    }
+    if ((input_wait_ & ready) != 0) {
+      input_wait_ = 0;
+      if (is_used()) is_opened_ ? read() : open();
+    }
+    tell_poller();
   }
 
   // ---- Input
@@ -80,12 +95,12 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
     if (is_reading_ || is_input_ended_) return;
     is_reading_ = true;
     loop_.post([self = shared_from_this()] {
-      if (self->user_ != nullptr && self->socket_.is_open()) self->read();
+      if (self->is_used()) self->read();
     });
   }
   void await_input(Stop stop) {
     is_reading_ = true;
-    await(stop, &SocketLine::read);
+    await(input_wait_, stop);
   }
 
   void read() {
@@ -95,7 +110,7 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
     const auto scratch = loop_.scratch();
     const Wire::Outcome got = wire_->read(scratch);
     if (got.bytes > 0) user_->on_bytes({scratch.data(), got.bytes});
-    if (user_ == nullptr || !socket_.is_open()) return;
+    if (!is_used()) return;
     if (is_temporary(got.stop)) return await_input(got.stop);
     if (got.stop == Stop::nothing) return read_later();
     if (got.stop == Stop::failure) return closed(got.error);
@@ -107,21 +122,18 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
   // it (RFC 9112 §9.6). So this reads on until the client closes too; whoever owns the transport
   // bounds the wait.
   void discard() {
-    error_code error;
     const auto scratch = loop_.scratch();
-    discarded_ += socket_.read_some(boost::asio::buffer(scratch.data(), scratch.size()), error);
-    if (error == boost::asio::error::would_block) return await_input(Stop::no_input);
-    error || discarded_ > kDiscardedBytesMax ? closed({}) : read_later();
+    const auto got = ::recv(socket_.descriptor(), scratch.data(), scratch.size(), 0);
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return await_input(Stop::no_input);
+    if (got <= 0) return closed({});
+    discarded_ += static_cast<std::size_t>(got);
+    discarded_ > kDiscardedBytesMax ? closed({}) : read_later();
   }
 
   // ---- Output
 
-  void await_room(Stop stop) {
-    is_blocked_ = true;
-    await(stop, &SocketLine::room_came);
-  }
+  void await_room(Stop stop) { await(output_wait_, stop); }
   void room_came() {
-    is_blocked_ = false;
     if (is_closing_) return end_output();
     const Wire::Outcome done = wire_->write({});
     if (is_temporary(done.stop)) return await_room(done.stop);
@@ -132,14 +144,13 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
     const Wire::Outcome done = wire_->say_goodbye();
     if (is_temporary(done.stop)) return await_room(done.stop);
     const bool is_waiting = !is_input_ended_ && (client_may_send_ || is_output_under_way());
-    error_code error;
-    socket_.shutdown(StreamSocket::shutdown_send, error);
-    if (done.stop != Stop::nothing || error || !is_waiting) closed({});
+    const bool is_shut = ::shutdown(socket_.descriptor(), SHUT_WR) == 0;
+    if (done.stop != Stop::nothing || !is_shut || !is_waiting) closed({});
   }
 
   [[nodiscard]] bool is_output_under_way() {
     int bytes = 0;
-    return ::ioctl(socket_.native_handle(), SIOCOUTQ, &bytes) == 0 && bytes > 0;
+    return ::ioctl(socket_.descriptor(), SIOCOUTQ, &bytes) == 0 && bytes > 0;
   }
 
   // ---- The end
@@ -156,14 +167,17 @@ class SocketLine : public std::enable_shared_from_this<SocketLine> {
     std::exchange(user_, nullptr)->on_closed(error ? error.message() : std::string{});
   }
 
-  StreamSocket socket_;
+  PolledSocket socket_;
   std::unique_ptr<Wire> wire_;
   Loop& loop_;
   TransportUser* user_ = nullptr;  // null while nothing may be reported
-  bool is_reading_ = false;        // read() will be called
+  // With TLS, either direction may wait for the other.
+  Readiness input_wait_ = 0;   // then open() or read() goes on
+  Readiness output_wait_ = 0;  // then room_came() is called
+  bool is_opened_ = false;     // the wire
+  bool is_reading_ = false;    // read() will be called
   bool is_paused_ = false;
   bool is_input_ended_ = false;
-  bool is_blocked_ = false;  // room_came() will be called
   bool is_failing_ = false;
   bool is_closing_ = false;       // what still comes is of no interest
   bool client_may_send_ = false;  // while this closes

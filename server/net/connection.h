@@ -32,6 +32,8 @@ class ConnectionOwner {
   virtual void finished(Connection& connection) = 0;
   // flush() of the session is to be called at the end of this turn.
   virtual void will_flush(Session& session) = 0;
+  // As SessionOwner::has_answer.
+  virtual void has_answer(Session& session) = 0;
 };
 
 // Everything the connections of a port share. Outlives them.
@@ -67,6 +69,7 @@ class Connection final : public TransportUser, public SessionOwner {
 
   // ---- SessionOwner
   void will_flush(Session& session) override { owner_.will_flush(session); }
+  void has_answer(Session& session) override { owner_.has_answer(session); }
   void finished(Session& session) override;
 
  private:

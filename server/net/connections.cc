@@ -5,6 +5,14 @@
 #include "server/net/loop.h"
 
 namespace quorate::net {
+namespace {
+
+// A batch of the log answers many clients. If each answer left at once, the system's code would
+// push ours out of the processor's caches each time. If all left at the end, no client could work
+// meanwhile.
+constexpr std::size_t kAnswersPerGroup = 8;
+
+}  // namespace
 
 Connections::Connections(PortContext context, std::function<void()> ended)
     : context_{std::move(context)}, ended_{std::move(ended)} {}
@@ -25,7 +33,19 @@ void Connections::flush() {
   std::vector<Session*> sessions;
   sessions.swap(dirty_);
   for (Session* session : sessions) session->flush();
+  send_answers();  // while all their sessions exist
   if (!dirty_.empty() || !over_.empty()) context_.loop.post([] {});
+}
+
+void Connections::has_answer(Session& session) {
+  if (answered_.empty()) context_.loop.after_event([this] { send_answers(); });
+  answered_.push_back(&session);
+  if (answered_.size() == kAnswersPerGroup) send_answers();
+}
+
+void Connections::send_answers() {
+  for (Session* session : answered_) session->send_answer();
+  answered_.clear();
 }
 
 void Connections::drain() {
@@ -39,6 +59,7 @@ void Connections::close() {
   connections.clear();
   over_.clear();
   dirty_.clear();
+  answered_.clear();
 }
 
 void Connections::finished(Connection& connection) {

@@ -32,13 +32,17 @@ class Connections final : public ConnectionOwner {
   // ---- ConnectionOwner
   void finished(Connection& connection) override;
   void will_flush(Session& session) override { dirty_.push_back(&session); }
+  void has_answer(Session& session) override;
 
  private:
+  void send_answers();
+
   PortContext context_;
   std::function<void()> ended_;
   boost::unordered_flat_map<Connection*, std::unique_ptr<Connection>> connections_;
   std::vector<std::unique_ptr<Connection>> over_;  // destroyed at the end of the turn
   std::vector<Session*> dirty_;
+  std::vector<Session*> answered_;  // their answers leave with the next group
 };
 
 }  // namespace quorate::net

@@ -105,6 +105,10 @@ class Http1Session final : public Session, public Http1Events {
     if (closes_ && output_.is_empty()) end();
   }
 
+  void send_answer() override {
+    if (!is_over_) send_output();
+  }
+
   void drain() override {
     is_draining_ = true;
     if (exchange_ == nullptr) closes_ = true;
@@ -187,9 +191,8 @@ class Http1Session final : public Session, public Http1Events {
     if (!parser_.is_done()) arm(limits_.header_timeout);
     mark_dirty(owner_);
     if (is_parsing_) return;
-    // One client reads its answer while others get theirs. Requests that came ahead are answered
-    // together.
-    if (input_.empty()) send_output();
+    // Requests that came ahead are answered together.
+    if (input_.empty()) owner_.has_answer(*this);
     take_next();
     consume_input();
   }

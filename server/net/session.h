@@ -15,6 +15,9 @@ class SessionOwner {
   virtual ~SessionOwner() = default;
   // There is output: flush() is called once at the end of this turn.
   virtual void will_flush(Session& session) = 0;
+  // An answer is complete, and its client waits for nothing else: send_answer() may be called
+  // before the turn ends, even inside this call.
+  virtual void has_answer(Session& /*session*/) {}
   // The session is over; it is destroyed soon, not inside this call.
   virtual void finished(Session& session) = 0;
 };
@@ -23,6 +26,8 @@ class Session : public TransportUser {
  public:
   // Sends what the turn produced.
   virtual void flush() = 0;
+  // Sends what waits, and calls nothing but the transport.
+  virtual void send_answer() {}
   // The server stops: no new requests, and the connection ends when the running ones have.
   virtual void drain() = 0;
   void mark_dirty(SessionOwner& owner) {

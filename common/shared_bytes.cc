@@ -21,7 +21,6 @@ SharedBytes::SharedBytes(std::string_view bytes) : block_{allocate(bytes.size())
 }
 
 void SharedBytes::release() noexcept {
-  if (block_ == nullptr) return;
   if (block_->owners.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
   block_->~Block();
   ::operator delete(block_);

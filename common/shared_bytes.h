@@ -30,7 +30,9 @@ class SharedBytes {
     std::swap(block_, other.block_);
     return *this;
   }
-  ~SharedBytes() { release(); }
+  ~SharedBytes() {
+    if (block_ != nullptr) release();
+  }
 
   [[nodiscard]] std::string_view view() const {
     return block_ == nullptr ? std::string_view{} : std::string_view{block_->data(), block_->size};

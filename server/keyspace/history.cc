@@ -19,13 +19,18 @@ std::size_t bytes_of(const Event& event) {
 
 void History::add(EventPtr event) {
   ENSURE(event->index() == next_);
-  bytes_ += bytes_of(*event);
-  slots_.push_back({std::move(event), {}});
+  const std::size_t bytes = bytes_of(*event);
+  bytes_ += bytes;
+  slots_.push_back({std::move(event), {}, bytes});
   next_ = next_.next();
   while (slots_.size() > kEventsMax || (bytes_ > kBytesMax && slots_.size() > 1)) {
-    bytes_ -= bytes_of(*slots_.front().event);
+    bytes_ -= slots_.front().bytes;
     slots_.pop_front();
   }
+  // The oldest event goes next, and has long left the processor's caches.
+  const Event& oldest = *slots_.front().event;
+  __builtin_prefetch(&oldest);
+  __builtin_prefetch(&oldest.previous);
 }
 
 void History::reset(EventIndex last) {

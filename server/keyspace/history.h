@@ -33,7 +33,8 @@ class History {
  private:
   struct Slot {
     EventPtr event;
-    SharedBytes text;  // empty until somebody is told
+    SharedBytes text;   // empty until somebody is told
+    std::size_t bytes;  // of the key and the values
   };
   [[nodiscard]] const Slot& slot(EventIndex index) const {
     return slots_[index.value() - begin().value()];

@@ -44,6 +44,12 @@ Answer<const Node*> Keyspace::get(std::string_view key) {
   return *node;
 }
 
+const Node* Keyspace::look_up(std::string_view path) {
+  const Node* node = tree_.find(path);
+  statistics_.add(node != nullptr ? Counter::gets_success : Counter::gets_fail);
+  return node;
+}
+
 Answer<std::unique_ptr<Watch>> Keyspace::watch(const WatchRequest& request, WatchPort& port) {
   return watchers_.add(request, port);
 }

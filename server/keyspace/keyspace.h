@@ -43,6 +43,8 @@ class Keyspace {
 
   // As this member knows it; it counts in the statistics. append_get_event() writes the answer.
   Answer<const Node*> get(std::string_view key);
+  // The same for a clean path, without the reason of a failure: then null.
+  const Node* look_up(std::string_view path);
   Answer<std::unique_ptr<Watch>> watch(const WatchRequest& request, WatchPort& port);
 
   // For the leader: the time to propose in an `expire` command, if something has ended by `now`.

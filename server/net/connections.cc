@@ -10,7 +10,7 @@ namespace {
 // A batch of the log answers many clients. If each answer left at once, the system's code would
 // push ours out of the processor's caches each time. If all left at the end, no client could work
 // meanwhile.
-constexpr std::size_t kAnswersPerGroup = 8;
+constexpr std::size_t kAnswersPerGroup = 16;
 
 }  // namespace
 

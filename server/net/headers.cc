@@ -15,28 +15,8 @@ void Headers::add(std::string_view name, std::string_view value) {
 void Headers::add_lowered(std::string_view name, std::string_view value) {
   add(name, value);
   for (char& c : std::span{bytes_}.subspan(spans_.back().at, name.size())) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    c = static_cast<char>(c + (c >= 'A' && c <= 'Z' ? 'a' - 'A' : 0));  // without a branch
   }
-}
-
-const Headers::Span* Headers::locate(std::string_view name) const {
-  for (const Span& span : spans_) {
-    if (span.name_size == name.size() &&
-        std::string_view{bytes_}.substr(span.at, span.name_size) == name) {
-      return &span;
-    }
-  }
-  return nullptr;
-}
-
-std::string_view Headers::find(std::string_view name) const {
-  const Span* span = locate(name);
-  if (span == nullptr) return {};
-  return std::string_view{bytes_}.substr(span->at + span->name_size, span->value_size);
-}
-
-bool Headers::has(std::string_view name) const {
-  return locate(name) != nullptr;
 }
 
 Headers::Field Headers::operator[](std::size_t index) const {

@@ -16,8 +16,12 @@ class Headers {
   void add(std::string_view name, std::string_view value);
   void add_lowered(std::string_view name, std::string_view value);  // a name in any case
   // The first value of that name; empty when there is none.
-  [[nodiscard]] std::string_view find(std::string_view name) const;
-  [[nodiscard]] bool has(std::string_view name) const;
+  [[nodiscard]] std::string_view find(std::string_view name) const {
+    const Span* span = locate(name);
+    if (span == nullptr) return {};
+    return {bytes_.data() + span->at + span->name_size, span->value_size};
+  }
+  [[nodiscard]] bool has(std::string_view name) const { return locate(name) != nullptr; }
   void clear();
 
   struct Field {
@@ -34,7 +38,13 @@ class Headers {
     std::uint32_t name_size;
     std::uint32_t value_size;
   };
-  [[nodiscard]] const Span* locate(std::string_view name) const;
+  // Inline: a constant name is then compared without a call.
+  [[nodiscard]] const Span* locate(std::string_view name) const {
+    for (const Span& span : spans_) {
+      if (std::string_view{bytes_.data() + span.at, span.name_size} == name) return &span;
+    }
+    return nullptr;
+  }
 
   std::string bytes_;
   boost::container::small_vector<Span, 2> spans_;  // an answer has two trailers

@@ -47,6 +47,7 @@ replica_lib = static_library(
   'translate.cc',
   'txn_ptr.cc',
   'watch_history.cc',
+  cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [
     common_dep, message_dep, proto_dep, raft_dep, mvcc_dep, keyspace_dep, auth_dep, lease_dep,

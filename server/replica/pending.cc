@@ -35,7 +35,8 @@ std::optional<PendingCommands::Entry> PendingCommands::take(RequestId id) {
 }
 
 std::optional<PendingCommands::Entry> PendingCommands::take(Waiting& waiting) {
-  std::optional<Entry> entry = std::exchange(waiting.entry, {});
+  std::optional<Entry> entry = std::move(waiting.entry);
+  waiting.entry.reset();
   --size_;
   while (!waiting_.empty() && !waiting_.front().entry) waiting_.pop_front();
   return entry;

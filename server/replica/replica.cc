@@ -198,10 +198,11 @@ void Replica::propose(auth::Identity who, Request request, std::string_view wire
 
 void Replica::propose(keyspace::Command request, KeyspaceDone done) {
   home_.check();
-  const std::uint64_t cost = space_cost(request, machine_.keyspace().tree());
+  const std::uint64_t cost = space_cost(request);
+  const auto grows = [&] { return !fits_in_place(request, machine_.keyspace().tree()); };
   Status admitted = is_stopped_ ? Status{stopped()} : has_room();
-  if (admitted && !quota_.take_disk_room(cost)) admitted = no_disk_room();
-  if (admitted && !quota_.has_space_for(cost)) admitted = no_space();
+  if (admitted && !quota_.take_disk_room(cost) && grows()) admitted = no_disk_room();
+  if (admitted && !quota_.has_space_for(cost) && grows()) admitted = no_space();
   if (!admitted) return done(admitted.error());
   request.id = ids_.next();
   if (request.operation != keyspace::Operation::expire) request.time = clock_.wall();

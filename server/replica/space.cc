@@ -51,7 +51,7 @@ std::uint64_t space_cost(const Request& request) {
   return std::holds_alternative<LeaseGrantRequest>(request) ? kLeaseBytes : 0;
 }
 
-std::uint64_t space_cost(const keyspace::Command& request, const keyspace::Tree& tree) {
+std::uint64_t space_cost(const keyspace::Command& request) {
   using keyspace::Operation;
   switch (request.operation) {
     case Operation::remove:
@@ -62,11 +62,15 @@ std::uint64_t space_cost(const keyspace::Command& request, const keyspace::Tree&
     case Operation::create_in_order:
       break;
     default:
-      const keyspace::Node* node = tree.find(keyspace::clean_path(request.key));
-      const bool is_there = node != nullptr && request.value.size() <= node->value.size();
-      if (request.is_refresh || is_there) return 0;
+      if (request.is_refresh) return 0;
   }
   return kPutBytes + request.key.size() + request.value.size();
+}
+
+bool fits_in_place(const keyspace::Command& request, const keyspace::Tree& tree) {
+  if (request.operation == keyspace::Operation::create_in_order) return false;
+  const keyspace::Node* node = tree.find(keyspace::clean_path(request.key));
+  return node != nullptr && request.value.size() <= node->value.size();
 }
 
 // Members of 3.5 and older let puts of inner transactions pass here, so the others beside them must

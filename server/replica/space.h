@@ -12,10 +12,11 @@ namespace quorate::replica {
 // dearer branch puts, in transactions within it too.
 [[nodiscard]] std::uint64_t space_cost(const Request& request);
 
-// The same for a request of version 2. Nothing if its node is there and does not grow: who holds a
-// lock can go on to renew it.
-[[nodiscard]] std::uint64_t space_cost(const keyspace::Command& request,
-                                       const keyspace::Tree& tree);
+// The same for a request of version 2, at most.
+[[nodiscard]] std::uint64_t space_cost(const keyspace::Command& request);
+// True if the request changes a node that exists, and does not make it larger. A full store still
+// takes it, so that a client can renew its lock.
+[[nodiscard]] bool fits_in_place(const keyspace::Command& request, const keyspace::Tree& tree);
 
 // What no member applies while there is an alarm about space.
 [[nodiscard]] bool needs_space(const Request& request);

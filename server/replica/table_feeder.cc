@@ -12,6 +12,11 @@ constexpr std::size_t kRowsPerWrite = 2000;
 constexpr std::size_t kBytesPerWrite = std::size_t{4} << 20;
 // So long it may take until the file says that entries without an effect were applied.
 constexpr std::uint64_t kTicksPerQuietWrite = 50;
+// A transaction rewrites up to a thousand events of version 2, and each changed node once, however
+// often it changed. No request reads those from the file. So a tree with this much of changes is
+// written less often.
+constexpr std::size_t kBusyTreeBytes = std::size_t{64} << 10;
+constexpr std::uint64_t kTicksPerBusyTreeWrite = 10;
 // Of the log, kept in memory for followers that lag, beside the limit on its entries.
 constexpr std::size_t kCatchupBytesMax = std::size_t{64} << 20;
 
@@ -42,7 +47,11 @@ void TableFeeder::end_turn() {
   const bool is_long = batch.log_bytes >= kBytesPerWrite ||
                        (batch.log_bytes > 0 && now - written_tick_ >= kTicksPerQuietWrite);
   if (!machine.has_changes() && !is_long) return;
-  const bool is_due = is_long || written_tick_ != now || batch.rows.size() >= kRowsPerWrite ||
+  const bool is_only_busy_tree =
+      batch.is_empty() && machine.keyspace().changed_bytes() >= kBusyTreeBytes;
+  const std::uint64_t pause = is_only_busy_tree ? kTicksPerBusyTreeWrite : 1;
+  const bool is_due = is_long || now - written_tick_ >= pause ||
+                      batch.rows.size() >= kRowsPerWrite ||
                       core_.machine.table().cache().unflushed_bytes() >= kBytesPerWrite;
   if (!is_due) return;
   write([] {});

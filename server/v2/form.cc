@@ -115,7 +115,6 @@ void Form::add(std::string_view text) {
 }
 
 Result<std::string> media_type(std::string_view content_type) {
-  if (content_type == kFormType) return std::string{kFormType};  // what nearly all clients send
   const auto end = std::min(content_type.find(';'), content_type.size());
   std::string type{trim(content_type.substr(0, end))};
   for (char& c : type) {

@@ -28,6 +28,17 @@ bool may_have_form(std::string_view method) {
   return method == "PUT" || method == "POST";
 }
 
+// An error if the content type cannot be read.
+Result<bool> has_form(const net::RequestHead& head) {
+  if (!may_have_form(head.method)) return false;
+  const std::string_view content_type = head.headers->find("content-type");
+  if (content_type.empty()) return false;
+  if (content_type == kFormType) return true;  // as nearly all clients write it
+  const auto type = media_type(content_type);
+  if (!type) return type.error();
+  return *type == kFormType;
+}
+
 class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
  public:
   KeyCall(Context& context, const net::RequestHead& head, std::string_view path,
@@ -36,7 +47,7 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
         method_{head.method},
         path_{path},
         query_{head.query},
-        content_type_{head.headers->find("content-type")},
+        has_form_{has_form(head)},
         credentials_{head} {}
 
   void on_writable() override {
@@ -48,8 +59,7 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
   using Ptr = boost::intrusive_ptr<KeyCall>;
 
   void serve(Body body) override {
-    auto request =
-        parse_key_request(method_, path_, form_of(std::move(body)), context().clock.wall());
+    auto request = parse_key_request(method_, path_, form_of(body), context().clock.wall());
     if (!request) return respond(context(), exchange(), request.error());
     request_ = *std::move(request);
     if (!keyspace::Access{context().keyspace()}.is_enabled()) return carry_out();
@@ -61,16 +71,13 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
   }
 
   // Go reads the body first. What is no form is passed over.
-  [[nodiscard]] Form form_of(Body body) const {
+  [[nodiscard]] Form form_of(const Body& body) const {
     Form form;
-    if (may_have_form(method_) && !content_type_.empty()) {
-      const auto type = media_type(content_type_);
-      if (!type) {
-        form.fail(type.error().message);
-      } else if (*type == kFormType) {
-        if (body.is_too_large) form.fail("http: POST too large");
-        form.add(body.bytes);
-      }
+    if (!has_form_) {
+      form.fail(has_form_.error().message);
+    } else if (*has_form_) {
+      if (body.is_too_large) form.fail("http: POST too large");
+      form.add(body.bytes);
     }
     form.add(query_);
     return form;
@@ -176,7 +183,7 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
   std::string method_;
   std::string path_;
   std::string query_;
-  std::string content_type_;
+  Result<bool> has_form_;
   Credentials credentials_;
   KeyRequest request_;
   std::unique_ptr<keyspace::Watch> watch_;

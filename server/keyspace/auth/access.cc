@@ -38,8 +38,8 @@ void add_root_role(UserRecord& user) {
 
 bool Access::is_enabled() {
   static const std::string kSwitch = std::string{kAuth} + "/enabled";
-  const auto node = keyspace_.get(kSwitch);
-  return node && (*node)->value.view() == "true";
+  const Node* node = keyspace_.look_up(kSwitch);
+  return node != nullptr && node->value.view() == "true";
 }
 
 std::optional<UserRecord> Access::find_user(std::string_view name) {

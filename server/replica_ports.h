@@ -21,7 +21,7 @@ class WalPort final : public replica::LogPort {
   // Told once the log on the disk begins behind a snapshot.
   using Restarted = std::function<void(const raft::SnapshotMeta&)>;
   // `is_only_member`: asked for each batch.
-  WalPort(wal::Wal& wal, metrics::Disk& metrics, const net::Loop& loop, const Clock& clock,
+  WalPort(wal::Wal& wal, metrics::Disk& metrics, net::Loop& loop, const Clock& clock,
           Restarted restarted, std::function<bool()> is_only_member)
       : wal_{wal},
         metrics_{metrics},
@@ -38,6 +38,7 @@ class WalPort final : public replica::LogPort {
       };
     }
     if (under_way_++ == 0) progressed_ = clock_.now();
+    expect_writers(batch.entries.size());
     const wal::WrittenBy by = writer_of(batch);
     wal_.append(
         std::move(batch),
@@ -69,6 +70,14 @@ class WalPort final : public replica::LogPort {
                                                                : wal::WrittenBy::log;
   }
 
+  // The clients of a large batch will soon send again. In a cluster they wait for the network
+  // too, and the pauses are too long for that.
+  void expect_writers(std::size_t count) {
+    constexpr std::size_t kLargeBatch = 16;
+    constexpr std::chrono::microseconds kAwakeForEach{8};
+    if (count >= kLargeBatch && is_only_member_()) loop_.stay_awake(count * kAwakeForEach);
+  }
+
   void count(const wal::WriteStats& stats) {
     if (stats.appends == 0) return;  // shared another batch's write
     metrics_.wal_write_duration.observe(stats.write_time);
@@ -78,7 +87,7 @@ class WalPort final : public replica::LogPort {
 
   wal::Wal& wal_;
   metrics::Disk& metrics_;
-  const net::Loop& loop_;
+  net::Loop& loop_;
   const Clock& clock_;
   Restarted restarted_;
   std::function<bool()> is_only_member_;

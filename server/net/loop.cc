@@ -1,8 +1,9 @@
 #include "server/net/loop.h"
 
-#include <atomic>
+#include <algorithm>
 #include <list>
 #include <mutex>
+#include <sched.h>
 #include <utility>
 #include <vector>
 
@@ -24,6 +25,10 @@ namespace {
 constexpr int kHandlersPerTurn = 128;
 constexpr std::chrono::milliseconds kTurnMax{2};
 
+// The loop stays awake for so long in one pause, and saves up no more than so much for later ones.
+constexpr std::chrono::nanoseconds kAwakePauseMax = std::chrono::microseconds{100};
+constexpr std::chrono::nanoseconds kAwakeTimeMax = std::chrono::milliseconds{1};
+
 // Large enough for everything a busy connection sends in one turn.
 constexpr std::size_t kScratchBytes = 256 * 1024;
 
@@ -33,6 +38,11 @@ using Steady = std::chrono::steady_clock::time_point;
 Steady newest_end(std::chrono::milliseconds time) {
   const auto now = std::chrono::steady_clock::now();
   return now - now.time_since_epoch() % time;
+}
+
+bool has_one_processor() {
+  cpu_set_t allowed;
+  return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_COUNT(&allowed) == 1;
 }
 
 struct Ticker {
@@ -69,6 +79,8 @@ struct Loop::State {
   Poller poller{context};
   std::vector<Callback<void()>> deferred;  // until after the present event
   std::vector<std::function<void()>> hooks;
+  std::chrono::nanoseconds awake_time{};       // left for pauses
+  bool may_stay_awake = !has_one_processor();  // or it would hold up the threads that it waits for
   std::uint64_t events = 0;
   std::list<Ticker> tickers;
   asio::signal_set signals{context};
@@ -87,8 +99,21 @@ struct Loop::State {
     });
   }
 
-  bool await_event() { return !context.stopped() && (poller.serve_one() || context.run_one() > 0); }
+  // These three handle one event. False if none came, or if the loop was stopped.
   bool poll_event() { return poller.serve_one() || context.poll_one() > 0; }
+  bool await_event() {
+    return !context.stopped() && (poller.serve_one() || await_awake() || context.run_one() > 0);
+  }
+  bool await_awake() {
+    if (awake_time.count() <= 0) return false;
+    Steady now = std::chrono::steady_clock::now();
+    for (const Steady end = now + std::min(awake_time, kAwakePauseMax); now < end;) {
+      if (poll_event()) return true;
+      const Steady before = std::exchange(now, std::min(std::chrono::steady_clock::now(), end));
+      awake_time -= now - before;
+    }
+    return false;
+  }
 
   void run_deferred() {
     while (!deferred.empty()) {
@@ -134,6 +159,11 @@ void Loop::at_turn_end(std::function<void()> hook) {
 
 void Loop::after_event(Callback<void()> work) {
   state_->deferred.push_back(std::move(work));
+}
+
+void Loop::stay_awake(std::chrono::nanoseconds time) {
+  if (!state_->may_stay_awake) return;
+  state_->awake_time = std::min(state_->awake_time + time, kAwakeTimeMax);
 }
 
 std::uint64_t Loop::events() const {

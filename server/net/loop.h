@@ -35,6 +35,10 @@ class Loop final : public Executor {
   // after the last hook. Home only.
   void after_event(Callback<void()> work);
 
+  // Events will come in quick succession. The loop may spend `time`, over all its next pauses,
+  // looking for them instead of sleeping: waking it costs more than a short pause. Home only.
+  void stay_awake(std::chrono::nanoseconds time);
+
   // How many events there were so far: a socket that is ready, a timer, posted work. Home only.
   [[nodiscard]] std::uint64_t events() const;
 

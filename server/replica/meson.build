@@ -4,6 +4,7 @@ replica_lib = static_library(
   'access.cc',
   'alarms.cc',
   'auto_compaction.cc',
+  'batching.cc',
   'cluster_keys.cc',
   'command.cc',
   'compaction.cc',

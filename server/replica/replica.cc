@@ -10,9 +10,6 @@
 namespace quorate::replica {
 namespace {
 
-// So many are worth a write of their own: the log need not wait for the end of the turn.
-constexpr std::size_t kProposalsPerWrite = 16;
-
 watch::Config watch_config(const Config& config) {
   watch::Config out;
   out.cluster = config.cluster;
@@ -145,13 +142,13 @@ void Replica::flush() {
   campaign_alone();
   transfers_.end_turn();
   leases_.end_turn();
-  propose_batch();
+  if (batching_.is_due()) propose_batch();
   ask_read_index();
   publication_.end_turn();
   tell_watchers();
   feeder_.end_turn();
   // Whoever was answered above may have asked for more: that gets a turn of its own, now.
-  if (!proposals_.empty() && may_propose()) later([] {});
+  if (!proposals_.empty() && may_propose() && batching_.is_due()) later([] {});
 }
 
 void Replica::table_advanced(const TableWritten& written) {
@@ -256,7 +253,7 @@ bool Replica::may_propose() const {
 
 // The disk writes these while the turn reads more requests.
 void Replica::employ_log() {
-  if (writes_under_way_ == 0 && proposals_.size() >= kProposalsPerWrite) propose_batch();
+  if (batching_.is_full(proposals_.size())) propose_batch();
 }
 
 void Replica::propose_batch() {
@@ -293,9 +290,10 @@ void Replica::ask_read_index() {
 void Replica::carry_out(raft::Actions actions) {
   if (actions.persist) {
     const raft::PersistId id = actions.persist->id;
-    ++writes_under_way_;
+    batching_.write_began();
     ports_.log.append(std::move(*actions.persist), [this, id] {
-      --writes_under_way_;
+      // In a cluster no batch waits for this disk: the other members can write it meanwhile.
+      batching_.write_ended(members().size() == 1 ? pending_.size() : 0);
       step(raft::Persisted{id});
     });
   }

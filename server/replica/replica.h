@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "common/home.h"
+#include "server/replica/batching.h"
 #include "server/replica/compaction_hashes.h"
 #include "server/replica/comparison.h"
 #include "server/replica/core.h"
@@ -196,9 +197,9 @@ class Replica final : private Consensus {
   Core core_;
 
   PendingCommands pending_;
-  std::vector<raft::Proposal> proposals_;  // of this turn, or waiting for a leader
+  std::vector<raft::Proposal> proposals_;  // the next batch, or all that wait for a leader
   std::size_t proposed_bytes_ = 0;
-  std::size_t writes_under_way_ = 0;  // of the log
+  Batching batching_;
 
   ReadIndexQueue reads_;
   ReadPins pins_;

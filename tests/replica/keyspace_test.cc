@@ -101,6 +101,25 @@ TEST_CASE("after a crash every answered write is there, however far the file had
   }
 }
 
+TEST_CASE("a few changes go to the file with the next tick, and a flood of them after ten") {
+  HandMember member;
+  member.run();
+  const auto ticks_until_written = [&](int sets) {
+    member.replica->when_written([] {});
+    const std::size_t writes = member.table.writes.size();
+    for (int i = 0; i < sets; ++i) member.replica->propose(set("/1/a", "x"), [](const auto&) {});
+    int ticks = 0;
+    for (; member.table.writes.size() == writes && ticks < 100; ++ticks) {
+      for (member.flush(); !member.log.waiting.empty(); member.flush()) member.log.sync_one();
+      member.tick();
+      member.flush();
+    }
+    return ticks;
+  };
+  CHECK(ticks_until_written(3) == 1);
+  CHECK(ticks_until_written(2000) == 10);
+}
+
 TEST_CASE("a full table takes no new nodes, but removals and new TTLs") {
   HandMember::Options options = HandMember{}.options;
   options.config.quota_bytes = 2000;
@@ -110,6 +129,7 @@ TEST_CASE("a full table takes no new nodes, but removals and new TTLs") {
   CHECK(answer_to(member, set("/1/large", std::string(2000, 'x'))) ==
         "etcdserver: mvcc: database space exceeded");
   member.replica->set_table_size({2000, 2000});
+  CHECK(answer_to(member, set("/1/lock", "longer")) == "etcdserver: mvcc: database space exceeded");
   CHECK(answer_to(member, set("/1/new", "x")) == "etcdserver: mvcc: database space exceeded");
   CHECK(answer_to(member, set("/1/lock", "me")) == "set /1/lock@5");
   CHECK(answer_to(member, {.operation = Operation::remove, .key = "/1/lock"}) ==

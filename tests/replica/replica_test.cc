@@ -130,6 +130,37 @@ TEST_CASE("a log with nothing to do gets 16 commands at once, and the rest at th
   CHECK(answers[45]->revision() == 47);
 }
 
+TEST_CASE("many writers are served in halves, and a smaller batch waits only for a busy log") {
+  HandMember member;
+  member.run();
+  const auto put = [&](int count) {
+    for (int i = 0; i < count; ++i) member.put("k", "v");
+  };
+  put(60);
+  member.run();
+  put(29);
+  CHECK(member.log.waiting.empty());
+  put(1);
+  CHECK(member.log.waiting.size() == 1);
+  const AnswerPtr late = member.put("k", "v");
+  member.flush();
+  CHECK(member.log.waiting.size() == 1);
+  CHECK(member.tasks.waiting.empty());  // the loop may sleep
+  member.log.sync_one();
+  member.flush();
+  REQUIRE(member.log.waiting.size() == 1);
+  member.log.sync_one();
+  CHECK(late->is_there());
+
+  // The crowd is forgotten.
+  for (int i = 0; i < 64; ++i) {
+    put(1);
+    member.run();
+  }
+  put(16);
+  CHECK(member.log.waiting.size() == 1);
+}
+
 TEST_CASE("a command whose time is up is answered once; it may still be applied") {
   HandMember member;
   member.options.config.request_timeout_ticks = 3;

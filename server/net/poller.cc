@@ -6,6 +6,9 @@
 #include <unistd.h>
 #include <utility>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+
 #include "common/ensure.h"
 
 namespace quorate::net {
@@ -19,17 +22,24 @@ int make_epoll_set() {
 
 }  // namespace
 
-Poller::Poller(boost::asio::io_context& context) : set_{context, make_epoll_set()} {
+struct Poller::EpollSet : boost::asio::posix::stream_descriptor {
+  using basic_stream_descriptor::basic_stream_descriptor;
+};
+
+Poller::Poller(boost::asio::io_context& context)
+    : set_{std::make_unique<EpollSet>(context, make_epoll_set())} {
   await_events();
 }
 
+Poller::~Poller() = default;
+
 void Poller::await_events() {
-  set_.async_wait(decltype(set_)::wait_read, [this](boost::system::error_code error) {
+  set_->async_wait(EpollSet::wait_read, [this](boost::system::error_code error) {
     if (error == boost::asio::error::operation_aborted) return;  // the poller is gone
     ENSURE(!error);
     // If more sockets are ready than fit, the next call begins with the others (epoll_wait(2)).
     const int count =
-        ::epoll_wait(set_.native_handle(), events_.data(), static_cast<int>(events_.size()), 0);
+        ::epoll_wait(set_->native_handle(), events_.data(), static_cast<int>(events_.size()), 0);
     ENSURE(count >= 0 || errno == EINTR);
     unserved_ = std::span{events_}.first(static_cast<std::size_t>(std::max(count, 0)));
     serve_one();
@@ -58,7 +68,7 @@ boost::system::error_code PolledSocket::wait_for(Readiness wanted) {
   if (wanted == wanted_ || !is_open()) return {};
   const int operation = wanted == 0 ? EPOLL_CTL_DEL : wanted_ == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
   epoll_event event{.events = wanted, .data = {.ptr = this}};
-  if (::epoll_ctl(poller_.set_.native_handle(), operation, socket_, &event) != 0) {
+  if (::epoll_ctl(poller_.set_->native_handle(), operation, socket_, &event) != 0) {
     return {errno, boost::system::system_category()};
   }
   wanted_ = wanted;

@@ -7,11 +7,15 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <sys/epoll.h>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/system/error_code.hpp>
+
+namespace boost::asio {
+class io_context;
+}
 
 namespace quorate::net {
 
@@ -24,6 +28,7 @@ inline constexpr Readiness kWritable = EPOLLOUT;
 class Poller {
  public:
   explicit Poller(boost::asio::io_context& context);
+  ~Poller();
   Poller(const Poller&) = delete;
   Poller& operator=(const Poller&) = delete;
 
@@ -33,10 +38,11 @@ class Poller {
 
  private:
   friend class PolledSocket;
+  struct EpollSet;
 
   void await_events();
 
-  boost::asio::posix::stream_descriptor set_;
+  std::unique_ptr<EpollSet> set_;
   std::array<epoll_event, 64> events_{};
   std::span<epoll_event> unserved_;  // of events_
 };

@@ -25,8 +25,9 @@ constexpr std::size_t kGroupBytesMax = std::size_t{4} << 20;
 // Seconds with few bytes written after which a log counts as quiet.
 constexpr int kQuietTicks = 5;
 // A log that has shrunk must fill new files with zeros when it grows again, and clients wait for
-// that. So it does not shrink in every pause between bursts of writes.
-constexpr int kTicksBetweenShrinks = 30;
+// that. If writes come back within so many seconds, they come in bursts: the log then keeps its
+// files until a pause is that long.
+constexpr int kBurstPauseTicksMax = 30;
 
 // A caller does not write itself for a while after a write took longer: whoever else needs its
 // thread would wait too.
@@ -71,7 +72,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   bool is_out_of_room = false;      // on the disk: what waits is tried again with the next tick
   std::uint64_t bytes_written = 0;  // since the last tick
   int quiet_ticks = 0;
-  int ticks_until_shrink = 0;  // at the earliest
+  bool expects_burst = false;
   Clock::Steady cautious_until;
   // Read by the home.
   std::atomic<std::uint64_t> disk_bytes{0};
@@ -189,10 +190,10 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     if (is_out_of_room && !std::exchange(flush_is_posted, true)) post<&State::flush>();
     const bool is_quiet = std::exchange(bytes_written, 0) < options.segment_bytes_first / 10;
     quiet_ticks = is_quiet ? quiet_ticks + 1 : 0;
-    if (ticks_until_shrink > 0) --ticks_until_shrink;
-    if (quiet_ticks < kQuietTicks || ticks_until_shrink > 0 || !writer->has_room_to_give()) return;
+    if (quiet_ticks >= kBurstPauseTicksMax) expects_burst = false;
+    if (quiet_ticks < kQuietTicks || expects_burst || !writer->has_room_to_give()) return;
     if (auto shrunk = writer->shrink(); !shrunk) return fail(shrunk.error());
-    if (!writer->has_room_to_give()) ticks_until_shrink = kTicksBetweenShrinks;
+    expects_burst = !writer->has_room_to_give();
     disk_bytes = writer->disk_bytes();
     recycle_what_is_useless();
   }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <vector>
 
+#include <boost/asio/io_context.hpp>
 #include <doctest/doctest.h>
 
 namespace quorate::net {

@@ -202,14 +202,14 @@ TEST_CASE("a log that is quiet again gives back what a busy time took") {
   CHECK(indexes(contents) == std::vector<std::uint64_t>{last + 1});
 }
 
-TEST_CASE("a log that has just shrunk keeps its files between bursts, for 30 seconds") {
+TEST_CASE("a log that has shrunk in vain keeps its files until a pause takes 30 seconds") {
   LogHost host;
   host.options.segment_bytes_max = 1024 * 1024;
   host.options.segment_bytes_first = 8 * 1024;
   auto wal = host.create();
   std::uint64_t last = 0;
   const auto burst = [&] {
-    while (host.segments().back().bytes < 512 * 1024) {
+    for (int i = 0; i < 200; ++i) {
       host.append(*wal, entries({entry(1, ++last, std::string(3000, 'f'))}));
     }
     wal->release(Index{last});
@@ -223,7 +223,9 @@ TEST_CASE("a log that has just shrunk keeps its files between bursts, for 30 sec
   };
   burst();
   CHECK(bytes_after(10) <= 64 * 1024);
-  burst();
-  CHECK(bytes_after(10) >= 512 * 1024);
-  CHECK(bytes_after(20) <= 64 * 1024);
+  for (int i = 0; i < 3; ++i) {
+    burst();
+    CHECK(bytes_after(25) >= 512 * 1024);
+  }
+  CHECK(bytes_after(10) <= 64 * 1024);
 }

@@ -16,6 +16,14 @@ project(
 )
 
 cpp = meson.get_compiler('cpp')
+
+# With link-time optimisation, g++ 12 has built a server that wrote no records into its log.
+foreach flag : get_option('cpp_args') + (get_option('b_lto') ? ['-flto'] : [])
+  if flag.startswith('-flto')
+    error('Link-time optimisation can damage the log. Build without b_lto and -flto.')
+  endif
+endforeach
+
 add_project_arguments(
   cpp.get_supported_arguments(
     '-Wshadow', '-Wnon-virtual-dtor', '-Wextra-semi', '-Wold-style-cast', '-Wcast-align',

@@ -74,7 +74,7 @@ class WalPort final : public replica::LogPort {
   // too, and the pauses are too long for that.
   void expect_writers(std::size_t count) {
     constexpr std::size_t kLargeBatch = 16;
-    constexpr std::chrono::microseconds kAwakeForEach{8};
+    constexpr std::chrono::microseconds kAwakeForEach{24};
     if (count >= kLargeBatch && is_only_member_()) loop_.stay_awake(count * kAwakeForEach);
   }
 

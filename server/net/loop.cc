@@ -13,6 +13,7 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "server/net/awake_budget.h"
 #include "server/net/poller.h"
 
 namespace quorate::net {
@@ -24,10 +25,6 @@ namespace {
 // not held back by an endless stream of arrivals, nor by a few that take long.
 constexpr int kHandlersPerTurn = 128;
 constexpr std::chrono::milliseconds kTurnMax{2};
-
-// The loop stays awake for so long in one pause, and saves up no more than so much for later ones.
-constexpr std::chrono::nanoseconds kAwakePauseMax = std::chrono::microseconds{100};
-constexpr std::chrono::nanoseconds kAwakeTimeMax = std::chrono::milliseconds{1};
 
 // Large enough for everything a busy connection sends in one turn.
 constexpr std::size_t kScratchBytes = 256 * 1024;
@@ -79,7 +76,7 @@ struct Loop::State {
   Poller poller{context};
   std::vector<Callback<void()>> deferred;  // until after the present event
   std::vector<std::function<void()>> hooks;
-  std::chrono::nanoseconds awake_time{};       // left for pauses
+  AwakeBudget awake;
   bool may_stay_awake = !has_one_processor();  // or it would hold up the threads that it waits for
   std::uint64_t events = 0;
   std::list<Ticker> tickers;
@@ -105,12 +102,13 @@ struct Loop::State {
     return !context.stopped() && (poller.serve_one() || await_awake() || context.run_one() > 0);
   }
   bool await_awake() {
-    if (awake_time.count() <= 0) return false;
+    if (awake.allowance().count() == 0) return false;
     Steady now = std::chrono::steady_clock::now();
-    for (const Steady end = now + std::min(awake_time, kAwakePauseMax); now < end;) {
+    for (const Steady end = now + awake.allowance(); now < end;) {
       if (poll_event()) return true;
-      const Steady before = std::exchange(now, std::min(std::chrono::steady_clock::now(), end));
-      awake_time -= now - before;
+      ::sched_yield();  // the log's thread or a client may be waiting for this processor
+      const Steady before = std::exchange(now, std::chrono::steady_clock::now());
+      awake.spend(before, now);
     }
     return false;
   }
@@ -162,8 +160,7 @@ void Loop::after_event(Callback<void()> work) {
 }
 
 void Loop::stay_awake(std::chrono::nanoseconds time) {
-  if (!state_->may_stay_awake) return;
-  state_->awake_time = std::min(state_->awake_time + time, kAwakeTimeMax);
+  if (state_->may_stay_awake) state_->awake.earn(time, std::chrono::steady_clock::now());
 }
 
 std::uint64_t Loop::events() const {

@@ -2,6 +2,8 @@ test(
   'net',
   executable(
     'net_test',
+    'awake_budget_test.cc',
+    'connections_test.cc',
     'headers_test.cc',
     'http1_head_test.cc',
     'http1_parser_test.cc',

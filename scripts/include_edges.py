@@ -28,26 +28,28 @@ FOLDERS = {
     "server/replica": "common common/json proto server/auth server/keyspace server/lease"
                       " server/membership server/mvcc server/raft server/watch",
     # Edges: disk, SQLite, sockets, texts. Few stand on others: api and v2 answer what net has read,
-    # and metrics counts it; v2 tells what peer has sent; data keeps the log and the table together.
+    # with what http has for both, and metrics counts it; v2 tells what peer has sent; data keeps
+    # the log and the table together.
     "server/api": "common common/grpc common/json proto server/auth server/concurrency"
-                  " server/lease server/membership server/metrics server/mvcc server/net"
-                  " server/replica server/watch",
+                  " server/http server/lease server/membership server/metrics server/mvcc"
+                  " server/net server/replica server/watch",
     "server/backup": "common common/boltfile server/data server/store server/wal",
     "server/config": "common server/membership",
     "server/data": "common common/boltfile proto server/keyspace server/membership server/mvcc"
                    " server/raft server/replica server/store server/wal",
+    "server/http": "common server/net",
     "server/metrics": "common proto",
     "server/net": "common",
-    "server/peer": "common common/dial common/http server/membership server/net server/raft"
-                   " server/replica",
+    "server/peer": "common common/dial common/http server/http server/membership server/net"
+                   " server/raft server/replica",
     "server/store": "common common/boltfile server/keyspace server/mvcc server/replica",
-    "server/v2": "common common/json server/api server/keyspace server/keyspace/auth"
+    "server/v2": "common common/json server/api server/http server/keyspace server/keyspace/auth"
                  " server/membership server/net server/peer server/replica",
     "server/wal": "common proto server/raft",
     # The one place that knows everybody.
     "server": "common common/dial common/http proto server/api server/auth server/backup"
-              " server/config server/data server/lease server/membership server/metrics server/net"
-              " server/peer server/replica server/store server/v2 server/wal",
+              " server/config server/data server/http server/lease server/membership server/metrics"
+              " server/net server/peer server/replica server/store server/v2 server/wal",
     # shell is at the bottom; the top puts the commands together. Only offline and v2 know parts of
     # the server: they make data directories.
     "ctl/shell": "common common/json",

@@ -6,8 +6,8 @@
 
 #include "common/worker_thread.h"
 #include "server/api/application.h"
-#include "server/api/http/metrics_pages.h"
-#include "server/api/http/peer_pages.h"
+#include "server/api/pages/metrics_pages.h"
+#include "server/api/pages/peer_pages.h"
 #include "server/api/rpc/services.h"
 #include "server/auth/password/password_checker.h"
 #include "server/auto_compactor.h"

@@ -78,8 +78,7 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   application.emplace(
       api::GrpcContext{*services, methods, metrics,
                        request_bytes_max(config.limits) + kGrpcOverheadBytes, limits.body_timeout},
-      api::HttpPolicy{config.http.cors, config.http.host_whitelist,
-                      config.http.enable_grpc_gateway},
+      http::Policy{config.http.cors, config.http.host_whitelist, config.http.enable_grpc_gateway},
       page_sources());
   peer_pages.emplace(*services, clock);
   raft_pages.emplace(peers->transport(), *peer_pages);

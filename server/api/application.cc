@@ -5,11 +5,11 @@
 
 #include "server/api/gateway/gateway_call.h"
 #include "server/api/gateway/gateway_websocket.h"
-#include "server/api/http/clean_path.h"
-#include "server/api/http/pages.h"
-#include "server/api/http/redirect.h"
-#include "server/api/http/text_page.h"
+#include "server/api/pages/pages.h"
 #include "server/api/rpc/services.h"
+#include "server/http/clean_path.h"
+#include "server/http/redirect.h"
+#include "server/http/text_page.h"
 #include "server/net/websocket.h"
 
 namespace quorate::api {
@@ -27,10 +27,9 @@ bool is_grpc(const net::RequestHead& head) {
 }
 
 net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view authority) {
-  const std::string host{host_of(authority)};
-  return open_page(
+  const std::string host{http::host_of(authority)};
+  return http::open_text_page(
       std::move(exchange), 421,
-      {{"content-type", "text/plain; charset=utf-8"}, {"x-content-type-options", "nosniff"}},
       "\netcd received your request, but the Host header was unrecognized.\n\n"
       "To fix this, choose one of the following options:\n"
       "- Enable TLS, then any HTTPS request will be allowed.\n"
@@ -50,22 +49,22 @@ net::ResponderPtr Application::open(const net::RequestHead& head, net::ExchangeP
   }
   // "OPTIONS *" asks about the server, not about a page that a script of another origin may read.
   if (head.path == "*") return open_http(head, std::move(exchange));
-  return open_http(
-      head, with_cors(std::move(exchange), policy_.allowed_origin(head.headers->find("origin"))));
+  return open_http(head, http::with_cors(std::move(exchange),
+                                         policy_.allowed_origin(head.headers->find("origin"))));
 }
 
 net::ResponderPtr Application::open_http(const net::RequestHead& head, net::ExchangePtr exchange) {
-  if (head.method == "OPTIONS") return open_page(std::move(exchange), 200, {}, {});
+  if (head.method == "OPTIONS") return http::open_page(std::move(exchange), 200, {}, {});
   if (head.method == "CONNECT") {
-    return open_text_page(std::move(exchange), 404, "404 page not found\n");
+    return http::open_text_page(std::move(exchange), 404, "404 page not found\n");
   }
-  const auto path = unescape_path(head.path);
-  if (!path) return open_text_page(std::move(exchange), 400, "400 Bad Request");
+  const auto path = http::unescape_path(head.path);
+  if (!path) return http::open_text_page(std::move(exchange), 400, "400 Bad Request");
   if (policy_.has_gateway && is_gateway_root(*path)) {
-    return open_redirect(std::move(exchange), head, *path + "/");
+    return http::open_redirect(std::move(exchange), head, *path + "/");
   }
-  if (!is_clean_path(*path)) {
-    return open_redirect(std::move(exchange), head, clean_path(*path));
+  if (!http::is_clean_path(*path)) {
+    return http::open_redirect(std::move(exchange), head, http::clean_path(*path));
   }
   net::RequestHead routed = head;
   routed.path = *path;
@@ -74,7 +73,7 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
     // Better refused than served as somebody else than the certificate says.
     if (services.has_certificate_users && services.replica.access().is_on() &&
         !head.peer->common_name.empty()) {
-      return open_text_page(std::move(exchange), 400, std::string{kCommonNameUnused});
+      return http::open_text_page(std::move(exchange), 400, std::string{kCommonNameUnused});
     }
     if (net::asks_for_websocket(head)) {
       return open_gateway_websocket(context_, routed, std::move(exchange));
@@ -83,7 +82,7 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
   }
   if (auto page = open_status_page(context_.services, pages_, routed, exchange)) return page;
   if (auto page = pages_.more ? pages_.more(routed, exchange) : nullptr) return page;
-  return open_text_page(std::move(exchange), 404, "404 page not found\n");
+  return http::open_text_page(std::move(exchange), 404, "404 page not found\n");
 }
 
 }  // namespace quorate::api

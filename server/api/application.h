@@ -3,10 +3,10 @@
 
 #include <utility>
 
-#include "server/api/http/http_policy.h"
-#include "server/api/http/pages.h"
+#include "server/api/pages/pages.h"
 #include "server/api/rpc/grpc_call.h"
 #include "server/api/rpc/services.h"
+#include "server/http/policy.h"
 #include "server/net/http.h"
 
 namespace quorate::api {
@@ -14,7 +14,7 @@ namespace quorate::api {
 // Home: state thread. Outlives the connections.
 class Application final : public net::Application {
  public:
-  Application(const GrpcContext& context, HttpPolicy policy, PageSources pages)
+  Application(const GrpcContext& context, http::Policy policy, PageSources pages)
       : context_{context}, policy_{std::move(policy)}, pages_{std::move(pages)} {
     context_.services.room.set_load(load());
   }
@@ -26,7 +26,7 @@ class Application final : public net::Application {
   net::ResponderPtr open_http(const net::RequestHead& head, net::ExchangePtr exchange);
 
   GrpcContext context_;
-  HttpPolicy policy_;
+  http::Policy policy_;
   PageSources pages_;
 };
 

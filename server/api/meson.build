@@ -7,13 +7,9 @@ api_lib = static_library(
   'gateway/gateway_reply.cc',
   'gateway/gateway_stream.cc',
   'gateway/gateway_websocket.cc',
-  'http/clean_path.cc',
-  'http/http_policy.cc',
-  'http/metrics_pages.cc',
-  'http/pages.cc',
-  'http/peer_pages.cc',
-  'http/redirect.cc',
-  'http/text_page.cc',
+  'pages/metrics_pages.cc',
+  'pages/pages.cc',
+  'pages/peer_pages.cc',
   'rpc/answer.cc',
   'rpc/answer_room.cc',
   'rpc/caller.cc',
@@ -48,10 +44,10 @@ api_lib = static_library(
   include_directories : root_inc,
   dependencies : [
     common_dep, proto_dep, message_dep, grpc_wire_dep, message_json_dep, net_dep, replica_dep,
-    metrics_dep, concurrency_dep, zlib_dep,
+    metrics_dep, concurrency_dep, http_server_dep, zlib_dep,
   ],
 )
 api_dep = declare_dependency(
   link_with : api_lib,
-  dependencies : [net_dep, replica_dep, metrics_dep, concurrency_dep],
+  dependencies : [net_dep, replica_dep, metrics_dep, concurrency_dep, http_server_dep],
 )

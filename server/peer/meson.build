@@ -37,7 +37,7 @@ peer_lib = static_library(
   'traffic.cc',
   'transport.cc',
   include_directories : root_inc,
-  dependencies : [peer_wire_dep, membership_dep, json_dep],
+  dependencies : [peer_wire_dep, http_server_dep, membership_dep, json_dep],
 )
 peer_dep = declare_dependency(
   link_with : peer_lib,

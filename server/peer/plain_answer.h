@@ -10,11 +10,8 @@ namespace quorate::peer {
 
 [[nodiscard]] net::ResponderPtr open_refusal(net::ExchangePtr exchange, const Identity& me,
                                              const Refusal& refusal);
-// `allowed`: static text.
-[[nodiscard]] net::ResponderPtr open_wrong_method(net::ExchangePtr exchange,
-                                                  std::string_view allowed);
 
-// At once, for who has read the request.
+// At once, for a caller that has read the request.
 void answer_text(net::Exchange& exchange, int status, std::string text);
 void answer(net::Exchange& exchange, const Identity& me, int status, std::string text = {});
 

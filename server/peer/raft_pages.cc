@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/hex.h"
+#include "server/http/text_page.h"
 #include "server/peer/leader_answer.h"
 #include "server/peer/message_answer.h"
 #include "server/peer/plain_answer.h"
@@ -17,11 +18,13 @@ net::ResponderPtr RaftPages::open(const net::RequestHead& head, net::ExchangePtr
     return open_post(head, std::move(exchange));
   }
   if (is_question(head.path)) {
-    if (head.method != "POST") return open_wrong_method(std::move(exchange), {});
+    if (head.method != "POST") {
+      return http::open_text_page(std::move(exchange), 405, "Method Not Allowed\n");
+    }
     return open_question(head.path, std::move(exchange), transport_);
   }
   if (head.path == "/members/hashkv") {
-    if (head.method != "GET") return open_wrong_method(std::move(exchange), "GET");
+    if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
     const auto cluster = head.headers->find("x-etcd-cluster-id");
     const Identity& me = transport_.context().me;
     if (!cluster.empty() && cluster != to_hex(me.cluster)) {
@@ -52,7 +55,7 @@ net::ResponderPtr RaftPages::open_stream(const net::RequestHead& head, net::Exch
   const auto refuse = [&](const Refusal& refusal) {
     return open_refusal(std::move(exchange), me, refusal);
   };
-  if (head.method != "GET") return open_wrong_method(std::move(exchange), "GET");
+  if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
   if (const auto refusal = check(head)) return refuse(*refusal);
   const auto asked = parse_stream_path(head.path);
   if (!asked) return refuse(asked.error());
@@ -68,7 +71,7 @@ net::ResponderPtr RaftPages::open_stream(const net::RequestHead& head, net::Exch
 }
 
 net::ResponderPtr RaftPages::open_post(const net::RequestHead& head, net::ExchangePtr exchange) {
-  if (head.method != "POST") return open_wrong_method(std::move(exchange), "POST");
+  if (head.method != "POST") return http::open_wrong_method(std::move(exchange), "POST");
   if (const auto refusal = check(head)) {
     return open_refusal(std::move(exchange), transport_.context().me, *refusal);
   }

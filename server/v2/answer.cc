@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/json/string_literal.h"
-#include "server/api/http/text_page.h"
 #include "server/keyspace/event_json.h"
 #include "server/keyspace/namespaces.h"
 
@@ -71,12 +70,6 @@ void refuse(net::Exchange& exchange, int status, std::string_view message,
   std::string body = R"({"message":)";
   json::append_string(message, body);
   exchange.respond(status, lines, body + '}');
-}
-
-net::ResponderPtr open_wrong_method(net::ExchangePtr exchange, std::string_view allowed) {
-  return api::open_page(std::move(exchange), 405,
-                        {api::kPlainText, api::kNoSniff, {"allow", allowed}},
-                        "Method Not Allowed\n");
 }
 
 }  // namespace quorate::v2

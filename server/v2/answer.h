@@ -41,8 +41,4 @@ void respond(const Context& context, net::Exchange& exchange, const keyspace::Fa
 void refuse(net::Exchange& exchange, int status, std::string_view message,
             const net::HeaderLines& lines = {kJson});
 
-// "Method Not Allowed". `allowed`: "GET,PUT".
-[[nodiscard]] net::ResponderPtr open_wrong_method(net::ExchangePtr exchange,
-                                                  std::string_view allowed);
-
 }  // namespace quorate::v2

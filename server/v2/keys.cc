@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "server/http/text_page.h"
 #include "server/keyspace/auth/access.h"
 #include "server/keyspace/event_json.h"
 #include "server/keyspace/namespaces.h"
@@ -197,7 +198,7 @@ bool is_known(std::string_view method) {
 
 net::ResponderPtr open_keys(Context& context, const net::RequestHead& head, std::string_view path,
                             net::ExchangePtr exchange) {
-  if (!is_known(head.method)) return open_wrong_method(std::move(exchange), kKeyMethods);
+  if (!is_known(head.method)) return http::open_wrong_method(std::move(exchange), kKeyMethods);
   return new KeyCall{context, head, path, std::move(exchange)};
 }
 

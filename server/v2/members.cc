@@ -13,7 +13,7 @@
 #include "common/json/scanner.h"
 #include "common/json/string_literal.h"
 #include "common/url.h"
-#include "server/api/http/text_page.h"
+#include "server/http/text_page.h"
 #include "server/keyspace/auth/access.h"
 #include "server/v2/answer.h"
 #include "server/v2/body_call.h"
@@ -141,7 +141,7 @@ class MembersCall final : public BodyCall {
     if (name_.empty()) {
       const std::string cluster = to_hex(context().replica().config().cluster);
       return exchange().respond(405,
-                                {api::kPlainText, api::kNoSniff, {"x-etcd-cluster-id", cluster}},
+                                {http::kPlainText, http::kNoSniff, {"x-etcd-cluster-id", cluster}},
                                 "Method Not Allowed\n");
     }
     const auto id = parse_hex(name_);
@@ -223,7 +223,7 @@ net::ResponderPtr open_members(Context& context, const net::RequestHead& head,
                                std::string_view path, net::ExchangePtr exchange) {
   if (head.method != "GET" && head.method != "POST" && head.method != "PUT" &&
       head.method != "DELETE") {
-    return open_wrong_method(std::move(exchange), kMemberMethods);
+    return http::open_wrong_method(std::move(exchange), kMemberMethods);
   }
   if (path.starts_with('/')) path.remove_prefix(1);
   return new MembersCall{context, head, path, std::move(exchange)};
@@ -232,7 +232,7 @@ net::ResponderPtr open_members(Context& context, const net::RequestHead& head,
 net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
                                 net::ExchangePtr exchange) {
   if (head.method != "GET" && head.method != "HEAD") {
-    return open_wrong_method(std::move(exchange), "GET,HEAD");
+    return http::open_wrong_method(std::move(exchange), "GET,HEAD");
   }
   std::vector<std::string> urls;
   for (const Member& member : context.replica().members().list()) {
@@ -241,7 +241,7 @@ net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
   std::ranges::sort(urls);
   std::string body;
   for (const std::string& url : urls) body.append(body.empty() ? "" : ", ").append(url);
-  return api::open_page(std::move(exchange), 200, {api::kPlainText}, std::move(body));
+  return http::open_page(std::move(exchange), 200, {http::kPlainText}, std::move(body));
 }
 
 }  // namespace quorate::v2

@@ -11,7 +11,7 @@
 #include "common/hex.h"
 #include "common/json/string_literal.h"
 #include "common/rfc3339.h"
-#include "server/api/http/text_page.h"
+#include "server/http/text_page.h"
 #include "server/v2/answer.h"
 
 namespace quorate::v2 {
@@ -78,9 +78,9 @@ std::string leader_json(const Context& context) {
 net::ResponderPtr open_statistics(Context& context, const net::RequestHead& head,
                                   std::string_view path, net::ExchangePtr exchange) {
   if (path != "/self" && path != "/leader" && path != "/store") return nullptr;
-  if (head.method != "GET") return open_wrong_method(std::move(exchange), "GET");
+  if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
   const auto open = [&](int status, std::string body) {
-    return api::open_page(std::move(exchange), status, {kJson}, std::move(body));
+    return http::open_page(std::move(exchange), status, {kJson}, std::move(body));
   };
   if (path == "/self") return open(200, self_json(context));
   if (path == "/store") return open(200, context.keyspace().statistics_json());

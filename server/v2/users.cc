@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/json/base64.h"
+#include "server/http/text_page.h"
 #include "server/keyspace/auth/administration.h"
 #include "server/v2/answer.h"
 #include "server/v2/body_call.h"
@@ -183,7 +184,7 @@ net::ResponderPtr open_users(Context& context, const net::RequestHead& head, std
     }
     const bool is_one = one == Subject::enabled || !name.empty();
     if (head.method != "GET" && !(is_one && is_change)) {
-      return open_wrong_method(std::move(exchange), is_one ? "GET,PUT,DELETE" : "GET");
+      return http::open_wrong_method(std::move(exchange), is_one ? "GET,PUT,DELETE" : "GET");
     }
     return new UsersCall{context, head, is_one ? one : all, name, std::move(exchange)};
   };

@@ -143,7 +143,7 @@ struct LoneMember::Parts {
   api::Services services{replica, ports, passwords, room, {}, "3.5.0"};
   net::Peer peer;
   api::Application application{
-      api::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, api::HttpPolicy{},
+      api::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
       pages()};
 };
 

@@ -1,7 +1,11 @@
 test(
   'http',
   executable(
-    'http_test', 'client_test.cc', 'response_parser_test.cc',
-    dependencies : [test_dep, http_dep, net_dep, peers_dep],
+    'http_test',
+    'clean_path_test.cc',
+    'client_test.cc',
+    'policy_test.cc',
+    'response_parser_test.cc',
+    dependencies : [test_dep, http_dep, http_server_dep, net_dep, peers_dep],
   ),
 )

@@ -13,9 +13,9 @@
 #include "common/json/message_json.h"
 #include "server/api/gateway/gateway_reply.h"
 #include "server/api/gateway/gateway_stream.h"
-#include "server/api/http/text_page.h"
 #include "server/api/rpc/dispatch.h"
 #include "server/api/rpc/services.h"
+#include "server/http/text_page.h"
 
 namespace quorate::api {
 namespace {
@@ -148,9 +148,9 @@ const Route* find_gateway_route(const MethodTable& methods, std::string_view pat
 net::ResponderPtr open_gateway(const GrpcContext& context, const net::RequestHead& head,
                                net::ExchangePtr exchange) {
   const Route* route = find_gateway_route(context.methods, head.path);
-  if (route == nullptr) return open_text_page(std::move(exchange), 404, "Not Found\n");
+  if (route == nullptr) return http::open_text_page(std::move(exchange), 404, "Not Found\n");
   if (head.method != "POST") {
-    return open_text_page(std::move(exchange), 405, "Method Not Allowed\n");
+    return http::open_text_page(std::move(exchange), 405, "Method Not Allowed\n");
   }
   if (route->method.kind != MethodKind::unary) {
     return open_gateway_stream(context, *route, head, std::move(exchange));

@@ -5,7 +5,7 @@
 
 #include "common/comma_list.h"
 #include "server/api/gateway/gateway_call.h"
-#include "server/api/http/text_page.h"
+#include "server/http/text_page.h"
 #include "server/net/websocket.h"
 
 namespace quorate::api {
@@ -41,7 +41,7 @@ net::ResponderPtr open_gateway_websocket(const GrpcContext& context, const net::
   };
   auto responder = net::open_websocket(head, exchange, input_of(context, head.path), open);
   if (responder != nullptr) return responder;
-  return open_text_page(std::move(exchange), 400, "Bad Request\n");
+  return http::open_text_page(std::move(exchange), 400, "Bad Request\n");
 }
 
 }  // namespace quorate::api

@@ -1,9 +1,9 @@
-#include "server/api/http/http_policy.h"
+#include "server/http/policy.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace quorate::api {
+namespace quorate::http {
 namespace {
 
 bool contains(const std::vector<std::string>& list, std::string_view value) {
@@ -55,12 +55,12 @@ std::string_view host_of(std::string_view authority) {
   return authority.substr(0, authority.find(':'));
 }
 
-std::string_view HttpPolicy::allowed_origin(std::string_view origin) const {
+std::string_view Policy::allowed_origin(std::string_view origin) const {
   if (contains(origins, "*")) return "*";
   return !origin.empty() && contains(origins, origin) ? origin : std::string_view{};
 }
 
-bool HttpPolicy::accepts_host(std::string_view authority) const {
+bool Policy::accepts_host(std::string_view authority) const {
   return hosts.empty() || contains(hosts, "*") || contains(hosts, host_of(authority));
 }
 
@@ -69,4 +69,4 @@ net::ExchangePtr with_cors(net::ExchangePtr exchange, std::string_view origin) {
   return new CorsExchange{std::move(exchange), origin};
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::http

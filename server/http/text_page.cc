@@ -1,8 +1,8 @@
-#include "server/api/http/text_page.h"
+#include "server/http/text_page.h"
 
 #include <utility>
 
-namespace quorate::api {
+namespace quorate::http {
 namespace {
 
 class PageResponder final : public net::Responder {
@@ -39,10 +39,12 @@ net::ResponderPtr open_page(net::ExchangePtr exchange, int status, net::HeaderLi
 }
 
 net::ResponderPtr open_text_page(net::ExchangePtr exchange, int status, std::string text) {
-  return open_page(
-      std::move(exchange), status,
-      {{"content-type", "text/plain; charset=utf-8"}, {"x-content-type-options", "nosniff"}},
-      std::move(text));
+  return open_page(std::move(exchange), status, {kPlainText, kNoSniff}, std::move(text));
 }
 
-}  // namespace quorate::api
+net::ResponderPtr open_wrong_method(net::ExchangePtr exchange, std::string_view allowed) {
+  return open_page(std::move(exchange), 405, {kPlainText, kNoSniff, {"allow", allowed}},
+                   "Method Not Allowed\n");
+}
+
+}  // namespace quorate::http

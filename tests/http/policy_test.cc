@@ -1,8 +1,8 @@
-#include "server/api/http/http_policy.h"
+#include "server/http/policy.h"
 
 #include <doctest/doctest.h>
 
-using namespace quorate::api;
+using namespace quorate::http;
 
 TEST_CASE("the host of an authority is what stands before its port") {
   for (const auto& [authority, host] :
@@ -23,7 +23,7 @@ TEST_CASE("the host of an authority is what stands before its port") {
 }
 
 TEST_CASE("a whitelist of hosts takes its names only, whatever the port") {
-  HttpPolicy policy;
+  Policy policy;
   CHECK(policy.accepts_host("evil.example:80"));
   policy.hosts = {"good.example", "::1"};
   CHECK(policy.accepts_host("good.example:2379"));
@@ -36,7 +36,7 @@ TEST_CASE("a whitelist of hosts takes its names only, whatever the port") {
 }
 
 TEST_CASE("a page of another origin is allowed when its origin is") {
-  HttpPolicy policy;
+  Policy policy;
   CHECK(policy.allowed_origin("http://a") == "*");
   CHECK(policy.allowed_origin("") == "*");
   policy.origins = {"http://a"};

@@ -6,7 +6,7 @@
 
 #include "server/net/http.h"
 
-namespace quorate::api {
+namespace quorate::http {
 
 inline constexpr net::HeaderLine kPlainText{"content-type", "text/plain; charset=utf-8"};
 inline constexpr net::HeaderLine kNoSniff{"x-content-type-options", "nosniff"};
@@ -14,6 +14,10 @@ inline constexpr net::HeaderLine kNoSniff{"x-content-type-options", "nosniff"};
 // Plain text, as Go's http.Error writes it.
 [[nodiscard]] net::ResponderPtr open_text_page(net::ExchangePtr exchange, int status,
                                                std::string text);
+
+// "Method Not Allowed". `allowed` is static text: "GET,PUT".
+[[nodiscard]] net::ResponderPtr open_wrong_method(net::ExchangePtr exchange,
+                                                  std::string_view allowed);
 
 // A header line whose value is made for one answer; none when the name is empty.
 struct OwnLine {
@@ -26,4 +30,4 @@ struct OwnLine {
                                           net::HeaderLines lines, std::string body,
                                           OwnLine own = {});
 
-}  // namespace quorate::api
+}  // namespace quorate::http

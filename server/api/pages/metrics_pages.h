@@ -2,7 +2,7 @@
 // clients and have no certificate.
 #pragma once
 
-#include "server/api/http/pages.h"
+#include "server/api/pages/pages.h"
 
 namespace quorate::api {
 

@@ -7,12 +7,12 @@
 
 #include "server/net/http.h"
 
-namespace quorate::api {
+namespace quorate::http {
 
 // "name:1" -> "name", "[::1]:1" -> "::1".
 [[nodiscard]] std::string_view host_of(std::string_view authority);
 
-struct HttpPolicy {
+struct Policy {
   std::vector<std::string> origins{"*"};  // --cors: whose pages may call; "*" = all
   std::vector<std::string> hosts{"*"};    // --host-whitelist: names we answer to in the clear
   bool has_gateway = true;                // --enable-grpc-gateway
@@ -28,4 +28,4 @@ struct HttpPolicy {
 // `origin` is what allowed_origin returned; empty gives the exchange itself.
 [[nodiscard]] net::ExchangePtr with_cors(net::ExchangePtr exchange, std::string_view origin);
 
-}  // namespace quorate::api
+}  // namespace quorate::http

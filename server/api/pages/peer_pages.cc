@@ -1,4 +1,4 @@
-#include "server/api/http/peer_pages.h"
+#include "server/api/pages/peer_pages.h"
 
 #include <array>
 #include <cstdint>
@@ -10,10 +10,10 @@
 
 #include "common/hex.h"
 #include "common/json/string_literal.h"
-#include "server/api/http/clean_path.h"
-#include "server/api/http/pages.h"
-#include "server/api/http/redirect.h"
-#include "server/api/http/text_page.h"
+#include "server/api/pages/pages.h"
+#include "server/http/clean_path.h"
+#include "server/http/redirect.h"
+#include "server/http/text_page.h"
 
 namespace quorate::api {
 namespace {
@@ -64,27 +64,25 @@ std::string time_text(Clock::Wall time) {
 }  // namespace
 
 net::ResponderPtr PeerPages::open(const net::RequestHead& head, net::ExchangePtr exchange) {
-  const auto path = unescape_path(head.path);
-  if (!path) return open_text_page(std::move(exchange), 400, "400 Bad Request");
-  if (const std::string clean = clean_path(*path); clean != *path) {
-    return open_redirect(std::move(exchange), head, clean);
+  const auto path = http::unescape_path(head.path);
+  if (!path) return http::open_text_page(std::move(exchange), 400, "400 Bad Request");
+  if (const std::string clean = http::clean_path(*path); clean != *path) {
+    return http::open_redirect(std::move(exchange), head, clean);
   }
   if (*path == "/raft/probing") {
-    return open_page(std::move(exchange), 200, {kPlainText},
-                     "{\"OK\":true,\"Now\":\"" + time_text(clock_.wall()) + "\"}\n");
+    return http::open_page(std::move(exchange), 200, {http::kPlainText},
+                           "{\"OK\":true,\"Now\":\"" + time_text(clock_.wall()) + "\"}\n");
   }
   if (*path != "/version" && *path != "/members") {
-    return open_text_page(std::move(exchange), 404, "404 page not found\n");
+    return http::open_text_page(std::move(exchange), 404, "404 page not found\n");
   }
-  if (head.method != "GET") {
-    return open_page(std::move(exchange), 405, {kPlainText, kNoSniff, {"allow", "GET"}},
-                     "Method Not Allowed\n");
-  }
+  if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
   if (*path == "/version") {
-    return open_page(std::move(exchange), 200, {kJson}, version_body(services_));
+    return http::open_page(std::move(exchange), 200, {kJson}, version_body(services_));
   }
-  return open_page(std::move(exchange), 200, {kJson}, members_body(services_.replica.members()),
-                   {"x-etcd-cluster-id", to_hex(services_.replica.config().cluster)});
+  return http::open_page(std::move(exchange), 200, {kJson},
+                         members_body(services_.replica.members()),
+                         {"x-etcd-cluster-id", to_hex(services_.replica.config().cluster)});
 }
 
 }  // namespace quorate::api

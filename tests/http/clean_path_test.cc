@@ -1,8 +1,8 @@
-#include "server/api/http/clean_path.h"
+#include "server/http/clean_path.h"
 
 #include <doctest/doctest.h>
 
-using namespace quorate::api;
+using namespace quorate::http;
 
 TEST_CASE("paths are cleaned as Go's router cleans them") {
   for (const auto& [path, cleaned] :

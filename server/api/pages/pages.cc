@@ -1,4 +1,4 @@
-#include "server/api/http/pages.h"
+#include "server/api/pages/pages.h"
 
 #include <functional>
 #include <initializer_list>
@@ -10,7 +10,7 @@
 #include <boost/algorithm/string/classification.hpp>
 #include <boost/algorithm/string/split.hpp>
 
-#include "server/api/http/text_page.h"
+#include "server/http/text_page.h"
 #include "server/metrics/server_metrics.h"
 
 namespace quorate::api {
@@ -95,8 +95,8 @@ class HealthPage final : public CheckedPage {
     (reason.empty() ? counters_.health_success : counters_.health_failures).add(1);
     const std::string body = std::string{R"({"health":")"} + (reason.empty() ? "true" : "false") +
                              R"(","reason":")" + reason + R"("})";
-    if (reason.empty()) return exchange_->respond(200, {kPlainText}, body);
-    exchange_->respond(503, {kPlainText, kNoSniff}, body + "\n");
+    if (reason.empty()) return exchange_->respond(200, {http::kPlainText}, body);
+    exchange_->respond(503, {http::kPlainText, http::kNoSniff}, body + "\n");
   }
 };
 
@@ -150,7 +150,7 @@ class ProbePage final : public CheckedPage {
   }
 
   void answer() {
-    const net::HeaderLines headers = {kPlainText, kNoSniff};
+    const net::HeaderLines headers = {http::kPlainText, http::kNoSniff};
     if (has_failed_) return exchange_->respond(503, headers, lines_ + "\n");
     exchange_->respond(200, headers, (asks("verbose") ? lines_ : std::string{}) + "ok\n");
   }
@@ -224,16 +224,14 @@ net::ResponderPtr open_status_page(Services& services, const PageSources& source
   // These two answer any method, as Go's handlers for them do.
   if (head.path == "/metrics") return new MetricsPage{sources, std::move(exchange)};
   if (head.path == "/debug/vars") {
-    return open_page(std::move(exchange), 200,
-                     {{"content-type", "application/json; charset=utf-8"}}, sources.variables());
+    return http::open_page(std::move(exchange), 200,
+                           {{"content-type", "application/json; charset=utf-8"}},
+                           sources.variables());
   }
-  if (head.method != "GET") {
-    return open_page(std::move(exchange), 405, {kPlainText, kNoSniff, {"allow", "GET"}},
-                     "Method Not Allowed\n");
-  }
+  if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
   if (head.path == "/version") {
-    return open_page(std::move(exchange), 200, {{"content-type", "application/json"}},
-                     version_body(services));
+    return http::open_page(std::move(exchange), 200, {{"content-type", "application/json"}},
+                           version_body(services));
   }
   std::string query{head.query};
   if (head.path == "/health") {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::http {
 
 // "/%76ersion" -> "/version"; nothing when an escape is malformed.
 [[nodiscard]] std::optional<std::string> unescape_path(std::string_view path);
@@ -17,4 +17,4 @@ namespace quorate::api {
 // A path as a URL may hold it: percent-encoded as Go's url.URL does.
 [[nodiscard]] std::string escape_path(std::string_view path);
 
-}  // namespace quorate::api
+}  // namespace quorate::http

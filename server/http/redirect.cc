@@ -1,12 +1,12 @@
-#include "server/api/http/redirect.h"
+#include "server/http/redirect.h"
 
 #include <string>
 #include <utility>
 
-#include "server/api/http/clean_path.h"
-#include "server/api/http/text_page.h"
+#include "server/http/clean_path.h"
+#include "server/http/text_page.h"
 
-namespace quorate::api {
+namespace quorate::http {
 namespace {
 
 std::string escape_html(std::string_view text) {
@@ -54,4 +54,4 @@ net::ResponderPtr open_redirect(net::ExchangePtr exchange, const net::RequestHea
                    {"location", std::move(location)});
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::http

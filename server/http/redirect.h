@@ -5,10 +5,10 @@
 
 #include "server/net/http.h"
 
-namespace quorate::api {
+namespace quorate::http {
 
 // 301 to `path`, unescaped, with the query of the request.
 [[nodiscard]] net::ResponderPtr open_redirect(net::ExchangePtr exchange,
                                               const net::RequestHead& head, std::string_view path);
 
-}  // namespace quorate::api
+}  // namespace quorate::http

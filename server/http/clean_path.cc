@@ -1,8 +1,8 @@
-#include "server/api/http/clean_path.h"
+#include "server/http/clean_path.h"
 
 #include <vector>
 
-namespace quorate::api {
+namespace quorate::http {
 namespace {
 
 int hex_value(char c) {
@@ -83,4 +83,4 @@ std::string clean_path(std::string_view path) {
   return out;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::http

@@ -1,0 +1,27 @@
+#include "server/api/pages/metrics_pages.h"
+
+#include <string>
+#include <utility>
+
+#include "server/http/clean_path.h"
+#include "server/http/redirect.h"
+#include "server/http/text_page.h"
+
+namespace quorate::api {
+
+net::ResponderPtr MetricsPages::open(const net::RequestHead& head, net::ExchangePtr exchange) {
+  const auto path = http::unescape_path(head.path);
+  if (!path) return http::open_text_page(std::move(exchange), 400, "400 Bad Request");
+  if (const std::string clean = http::clean_path(*path); clean != *path) {
+    return http::open_redirect(std::move(exchange), head, clean);
+  }
+  net::RequestHead routed = head;
+  routed.path = *path;
+  const bool is_ours = *path != "/version" && *path != "/debug/vars";
+  if (auto page = is_ours ? open_status_page(services_, sources_, routed, exchange) : nullptr) {
+    return page;
+  }
+  return http::open_text_page(std::move(exchange), 404, "404 page not found\n");
+}
+
+}  // namespace quorate::api

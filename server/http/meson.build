@@ -1,0 +1,12 @@
+# What both versions of the API need above the connections.
+http_server_lib = static_library(
+  'http_server',
+  'clean_path.cc',
+  'policy.cc',
+  'redirect.cc',
+  'text_page.cc',
+  cpp_args : hot_args,
+  include_directories : root_inc,
+  dependencies : [common_dep, net_dep],
+)
+http_server_dep = declare_dependency(link_with : http_server_lib, dependencies : net_dep)

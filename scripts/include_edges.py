@@ -43,7 +43,7 @@ FOLDERS = {
     "server/peer": "common common/dial common/http server/http server/membership server/net"
                    " server/raft server/replica",
     "server/store": "common common/boltfile server/keyspace server/mvcc server/replica",
-    "server/v2": "common common/json server/api server/http server/keyspace server/keyspace/auth"
+    "server/v2": "common common/json server/auth server/http server/keyspace server/keyspace/auth"
                  " server/membership server/net server/peer server/replica",
     "server/wal": "common proto server/raft",
     # The one place that knows everybody.

@@ -75,7 +75,8 @@ struct Server::Parts {
   std::optional<Backups> backups;
   WorkerThread password_worker{"passwords"};
   std::optional<auth::PasswordChecker> passwords;
-  api::AnswerRoom room;
+  http::AnswerRoom room;
+  http::RequestRoom request_room{room.bytes_max()};
   std::optional<api::Services> services;
   std::optional<v2::Context> v2_context;  // --enable-v2
   std::optional<api::Application> application;

@@ -65,15 +65,22 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   const auth::PasswordChecker::Options password_options{
       .bcrypt_cost = static_cast<unsigned>(config.auth.bcrypt_cost)};
   passwords.emplace(password_options, secrets, password_worker, loop);
-  services.emplace(
-      api::Services{*replica, *data.table, *passwords, room, {}, std::string{kApiVersion}});
+  services.emplace(api::Services{
+      *replica, *data.table, *passwords, room, request_room, {}, std::string{kApiVersion}});
   services->has_certificate_users = config.client_tls.client_cert_auth;
   services->log = log;
   services->limits.txn_ops_max = static_cast<int>(config.limits.max_txn_ops);
   services->limits.answer_timeout = limits.answer_timeout;
   services->limits.slow_request = config.checks.warning_unary_request_duration;
   if (config.http.enable_v2) {
-    v2_context.emplace(v2::Context{*services, clock, peers->transport().traffic(), clock.wall()});
+    v2_context.emplace(v2::Context{.replica = *replica,
+                                   .passwords = *passwords,
+                                   .answer_room = room,
+                                   .request_room = request_room,
+                                   .clock = clock,
+                                   .traffic = peers->transport().traffic(),
+                                   .has_certificate_users = config.client_tls.client_cert_auth,
+                                   .started = clock.wall()});
   }
   application.emplace(
       api::GrpcContext{*services, methods, metrics,

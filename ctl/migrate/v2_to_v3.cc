@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -11,6 +12,22 @@
 
 namespace quorate::ctl::migrate {
 namespace {
+
+// Version 2 answers in JSON, which shows each byte that is no UTF-8 as U+FFFD. The bytes themselves
+// cannot be read.
+void warn_of_lost_bytes(const std::vector<FlatKey>& keys, std::ostream& err) {
+  const auto is_suspect = [](const FlatKey& key) {
+    constexpr std::string_view kReplacement = "\uFFFD";
+    return key.name.find(kReplacement) != std::string::npos ||
+           key.value.find(kReplacement) != std::string::npos;
+  };
+  const auto first = std::ranges::find_if(keys, is_suspect);
+  if (first == keys.end()) return;
+  err << fmt::format(
+      "Warning: the name or the value of {} of the keys has U+FFFD, first that of {}. Version 2 "
+      "shows it for bytes that are not UTF-8. If there were such bytes, write these keys again.\n",
+      std::count_if(first, keys.end(), is_suspect), first->name);
+}
 
 class V2ToV3 final : public v3::ClientCommand {
  public:
@@ -66,6 +83,7 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
     progress.show(done, keys.size());
   }
   progress.clear();
+  warn_of_lost_bytes(keys, context.err());
   context.out() << fmt::format("{} copied, {} already there\n", writer.written(),
                                writer.unchanged());
   return {};

@@ -146,7 +146,7 @@ Flags limit_flags(Config& c) {
       {"client-answer-timeout", &l.answer_timeout,
        "Time in which a client must take some of its answer; 0 = no limit.", g},
       {"client-memory-bytes", &l.client_memory_bytes,
-       "Bytes of answers under way to all clients; reads beyond are refused.", g},
+       "Bytes of answers under way to all clients; further answers wait.", g},
       renamed("experimental-watch-progress-notify-interval",
               {"watch-progress-notify-interval", &c.http.watch_progress_notify_interval,
                "Time between progress messages on watches without events.", g}),

@@ -1,6 +1,7 @@
 # What both versions of the API need above the connections.
 http_server_lib = static_library(
   'http_server',
+  'answer_room.cc',
   'clean_path.cc',
   'policy.cc',
   'redirect.cc',

@@ -2,6 +2,7 @@
 // request, goes into the history and to those who watch.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -38,6 +39,10 @@ struct Event {
   Clock::Wall time{};
 
   [[nodiscard]] EventIndex index() const { return node.modified; }
+  // Of the key and the values.
+  [[nodiscard]] std::size_t bytes() const {
+    return key.size() + node.value.size() + (previous ? previous->value.size() : 0);
+  }
   [[nodiscard]] bool is_removal() const {
     return action == Action::remove || action == Action::compare_and_delete ||
            action == Action::expire;

@@ -12,6 +12,15 @@
 namespace quorate::keyspace {
 namespace {
 
+// What the text of a node has beside its key and its value, with indices of up to ten digits.
+constexpr std::size_t kNodeFieldBytes = 88;
+constexpr std::size_t kExpiryFieldBytes = 64;
+constexpr std::size_t kEventFieldBytes = 56;
+
+std::size_t field_bytes(const NodeState& state) {
+  return kNodeFieldBytes + (state.can_expire() ? kExpiryFieldBytes : 0);
+}
+
 // ,"NAME": or without the comma right behind a brace
 [[gnu::always_inline]] inline Appender& add_field(std::string_view name, Appender& out) {
   if (out.back() != '{') out << ',';
@@ -120,6 +129,27 @@ void append_get_event(const Node& node, Listing listing, Clock::Wall now, std::s
       node, [&](const Node& each) { return text.enter(each); },
       [&](const Node& each) { text.leave(each); });
   body << '}';
+}
+
+std::size_t text_bytes(const Event& event) {
+  const std::size_t previous = event.previous ? event.key.size() + field_bytes(*event.previous) : 0;
+  return kEventFieldBytes + event.bytes() + field_bytes(event.node) + previous;
+}
+
+std::size_t text_bytes(const Node& node, Listing listing) {
+  std::size_t path_bytes = 0;  // of the directory above the node that is entered next
+  for (const Node* above = node.parent; above != nullptr; above = above->parent) {
+    path_bytes += above->name_size + 1;
+  }
+  std::size_t bytes = kEventFieldBytes;
+  const auto enter = [&](const Node& each) {
+    if (&each != &node && !is_shown(each)) return Step::past;
+    path_bytes += each.name_size + 1;
+    bytes += path_bytes + each.value.size() + field_bytes(each);
+    return &each == &node || listing == Listing::everything_below ? Step::down : Step::over;
+  };
+  walk(node, enter, [&](const Node& each) { path_bytes -= each.name_size + 1; });
+  return bytes;
 }
 
 void append_failure(const Failure& failure, std::string_view top, std::string& out) {

@@ -7,6 +7,7 @@
 // of every key: "/1" for clients, nothing for snapshots.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -25,6 +26,10 @@ enum class Listing : std::uint8_t { children, everything_below };
 // The event with action "get". Hidden nodes are left out of listings, not when asked for by name.
 void append_get_event(const Node& node, Listing listing, Clock::Wall now, std::string_view top,
                       std::string& out);
+
+// About how long these two texts are. Escapes make them longer.
+[[nodiscard]] std::size_t text_bytes(const Event& event);
+[[nodiscard]] std::size_t text_bytes(const Node& node, Listing listing);
 
 // {"errorCode":100,"message":"Key not found","cause":"/a","index":5}
 void append_failure(const Failure& failure, std::string_view top, std::string& out);

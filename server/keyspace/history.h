@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <deque>
 
-#include "common/shared_bytes.h"
 #include "server/keyspace/event.h"
 
 namespace quorate::keyspace {
@@ -23,8 +22,6 @@ class History {
 
   // Requires: begin() <= index < next().
   [[nodiscard]] const EventPtr& at(EventIndex index) const { return slot(index).event; }
-  // The event as clients are told, with the end of the line; made once for all who watch.
-  [[nodiscard]] const SharedBytes& text_of(EventIndex index);
 
   [[nodiscard]] EventIndex begin() const { return EventIndex{next_.value() - slots_.size()}; }
   [[nodiscard]] EventIndex next() const { return next_; }  // behind the last
@@ -33,7 +30,6 @@ class History {
  private:
   struct Slot {
     EventPtr event;
-    SharedBytes text;   // empty until somebody is told
     std::size_t bytes;  // of the key and the values
   };
   [[nodiscard]] const Slot& slot(EventIndex index) const {

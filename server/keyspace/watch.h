@@ -8,7 +8,6 @@
 
 #include <boost/intrusive/list.hpp>
 
-#include "common/shared_bytes.h"
 #include "server/keyspace/event.h"
 
 namespace quorate::keyspace {
@@ -26,9 +25,8 @@ struct WatchRequest {
 class WatchPort {
  public:
   virtual ~WatchPort() = default;
-  // `text` is the line to send. False: the client reads slowly; nothing more comes until
-  // Watch::resume().
-  virtual bool on_event(const Event& event, const SharedBytes& text) = 0;
+  // False: the client reads slowly; nothing more comes until Watch::resume().
+  virtual bool on_event(const EventPtr& event) = 0;
   // Events were lost because the client read too slowly: end its stream. It can ask again with the
   // index behind the last event it got, and learns then what to do.
   virtual void on_lost() = 0;

@@ -132,7 +132,7 @@ void Watchers::tell_next(Watch& watch) {
     return watch.port_.on_lost();
   }
   watch.untold_.erase(watch.untold_.begin());
-  const bool goes_on = watch.port_.on_event(*history_.at(index), history_.text_of(index));
+  const bool goes_on = watch.port_.on_event(history_.at(index));
   // The port may have destroyed the watch, which is not due then.
   if (due_.empty() || &due_.front() != &watch) return;
   watch.is_paused_ = !goes_on;

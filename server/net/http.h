@@ -115,7 +115,7 @@ using ResponderPtr = boost::intrusive_ptr<Responder>;
 
 // What all connections hold for their clients at the moment, whichever threads they are on.
 struct Load {
-  std::atomic<std::size_t> unsent_bytes{0};  // of answers that no socket has taken yet
+  std::atomic<std::size_t> unsent_bytes{0};  // memory of answers that are not wholly sent
   std::atomic<std::size_t> streams{0};       // of HTTP/2
 };
 

@@ -380,7 +380,10 @@ class Http1Session final : public Session, public Http1Events {
     count_unsent();
     watch_output();
   }
-  void count_unsent() { load_.unsent_bytes += unsent() - std::exchange(counted_, unsent()); }
+  void count_unsent() {
+    const std::size_t held = output_.held_bytes();
+    load_.unsent_bytes += held - std::exchange(counted_, held);
+  }
 
   void end() {
     const bool is_heard = !has_begun_ || (parser_.is_done() && !is_raw_ && input_.empty());

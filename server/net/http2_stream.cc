@@ -47,7 +47,7 @@ void Http2Stream::add(std::string piece) {
 }
 
 void Http2Stream::drop_unsent() {
-  link_->count_unsent(-static_cast<std::ptrdiff_t>(unsent_.size()));
+  link_->count_unsent(-static_cast<std::ptrdiff_t>(unsent_.held_bytes()));
   unsent_ = {};
 }
 
@@ -116,6 +116,7 @@ void Http2Stream::take_over() {
 
 ssize_t Http2Stream::read(std::uint8_t* out, std::size_t room, std::uint32_t& flags) {
   if (is_reset_) return NGHTTP2_ERR_DEFERRED;
+  const std::size_t held = unsent_.held_bytes();
   std::size_t filled = 0;
   while (filled < room && !unsent_.is_empty()) {
     const auto next = unsent_.front().substr(0, room - filled);
@@ -124,7 +125,7 @@ ssize_t Http2Stream::read(std::uint8_t* out, std::size_t room, std::uint32_t& fl
     unsent_.pop(next.size());
   }
   if (filled > 0) moves_ = true;
-  link_->count_unsent(-static_cast<std::ptrdiff_t>(filled));
+  link_->count_unsent(-static_cast<std::ptrdiff_t>(held - unsent_.held_bytes()));
   if (is_backlogged_ && unsent_.size() < kBacklogBytes) {
     is_backlogged_ = false;
     link_->backlog_left(*this);

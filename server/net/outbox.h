@@ -16,6 +16,8 @@ class Outbox {
   void adopt(std::string bytes);
 
   [[nodiscard]] std::size_t size() const { return size_; }
+  // Also counts what has left of the first piece: its memory goes back only as a whole.
+  [[nodiscard]] std::size_t held_bytes() const { return size_ + offset_; }
   [[nodiscard]] bool is_empty() const { return size_ == 0; }
   // The next bytes to leave; of many only some. Valid until the next call of another function.
   [[nodiscard]] std::string_view front() const;

@@ -36,7 +36,7 @@ Head::Head(const Context& context) {
   lines_.reserve(5);
   lines_.push_back(kJson);
   auto& text = texts_[size_++];
-  const auto cluster = context.replica().config().cluster.value();
+  const auto cluster = context.replica.config().cluster.value();
   const auto end = std::to_chars(text.data(), text.data() + text.size(), cluster, 16).ptr;
   lines_.push_back({"X-Etcd-Cluster-Id", {text.data(), end}});
 }
@@ -53,16 +53,35 @@ Head& Head::add_index(keyspace::EventIndex index) {
 }
 
 Head& Head::add_raft(const Context& context) {
-  const auto status = context.replica().raft_status();
+  const auto status = context.replica.raft_status();
   add("X-Raft-Index", status.commit.value());
   add("X-Raft-Term", status.term.value());
   return *this;
 }
 
+std::string event_text(const keyspace::Event& event) {
+  std::string text;
+  text.reserve(text_bytes(event));
+  append_event(event, keyspace::kKeys, text);
+  return text;
+}
+
+bool has_room_for_answer(const Context& context, std::size_t bytes) {
+  return bytes <= kShortBytes ||
+         context.answer_room.take(http::AnswerRoom::Queue::many_rows, bytes).has_value();
+}
+
 void respond(const Context& context, net::Exchange& exchange, const keyspace::Failure& failure) {
   std::string body;
-  append_failure(failure, keyspace::kKeys, body);
-  exchange.respond(status_of(failure.code), Head{context}.add_index(failure.index), body + '\n');
+  if (has_room_for_answer(context, failure.cause.size())) {
+    append_failure(failure, keyspace::kKeys, body);
+  } else {
+    const std::string cause = failure.cause.substr(0, kShortBytes) + "...";
+    keyspace::append_failure({failure.code, cause, failure.index}, keyspace::kKeys, body);
+  }
+  body += '\n';
+  exchange.respond(status_of(failure.code), Head{context}.add_index(failure.index),
+                   std::move(body));
 }
 
 void refuse(net::Exchange& exchange, int status, std::string_view message,

@@ -2,10 +2,11 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <string>
 #include <string_view>
 
-#include "server/keyspace/event_index.h"
+#include "server/keyspace/event.h"
 #include "server/keyspace/failure.h"
 #include "server/net/http.h"
 #include "server/v2/context.h"
@@ -34,7 +35,19 @@ class Head {
   net::HeaderLines lines_;
 };
 
-// {"errorCode":..} with the HTTP status that belongs to the code.
+// As clients see it, without the end of the line.
+[[nodiscard]] std::string event_text(const keyspace::Event& event);
+
+// Requests and answers of up to so many bytes never wait for memory, and are never refused for want
+// of it: a client that holds a lock must be able to renew it. The limits of a connection bound
+// them.
+inline constexpr std::size_t kShortBytes = std::size_t{16} << 10;
+
+// True if an answer of about so many bytes may be made now.
+[[nodiscard]] bool has_room_for_answer(const Context& context, std::size_t bytes);
+
+// {"errorCode":..} with the HTTP status that belongs to the code. A comparison that fails quotes
+// the value: without room for that, the cause is cut short.
 void respond(const Context& context, net::Exchange& exchange, const keyspace::Failure& failure);
 
 // {"message":".."}: how members and users say it.

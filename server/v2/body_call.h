@@ -1,4 +1,5 @@
-// A request whose body is gathered before it is served.
+// A request whose body is gathered before it is served. A long body counts as memory of requests
+// for as long as the call lasts: what is made of it may wait for a password, the log or the client.
 #pragma once
 
 #include <cstddef>
@@ -40,6 +41,7 @@ class BodyCall : public net::Responder {
   net::ExchangePtr exchange_;
   std::size_t bytes_max_;
   Body body_;
+  std::size_t counted_bytes_ = 0;
 };
 
 }  // namespace quorate::v2

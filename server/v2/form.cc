@@ -9,6 +9,10 @@
 namespace quorate::v2 {
 namespace {
 
+constexpr std::array<std::string_view, 14> kParameterNames{
+    "value",     "ttl",    "prevExist", "prevValue", "prevIndex", "refresh", "dir",
+    "recursive", "sorted", "quorum",    "wait",      "waitIndex", "stream",  "noValueOnSuccess"};
+
 int hex_value(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;
@@ -106,7 +110,9 @@ void Form::add(std::string_view text) {
     auto name = unescape(pair.substr(0, equals));
     auto value = unescape(pair.substr(std::min(equals + 1, pair.size())));
     if (name && value) {
-      pairs_.emplace_back(*std::move(name), *std::move(value));
+      const auto known = std::ranges::find(kParameterNames, *name);
+      if (known == kParameterNames.end() || find(*known) != nullptr) continue;
+      pairs_.emplace_back(*known, *std::move(value));
     } else if (error.empty()) {
       error = (name ? value : name).error().message;
     }

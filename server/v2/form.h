@@ -16,21 +16,22 @@ inline constexpr std::size_t kFormBytesMax = std::size_t{10} << 20;
 
 class Form {
  public:
-  // "a=1&b=x+y%21". Pairs that cannot be read are passed over; error() then says why.
+  // "ttl=1&value=x+y%21". Pairs that cannot be read are passed over; error() then says why. Only
+  // the first value of each parameter of /v2/keys is kept: a body may have millions of pairs.
   void add(std::string_view text);
   void fail(std::string error) { error_ = std::move(error); }
 
   // The first value of that name; null if there is none.
   [[nodiscard]] const std::string* find(std::string_view name) const {
     for (const auto& [key, value] : pairs_) {
-      if (std::string_view{key} == name) return &value;
+      if (key == name) return &value;
     }
     return nullptr;
   }
   [[nodiscard]] const std::string& error() const { return error_; }  // empty: none
 
  private:
-  std::vector<std::pair<std::string, std::string>> pairs_;
+  std::vector<std::pair<std::string_view, std::string>> pairs_;  // the names are static
   std::string error_;
 };
 

@@ -13,6 +13,7 @@
 #include "server/v2/body_call.h"
 #include "server/v2/form.h"
 #include "server/v2/key_request.h"
+#include "server/v2/key_watch.h"
 #include "server/v2/login.h"
 
 namespace quorate::v2 {
@@ -23,6 +24,9 @@ using keyspace::Failure;
 using keyspace::FailureCode;
 using Way = KeyRequest::Way;
 
+// A write has been carried out by then. Clients know that one which timed out may have been.
+constexpr std::string_view kNoRoom =
+    "etcdserver: request timed out, because other answers take all of --client-memory-bytes";
 constexpr std::string_view kKeyMethods = "HEAD,GET,PUT,POST,DELETE";
 
 bool may_have_form(std::string_view method) {
@@ -40,7 +44,7 @@ Result<bool> has_form(const net::RequestHead& head) {
   return *type == kFormType;
 }
 
-class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
+class KeyCall final : public BodyCall {
  public:
   KeyCall(Context& context, const net::RequestHead& head, std::string_view path,
           net::ExchangePtr exchange)
@@ -52,9 +56,12 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
         credentials_{head} {}
 
   void on_writable() override {
-    if (watch_ != nullptr) watch_->resume();
+    if (watch_ != nullptr) watch_->on_writable();
   }
-  void on_cancelled() override { watch_.reset(); }
+  void on_cancelled() override {
+    watch_ = nullptr;
+    place_ = nullptr;
+  }
 
  private:
   using Ptr = boost::intrusive_ptr<KeyCall>;
@@ -97,88 +104,86 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
       const auto node = context().keyspace().get(request_.command.key);
       return node ? answer(**node) : respond(context(), exchange(), node.error());
     }
-    context().replica().propose(std::move(request_.command),
-                                [self = Ptr{this}](const Result<replica::KeyspaceOutcome>& result) {
-                                  self->answer(result);
-                                });
+    context().replica.propose(std::move(request_.command),
+                              [self = Ptr{this}](const Result<replica::KeyspaceOutcome>& result) {
+                                self->answer(result);
+                              });
+  }
+
+  void watch() {
+    if (!exchange().is_open()) return;  // the client left while its password was checked
+    watch_ = new KeyWatch{context(), exchange()};
+    watch_->start({.key = request_.command.key,
+                   .is_recursive = request_.command.is_recursive,
+                   .is_stream = request_.is_stream,
+                   .since = request_.since});
   }
 
   void answer(const Result<replica::KeyspaceOutcome>& result) {
-    if (!result) {
-      return respond(context(), exchange(),
-                     {FailureCode::raft_internal, result.error().message, {}});
-    }
+    if (!exchange().is_open()) return;
+    if (!result) return fail(result.error().message);
     const auto& outcome = *result;
     if (!outcome) return respond(context(), exchange(), outcome.error());
     if (outcome->node != nullptr) return answer(*outcome->node);
-    answer(*outcome->event);
+    answer(outcome->event);
   }
 
+  // The tree changes while a read waits, so the read begins anew. It then finds a later state,
+  // which serves a quorum read as well.
   void answer(const keyspace::Node& node) {
+    const std::size_t bytes = text_bytes(node, listing());
+    if (has_room_for_answer(context(), bytes)) return send(node, bytes);
+    await_room(bytes, [this, key = path_of(node)] {
+      const auto now = context().keyspace().get(key);
+      if (!now) return respond(context(), exchange(), now.error());
+      send(**now, text_bytes(**now, listing()));
+    });
+  }
+
+  void answer(const keyspace::EventPtr& event) {
+    if (request_.is_short && !event->is_removal()) {
+      return send(*event, R"({"action":")" + std::string{name_of(event->action)} + "\"}");
+    }
+    const std::size_t bytes = text_bytes(*event);
+    if (has_room_for_answer(context(), bytes)) return send(*event, event_text(*event));
+    await_room(bytes, [this, event] { send(*event, event_text(*event)); });
+  }
+
+  void await_room(std::size_t bytes, Callback<void()> go_on) {
+    place_ = context().answer_room.wait(
+        http::AnswerRoom::Queue::many_rows, bytes,
+        [this, go_on = std::move(go_on)](http::AnswerRoom::Share /*share*/) mutable {
+          const Ptr self{this};
+          go_on();
+        },
+        [this] {
+          Ptr {
+            this
+            } -> fail(std::string{kNoRoom});
+        });
+  }
+
+  [[nodiscard]] keyspace::Listing listing() const {
     using keyspace::Listing;
-    const auto listing =
-        request_.command.is_recursive ? Listing::everything_below : Listing::children;
+    return request_.command.is_recursive ? Listing::everything_below : Listing::children;
+  }
+
+  void send(const keyspace::Node& node, std::size_t bytes) {
     std::string body;
-    append_get_event(node, listing, context().clock.wall(), keyspace::kKeys, body);
+    body.reserve(bytes);
+    append_get_event(node, listing(), context().clock.wall(), keyspace::kKeys, body);
     send(200, context().keyspace().index(), std::move(body));
   }
-
-  void answer(const Event& event) {
-    std::string body;
-    const std::size_t previous_bytes = event.previous ? event.previous->value.size() : 0;
-    body.reserve(300 + 2 * event.key.size() + event.node.value.size() + previous_bytes);
-    if (request_.is_short && !event.is_removal()) {
-      body.append(R"({"action":")").append(name_of(event.action)).append("\"}");
-    } else {
-      append_event(event, keyspace::kKeys, body);
-    }
+  void send(const Event& event, std::string body) {
     send(event.is_creation() ? 201 : 200, event.index(), std::move(body));
   }
-
   void send(int status, keyspace::EventIndex index, std::string body) {
     body += '\n';
     exchange().respond(status, Head{context()}.add_index(index).add_raft(context()),
                        std::move(body));
   }
-
-  // ---- Watching
-
-  void watch() {
-    const keyspace::WatchRequest wanted{.key = request_.command.key,
-                                        .is_recursive = request_.command.is_recursive,
-                                        .is_stream = request_.is_stream,
-                                        .since = request_.since};
-    auto watch = context().keyspace().watch(wanted, *this);
-    if (!watch) return respond(context(), exchange(), watch.error());
-    watch_ = *std::move(watch);
-    context().waits.add(*this);
-    // The client waits for the head: only then it knows that nothing will escape it.
-    exchange().begin(200, Head{context()}.add_index(watch_->begun_at()).add_raft(context()));
-    watch_->resume();
-  }
-
-  bool on_event(const Event& /*event*/, const SharedBytes& text) override {
-    const Ptr self{this};
-    exchange().write(std::string{text.view()});
-    if (request_.is_stream) return exchange().unsent_bytes() < net::Exchange::kBacklogBytes;
-    end_watch();
-    return true;
-  }
-  void on_lost() override {
-    const Ptr self{this};
-    end_watch();
-  }
-  // An answer that ends as it should, but has no event, would be an error to clients.
-  void cut_off() override {
-    const Ptr self{this};
-    watch_.reset();
-    exchange().reset(net::ResetCode::cancel);
-  }
-
-  // The last answer may end this call: who calls holds a Ptr.
-  void end_watch() {
-    watch_.reset();
-    exchange().finish({});
+  void fail(std::string cause) {
+    respond(context(), exchange(), {FailureCode::raft_internal, std::move(cause), {}});
   }
 
   std::string method_;
@@ -187,7 +192,8 @@ class KeyCall final : public BodyCall, keyspace::WatchPort, Wait {
   Result<bool> has_form_;
   Credentials credentials_;
   KeyRequest request_;
-  std::unique_ptr<keyspace::Watch> watch_;
+  boost::intrusive_ptr<KeyWatch> watch_;
+  std::unique_ptr<http::AnswerRoom::Place> place_;  // while the answer waits for memory
 };
 
 bool is_known(std::string_view method) {

@@ -34,19 +34,18 @@ void check_password(Context& context, NameAndPassword who, LoggedIn done) {
   // Users of version 3 may have the same names.
   std::string cache_name = "v2/" + who.name;
   std::string password = who.password;
-  context.services.passwords.check(
-      std::move(cache_name), user->password, std::move(password),
-      [&context, who = std::move(who), hash = user->password,
-       done = std::move(done)](Result<bool> fits) mutable {
-        auto now = keyspace::Access{context.keyspace()}.find_user(who.name);
-        if (!fits || !now) return done({});
-        // The password was changed meanwhile.
-        if (now->password != hash) {
-          return check_password(context, std::move(who), std::move(done));
-        }
-        if (!*fits) return done({});
-        done(Visitor{std::move(now)});
-      });
+  context.passwords.check(std::move(cache_name), user->password, std::move(password),
+                          [&context, who = std::move(who), hash = user->password,
+                           done = std::move(done)](Result<bool> fits) mutable {
+                            auto now = keyspace::Access{context.keyspace()}.find_user(who.name);
+                            if (!fits || !now) return done({});
+                            // The password was changed meanwhile.
+                            if (now->password != hash) {
+                              return check_password(context, std::move(who), std::move(done));
+                            }
+                            if (!*fits) return done({});
+                            done(Visitor{std::move(now)});
+                          });
 }
 
 }  // namespace
@@ -58,7 +57,7 @@ void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
     return check_password(context, std::move(*who), std::move(done));
   }
   Visitor visitor;
-  if (context.services.has_certificate_users && !credentials.common_name.empty()) {
+  if (context.has_certificate_users && !credentials.common_name.empty()) {
     visitor.user = keyspace::Access{context.keyspace()}.find_user(credentials.common_name);
   }
   done(std::move(visitor));

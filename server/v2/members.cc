@@ -115,7 +115,7 @@ class MembersCall final : public BodyCall {
   }
 
   void show() {
-    const auto& members = context().replica().members();
+    const auto& members = context().replica.members();
     std::string body;
     if (name_.empty()) {
       body = R"({"members":[)";
@@ -125,7 +125,7 @@ class MembersCall final : public BodyCall {
       }
       body += "]}";
     } else if (name_ == "leader") {
-      const Member* leader = members.find(context().replica().raft_status().leader);
+      const Member* leader = members.find(context().replica.raft_status().leader);
       if (leader == nullptr) return refuse(503, "During election");
       append_member(*leader, body);
     } else {
@@ -136,10 +136,10 @@ class MembersCall final : public BodyCall {
 
   void change() {
     // Users of version 3 decide about members, too; nobody can log in as one here.
-    if (context().replica().access().is_on()) return refuse(500, kInternal);
+    if (context().replica.access().is_on()) return refuse(500, kInternal);
     if (method_ == "POST") return add();
     if (name_.empty()) {
-      const std::string cluster = to_hex(context().replica().config().cluster);
+      const std::string cluster = to_hex(context().replica.config().cluster);
       return exchange().respond(405,
                                 {http::kPlainText, http::kNoSniff, {"x-etcd-cluster-id", cluster}},
                                 "Method Not Allowed\n");
@@ -152,7 +152,7 @@ class MembersCall final : public BodyCall {
   void add() {
     const auto urls = peer_urls();
     if (!urls) return;
-    context().replica().add_member(
+    context().replica.add_member(
         *urls, membership::MemberKind::voter,
         [self = Ptr{this}, texts = url_texts(*urls)](const MembersResult& members) {
           if (!members) return self->refuse_change(members.error());
@@ -169,17 +169,17 @@ class MembersCall final : public BodyCall {
   void update(MemberId id) {
     const auto urls = peer_urls();
     if (!urls) return;
-    const auto& members = context().replica().members();
+    const auto& members = context().replica.members();
     if (members.is_removed(id)) return refuse(500, kInternal);
     if (members.find(id) == nullptr) return refuse_unknown(id);
-    context().replica().update_member(id, url_texts(*urls), when_changed());
+    context().replica.update_member(id, url_texts(*urls), when_changed());
   }
 
   void remove(MemberId id) {
-    const auto& members = context().replica().members();
+    const auto& members = context().replica.members();
     if (members.is_removed(id)) return refuse(410, "Member permanently removed: " + to_hex(id));
     if (members.find(id) == nullptr) return refuse_unknown(id);
-    context().replica().remove_member(id, when_changed());
+    context().replica.remove_member(id, when_changed());
   }
 
   // Nothing: the client was told what is wrong.
@@ -235,7 +235,7 @@ net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
     return http::open_wrong_method(std::move(exchange), "GET,HEAD");
   }
   std::vector<std::string> urls;
-  for (const Member& member : context.replica().members().list()) {
+  for (const Member& member : context.replica.members().list()) {
     urls.insert(urls.end(), member.client_urls.begin(), member.client_urls.end());
   }
   std::ranges::sort(urls);

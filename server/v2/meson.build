@@ -5,6 +5,7 @@ v2_lib = static_library(
   'body_call.cc',
   'form.cc',
   'key_request.cc',
+  'key_watch.cc',
   'keys.cc',
   'login.cc',
   'members.cc',
@@ -14,10 +15,11 @@ v2_lib = static_library(
   cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [
-    api_dep, common_dep, json_dep, keyspace_auth_dep, message_json_dep, net_dep, peer_dep,
+    common_dep, http_server_dep, json_dep, keyspace_auth_dep, message_json_dep, peer_dep,
+    replica_dep,
   ],
 )
 v2_dep = declare_dependency(
   link_with : v2_lib,
-  dependencies : [api_dep, common_dep, keyspace_auth_dep, net_dep, peer_dep],
+  dependencies : [common_dep, http_server_dep, keyspace_auth_dep, peer_dep, replica_dep],
 )

@@ -37,7 +37,7 @@ void append_rate(std::string_view direction, const peer::AppendRate& rate, std::
 }
 
 std::string self_json(const Context& context) {
-  const replica::Replica& replica = context.replica();
+  const replica::Replica& replica = context.replica;
   const auto status = replica.raft_status();
   const bool is_leader = status.role == raft::Role::leader;
   const Clock::Wall leader_since{replica.counters().leader_since};
@@ -56,7 +56,7 @@ std::string self_json(const Context& context) {
 }
 
 std::string leader_json(const Context& context) {
-  std::string out = R"({"leader":")" + to_hex(context.replica().config().id) + R"(","followers":{)";
+  std::string out = R"({"leader":")" + to_hex(context.replica.config().id) + R"(","followers":{)";
   for (const auto& [id, latency] : context.traffic.followers) {
     if (out.back() != '{') out += ',';
     out.append("\"").append(to_hex(id)).append(R"(":{"latency":{)");
@@ -84,7 +84,7 @@ net::ResponderPtr open_statistics(Context& context, const net::RequestHead& head
   };
   if (path == "/self") return open(200, self_json(context));
   if (path == "/store") return open(200, context.keyspace().statistics_json());
-  const auto status = context.replica().raft_status();
+  const auto status = context.replica.raft_status();
   if (status.role != raft::Role::leader) return open(403, R"({"message":"not current leader"})");
   return open(200, leader_json(context));
 }

@@ -81,12 +81,12 @@ class UsersCall final : public BodyCall {
     }
     user_ = std::move(*user);
     if (user_.user.password.empty()) return attempt();
-    context().services.passwords.hash(user_.user.password,
-                                      [self = Ptr{this}](const Result<std::string>& hash) {
-                                        if (!hash || json::decode_base64(*hash, self->hash_))
-                                          return self->fail();
-                                        self->attempt();
-                                      });
+    context().passwords.hash(user_.user.password,
+                             [self = Ptr{this}](const Result<std::string>& hash) {
+                               if (!hash || json::decode_base64(*hash, self->hash_))
+                                 return self->fail();
+                               self->attempt();
+                             });
   }
 
   bool read_role() {
@@ -126,15 +126,15 @@ class UsersCall final : public BodyCall {
 
   void go_on() {
     if (next_ == plan_.commands.size()) return answer(plan_.reply);
-    context().replica().propose(std::move(plan_.commands[next_++]),
-                                [self = Ptr{this}](const Result<replica::KeyspaceOutcome>& result) {
-                                  if (!result) return self->fail();
-                                  const bool is_last = self->next_ == self->plan_.commands.size();
-                                  const auto failure = result->failure();
-                                  if (failure && (is_last || failure != FailureCode::key_exists))
-                                    return self->attempt();
-                                  self->go_on();
-                                });
+    context().replica.propose(std::move(plan_.commands[next_++]),
+                              [self = Ptr{this}](const Result<replica::KeyspaceOutcome>& result) {
+                                if (!result) return self->fail();
+                                const bool is_last = self->next_ == self->plan_.commands.size();
+                                const auto failure = result->failure();
+                                if (failure && (is_last || failure != FailureCode::key_exists))
+                                  return self->attempt();
+                                self->go_on();
+                              });
   }
 
   void answer(const Reply& reply) { exchange().respond(reply.status, Head{context()}, reply.body); }

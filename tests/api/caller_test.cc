@@ -89,8 +89,9 @@ struct World {
   auth::PasswordChecker passwords{{}, member.secrets, executor, executor};
   NoMaintenance maintenance;
   net::TimerWheel timers;
-  AnswerRoom room{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
-  Services services{*member.replica, maintenance, passwords, room, {}, "3.5.0"};
+  http::AnswerRoom room{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
+  http::RequestRoom request_room{room.bytes_max()};
+  Services services{*member.replica, maintenance, passwords, room, request_room, {}, "3.5.0"};
   Method method;
 };
 

@@ -2,7 +2,6 @@ test(
   'api',
   executable(
     'api_test',
-    'answer_room_test.cc',
     'answer_test.cc',
     'caller_test.cc',
     'check_test.cc',

@@ -72,8 +72,8 @@ Command command(Operation operation, std::string_view key) {
 struct Watcher final : WatchPort {
   std::size_t* bytes = nullptr;
   std::unique_ptr<Watch> watch{};
-  bool on_event(const Event& /*event*/, const SharedBytes& text) override {
-    *bytes += text.size();
+  bool on_event(const EventPtr& event) override {
+    *bytes += event->bytes();
     return true;
   }
   void on_lost() override {}

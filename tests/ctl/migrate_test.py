@@ -43,6 +43,7 @@ class MigrateTest(unittest.TestCase):
         done = subprocess.run([options.quoratectl, *endpoints, *words], capture_output=True,
                               text=True, check=False, timeout=PATIENCE, stdin=subprocess.DEVNULL)
         self.assertEqual(done.returncode, status, done.stderr)
+        self.stderr = done.stderr
         return done.stdout if status == 0 else done.stderr
 
     def v2(self, *words):
@@ -80,6 +81,14 @@ class MigrateTest(unittest.TestCase):
         self.assertEqual(self.migrate("--prefix=", "/_many"),
                          f"0 copied, {MANY} already there\n")
         self.assertEqual(len(self.v3("get", "/_many/", "--prefix").splitlines()), 2 * MANY)
+
+    def test_bytes_that_json_cannot_show_are_named(self):
+        self.v2("set", "/_binary/text", "größe")
+        self.migrate("--prefix=", "/_binary")
+        self.assertNotIn("U+FFFD", self.stderr)
+        self.v2("set", "/_binary/raw", b"a\xffb")
+        self.migrate("--prefix=", "/_binary")
+        self.assertIn("1 of the keys has U+FFFD, first that of /_binary/raw", self.stderr)
 
     def test_mistakes(self):
         self.assertIn("--prefix", self.migrate(status=128))

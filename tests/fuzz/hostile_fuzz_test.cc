@@ -27,6 +27,10 @@ TEST_CASE("no bytes on an HTTP/1.1 connection harm the member or stay with it") 
   CHECK(survives("http1", http1_corpus(), feed_http1, 4'000));
 }
 
+TEST_CASE("no request of version 2 harms the member or stays with it") {
+  CHECK(survives("v2", v2_corpus(), feed_http1, 2'000));
+}
+
 TEST_CASE("no bytes on an HTTP/2 connection harm the member or stay with it") {
   CHECK(survives("http2", http2_corpus(), feed_http2, 4'000));
 }

@@ -12,6 +12,7 @@
 #include "server/net/http1_session.h"
 #include "server/net/http2_session.h"
 #include "server/replica/replica.h"
+#include "server/v2/pages.h"
 #include "tests/common/fake_clock.h"
 #include "tests/sim/manual_executor.h"
 
@@ -114,7 +115,10 @@ struct LoneMember::Parts {
 
   api::PageSources pages() {
     return {[](std::function<void(std::string)> done) { done("metrics"); }, metrics.server,
-            [] { return "{}"; }};
+            [] { return "{}"; },
+            [this](const net::RequestHead& head, net::ExchangePtr exchange) {
+              return v2::open_page(v2_context, head, std::move(exchange));
+            }};
   }
 
   void turn() {
@@ -139,8 +143,11 @@ struct LoneMember::Parts {
   api::MethodTable methods{metrics.grpc};
   net::Limits limits;
   net::TimerWheel timers;
-  api::AnswerRoom room{4 << 20, limits.answer_timeout, timers};
-  api::Services services{replica, ports, passwords, room, {}, "3.5.0"};
+  http::AnswerRoom room{4 << 20, limits.answer_timeout, timers};
+  http::RequestRoom request_room{room.bytes_max()};
+  api::Services services{replica, ports, passwords, room, request_room, {}, "3.5.0"};
+  peer::Traffic traffic;
+  v2::Context v2_context{replica, passwords, room, request_room, clock, traffic};
   net::Peer peer;
   api::Application application{
       api::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
@@ -180,7 +187,7 @@ std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_vi
 
 bool LoneMember::is_quiet() const {
   const net::Load& load = parts_->application.load();
-  return load.unsent_bytes == 0 && load.streams == 0 && parts_->services.request_bytes == 0 &&
+  return load.unsent_bytes == 0 && load.streams == 0 && parts_->request_room.bytes() == 0 &&
          parts_->room.free_bytes() == parts_->room.bytes_max();
 }
 

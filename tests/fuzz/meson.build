@@ -16,7 +16,7 @@ test(
   timeout : 300,
 )
 hostile_sources = ['hostile_input.cc', 'lone_member.cc', 'message_fuzz.cc', 'server_fuzz.cc']
-hostile_deps = [api_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep]
+hostile_deps = [api_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep, v2_dep]
 test(
   'hostile_fuzz',
   executable(

@@ -172,6 +172,36 @@ std::vector<std::string> http1_corpus() {
   return corpus;
 }
 
+std::vector<std::string> v2_corpus() {
+  const auto ask = [](std::string_view line, std::string_view body = {}) {
+    return std::string{line} + " HTTP/1.1\r\nHost: x\r\nAuthorization: Basic cm9vdDpw\r\n" +
+           "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " +
+           std::to_string(body.size()) + "\r\n\r\n" + std::string{body};
+  };
+  const std::string writes =
+      ask("PUT /v2/keys/d/a%20b", "value=%ff%00+x&ttl=18446744073709551615") +
+      ask("POST /v2/keys/d", "value=" + std::string(20'000, 'v')) +
+      ask("PUT /v2/keys/d/_h?prevExist=false", "dir=true&ttl=1") +
+      ask("PUT /v2/keys/d/a%20b?prevIndex=5", "refresh=true&ttl=5&prevValue=x");
+  const std::string reads = ask("GET /v2/keys/d?recursive=true&quorum=true") +
+                            ask("HEAD /v2/keys/d") +
+                            ask("GET /v2/keys/d?wait=true&waitIndex=4&recursive=1&stream=t");
+  const std::string users =
+      ask("PUT /v2/auth/users/root", R"({"user":"root","password":"p"})") +
+      ask("PUT /v2/auth/roles/r", R"({"role":"r","grant":{"kv":{"read":["/*"]}}})") +
+      ask("PUT /v2/auth/enable") + ask("GET /v2/auth/users") + ask("DELETE /v2/auth/enable");
+  const std::string cluster =
+      ask("GET /v2/members") + ask("GET /v2/stats/self") + ask("GET /v2/stats/leader");
+  std::vector<std::string> corpus;
+  for (const std::string_view first : {"\x7e", "\xfe", "\xff"}) {
+    corpus.push_back(std::string{first}.append(writes).append(reads));
+    corpus.push_back(
+        std::string{first}.append(cluster).append(ask("DELETE /v2/keys/d?recursive=true")));
+    corpus.push_back(std::string{first}.append(users).append(reads));
+  }
+  return corpus;
+}
+
 std::vector<std::string> http2_corpus() {
   const std::string kv = "/etcdserverpb.KV/";
   const std::string calls = call(1, kv + "Put", put()) + call(3, kv + "Range", range()) +

@@ -15,5 +15,6 @@ bool feed_http2(std::string_view bytes);
 
 std::vector<std::string> http1_corpus();
 std::vector<std::string> http2_corpus();
+std::vector<std::string> v2_corpus();  // for feed_http1
 
 }  // namespace quorate::fuzz

@@ -138,8 +138,8 @@ TEST_CASE("who watches is told what a document brings") {
   struct Port final : WatchPort {
     std::string told{};
     bool is_lost = false;
-    bool on_event(const Event& /*event*/, const SharedBytes& text) override {
-      told += text.view();
+    bool on_event(const EventPtr& event) override {
+      told += text_of(*event) + '\n';
       return true;
     }
     void on_lost() override { is_lost = true; }

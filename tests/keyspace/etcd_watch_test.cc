@@ -36,8 +36,8 @@ class TwoWatches final : public WatchPort {
     is_from_the_past_ = !told_.empty();
   }
 
-  bool on_event(const Event& /*event*/, const SharedBytes& text) override {
-    told_.push_back(without_ttl(std::string{text.view().substr(0, text.size() - 1)}));
+  bool on_event(const EventPtr& event) override {
+    told_.push_back(without_ttl(text_of(*event)));
     return true;
   }
   void on_lost() override { FAIL("nobody reads slowly here"); }

@@ -255,3 +255,25 @@ TEST_CASE("a dump says in one line how much there is") {
   keyspace.dump(out);
   CHECK(out.str() == "v2 keyspace: index=4 nodes=8 expiring=1 history=4 watchers=0\n");
 }
+
+TEST_CASE("the length of an answer is known before it is made, to within its fields") {
+  StartedKeyspace keyspace;
+  const std::string directory = "/" + std::string(3000, 'd');
+  for (const char* name : {"/a", "/b/c", "/b/d", "/_hidden"}) {
+    keyspace(set(directory + name, std::string(10'000, 'v')));
+  }
+  const auto check_guess = [](std::size_t guess, const std::string& text) {
+    CHECK(guess > text.size());
+    CHECK(guess < text.size() + 1000);
+  };
+  for (const std::string& key : {directory, directory + "/b", directory + "/_hidden"}) {
+    for (const Listing listing : {Listing::children, Listing::everything_below}) {
+      const Node& node = *keyspace.get("/1" + key).value();
+      std::string text;
+      append_get_event(node, listing, {}, kKeys, text);
+      check_guess(text_bytes(node, listing), text);
+    }
+  }
+  const EventPtr event = keyspace.apply(set(directory + "/a", "new")).value().event;
+  check_guess(text_bytes(*event), text_of(*event));
+}

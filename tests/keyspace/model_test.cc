@@ -56,8 +56,8 @@ struct Client final : WatchPort {
   bool is_lost = false;
   std::unique_ptr<Watch> watch{};
 
-  bool on_event(const Event& event, const SharedBytes& /*text*/) override {
-    told.push_back(event.index().value());
+  bool on_event(const EventPtr& event) override {
+    told.push_back(event->index().value());
     return --room > 0;
   }
   void on_lost() override { is_lost = true; }

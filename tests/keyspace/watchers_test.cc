@@ -22,11 +22,10 @@ struct Listener final : WatchPort {
   bool hangs_up = false;  // at the next event
   std::unique_ptr<Watch> watch{};
 
-  bool on_event(const Event& event, const SharedBytes& text) override {
-    const std::string key = event.key.substr(kKeys.size());
-    told.push_back(std::string{name_of(event.action)} + ' ' + key + ' ' +
-                   std::to_string(event.index().value()));
-    CHECK(text.view() == text_of(event) + '\n');
+  bool on_event(const EventPtr& event) override {
+    const std::string key = event->key.substr(kKeys.size());
+    told.push_back(std::string{name_of(event->action)} + ' ' + key + ' ' +
+                   std::to_string(event->index().value()));
     if (hangs_up) watch = nullptr;
     return --room > 0;
   }

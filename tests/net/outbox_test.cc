@@ -52,3 +52,14 @@ TEST_CASE("what is cleared is gone") {
   box.add("c");
   CHECK(box.front() == "c");
 }
+
+TEST_CASE("a long text takes its memory until its last byte has left") {
+  Outbox box;
+  box.adopt(std::string(100'000, 'a'));
+  box.add("end");
+  box.pop(99'999);
+  CHECK(box.size() == 4);
+  CHECK(box.held_bytes() == 100'003);
+  box.pop(1);
+  CHECK(box.held_bytes() == 3);
+}

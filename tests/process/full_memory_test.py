@@ -76,17 +76,16 @@ def check_crowd(server):
             reading.result()
 
 
-def check_slow_clients(server):
-    """They hold all the memory until they hang up."""
-    slow = [begin_to_read(server) for _ in range(2)]
+def check_slow_client(server):
+    """It holds more than half of the memory until it hangs up."""
+    slow = begin_to_read(server)
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         waiting = pool.submit(read_all, server)
         if not is_one_key_read_soon(server):
             sys.exit("failed: a read of one key waits for long ones")
         if waiting.done():
             sys.exit("failed: there is more room than there should be")
-        for client in slow:
-            client.close()
+        slow.close()
         waiting.result()
 
 
@@ -103,7 +102,7 @@ def main():
                 value = coded(b"v" * VALUE_BYTES)
                 ask(server, "/v3/kv/put", {"key": coded(b"k%02d" % i), "value": value})
             check_crowd(server)
-            check_slow_clients(server)
+            check_slow_client(server)
         finally:
             server.stop()
 

@@ -116,9 +116,10 @@ class Member:
         path = os.path.join(self.directory, "member", *path)
         return int(subprocess.check_output(["du", "-s", "-B1", path]).split()[0])
 
-    def memory(self):
+    def memory(self, name="VmRSS"):
+        """VmHWM: the most so far."""
         with open(f"/proc/{self.process.pid}/status", encoding="ascii") as status:
-            return next(int(line.split()[1]) * 1024 for line in status if line.startswith("VmRSS:"))
+            return next(int(line.split()[1]) * 1024 for line in status if line.startswith(name))
 
     def sqlite(self, sql):
         """What a shell prints that opens the table and leaves."""

@@ -74,7 +74,7 @@ test(
   suite : 'on-demand',
   timeout : 300,
 )
-foreach name : ['discovery', 'members', 'recovery', 'silent_network']
+foreach name : ['discovery', 'members', 'recovery', 'silent_network', 'v2_faults']
   test(
     name,
     find_program('/usr/bin/python3'),
@@ -153,6 +153,12 @@ test(
   find_program('/usr/bin/python3'),
   args : ['-B', files('full_memory_test.py'), '--server', quorate],
   timeout : 120,
+)
+test(
+  'long_answers',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('long_answers_test.py'), '--server', quorate],
+  timeout : 180,
 )
 test('kill', kill_test, args : [quorate], timeout : 600)
 

@@ -300,8 +300,11 @@ class Signals(unittest.TestCase):
             self.assertLessEqual({"replica", "key_index", "leases", "watch", "wal"}, parts)
 
     def test_requests_to_end_are_obeyed_in_order(self):
+        def heed_hangups():  # the tests themselves may run under nohup
+            signal.signal(signal.SIGHUP, signal.SIG_DFL)
+
         for request in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
-            with self.subTest(request), Server() as server:
+            with self.subTest(request), Server(preexec_fn=heed_hangups) as server:
                 self.assertEqual(server.wait_until_healthy().stop(request), -request)
                 self.assertIn("received signal; shutting down", messages(server.lines()))
 

@@ -7,12 +7,12 @@ using namespace quorate::v2;
 
 namespace {
 
-// The first value of "a", or what is wrong.
+// The first value of "value", or what is wrong.
 std::string read(std::string_view text) {
   Form form;
   form.add(text);
   if (!form.error().empty()) return "! " + form.error();
-  const std::string* value = form.find("a");
+  const std::string* value = form.find("value");
   return value == nullptr ? "none" : *value;
 }
 
@@ -24,23 +24,31 @@ std::string type_of(std::string_view content_type) {
 }  // namespace
 
 TEST_CASE("a form is read as Go's net/url reads it") {
-  CHECK(read("a=1") == "1");
-  CHECK(read("b=2&&a=x+y%20%2Bz&a=3") == "x y +z");
-  CHECK(read("a") == "");
-  CHECK(read("a=b=c") == "b=c");
+  CHECK(read("value=1") == "1");
+  CHECK(read("b=2&&value=x+y%20%2Bz&value=3") == "x y +z");
+  CHECK(read("value") == "");
+  CHECK(read("value=b=c") == "b=c");
   CHECK(read("b=1&") == "none");
-  CHECK(read("a=%zz") == "! invalid URL escape \"%zz\"");
-  CHECK(read("a=1%2") == "! invalid URL escape \"%2\"");
-  CHECK(read("%=1&a=%xyz") == "! invalid URL escape \"%\"");
-  CHECK(read("a=1;b=2") == "! invalid semicolon separator in query");
+  CHECK(read("value=%zz") == "! invalid URL escape \"%zz\"");
+  CHECK(read("value=1%2") == "! invalid URL escape \"%2\"");
+  CHECK(read("%=1&value=%xyz") == "! invalid URL escape \"%\"");
+  CHECK(read("value=1;b=2") == "! invalid semicolon separator in query");
 }
 
 TEST_CASE("the first text that is added comes first, its error too") {
   Form form;
-  form.add("a=body");
-  form.add("a=query&b=%");
+  form.add("value=body");
+  form.add("value=query&b=%");
   form.add("c=1;");
-  CHECK(*form.find("a") == "body");
+  CHECK(*form.find("value") == "body");
+  CHECK(form.error() == "invalid URL escape \"%\"");
+}
+
+TEST_CASE("names that mean nothing are checked, but not kept") {
+  Form form;
+  form.add("other=1&%74tl=2&more=%");
+  CHECK(form.find("other") == nullptr);
+  CHECK(*form.find("ttl") == "2");
   CHECK(form.error() == "invalid URL escape \"%\"");
 }
 

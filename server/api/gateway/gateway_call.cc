@@ -69,7 +69,7 @@ class GatewayResponder final : public net::Responder {
         timeout_{head.headers->find("grpc-timeout")} {
     exchange_->timers().arm(body_deadline_, context.body_timeout, [this] { give_up(); });
   }
-  ~GatewayResponder() override { context_.services.request_bytes -= body_.size(); }
+  ~GatewayResponder() override { context_.services.request_room.give_back(body_.size()); }
 
   void on_body(std::string_view bytes) override {
     // JSON takes at most about twice the room of the message: base64, names, escapes of 6 bytes
@@ -77,11 +77,11 @@ class GatewayResponder final : public net::Responder {
     if (!call_->is_open()) return;
     const std::size_t size = body_.size() + bytes.size();
     if (size > context_.message_bytes_max * 4) return refuse_size(size);
-    if (!context_.services.has_room_for_request(bytes.size())) {
+    if (!context_.services.request_room.has_room_for(bytes.size())) {
       return call_->fail(too_many_requests());
     }
     body_ += bytes;
-    context_.services.request_bytes += bytes.size();
+    context_.services.request_room.take(bytes.size());
   }
 
   void on_end() override {

@@ -232,7 +232,7 @@ class GrpcResponder final : public net::Responder {
     const Status status = splitter_.feed(bytes, [this](const grpc::Frame& frame) { take(frame); });
     if (!status) return call_->end(status.error());
     count_buffered(splitter_.buffered_bytes());
-    if (!context_.services.has_room_for_request(0)) {
+    if (!context_.services.request_room.has_room_for(0)) {
       count_buffered(0);
       splitter_ = grpc::FrameSplitter{context_.message_bytes_max};
       call_->end(too_many_requests());
@@ -255,7 +255,8 @@ class GrpcResponder final : public net::Responder {
 
  private:
   void count_buffered(std::size_t bytes) {
-    context_.services.request_bytes += bytes - std::exchange(buffered_bytes_, bytes);
+    context_.services.request_room.give_back(std::exchange(buffered_bytes_, bytes));
+    context_.services.request_room.take(bytes);
   }
 
   // False when there is nothing left to do.

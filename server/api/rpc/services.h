@@ -7,9 +7,10 @@
 
 #include "common/log.h"
 #include "server/api/rpc/answer.h"
-#include "server/api/rpc/answer_room.h"
 #include "server/api/rpc/call.h"
 #include "server/auth/password/password_checker.h"
+#include "server/http/answer_room.h"
+#include "server/http/request_room.h"
 #include "server/replica/errors.h"
 #include "server/replica/maintenance_port.h"
 #include "server/replica/replica.h"
@@ -38,19 +39,15 @@ struct Services {
   replica::Replica& replica;
   replica::MaintenancePort& maintenance;
   auth::PasswordChecker& passwords;
-  AnswerRoom& room;
+  http::AnswerRoom& room;
+  http::RequestRoom& request_room;
   ServiceLimits limits;
   std::string server_version;          // what Status reports: the API level served
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
-  std::size_t request_bytes = 0;       // of requests that are still arriving
   LastingCalls lasting{};
   std::size_t snapshots = 0;  // on their way to clients
   Log log{};
 
-  // Requests that have not arrived as a whole may take a quarter of what answers may.
-  [[nodiscard]] bool has_room_for_request(std::size_t bytes) const {
-    return request_bytes + bytes <= room.bytes_max() / 4;
-  }
   [[nodiscard]] Header header() const { return header_at(replica.table().revision()); }
   [[nodiscard]] Header header_at(Revision revision) const {
     return {replica.config().cluster, replica.config().id, revision, replica.raft_status().term};

@@ -7,6 +7,7 @@
 #include "server/api/rpc/patience.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/wait_for_room.h"
 #include "server/api/services/check.h"
 #include "server/api/services/kv_service.h"
 #include "server/replica/translate.h"
@@ -67,7 +68,7 @@ class RangeAnswer : public net::Counted<RangeAnswer>, public replica::RangeTaker
     query_ = read_->take_back();
     read_ = nullptr;
     share_ = {};
-    services_.room.wait(queue_, call_, bytes, begin_reading());
+    wait_for_room(services_.room, queue_, call_, bytes, begin_reading());
     self_ = nullptr;  // the queue holds this now
   }
 
@@ -81,7 +82,7 @@ class RangeAnswer : public net::Counted<RangeAnswer>, public replica::RangeTaker
 
  private:
   void enter() {
-    if (call_->is_open()) services_.room.enter(queue_, call_, 0, begin_reading());
+    if (call_->is_open()) enter_room(services_.room, queue_, call_, 0, begin_reading());
   }
   AnswerRoom::Begin begin_reading() {
     return [self = boost::intrusive_ptr<RangeAnswer>{this}](AnswerRoom::Share share) {

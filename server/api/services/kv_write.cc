@@ -7,6 +7,7 @@
 #include "server/api/rpc/caller.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/wait_for_room.h"
 #include "server/api/services/check.h"
 #include "server/api/services/kv_service.h"
 #include "server/mvcc/range_scan.h"
@@ -50,7 +51,7 @@ template <class Answer>
 void when_room(Services& services, const CallPtr& call, std::size_t bytes, Answer answer) {
   AnswerRoom& room = services.room;
   if (bytes > room.bytes_max()) return call->fail(answer_too_large(bytes, room.bytes_max()));
-  room.enter(AnswerRoom::Queue::many_rows, call, std::min(bytes, room.awaited_bytes_max()),
+  enter_room(room, AnswerRoom::Queue::many_rows, call, bytes,
              [answer = std::move(answer)](AnswerRoom::Share /*share*/) mutable { answer(); });
 }
 
@@ -132,11 +133,12 @@ void send_txn(Services& services, const CallPtr& call, TxnAnswer answer, std::si
   constexpr std::size_t kBytesMin = std::size_t{1} << 20;
   const std::size_t wanted =
       std::min(std::max({bytes_max, awaited, kBytesMin}) * 2, room.awaited_bytes_max());
-  room.wait(AnswerRoom::Queue::many_rows, call, wanted,
-            [&services, call, wanted, answer = std::move(answer)](AnswerRoom::Share share) mutable {
-              share = {};
-              send_txn(services, call, std::move(answer), wanted);
-            });
+  wait_for_room(
+      room, AnswerRoom::Queue::many_rows, call, wanted,
+      [&services, call, wanted, answer = std::move(answer)](AnswerRoom::Share share) mutable {
+        share = {};
+        send_txn(services, call, std::move(answer), wanted);
+      });
 }
 
 void answer_txn(Services& services, const CallPtr& call, const TxnPtr& request,

@@ -1,5 +1,6 @@
 #include "server/api/services/watch_service.h"
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <variant>
@@ -16,6 +17,15 @@ namespace {
 std::string bytes_of(watch::Piece& piece) {
   if (auto* text = std::get_if<std::string>(&piece)) return std::move(*text);
   return std::string{std::get<SharedBytes>(piece).view()};
+}
+
+// Of the long events, which all streams share until each makes its copy.
+std::size_t shared_bytes(const watch::Frames& frames) {
+  std::size_t bytes = 0;
+  for (const auto& piece : frames.pieces) {
+    if (const auto* shared = std::get_if<SharedBytes>(&piece)) bytes += shared->size();
+  }
+  return bytes;
 }
 
 // The client's end of a watch stream. Its watches end when the call does, whoever ends it; the
@@ -45,12 +55,19 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
 
   // ---- watch::StreamPort
 
-  [[nodiscard]] bool is_backlogged() const override { return call_->is_backlogged(); }
+  [[nodiscard]] bool is_backlogged() const override {
+    return place_ != nullptr || call_->is_backlogged();
+  }
   void send(watch::Frames frames) override {
-    std::vector<std::string> pieces;
-    pieces.reserve(frames.pieces.size());
-    for (auto& piece : frames.pieces) pieces.push_back(bytes_of(piece));
-    call_->send_frames(std::move(pieces), frames.messages);
+    constexpr auto kQueue = http::AnswerRoom::Queue::many_rows;
+    const std::size_t bytes = shared_bytes(frames);
+    if (bytes == 0 || services_.room.take(kQueue, bytes)) return send_copy(std::move(frames));
+    place_ = services_.room.wait(
+        kQueue, bytes,
+        [this, frames = std::move(frames)](http::AnswerRoom::Share /*share*/) mutable {
+          room_came(std::move(frames));
+        },
+        [this] { fail(too_many_requests()); });
   }
   // The stream lives until this turn of the loop is over: it is in the middle of something.
   void fail(const Error& error) override {
@@ -73,7 +90,21 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
 
+  void send_copy(watch::Frames frames) {
+    std::vector<std::string> pieces;
+    pieces.reserve(frames.pieces.size());
+    for (auto& piece : frames.pieces) pieces.push_back(bytes_of(piece));
+    call_->send_frames(std::move(pieces), frames.messages);
+  }
+  void room_came(watch::Frames frames) {
+    const boost::intrusive_ptr<Watching> self{this};
+    place_ = nullptr;
+    send_copy(std::move(frames));
+    if (stream_ != nullptr) stream_->on_writable();
+  }
+
   void end() {
+    place_ = nullptr;
     stream_ = nullptr;
     self_ = nullptr;  // last: may destroy this
   }
@@ -81,7 +112,8 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   Services& services_;
   CallPtr call_;
   std::unique_ptr<watch::WatchStream> stream_;
-  boost::intrusive_ptr<Watching> self_;  // while the call is open
+  std::unique_ptr<http::AnswerRoom::Place> place_;  // while long events wait for memory
+  boost::intrusive_ptr<Watching> self_;             // while the call is open
 };
 
 class WatchHandler final : public StreamHandler {

@@ -14,19 +14,22 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <list>
+#include <memory>
+#include <optional>
 #include <utility>
 
+#include <boost/intrusive/list.hpp>
+
 #include "common/callback.h"
-#include "server/api/rpc/call.h"
+#include "server/net/http.h"
 #include "server/net/timer_wheel.h"
 
-namespace quorate::api {
+namespace quorate::http {
 
-// Home: state thread. Outlives the calls.
+// Home: state thread. Outlives the shares.
 class AnswerRoom {
  public:
-  // `patience`: how long an answer waits for room before its call fails.
+  // `patience`: how long an answer waits for room before it is given up.
   AnswerRoom(std::size_t bytes_max, std::chrono::nanoseconds patience, net::TimerWheel& timers)
       : bytes_max_{bytes_max}, patience_{patience}, timers_{timers} {}
 
@@ -37,6 +40,7 @@ class AnswerRoom {
   // never wait for long ones.
   enum class Queue : std::uint8_t { one_row, many_rows };
 
+  [[nodiscard]] std::chrono::nanoseconds patience() const { return patience_; }
   [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   [[nodiscard]] std::size_t free_bytes(Queue queue = Queue::many_rows) const;
   // Waiting for more would never end: there is always a little on its way to somebody.
@@ -71,22 +75,26 @@ class AnswerRoom {
 
   using Begin = Callback<void(Share)>;
 
-  // Calls `begin` with so many bytes, at once if there is room and nobody waits, else in turn.
-  // Requires: `call` has no other use for on_cancelled until then; bytes <= awaited_bytes_max().
-  void enter(Queue queue, const CallPtr& call, std::size_t bytes, Begin begin);
-  // The same, but never at once.
-  void wait(Queue queue, const CallPtr& call, std::size_t bytes, Begin begin);
+  // A place in a queue. Destroying it leaves the queue, and nothing is called then.
+  class Place : public boost::intrusive::list_base_hook<
+                    boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+    friend class AnswerRoom;
+    std::size_t bytes_ = 0;
+    Begin begin_;
+    net::Timer patience_;
+  };
+
+  // So many bytes at once, if there is room and nobody waits.
+  [[nodiscard]] std::optional<Share> take(Queue queue, std::size_t bytes);
+  // Calls `begin` with so many bytes in a later turn, or `give_up` when patience ends. Both may
+  // destroy the place. Here and in take(), more than awaited_bytes_max() counts as that much.
+  [[nodiscard]] std::unique_ptr<Place> wait(Queue queue, std::size_t bytes, Begin begin,
+                                            Callback<void()> give_up);
 
  private:
-  struct Waiting {
-    CallPtr call;
-    std::size_t bytes;
-    Begin begin;
-    net::Timer patience{};
-  };
-  using List = std::list<Waiting>;
+  using List = boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>>;
 
-  [[nodiscard]] bool has_room_for(Queue queue, std::size_t bytes) const;
+  [[nodiscard]] std::optional<Share> share_out(Queue queue, std::size_t bytes);
   [[nodiscard]] List& list(Queue queue) { return waiting_[static_cast<std::size_t>(queue)]; }
   void look_again();
   void serve(Queue queue);
@@ -95,9 +103,10 @@ class AnswerRoom {
   std::chrono::nanoseconds patience_;
   net::TimerWheel& timers_;
   const net::Load* load_ = nullptr;
-  std::size_t shared_ = 0;  // bytes of all shares
+  std::size_t shared_ = 0;       // bytes of all shares
+  std::size_t begun_bytes_ = 0;  // since the last look
   std::array<List, 2> waiting_;
-  net::Timer next_look_;  // armed while anybody waits
+  net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::http

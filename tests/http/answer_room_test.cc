@@ -1,56 +1,43 @@
-#include "server/api/rpc/answer_room.h"
+#include "server/http/answer_room.h"
 
-#include <optional>
+#include <memory>
+#include <vector>
 
 #include <doctest/doctest.h>
 
 using namespace quorate;
-using namespace quorate::api;
+using namespace quorate::http;
 using namespace std::chrono_literals;
 using Queue = AnswerRoom::Queue;
 using Share = AnswerRoom::Share;
 
 namespace {
 
-struct FakeCall final : Call {
-  void send(Reply /*reply*/) override {}
-  void send_frames(std::vector<std::string> /*pieces*/, std::size_t /*messages*/) override {}
-  void finish() override {}
-  void fail(const Error& error) override { failure = error; }
-  [[nodiscard]] bool is_open() const override { return !failure; }
-  [[nodiscard]] bool is_backlogged() const override { return false; }
-  [[nodiscard]] std::size_t unsent_bytes() const override { return 0; }
-  [[nodiscard]] net::TimerWheel& timers() override { return wheel; }
-  void will_last() override {}
-
-  void hang_up() {
-    if (const auto cancel = take_cancelled()) cancel();
-  }
-
-  std::optional<Error> failure;
-  net::TimerWheel wheel;
-};
-
 // One answer after another, named by number.
 struct RoomWorld {
-  boost::intrusive_ptr<FakeCall> ask(std::size_t bytes, Queue queue = Queue::many_rows) {
-    const boost::intrusive_ptr<FakeCall> call{new FakeCall};
+  explicit RoomWorld(std::size_t bytes_max = 800) : room{bytes_max, 60s, timers} {}
+
+  void ask(std::size_t bytes, Queue queue = Queue::many_rows) {
     const std::size_t number = shares.size();
     shares.emplace_back();
-    room.enter(queue, call, bytes, [this, number](Share share) {
+    places.emplace_back();
+    const auto begin = [this, number](Share share) {
       begun.push_back(number);
       shares[number] = std::move(share);
-    });
-    return call;
+    };
+    if (auto share = room.take(queue, bytes)) return begin(*std::move(share));
+    places[number] = room.wait(queue, bytes, begin, [this, number] { given_up.push_back(number); });
   }
   void wait(std::chrono::milliseconds time = 20ms) {
     timers.advance(static_cast<std::uint64_t>(time / net::TimerWheel::kTick));
   }
 
   net::TimerWheel timers;
-  AnswerRoom room{800, 60s, timers};
+  AnswerRoom room;
   std::vector<Share> shares;
+  std::vector<std::unique_ptr<AnswerRoom::Place>> places;
   std::vector<std::size_t> begun;
+  std::vector<std::size_t> given_up;
 };
 
 using Numbers = std::vector<std::size_t>;
@@ -111,9 +98,9 @@ TEST_CASE("what connections still have to send takes room") {
 TEST_CASE("a client that hangs up leaves the queue") {
   RoomWorld world;
   world.ask(700);
-  const auto gone = world.ask(700);
+  world.ask(700);
   world.ask(50);
-  gone->hang_up();
+  world.places[1] = nullptr;
   world.wait();
   CHECK(world.begun == Numbers{0, 2});
 }
@@ -121,13 +108,45 @@ TEST_CASE("a client that hangs up leaves the queue") {
 TEST_CASE("only a long wait ends in a refusal") {
   RoomWorld world;
   world.ask(700);
-  const auto patient = world.ask(700);
+  world.ask(700);
   world.wait(59s);
-  CHECK(patient->is_open());
+  CHECK(world.given_up.empty());
   world.wait(2s);
-  REQUIRE(patient->failure);
-  CHECK(patient->failure->message == "etcdserver: too many requests");
+  CHECK(world.given_up == Numbers{1});
   world.shares[0] = {};
   world.wait();
   CHECK(world.begun == Numbers{0});
+}
+
+TEST_CASE("an answer that began after a wait is not given up later") {
+  RoomWorld world;
+  world.ask(700);
+  world.ask(700);
+  world.shares[0] = {};
+  world.wait(61s);
+  CHECK(world.begun == Numbers{0, 1});
+  CHECK(world.given_up.empty());
+}
+
+TEST_CASE("an answer longer than the room begins when the room is nearly empty") {
+  RoomWorld world;
+  world.ask(200);
+  world.ask(5000);
+  world.wait();
+  CHECK(world.begun == Numbers{0});
+  world.shares[0] = {};
+  world.wait();
+  CHECK(world.begun == Numbers{0, 1});
+}
+
+TEST_CASE("only some megabytes of answers begin at a time, however much room there is") {
+  constexpr std::size_t kMegabyte = 1 << 20;
+  RoomWorld world{1000 * kMegabyte};
+  for (int i = 0; i < 5; ++i) world.ask(10 * kMegabyte);
+  world.ask(0, Queue::one_row);
+  CHECK(world.begun == Numbers{0, 1, 5});
+  world.wait();
+  CHECK(world.begun == Numbers{0, 1, 5, 2, 3});
+  world.wait();
+  CHECK(world.begun == Numbers{0, 1, 5, 2, 3, 4});
 }

@@ -1,0 +1,26 @@
+// The memory for the bodies of requests, shared by all clients. A request that finds no room is
+// refused: while it waited, the rest of its body would have to be kept somewhere.
+#pragma once
+
+#include <cstddef>
+
+namespace quorate::http {
+
+// Home: state thread.
+class RequestRoom {
+ public:
+  // Requests may take a quarter of what answers may.
+  explicit RequestRoom(std::size_t answer_bytes_max) : bytes_max_{answer_bytes_max / 4} {}
+
+  [[nodiscard]] bool has_room_for(std::size_t bytes) const { return bytes_ + bytes <= bytes_max_; }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
+  void take(std::size_t bytes) { bytes_ += bytes; }
+  void give_back(std::size_t bytes) { bytes_ -= bytes; }
+
+ private:
+  std::size_t bytes_max_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace quorate::http

@@ -1,0 +1,57 @@
+"""Requests of version 2 to a member under test."""
+
+import contextlib
+import http.client
+import json
+import socket
+import urllib.parse
+
+from member import PATIENCE, Wrong
+
+FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+
+
+def connect(member):
+    return http.client.HTTPConnection("127.0.0.1", member.port, timeout=PATIENCE)
+
+
+def ask_on(connection, method, key, **parameters):
+    """The status and the JSON of the answer."""
+    path = "/v2/keys" + urllib.parse.quote(key)
+    form = urllib.parse.urlencode(parameters)
+    if method in ("PUT", "POST"):
+        connection.request(method, path, form, FORM)
+    else:
+        connection.request(method, f"{path}?{form}")
+    answer = connection.getresponse()
+    return answer.status, json.loads(answer.read())
+
+
+def ask(member, method, key, **parameters):
+    """The JSON of an answer that is no error."""
+    with contextlib.closing(connect(member)) as connection:
+        status, answer = ask_on(connection, method, key, **parameters)
+    if status >= 300:
+        raise Wrong(f"{method} {key} is answered with {status} {str(answer)[:300]}")
+    return answer
+
+
+def begin(member, method, path, body=""):
+    """Sends a request. The client reads nothing until its getresponse() is called."""
+    connection = connect(member)
+    connection.sock = socket.socket()
+    connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 64 * 1024)
+    connection.sock.settimeout(PATIENCE)
+    connection.sock.connect(("127.0.0.1", member.port))
+    connection.request(method, path, body, FORM)
+    return connection
+
+
+def statistics(member):
+    with contextlib.closing(begin(member, "GET", "/v2/stats/store")) as connection:
+        return json.loads(connection.getresponse().read())
+
+
+def expect(what, found, expected):
+    if found != expected:
+        raise Wrong(f"{what}: expected {str(expected)[:300]}, found {str(found)[:300]}")

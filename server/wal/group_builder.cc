@@ -30,6 +30,10 @@ void GroupBuilder::begin(std::string_view before) {
   record_bytes_ = 0;
 }
 
+char* GroupBuilder::sector(std::size_t number) {
+  return pages_[number / kSectorsOfPage].bytes.data() + number % kSectorsOfPage * kSectorBytes;
+}
+
 void GroupBuilder::next_sector() {
   if (end_sector_ % kSectorsOfPage == 0) pages_.emplace_back();
   ++end_sector_;
@@ -68,7 +72,7 @@ std::uint32_t GroupBuilder::seal(std::uint32_t sequence, std::uint32_t chain) {
 }
 
 std::string_view GroupBuilder::pages() const {
-  return {pages_[0].bytes.data(), pages_.size() * kPageBytes};
+  return {reinterpret_cast<const char*>(pages_.data()), pages_.size() * sizeof(Page)};
 }
 
 std::string_view GroupBuilder::last_page() const {

@@ -36,7 +36,7 @@ class GroupBuilder final : public ByteSink {
     std::array<char, kPageBytes> bytes{};
   };
 
-  char* sector(std::size_t number) { return pages_[0].bytes.data() + number * kSectorBytes; }
+  char* sector(std::size_t number);
   void next_sector();
 
   std::vector<Page> pages_;

@@ -1,26 +1,27 @@
 #include "ctl/migrate/v2_keys.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace quorate::ctl::migrate {
 namespace {
 
 // `ttl` is the shortest of the directories above; 0 = they stay.
-void add(const v2::Node& node, std::int64_t ttl, std::vector<FlatKey>& keys) {
+void add(v2::Node node, std::int64_t ttl, std::vector<FlatKey>& keys) {
   if (!node.expiration.empty()) {
     if (node.ttl <= 0) return;  // over, though the server has not removed it yet
     ttl = ttl == 0 ? node.ttl : std::min(ttl, node.ttl);
   }
-  if (!node.is_directory) keys.push_back({node.key, node.value, ttl});
+  if (!node.is_directory) keys.push_back({std::move(node.key), std::move(node.value), ttl});
   if (!node.children) return;
-  for (const v2::Node& child : *node.children) add(child, ttl, keys);
+  for (v2::Node& child : *node.children) add(std::move(child), ttl, keys);
 }
 
 }  // namespace
 
-std::vector<FlatKey> flatten(const v2::Node& node) {
+std::vector<FlatKey> flatten(v2::Node node) {
   std::vector<FlatKey> keys;
-  add(node, 0, keys);
+  add(std::move(node), 0, keys);
   return keys;
 }
 

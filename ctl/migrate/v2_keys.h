@@ -16,6 +16,6 @@ struct FlatKey {
 };
 
 // All values below a node, each with its whole path. Directories are gone: version 3 has none.
-[[nodiscard]] std::vector<FlatKey> flatten(const v2::Node& node);
+[[nodiscard]] std::vector<FlatKey> flatten(v2::Node node);
 
 }  // namespace quorate::ctl::migrate

@@ -71,10 +71,10 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
   const std::string directory = args.empty() ? "/" : args[0];
   const auto client = context.connect();
   if (!client) return client.error();
-  const auto tree = read_tree(context, directory);
+  auto tree = read_tree(context, directory);
   if (!tree) return tree.error();
-  const std::vector<FlatKey> keys = flatten(*tree);
-  Writer writer{**client, prefix_};
+  const std::vector<FlatKey> keys = flatten(*std::move(tree));
+  Writer writer{**client, prefix_, [&context] { return context.deadline(); }};
   TransferProgress progress{"copying", Unit::keys, context.err()};
   for (std::size_t done = 0; done < keys.size();) {
     const std::size_t count = Writer::batch_size(keys, done);

@@ -15,8 +15,9 @@ constexpr std::size_t kBatchKeysMax = 100;
 constexpr std::size_t kBatchBytesMax = std::size_t{1024} * 1024;
 
 template <class Answer, class Request>
-Outcome<Answer> call(v3::Client& client, std::string_view method, const Request& request) {
-  auto answer = client.call<Answer>(method, request, std::nullopt);
+Outcome<Answer> call(v3::Client& client, std::string_view method, const Request& request,
+                     v3::Deadline deadline) {
+  auto answer = client.call<Answer>(method, request, deadline);
   if (!answer) return Failure{kExitError, v3::error_text(answer.error())};
   return std::move(*answer);
 }
@@ -45,7 +46,7 @@ Outcome<> Writer::write(const FlatKey* first, std::size_t count) {
   for (std::size_t i = 0; i < count; ++i) {
     reads.add_success()->mutable_request_range()->set_key(prefix_ + first[i].name);
   }
-  const auto found = call<pb::TxnResponse>(client_, "/etcdserverpb.KV/Txn", reads);
+  const auto found = call<pb::TxnResponse>(client_, "/etcdserverpb.KV/Txn", reads, deadline_());
   if (!found) return found.error();
   leases_.clear();
   pb::TxnRequest writes;
@@ -62,7 +63,7 @@ Outcome<> Writer::write(const FlatKey* first, std::size_t count) {
   }
   const auto changes = static_cast<std::size_t>(writes.success_size());
   if (changes > 0) {
-    const auto done = call<pb::TxnResponse>(client_, "/etcdserverpb.KV/Txn", writes);
+    const auto done = call<pb::TxnResponse>(client_, "/etcdserverpb.KV/Txn", writes, deadline_());
     if (!done) {
       return Failure{done.error().status, done.error().text + " (keys " + prefix_ + first->name +
                                               " to " + prefix_ + first[count - 1].name + ')'};
@@ -81,7 +82,7 @@ Outcome<std::int64_t> Writer::lease_for(std::int64_t ttl) {
   const auto age_seconds = std::chrono::duration_cast<std::chrono::seconds>(age).count();
   request.set_ttl(std::max<std::int64_t>(ttl - age_seconds, 1));
   const auto lease =
-      call<pb::LeaseGrantResponse>(client_, "/etcdserverpb.Lease/LeaseGrant", request);
+      call<pb::LeaseGrantResponse>(client_, "/etcdserverpb.Lease/LeaseGrant", request, deadline_());
   if (!lease) return lease.error();
   leases_.emplace(ttl, lease->id());
   return lease->id();

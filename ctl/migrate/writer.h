@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -15,7 +16,9 @@ namespace quorate::ctl::migrate {
 class Writer {
  public:
   // Every name gets `prefix` before it. Times to live count from now. `client` outlives the writer.
-  Writer(v3::Client& client, std::string prefix) : client_{client}, prefix_{std::move(prefix)} {}
+  // `deadline` is asked for each call.
+  Writer(v3::Client& client, std::string prefix, std::function<v3::Deadline()> deadline)
+      : client_{client}, prefix_{std::move(prefix)}, deadline_{std::move(deadline)} {}
 
   // How many keys from `from` on one call of write() takes: as many as fit a transaction.
   [[nodiscard]] static std::size_t batch_size(const std::vector<FlatKey>& keys, std::size_t from);
@@ -30,6 +33,7 @@ class Writer {
 
   v3::Client& client_;
   const std::string prefix_;
+  std::function<v3::Deadline()> deadline_;
   const EventLoop::Instant read_at_ = std::chrono::steady_clock::now();
   std::map<std::int64_t, std::int64_t> leases_;  // by time to live; of one call
   std::uint64_t written_ = 0;

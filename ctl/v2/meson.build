@@ -9,6 +9,7 @@ ctl_v2_lib = static_library(
   'exec_words.cc',
   'health_command.cc',
   'help.cc',
+  'key_answer_reader.cc',
   'keys.cc',
   'member_commands.cc',
   'members.cc',

@@ -3,26 +3,9 @@
 #include <ostream>
 
 #include "ctl/shell/json_writer.h"
-#include "ctl/v2/json_body.h"
 
 namespace quorate::ctl::v2 {
 namespace {
-
-Node to_node(const Json& object) {
-  Node node;
-  read(object, "key", node.key);
-  read(object, "value", node.value);
-  read(object, "dir", node.is_directory);
-  read(object, "createdIndex", node.created);
-  read(object, "modifiedIndex", node.modified);
-  read(object, "expiration", node.expiration);
-  read(object, "ttl", node.ttl);
-  const auto children = object.find("nodes");
-  if (children == object.end() || !children->is_array()) return node;
-  node.children.emplace();
-  for (const Json& child : *children) node.children->push_back(to_node(child));
-  return node;
-}
 
 void write_node(const Node& node, JsonWriter& json) {
   json.begin_object();
@@ -75,20 +58,6 @@ void print_fields(const KeyAnswer& answer, std::ostream& out) {
 }
 
 }  // namespace
-
-Result<KeyAnswer> parse_key_answer(const std::string& body) {
-  const Json json = parse_body(body);
-  const auto node = json.find("node");
-  if (node == json.end() || !node->is_object()) {
-    return Error{Code::data_loss, kNoJson};
-  }
-  KeyAnswer answer;
-  read(json, "action", answer.action);
-  answer.node = to_node(*node);
-  const auto previous = json.find("prevNode");
-  if (previous != json.end() && !previous->is_null()) answer.previous = to_node(*previous);
-  return answer;
-}
 
 void print(const KeyAnswer& answer, std::string_view form, std::ostream& out, std::ostream& err) {
   if (form == "simple" && answer.action == "delete") {

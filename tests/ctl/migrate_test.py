@@ -15,6 +15,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))),
                                 "conformance"))
+from harness.ports import free_port  # noqa: E402
 from harness.servers import Server  # noqa: E402
 
 SKIPPED = 77
@@ -89,6 +90,14 @@ class MigrateTest(unittest.TestCase):
         self.v2("set", "/_binary/raw", b"a\xffb")
         self.migrate("--prefix=", "/_binary")
         self.assertIn("1 of the keys has U+FFFD, first that of /_binary/raw", self.stderr)
+
+    def test_a_target_that_is_not_there(self):
+        self.v2("set", "/_lonely/a", "x")
+        error = self.run_ctl(
+            [f"--endpoints=127.0.0.1:{free_port()}", "--command-timeout=200ms"],
+            ["migrate", "v2-to-v3", "--prefix=", "/_lonely",
+             f"--v2-endpoints=http://127.0.0.1:{self.old.client_port}"], status=1)
+        self.assertIn("connection refused", error)
 
     def test_mistakes(self):
         self.assertIn("--prefix", self.migrate(status=128))

@@ -101,9 +101,7 @@ Client::Client(EventLoop& loop, const ClientConfig& config, grpc::ChannelOptions
       rng_{random_seed()},
       channel_{loop, std::move(options), rng_.fork()},
       token_{config.token},
-      complaint_{loop} {
-  complaint_.set(config.dial_timeout, [this] { complain(); });
-}
+      complaint_{loop} {}
 
 grpc::Call Client::start_login(Deadline deadline, Callback<void(Status)> done) {
   pb::AuthenticateRequest request;
@@ -139,7 +137,10 @@ void Client::interrupt_when(std::function<bool()> is_interrupted) {
   is_interrupted_ = std::move(is_interrupted);
 }
 
-grpc::CallOptions Client::options(Deadline deadline) const {
+grpc::CallOptions Client::options(Deadline deadline) {
+  // Nobody is dialled before the first call, however long the command takes to get there.
+  if (!std::exchange(has_called_, true))
+    complaint_.set(config_.dial_timeout, [this] { complain(); });
   grpc::CallOptions options;
   options.deadline = deadline;
   if (!token_.empty()) options.metadata.push_back({"token", token_});

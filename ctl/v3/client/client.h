@@ -70,7 +70,8 @@ class Client {
   enum class NeedsLeader : bool { no, yes };  // yes: refused and cut off while there is none
   [[nodiscard]] grpc::Call start(std::string_view method, grpc::CallEvents events,
                                  NeedsLeader needs_leader = NeedsLeader::no);
-  [[nodiscard]] grpc::CallOptions options(Deadline deadline) const;
+  // For a call that begins now.
+  [[nodiscard]] grpc::CallOptions options(Deadline deadline);
 
   [[nodiscard]] EventLoop& loop() { return loop_; }
   [[nodiscard]] grpc::Channel& channel() { return channel_; }
@@ -112,6 +113,7 @@ class Client {
   std::string token_;
   std::function<bool()> is_interrupted_;
   Timer complaint_;  // due when nobody could be reached for a while
+  bool has_called_ = false;
   bool has_complained_ = false;
 };
 

@@ -51,6 +51,20 @@ struct ChangingServer {
 
 }  // namespace
 
+TEST_CASE("the time to reach a server counts from the first call") {
+  using namespace std::chrono_literals;
+  EventLoop loop;
+  std::ostringstream err;
+  ClientConfig config;
+  config.endpoints = {"unix:///nonexistent/quorate.sock"};
+  config.dial_timeout = 1ms;
+  const auto client = std::move(Client::make(loop, config, err)).value();
+  (void)loop.run_until([] { return false; }, std::chrono::steady_clock::now() + 2ms);
+  const auto call = client->start("/etcdserverpb.Watch/Watch", {});
+  (void)loop.run_until([&] { return !err.str().empty(); }, std::chrono::steady_clock::now() + 20s);
+  CHECK(err.str().starts_with("cannot reach"));
+}
+
 TEST_CASE("who logs in by certificate is asked about again while users are changed") {
   EventLoop loop;
   SUBCASE("a call") {

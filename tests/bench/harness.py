@@ -111,7 +111,7 @@ def load(server, tool, *arguments):
 
 
 class Figures:
-    """Name -> value of each server, in the order measured; `better` is up or down."""
+    """Name -> value of each server, in the order measured; `better` is up, down or None."""
 
     def __init__(self):
         self.rows = {}
@@ -142,7 +142,7 @@ def number(value):
 
 def ratio(row):
     a, b = row.get("etcd"), row.get("quorate")
-    if isinstance(a, str) or isinstance(b, str) or not a or not b:
+    if isinstance(a, str) or isinstance(b, str) or not (a and b and row["better"]):
         return ""
     return f"{b / a if row['better'] == 'up' else a / b:.1f}x"
 

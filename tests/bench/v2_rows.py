@@ -14,22 +14,29 @@ WATCHERS = 10_000
 DIRECTORIES = 1000
 
 
+def clients_cpu_seconds():
+    """Of all child processes that have ended."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 def h2load(server, path, requests, method="GET", form=None, directory=None):
-    """Requests a second, and the server's CPU microseconds for each."""
+    """Requests a second, the server's CPU microseconds for each, and the same of h2load."""
     command = ["h2load", "--h1", "-n", str(requests), "-c", str(CONNECTIONS)]
     if form is not None:
         body = directory / "v2-form"
         body.write_text(form, encoding="ascii")
         command += ["-d", str(body), "-H", f":method: {method}", "-H", FORM]
     urls = [f"http://127.0.0.1:{server.port}{each}" for each in path]
-    before = server.cpu_seconds()
+    before, client_before = server.cpu_seconds(), clients_cpu_seconds()
     output = subprocess.run([*command, "-i", "-"], input="\n".join(urls), check=True, text=True,
                             capture_output=True).stdout
     cpu = server.cpu_seconds() - before
     good = int(re.search(r"status codes: (\d+) 2xx", output).group(1))
     if good != requests:
         raise RuntimeError(f"{server.name}: only {good} of {requests} requests succeeded")
-    return float(re.search(r"([\d.]+) req/s", output).group(1)), cpu / requests * 1e6
+    rate = float(re.search(r"([\d.]+) req/s", output).group(1))
+    return rate, cpu / requests * 1e6, (clients_cpu_seconds() - client_before) / requests * 1e6
 
 
 def measure_rates(servers, options, figures):
@@ -43,10 +50,12 @@ def measure_rates(servers, options, figures):
     for name, more in (("set", form), ("get", {})):
         rounds = [[h2load(server, keys, requests, **more) for server in servers] for _ in range(9)]
         for server, runs in zip(servers, zip(*rounds)):
-            rate, cpu = map(statistics.median, zip(*runs))
+            rate, cpu, client_cpu = map(statistics.median, zip(*runs))
             title = f"version 2: {name}, {CONNECTIONS} connections"
             figures.add(title, server, rate, "/s", "up")
             figures.add(f"{title}, CPU", server, cpu, "us", "down")
+            # h2load has one thread: at 100% no server can be measured as faster.
+            figures.add(f"{title}, client busy", server, rate * client_cpu / 1e4, "%", None)
 
 
 def open_watchers(server):
@@ -93,8 +102,8 @@ def measure_nodes(server, options, figures):
     nodes = 100_000 if options.quick else 1_000_000
     before = server.memory()
     directories = [f"/v2/keys/jobs/{n}" for n in range(DIRECTORIES)]
-    rate, _ = h2load(server, directories, nodes, "POST", "value=http://10.0.0.1:8080/health",
-                     server.data.parent)
+    rate, *_ = h2load(server, directories, nodes, "POST", "value=http://10.0.0.1:8080/health",
+                      server.data.parent)
     title = f"version 2: {nodes // 1000}k new nodes"
     figures.add(title, server, rate, "/s", "up")
     figures.add(f"{title}, memory", server, (server.memory() - before) / 1e6, "MB", "down")

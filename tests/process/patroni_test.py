@@ -128,6 +128,16 @@ def read_words(node):
     return node.sql("SELECT string_agg(word, ' ') FROM words")
 
 
+def wait_for_words(replica, words):
+    """PostgreSQL does not wait for its replica: what that has not heard is lost with the leader."""
+    def has_them():
+        with contextlib.suppress(subprocess.CalledProcessError):  # not even the table yet
+            return read_words(replica) == words
+        return False
+
+    wait_for(f"{replica.name} has all words", has_them, SECONDS)
+
+
 def restart(members):
     """The only one."""
     members[0].process.terminate()
@@ -157,6 +167,7 @@ def check(members, a, b):
     wait_for_roles(a, b)
     a.sql("CREATE TABLE words (word text)")
     a.sql("INSERT INTO words VALUES ('one')")
+    wait_for_words(b, "one")
     print("a leader was elected")
 
     subprocess.run(["/usr/bin/patronictl", "-c", a.config_file, "switchover", "pair", "--force",
@@ -169,9 +180,8 @@ def check(members, a, b):
     check_unimpressed(b, a, happens, members)
     print(f"nothing changed by: {happens.__name__}")
 
-    # PostgreSQL does not wait for its replica: what that has not heard is lost with the leader.
     words = f"one two {happens.__name__}"
-    wait_for(f"{a.name} has all words", lambda: read_words(a) == words, SECONDS)
+    wait_for_words(a, words)
     b.kill()
     wait_for(f"{a.name} leads again", lambda: a.is_a("primary"), SECONDS)
     b.start()

@@ -40,16 +40,17 @@ FOLDERS = {
     "server/http": "common server/net",
     "server/metrics": "common proto",
     "server/net": "common",
-    "server/peer": "common common/dial common/http server/http server/membership server/net"
-                   " server/raft server/replica",
+    "server/peer": "common common/dial common/http server/http server/membership server/metrics"
+                   " server/net server/raft server/replica",
     "server/store": "common common/boltfile server/keyspace server/mvcc server/replica",
     "server/v2": "common common/json server/auth server/http server/keyspace server/keyspace/auth"
                  " server/membership server/net server/peer server/replica",
     "server/wal": "common proto server/raft",
     # The one place that knows everybody.
     "server": "common common/dial common/http proto server/api server/auth server/backup"
-              " server/config server/data server/http server/lease server/membership server/metrics"
-              " server/net server/peer server/replica server/store server/v2 server/wal",
+              " server/config server/data server/http server/keyspace server/lease"
+              " server/membership server/metrics server/net server/peer server/replica"
+              " server/store server/v2 server/wal",
     # shell is at the bottom; the top puts the commands together. Only offline and v2 know parts of
     # the server: they make data directories.
     "ctl/shell": "common common/json",

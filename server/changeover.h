@@ -34,6 +34,7 @@ class Changeover {
   // The log on the disk begins behind this state, which data::StateReceiver has finished.
   void begin(const raft::SnapshotMeta& snapshot) { next_ = snapshot; }
   void tick();  // from time to time
+  [[nodiscard]] bool is_busy() const { return is_busy_; }
 
  private:
   void take_over();

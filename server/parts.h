@@ -42,6 +42,7 @@ struct Server::Parts {
   // ---- Starting and stopping: serving.cc
   void start();
   void start_replica();
+  void count_late_heartbeats();
   void look_at_disks();
   void removed();
   void stop(int signal);
@@ -50,10 +51,10 @@ struct Server::Parts {
   const config::Config& config;
   const Clock& clock;
   Log log;
+  metrics::Metrics metrics;  // outlives the loop, whose work may hold cells
   net::Loop loop;
   net::TimerWheel timers;
   net::WheelClock timers_clock{loop, timers};
-  metrics::Metrics metrics;
   net::Limits limits;
   api::MethodTable methods{metrics.grpc};
   net::Admission admission;

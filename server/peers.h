@@ -22,7 +22,8 @@ class Peers final : private replica::PeerListener {
  public:
   // `removed` is called when the others say that this member was removed.
   Peers(const config::Config& config, const wal::Identity& me, peer::SnapshotStore& snapshots,
-        net::Loop& loop, const Clock& clock, const Log& log, std::function<void()> removed);
+        net::Loop& loop, const Clock& clock, const Log& log, metrics::Network& metrics,
+        std::function<void()> removed);
 
   [[nodiscard]] replica::PeerPort& port() { return transport_; }
   [[nodiscard]] peer::Transport& transport() { return transport_; }

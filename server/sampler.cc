@@ -28,6 +28,9 @@ void sample_raft(const replica::Replica& replica, metrics::Server& out) {
   out.proposals_pending.set(static_cast<double>(replica.proposals_pending()));
   raise(out.leader_changes_seen, replica.counters().leader_changes);
   raise(out.proposals_failed, replica.counters().proposals_failed);
+  raise(out.slow_apply, replica.counters().slow_applies);
+  raise(out.slow_read_indexes, replica.read_index_queue().retries());
+  raise(out.read_indexes_failed, replica.read_index_queue().timeouts());
 }
 
 // What was raised once stays on the page, as 0 when it is over.
@@ -44,6 +47,7 @@ void sample_store(const replica::Replica& replica, metrics::Mvcc& out) {
   const auto& counters = replica.counters();
   raise(out.put, counters.puts);
   raise(out.del, counters.deletes);
+  raise(out.range, counters.ranges);
   raise(out.txn, counters.txns);
   raise(out.db_compaction_keys, counters.rows_compacted);
   out.total_put_size.set(static_cast<double>(counters.put_bytes));
@@ -70,6 +74,24 @@ void sample_leases(const replica::Counters& counters, metrics::Metrics& out) {
   raise(out.lease.renewed, counters.leases_renewed);
   raise(out.server.lease_expired, counters.leases_expired);
   out.lease.ttl.mirror(counters.lease_ttls.counts, static_cast<double>(counters.lease_ttls.sum));
+}
+
+// The statistics are stored, and replaced with a leader's state: these counters may jump.
+void sample_keyspace(const keyspace::Keyspace& tree, metrics::Keyspace& out) {
+  using enum keyspace::Counter;
+  const auto show = [&](auto& family, const char* action, auto success, auto failure) {
+    raise(family.with({action}), tree.statistics().at(success) + tree.statistics().at(failure));
+  };
+  show(out.reads, "get", gets_success, gets_fail);
+  show(out.writes, "set", sets_success, sets_fail);
+  show(out.writes, "create", create_success, create_fail);
+  show(out.writes, "update", update_success, update_fail);
+  show(out.writes, "delete", delete_success, delete_fail);
+  show(out.writes, "compareAndSwap", compare_and_swap_success, compare_and_swap_fail);
+  show(out.writes, "compareAndDelete", compare_and_delete_success, compare_and_delete_fail);
+  raise(out.expires, tree.statistics().at(expire_count));
+  raise(out.watch_requests, tree.watchers().requests());
+  out.watchers.set(static_cast<double>(tree.watchers().size()));
 }
 
 const char* state_name(raft::Role role) {
@@ -107,6 +129,7 @@ void sample(const replica::Replica& replica, metrics::Metrics& metrics) {
   sample_store(replica, metrics.mvcc);
   sample_watches(replica, metrics.mvcc);
   sample_leases(replica.counters(), metrics);
+  sample_keyspace(replica.machine().keyspace(), metrics.keyspace);
   metrics.server.auth_revision.set(
       static_cast<double>(replica.access().store().revision().value()));
 }

@@ -46,7 +46,8 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   listen(port, listens.client_http_urls, client_tls);
   listen(metrics_port, listens.metrics_urls, client_tls);
   data = data::open_data_dir(data_settings(config), loop, clock, log);
-  peers.emplace(config, data.identity, snapshots, loop, clock, log, [this] { removed(); });
+  peers.emplace(config, data.identity, snapshots, loop, clock, log, metrics.network,
+                [this] { removed(); });
   wal_port.emplace(
       *data.wal, metrics.disk, loop, clock,
       [this](const raft::SnapshotMeta& snapshot) { changeover->begin(snapshot); },
@@ -116,6 +117,7 @@ api::PageSources Server::Parts::page_sources() {
   api::PageSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
   sources.scrape = [this](std::function<void(std::string)> done) {
     sample(*replica, metrics);
+    metrics.server.snapshot_apply_in_progress.set(changeover->is_busy() ? 1 : 0);
     metrics.disk.defrag_inflight.set(data.table->is_defragmenting() ? 1 : 0);
     // Rendering takes a millisecond: not on this thread.
     helper.post([this, done = std::move(done)]() mutable {

@@ -26,6 +26,12 @@ constexpr std::uint64_t kRoomMin = 1'000'000;
 
 }  // namespace
 
+// As etcd counts them: one for each follower that has waited for more than two intervals.
+void Server::Parts::count_late_heartbeats() {
+  if (replica->raft_status().role != raft::Role::leader) return;
+  metrics.server.heartbeat_send_failures.add(peers->transport().peers().size());
+}
+
 void Server::Parts::start() {
   const auto heartbeat = config.raft.heartbeat_interval;
   if (data.bootstrap) {
@@ -36,6 +42,7 @@ void Server::Parts::start() {
   }
   const auto heartbeats_at_rest = static_cast<std::uint64_t>(std::max<long>(kRest / heartbeat, 1));
   loop.at_pace(heartbeat, [this, heartbeats_at_rest](std::uint64_t heartbeats) {
+    if (heartbeats > 2) count_late_heartbeats();
     // More than these have passed only if the process stood still.
     const bool has_rested = heartbeats <= heartbeats_at_rest && replica->is_at_rest();
     for (auto ticks = has_rested ? heartbeats : 1; ticks > 0; --ticks) replica->tick();

@@ -58,6 +58,7 @@ class Keyspace {
   [[nodiscard]] std::size_t size() const { return tree_.size(); }
   [[nodiscard]] const Tree& tree() const { return tree_; }
   [[nodiscard]] const History& history() const { return history_; }
+  [[nodiscard]] const Watchers& watchers() const { return watchers_; }
   [[nodiscard]] const Statistics& statistics() const { return statistics_; }
   // The body of /v2/stats/store.
   [[nodiscard]] std::string statistics_json() const;

@@ -16,6 +16,7 @@ void Watch::resume() {
 }
 
 Answer<std::unique_ptr<Watch>> Watchers::add(WatchRequest request, WatchPort& port) {
+  ++requests_;
   const EventIndex now = history_.next().prev();
   if (request.since == EventIndex{}) request.since = history_.next();
   if (request.since < history_.begin()) {

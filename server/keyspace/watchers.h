@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -44,6 +45,7 @@ class Watchers {
   void catch_up(EventIndex from);
 
   [[nodiscard]] std::size_t size() const { return size_; }  // who waits for events to come
+  [[nodiscard]] std::uint64_t requests() const { return requests_; }  // calls of add() so far
 
  private:
   friend class Watch;
@@ -75,6 +77,7 @@ class Watchers {
   std::vector<Paths::iterator> below_removed_;
   Due due_;
   std::size_t size_ = 0;
+  std::uint64_t requests_ = 0;
   bool is_telling_ = false;
 };
 

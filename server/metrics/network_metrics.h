@@ -1,6 +1,8 @@
 // Traffic with clients and with other members. Names: etcd_network_<field>.
 #pragma once
 
+#include <string>
+
 #include "server/metrics/registry.h"
 
 namespace quorate::metrics {
@@ -24,14 +26,17 @@ struct Network {
   Family<Counter> peer_received_failures;  // .._total: From
   Family<Histogram> peer_round_trip_time;  // .._seconds: To
 
-  Family<Counter> snapshot_send_success;              // To
-  Family<Counter> snapshot_send_failures;             // To
-  Family<Gauge> snapshot_send_inflights;              // .._total: To
-  Family<Histogram> snapshot_send_total_duration;     // .._seconds: To
-  Family<Counter> snapshot_receive_success;           // From
-  Family<Counter> snapshot_receive_failures;          // From
-  Family<Gauge> snapshot_receive_inflights;           // .._total: From
-  Family<Histogram> snapshot_receive_total_duration;  // .._seconds: From
+  // Names: etcd_network_snapshot_<send or receive>_<field>. Label: To or From.
+  struct Snapshots {
+    Snapshots(Registry& registry, const std::string& verb, const std::string& label);
+
+    Family<Counter> success;
+    Family<Counter> failures;
+    Family<Gauge> inflights;           // .._total
+    Family<Histogram> total_duration;  // .._seconds
+  };
+  Snapshots snapshot_send;
+  Snapshots snapshot_receive;
 };
 
 // How long sending to watchers takes. Names: etcd_debugging_server_watch_send_loop_<field>_seconds.

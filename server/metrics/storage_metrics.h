@@ -93,10 +93,8 @@ struct Lease {
 struct Keyspace {
   explicit Keyspace(Registry& registry);
 
-  Family<Counter> reads;  // action: get, getRecursive
-  Family<Counter> reads_failed;
+  Family<Counter> reads;   // action: get, for listings too; like writes, with those that fail
   Family<Counter> writes;  // action: set, compareAndDelete, ..
-  Family<Counter> writes_failed;
   Counter expires;
   Counter watch_requests;
   Gauge watchers;  // without _total

@@ -8,6 +8,7 @@
 #include "common/dial/tls.h"
 #include "common/event_loop.h"
 #include "common/log.h"
+#include "server/metrics/network_metrics.h"
 #include "server/peer/greeting.h"
 #include "server/peer/traffic.h"
 #include "server/replica/peer_port.h"
@@ -44,6 +45,7 @@ struct Context {
   replica::PeerListener& listener;
   Reports& reports;
   Traffic& traffic;
+  metrics::Network& metrics;
 };
 
 }  // namespace quorate::peer

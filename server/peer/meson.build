@@ -35,11 +35,12 @@ peer_lib = static_library(
   'sum_answer.cc',
   'sum_asker.cc',
   'traffic.cc',
+  'transfer_count.cc',
   'transport.cc',
   include_directories : root_inc,
-  dependencies : [peer_wire_dep, http_server_dep, membership_dep, json_dep],
+  dependencies : [peer_wire_dep, http_server_dep, membership_dep, metrics_dep, json_dep],
 )
 peer_dep = declare_dependency(
   link_with : peer_lib,
-  dependencies : [peer_wire_dep, membership_dep],
+  dependencies : [peer_wire_dep, membership_dep, metrics_dep],
 )

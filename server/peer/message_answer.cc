@@ -32,6 +32,8 @@ class MessageAnswer final : public net::Responder {
     if (transport_.is_removed(parsed->message->from)) {
       return say(403, "cannot process message from removed member");
     }
+    if (Peer* const peer = transport_.find(parsed->message->from))
+      peer->count_received(body_.size());
     const Context& context = transport_.context();
     context.traffic.received.count(*parsed->message, std::chrono::steady_clock::now());
     context.listener.receive(*std::move(parsed->message));

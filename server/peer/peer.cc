@@ -13,7 +13,7 @@ constexpr std::size_t kSmallBytes = 32 * 1024;
 Peer::Peer(const Context& context, MemberId id, const std::vector<std::string>& urls,
            SnapshotStore& snapshots)
     : addresses_{context, urls},
-      status_{id, context.log},
+      status_{context, id},
       appends_{context, id, StreamKind::append, status_},
       messages_{context, id, StreamKind::message, status_},
       posts_{context, id, addresses_, status_},

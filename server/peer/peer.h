@@ -39,6 +39,7 @@ class Peer {
   [[nodiscard]] net::ResponderPtr attach(StreamKind kind, net::ExchangePtr exchange);
 
   [[nodiscard]] const PeerStatus& status() const { return status_; }
+  void count_received(std::size_t bytes) { status_.count_received(bytes); }
   void set_table_format(std::string_view format) { status_.set_table_format(format); }
   [[nodiscard]] std::optional<std::chrono::nanoseconds> round_trip() const {
     return prober_.round_trip();

@@ -6,15 +6,33 @@
 
 namespace quorate::peer {
 
+PeerStatus::PeerStatus(const Context& context, MemberId peer)
+    : peer_{peer},
+      log_{context.log},
+      active_{context.metrics.active_peers.with({to_hex(context.me.member), to_hex(peer)})},
+      disconnections_{
+          context.metrics.disconnected_peers.with({to_hex(context.me.member), to_hex(peer)})},
+      sent_bytes_{context.metrics.peer_sent_bytes.with({to_hex(peer)})},
+      received_bytes_{context.metrics.peer_received_bytes.with({to_hex(peer)})} {}
+
+// The gauge is added to, not set: a stranger's status ends a moment after the member's has begun.
+PeerStatus::~PeerStatus() {
+  if (since_) active_.add(-1);
+}
+
 void PeerStatus::reached() {
   if (since_) return;
+  active_.add(1);
   since_ = std::chrono::steady_clock::now();
   was_said_ = false;
   log_.info("peer became active", {{"peer-id", to_hex(peer_)}});
 }
 
 void PeerStatus::failed(std::string_view action, const Error& error) {
-  since_.reset();
+  if (std::exchange(since_, std::nullopt)) {
+    active_.add(-1);
+    disconnections_.add();
+  }
   if (std::exchange(was_said_, true)) return;
   const std::string text = "failed to " + std::string{action} + " (" + error.message + ")";
   log_.warn("peer became inactive (message send to peer failed)",

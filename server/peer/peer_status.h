@@ -1,6 +1,8 @@
-// Whether a member can be reached, as the log tells it.
+// Whether a member can be reached, and how much goes to it and comes from it, as the log and the
+// metrics tell it.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -8,18 +10,24 @@
 #include "common/error.h"
 #include "common/event_loop.h"
 #include "common/id.h"
-#include "common/log.h"
+#include "server/peer/context.h"
 
 namespace quorate::peer {
 
 // Home: that of its peer.
 class PeerStatus {
  public:
-  PeerStatus(MemberId peer, Log log) : peer_{peer}, log_{std::move(log)} {}
+  PeerStatus(const Context& context, MemberId peer);
+  ~PeerStatus();
+  PeerStatus(const PeerStatus&) = delete;
+  PeerStatus& operator=(const PeerStatus&) = delete;
 
   void reached();
   // "failed to dial 1a on stream message (connect: connection refused)"
   void failed(std::string_view action, const Error& error);
+
+  void count_sent(std::size_t bytes) { sent_bytes_.add(bytes); }
+  void count_received(std::size_t bytes) { received_bytes_.add(bytes); }
 
   // As it has said: "3.5.30". Empty until then.
   void set_version(std::string_view version) { version_ = version; }
@@ -35,6 +43,10 @@ class PeerStatus {
  private:
   MemberId peer_;
   Log log_;
+  metrics::Gauge& active_;
+  metrics::Counter& disconnections_;
+  metrics::Counter& sent_bytes_;
+  metrics::Counter& received_bytes_;
   std::string version_;
   std::string table_format_;
   std::optional<EventLoop::Instant> since_;

@@ -35,16 +35,18 @@ void PostSender::post(const raft::Message& message) {
   http::Request request{.method = "POST", .target = "/raft", .headers = greeting_of(context_.me)};
   request.headers.push_back({"Content-Type", "application/protobuf"});
   append_message(message, request.body);
-  const http::Fetch::Limits limits{.time = patience_for(request.body.size()), .bytes = 64 * 1024};
+  const std::size_t bytes = request.body.size();
+  const http::Fetch::Limits limits{.time = patience_for(bytes), .bytes = 64 * 1024};
   const auto place = posts_.emplace(posts_.end());
   const bool is_append = message.type == raft::MessageType::append;
   *place = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
-      [this, place, client, is_append,
+      [this, place, client, is_append, bytes,
        begun = std::chrono::steady_clock::now()](const Result<http::Response>& response) {
         const auto ended = std::move(*place);  // it runs this function
         posts_.erase(place);
         if (is_append) note_append(response, std::chrono::steady_clock::now() - begun);
+        if (response) status_.count_sent(bytes);
         answered(client, response);
       });
 }

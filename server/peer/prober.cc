@@ -39,6 +39,7 @@ void Prober::probe() {
 void Prober::answered(EventLoop::Instant begun, const Result<http::Response>& response) {
   if (response && response->head.status == 200) {
     round_trip_ = std::chrono::steady_clock::now() - begun;
+    context_.metrics.peer_round_trip_time.with({to_hex(peer_)}).observe(*round_trip_);
     was_said_ = false;
     return compare_clocks(response->body);
   }

@@ -1,5 +1,6 @@
 #include "server/peer/snapshot_answer.h"
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -7,6 +8,7 @@
 #include "server/peer/big_endian.h"
 #include "server/peer/message_codec.h"
 #include "server/peer/plain_answer.h"
+#include "server/peer/transfer_count.h"
 
 namespace quorate::peer {
 namespace {
@@ -69,6 +71,7 @@ class SnapshotAnswer final : public net::Responder {
       fail(403, "cannot process message from removed member");
       return false;
     }
+    count_.emplace(context().metrics, TransferCount::Direction::receive, message_.from);
     context().log.info("receiving database snapshot",
                        {{"snapshot-index", message_.snapshot->index.value()},
                         {"remote-snapshot-sender-id", to_hex(message_.from)}});
@@ -79,6 +82,7 @@ class SnapshotAnswer final : public net::Responder {
 
   void write(std::string_view bytes) {
     if (bytes.empty()) return;
+    if (Peer* const peer = transport_.find(message_.from)) peer->count_received(bytes.size());
     unwritten_ += bytes.size();
     exchange_->hold_body(unwritten_ > kUnwrittenBytesMax);
     image_->write(std::string{bytes},
@@ -100,6 +104,7 @@ class SnapshotAnswer final : public net::Responder {
     context().log.info("received and saved database snapshot",
                        {{"snapshot-index", message_.snapshot->index.value()},
                         {"remote-snapshot-sender-id", to_hex(message_.from)}});
+    count_->succeed();
     context().listener.receive(std::move(message_));
     answer(*exchange_, context().me, 204);
     end();
@@ -115,6 +120,7 @@ class SnapshotAnswer final : public net::Responder {
 
   void end() {
     is_over_ = true;
+    count_.reset();
     stall_.cancel();
     // It may be in the middle of telling how a piece fared.
     context().loop.post([image = std::move(image_)]() mutable { image.reset(); });
@@ -135,6 +141,7 @@ class SnapshotAnswer final : public net::Responder {
   std::string head_;  // until the message is complete
   raft::Message message_;
   std::unique_ptr<IncomingSnapshot> image_;
+  std::optional<TransferCount> count_;  // while the image arrives
   std::size_t unwritten_ = 0;
   bool is_over_ = false;
 };

@@ -32,6 +32,7 @@ SnapshotSender::~SnapshotSender() {
 void SnapshotSender::send(raft::Message message) {
   if (std::exchange(is_busy_, true)) return;
   message_ = std::move(message);
+  count_.emplace(context_.metrics, TransferCount::Direction::send, peer_);
   begun_ = std::chrono::steady_clock::now();
   const std::string& format = context_.me.table_format;
   const bool takes_table = !format.empty() && status_.table_format() == format;
@@ -86,6 +87,7 @@ void SnapshotSender::send_next() {
     if (self == nullptr || !self->call_) return;
     if (!piece) return self->finish(piece.error());
     self->given_bytes_ += piece->size();
+    self->status_.count_sent(piece->size());
     self->call_->write(*std::move(piece));
   });
 }
@@ -113,6 +115,8 @@ void SnapshotSender::finish(Status result) {
   call_.reset();
   snapshot_.reset();
   is_busy_ = false;
+  if (result && count_) count_->succeed();
+  count_.reset();
   if (result) {
     status_.reached();
     was_said_ = false;

@@ -7,6 +7,7 @@
 #include "server/peer/addresses.h"
 #include "server/peer/peer_status.h"
 #include "server/peer/snapshots.h"
+#include "server/peer/transfer_count.h"
 
 namespace quorate::peer {
 
@@ -42,6 +43,7 @@ class SnapshotSender {
   std::uint64_t given_bytes_ = 0;  // of the image
   int answer_status_ = 0;
   Error refusal_;
+  std::optional<TransferCount> count_;  // while it is busy
   Timer stall_;
   EventLoop::Instant begun_{};
   bool is_busy_ = false;

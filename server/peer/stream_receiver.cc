@@ -55,6 +55,7 @@ void StreamReceiver::on_head(const http::ResponseHead& head) {
 
 void StreamReceiver::on_body(std::string_view bytes) {
   heard_ = steady_clock::now();
+  status_.count_received(bytes.size());
   const Status ok = reader_.read(bytes, [this](raft::Message message) {
     context_.traffic.received.count(message, heard_);
     context_.listener.receive(std::move(message));
@@ -71,6 +72,7 @@ void StreamReceiver::look_for_life() {
 void StreamReceiver::ended(const Error& why) {
   call_.reset();
   if (std::exchange(is_open_, false)) {
+    context_.metrics.peer_received_failures.with({to_hex(peer_)}).add();
     context_.log.warn("lost TCP streaming connection with remote peer",
                       {{"stream-reader-type", name_of(kind_)},
                        {"local-member-id", to_hex(context_.me.member)},

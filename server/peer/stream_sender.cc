@@ -81,6 +81,7 @@ void StreamSender::pump() {
 
 void StreamSender::write(std::string bytes) {
   const std::size_t unsent = exchange_->unsent_bytes();
+  status_.count_sent(bytes.size());
   exchange_->write(std::move(bytes));
   given_bytes_ += exchange_->unsent_bytes() - unsent;
 }

@@ -13,8 +13,10 @@ constexpr std::size_t kStrangersMax = 16;
 }  // namespace
 
 Transport::Transport(EventLoop& loop, const Clock& clock, const Log& log, Identity me,
-                     Options options, replica::PeerListener& listener, SnapshotStore& snapshots)
-    : context_{loop, clock, std::move(me), std::move(options), log, listener, *this, traffic_},
+                     Options options, replica::PeerListener& listener, SnapshotStore& snapshots,
+                     metrics::Network& metrics)
+    : context_{loop,  clock,    std::move(me), std::move(options), log, listener,
+               *this, traffic_, metrics},
       snapshots_{snapshots},
       report_{loop},
       departure_{loop} {}
@@ -37,6 +39,7 @@ void Transport::set_members(const membership::Members& members) {
       continue;
     }
     traffic_.followers[member.id];
+    show_as_known(member.id, 1);
     peer = std::make_unique<Peer>(context_, member.id, member.peer_urls, snapshots_);
     context_.log.info("added remote peer", {{"local-member-id", to_hex(context_.me.member)},
                                             {"remote-peer-id", to_hex(member.id)},
@@ -48,10 +51,15 @@ void Transport::set_members(const membership::Members& members) {
   for (auto& [id, peer] : before) {
     if (peer == nullptr) continue;
     traffic_.followers.erase(id);
+    show_as_known(id, 0);
     context_.log.info("removed remote peer", {{"local-member-id", to_hex(context_.me.member)},
                                               {"removed-remote-peer-id", to_hex(id)}});
     destroy_later(std::move(peer));
   }
+}
+
+void Transport::show_as_known(MemberId id, double value) {
+  context_.metrics.known_peers.with({to_hex(context_.me.member), to_hex(id)}).set(value);
 }
 
 // One of its own connections may be what has led here.
@@ -115,6 +123,7 @@ void Transport::meet(MemberId id, const std::vector<std::string>& urls) {
 // ---- Reports: the replica may be in the middle of sending
 
 void Transport::lost(MemberId peer) {
+  context_.metrics.peer_sent_failures.with({to_hex(peer)}).add();
   lost_.insert(peer);
   report_later();
 }

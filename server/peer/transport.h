@@ -18,11 +18,11 @@
 
 namespace quorate::peer {
 
-// Home: state thread. The loop, the clock, the listener and the store outlive it.
+// Home: state thread. The loop, the clock, the listener, the store and the metrics outlive it.
 class Transport final : public replica::PeerPort, private Reports {
  public:
   Transport(EventLoop& loop, const Clock& clock, const Log& log, Identity me, Options options,
-            replica::PeerListener& listener, SnapshotStore& snapshots);
+            replica::PeerListener& listener, SnapshotStore& snapshots, metrics::Network& metrics);
   ~Transport() override;
 
   // Connects to those that are new, and lets go of those that are no members any more.
@@ -57,9 +57,7 @@ class Transport final : public replica::PeerPort, private Reports {
   // Only spoken to when it has spoken.
   struct Stranger {
     Stranger(const Context& context, MemberId id, const std::vector<std::string>& urls)
-        : addresses{context, urls},
-          status{id, context.log},
-          posts{context, id, addresses, status} {}
+        : addresses{context, urls}, status{context, id}, posts{context, id, addresses, status} {}
     Addresses addresses;
     PeerStatus status;
     PostSender posts;
@@ -68,6 +66,7 @@ class Transport final : public replica::PeerPort, private Reports {
   void lost(MemberId peer) override;
   void removed() override;
   void report_later();
+  void show_as_known(MemberId id, double value);
   template <class Value>
   void destroy_later(std::unique_ptr<Value> value);
 

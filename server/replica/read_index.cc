@@ -56,9 +56,11 @@ void ReadIndexQueue::tick(const Error& timeout) {
   if (round_->age_ticks >= timeout_ticks_) {
     auto readers = std::move(round_->readers);
     round_.reset();
+    ++timeouts_;
     fail(std::move(readers), timeout);
   } else if (round_->age_ticks % retry_ticks_ == 0) {
     round_->must_ask = true;
+    ++retries_;
   }
 }
 

@@ -40,6 +40,10 @@ class ReadIndexQueue {
   void stop(const Error& error);
   [[nodiscard]] bool is_idle() const { return waiting_.empty() && !round_; }
 
+  // So far: how often a round was asked again, and how many rounds have run out of time.
+  [[nodiscard]] std::uint64_t retries() const { return retries_; }
+  [[nodiscard]] std::uint64_t timeouts() const { return timeouts_; }
+
  private:
   void begin_round();  // of those who wait, unless one is under way
 
@@ -56,6 +60,8 @@ class ReadIndexQueue {
 
   std::uint32_t retry_ticks_;
   std::uint32_t timeout_ticks_;
+  std::uint64_t retries_ = 0;
+  std::uint64_t timeouts_ = 0;
   std::vector<ReadWaiter> waiting_;  // for the next round
   std::optional<Round> round_;       // asked, not yet confirmed
   std::deque<Confirmed> confirmed_;  // waiting for the apply, ascending index

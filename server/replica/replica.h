@@ -137,6 +137,7 @@ class Replica final : private Consensus {
   [[nodiscard]] Index applied() const { return applied_; }
   [[nodiscard]] RaftStatus raft_status() const;
   [[nodiscard]] const raft::Node& node() const override { return node_; }
+  [[nodiscard]] const ReadIndexQueue& read_index_queue() const { return reads_; }
   [[nodiscard]] const Counters& counters() const { return machine_.counters(); }
   [[nodiscard]] std::size_t log_bytes() const { return node_.log_bytes(); }  // in memory
   [[nodiscard]] std::size_t proposals_pending() const { return pending_.size(); }

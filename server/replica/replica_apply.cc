@@ -11,6 +11,8 @@
 namespace quorate::replica {
 namespace {
 
+constexpr std::chrono::milliseconds kSlowApply{100};  // etcd's
+
 raft::ConfChangeType to_type(raftpb::ConfChangeType type) {
   switch (type) {
     case raftpb::ConfChangeRemoveNode:
@@ -30,6 +32,7 @@ void Replica::apply_committed() {
   if (is_applying_) return;  // the loop below takes what was added meanwhile
   is_applying_ = true;
   const Index before = applied_;
+  const Clock::Steady begun = to_apply_.empty() ? Clock::Steady{} : clock_.now();
   while (!to_apply_.empty() && !is_stalled_) {
     const raft::Entry& entry = to_apply_.front();
     ENSURE(entry.index == applied_.next());
@@ -38,7 +41,10 @@ void Replica::apply_committed() {
     to_apply_.pop_front();
   }
   is_applying_ = false;
-  if (applied_ != before) step(raft::Applied{applied_});
+  if (applied_ != before) {
+    if (clock_.now() - begun > kSlowApply) ++machine_.counters().slow_applies;
+    step(raft::Applied{applied_});
+  }
   reads_.applied(applied_);
 }
 

@@ -15,6 +15,7 @@ void Replica::confirm_read(ReadWaiter waiter) {
 
 std::shared_ptr<RangeRead> Replica::make_range_read(RangeQuery query, RangeTaker& taker) {
   home_.check();
+  ++machine_.counters().ranges;
   return std::make_shared<RangeRead>(reader_.context(feeder_.size().used_bytes), std::move(query),
                                      taker);
 }

@@ -37,11 +37,13 @@ struct TtlCounts {
 struct Counters {
   std::uint64_t puts = 0;
   std::uint64_t deletes = 0;  // keys deleted
+  std::uint64_t ranges = 0;
   std::uint64_t txns = 0;
   std::uint64_t put_bytes = 0;
   std::uint64_t leader_changes = 0;
   std::chrono::nanoseconds leader_since{0};  // since 1970, by this member's clock
   std::uint64_t proposals_failed = 0;
+  std::uint64_t slow_applies = 0;  // batches of entries that took over a tenth of a second
   std::uint64_t rows_compacted = 0;
   std::uint64_t leases_granted = 0;
   std::uint64_t leases_revoked = 0;  // expired ones too

@@ -139,6 +139,8 @@ void TableFeeder::drop_rows(mvcc::RowSet rows, Callback<void()> done) {
 
 void TableFeeder::compacted(Revision at) {
   core_.machine.change_area(Area::meta, "finishedCompactRev", encode_revision(at));
+  core_.machine.counters().last_compaction =
+      std::chrono::floor<std::chrono::seconds>(core_.clock.wall().time_since_epoch());
   core_.log.info("finished scheduled compaction", {{"compact-revision", at.value()}});
   if (compaction_.has_next()) return;
   // Whoever waits is told once the file no longer holds the rows.

@@ -472,18 +472,6 @@ HTTP1 = [
     ),
 ]
 
-# ---- What this version does not serve yet
-
-UNSERVED = "not served yet: the v2 store"
-LATER = [
-    Accepted(
-        "http_endpoints/*of metrics",
-        "body.etcd_debugging_store_*",
-        UNSERVED,
-        quorate=ABSENT,
-    ),
-]
-
 DIFFERENCES = [
     *VERSIONS,
     *SINCE_3_5,
@@ -494,5 +482,4 @@ DIFFERENCES = [
     *HTTP2,
     *GATEWAY,
     *HTTP1,
-    *LATER,
 ]

@@ -46,7 +46,7 @@ class PeerHost final : public replica::PeerListener {
             town.members.find(id)->peer_urls,
             std::move(table_format)},
         snapshots{loop.events()},
-        transport{loop.events(), clock_, Log{}, me_, options, *this, snapshots},
+        transport{loop.events(), clock_, Log{}, me_, options, *this, snapshots, network_metrics},
         member_pages_{town_.members, me_},
         pages_{transport, member_pages_},
         port_{loop, pages_, std::move(accepts), town.ports.at(id)} {
@@ -105,6 +105,8 @@ class PeerHost final : public replica::PeerListener {
 
  public:
   MemorySnapshots snapshots;
+  metrics::Registry registry;
+  metrics::Network network_metrics{registry};
   peer::Transport transport;
 
  private:

@@ -160,6 +160,12 @@ test(
   args : ['-B', files('long_answers_test.py'), '--server', quorate],
   timeout : 180,
 )
+test(
+  'metrics_process',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('metrics_test.py'), '--server', quorate],
+  timeout : 120,
+)
 test('kill', kill_test, args : [quorate], timeout : 600)
 
 process_args = [

@@ -16,6 +16,7 @@ import tempfile
 from cluster_member import (ClusterMember, change_members, check_everywhere, kept_in_sight,
                             leader_of, start_all)
 from member import Wrong, text, wait_for
+from v2_client import ask, expect
 
 SKIPPED = 77
 # etcd keeps 5,000 entries for others beside this; quorate as many as it is told.
@@ -27,7 +28,8 @@ class Etcd(ClusterMember):
 
     def __init__(self, directory, name):
         program = os.path.join(os.environ["QUORATE_PEERS"], "usr/bin/etcd")
-        super().__init__(program, directory, name, "--snapshot-count=100", "--logger=zap")
+        super().__init__(program, directory, name, "--snapshot-count=100", "--logger=zap",
+                         "--enable-v2")
 
 
 class Quorate(ClusterMember):
@@ -43,7 +45,34 @@ def everything(member):
             for pair in answer["kvs"]]
 
 
+def without_ttl(node):
+    """What is left of it depends on when one asks."""
+    return {**node, "ttl": None, "nodes": [without_ttl(child) for child in node.get("nodes", [])]}
+
+
+def tree_of_version_2(member):
+    answer = ask(member, "GET", "/", recursive="true", sorted="true", quorum="true")
+    return without_ttl(answer["node"])
+
+
+def write_version_2(member, tag):
+    """Each kind of request that goes through the log, and a key that the leader lets expire."""
+    key = f"/{tag}/{member.name}"
+    ask(member, "PUT", key, value="a", prevExist="false")
+    ask(member, "PUT", key, value="b <ü>", prevValue="a")
+    ask(member, "PUT", key, ttl=3600, refresh="true", prevExist="true")
+    queued = ask(member, "POST", f"/{tag}/queue", value="job")["node"]
+    ask(member, "PUT", f"/{tag}/gone/deep", dir="true")
+    ask(member, "DELETE", f"/{tag}/gone", recursive="true")
+    ending = ask(member, "PUT", queued["key"], ttl=1, prevIndex=queued["modifiedIndex"])["node"]
+    event = ask(member, "GET", ending["key"], wait="true", waitIndex=ending["modifiedIndex"] + 1)
+    expect("the event after a TTL", event["action"], "expire")
+
+
 def check_same(members):
+    trees = [tree_of_version_2(member) for member in members]
+    for member, tree in zip(members, trees):
+        expect(f"the tree of {member.name}", tree, trees[0])
     contents = [everything(member) for member in members]
     if any(each != contents[0] for each in contents):
         raise Wrong("the members have different keys: " + ", ".join(m.name for m in members))
@@ -54,6 +83,8 @@ def write(members, pairs, tag):
         key, value = f"{tag}/{number % 20}", f"{tag} {number}"
         members[number % len(members)].put(key, value)
         pairs[key] = value
+    for member in (members[0], members[-1]):
+        write_version_2(member, tag)
 
 
 def join(member, members):

@@ -1,7 +1,7 @@
 """Version 2: a session of a new server from the first key to users and back, in this order."""
 
 from harness.steps import request
-from harness.v2 import FLAGS, FORM, JSON, delete, get, login, page, post, put
+from harness.v2 import FLAGS, FORM, JSON, LongPoll, delete, get, login, page, post, put
 
 __all__ = ["FLAGS", "STEPS"]
 
@@ -44,8 +44,8 @@ STEPS = [
     post("/q/", "dir=true"),
     put("/t", "value=v&ttl=100"),
     put("/t", "ttl=200&refresh=true"),
-    put("/t", "ttl=200&refresh=true&value=x"),
-    put("/t", "value=w"),
+    LongPoll(get("/t", "wait=true&waitIndex=21"),
+             meanwhile=[put("/t", "ttl=200&refresh=true&value=x"), put("/t", "value=w")]),
     get("/t", "wait=true&quorum=true"),
     put("/t", "value=1", "wait=true"),
     put("/t", "ttl=x"),

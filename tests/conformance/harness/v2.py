@@ -1,8 +1,10 @@
 """Short forms of requests to version 2 of the API."""
 
 import base64
+import dataclasses
 
-from harness.steps import request
+from harness import http1
+from harness.steps import SECONDS, Http, http_answer, request
 
 FLAGS = ["--enable-v2=true"]
 FORM = "Content-Type: application/x-www-form-urlencoded"
@@ -30,6 +32,28 @@ def delete(key, query="", *headers, **options):
 
 def get(key, query="", *headers, **options):
     return form("GET", key, "", query, *headers, **options)
+
+
+@dataclasses.dataclass
+class LongPoll:
+    """A watch whose head comes at once, and whose event comes of the requests made meanwhile."""
+
+    watch: Http
+    meanwhile: list
+    loose: dict = dataclasses.field(default_factory=dict)
+
+    @property
+    def name(self):
+        return self.watch.name
+
+    def perform(self, server):
+        connection = http1.Connection(server.client_port, SECONDS)
+        connection.send(self.watch.data)
+        answer = http1.Answer(*connection.read_head())
+        others = [step.perform(server) for step in self.meanwhile]
+        answer.body = connection.read_line_of_chunks().encode()
+        connection.close()
+        return [http_answer(answer, server), *others]
 
 
 def login(name, password):

@@ -8,9 +8,10 @@ namespace quorate::http {
 namespace {
 
 // Making answers takes the event loop's time: one value of a megabyte for ten thousand watchers
-// takes seconds. Between two looks only so many begin, so that heartbeats get their turn.
-constexpr int kBegunAtOnce = 100;
+// takes seconds. Between two looks only so many bytes begin, so that heartbeats get their turn.
 constexpr std::size_t kBegunBytesMax = std::size_t{16} << 20;
+// The same for waiting answers whose length is not known yet.
+constexpr int kBegunUnsizedMax = 100;
 
 }  // namespace
 
@@ -43,9 +44,13 @@ std::size_t AnswerRoom::free_bytes(Queue queue) const {
   return most - std::min(held, most);
 }
 
+bool AnswerRoom::has_room_for(Queue queue, std::size_t bytes) const {
+  return free_bytes(queue) >= std::max(std::min(bytes, awaited_bytes_max()), std::size_t{1});
+}
+
 std::optional<AnswerRoom::Share> AnswerRoom::share_out(Queue queue, std::size_t wanted) {
+  if (!has_room_for(queue, wanted)) return {};
   const std::size_t bytes = std::min(wanted, awaited_bytes_max());
-  if (free_bytes(queue) < std::max(bytes, std::size_t{1})) return {};
   if (bytes > 0) {
     if (begun_bytes_ >= kBegunBytesMax) return {};
     begun_bytes_ += bytes;
@@ -55,7 +60,7 @@ std::optional<AnswerRoom::Share> AnswerRoom::share_out(Queue queue, std::size_t 
 }
 
 std::optional<AnswerRoom::Share> AnswerRoom::take(Queue queue, std::size_t bytes) {
-  if (!list(queue).empty()) return {};
+  if (line(queue).lacks_room) return {};
   return share_out(queue, bytes);
 }
 
@@ -64,7 +69,8 @@ std::unique_ptr<AnswerRoom::Place> AnswerRoom::wait(Queue queue, std::size_t byt
   auto place = std::make_unique<Place>();
   place->bytes_ = bytes;
   place->begin_ = std::move(begin);
-  list(queue).push_back(*place);
+  line(queue).places.push_back(*place);
+  if (!has_room_for(queue, bytes)) line(queue).lacks_room = true;
   timers_.arm(place->patience_, patience_,
               [place = place.get(), give_up = std::move(give_up)]() mutable {
                 place->unlink();
@@ -80,22 +86,24 @@ void AnswerRoom::look_again() {
   timers_.arm(next_look_, net::TimerWheel::kTick, [this] {
     begun_bytes_ = 0;
     for (const Queue queue : {Queue::one_row, Queue::many_rows}) serve(queue);
-    const bool is_idle = std::all_of(waiting_.begin(), waiting_.end(),
-                                     [](const List& each) { return each.empty(); });
+    const bool is_idle =
+        std::ranges::all_of(lines_, [](const Line& each) { return each.places.empty(); });
     if (!is_idle) look_again();
   });
 }
 
 void AnswerRoom::serve(Queue queue) {
-  List& all = list(queue);
-  for (int i = 0; i < kBegunAtOnce && !all.empty(); ++i) {
-    Place& next = all.front();
+  auto& [places, lacks_room] = line(queue);
+  for (int unsized = 0; !places.empty() && unsized < kBegunUnsizedMax;) {
+    Place& next = places.front();
     auto share = share_out(queue, next.bytes_);
-    if (!share) return;
-    all.pop_front();
+    if (!share) break;
+    if (next.bytes_ == 0) ++unsized;
+    places.pop_front();
     next.patience_.disarm();
     std::exchange(next.begin_, nullptr)(*std::move(share));
   }
+  lacks_room = !places.empty() && !has_room_for(queue, places.front().bytes_);
 }
 
 }  // namespace quorate::http

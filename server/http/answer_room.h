@@ -84,7 +84,7 @@ class AnswerRoom {
     net::Timer patience_;
   };
 
-  // So many bytes at once, if there is room and nobody waits.
+  // So many bytes at once, if there is room and nobody waits for room.
   [[nodiscard]] std::optional<Share> take(Queue queue, std::size_t bytes);
   // Calls `begin` with so many bytes in a later turn, or `give_up` when patience ends. Both may
   // destroy the place. Here and in take(), more than awaited_bytes_max() counts as that much.
@@ -92,10 +92,16 @@ class AnswerRoom {
                                             Callback<void()> give_up);
 
  private:
-  using List = boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>>;
+  struct Line {
+    boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>> places;
+    // False while the places only wait for the next look. New answers may then pass them. If they
+    // could not, clients that ask again at once would keep the line long, and slow, for ever.
+    bool lacks_room = false;
+  };
 
+  [[nodiscard]] bool has_room_for(Queue queue, std::size_t bytes) const;
   [[nodiscard]] std::optional<Share> share_out(Queue queue, std::size_t bytes);
-  [[nodiscard]] List& list(Queue queue) { return waiting_[static_cast<std::size_t>(queue)]; }
+  [[nodiscard]] Line& line(Queue queue) { return lines_[static_cast<std::size_t>(queue)]; }
   void look_again();
   void serve(Queue queue);
 
@@ -105,7 +111,7 @@ class AnswerRoom {
   const net::Load* load_ = nullptr;
   std::size_t shared_ = 0;       // bytes of all shares
   std::size_t begun_bytes_ = 0;  // since the last look
-  std::array<List, 2> waiting_;
+  std::array<Line, 2> lines_;
   net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
 };
 

@@ -157,9 +157,8 @@ class KeyCall final : public BodyCall {
           go_on();
         },
         [this] {
-          Ptr {
-            this
-            } -> fail(std::string{kNoRoom});
+          const Ptr self{this};
+          fail(std::string{kNoRoom});
         });
   }
 

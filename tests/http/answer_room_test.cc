@@ -143,10 +143,24 @@ TEST_CASE("only some megabytes of answers begin at a time, however much room the
   constexpr std::size_t kMegabyte = 1 << 20;
   RoomWorld world{1000 * kMegabyte};
   for (int i = 0; i < 5; ++i) world.ask(10 * kMegabyte);
-  world.ask(0, Queue::one_row);
+  world.ask(0);  // a read need not wait for them
   CHECK(world.begun == Numbers{0, 1, 5});
   world.wait();
   CHECK(world.begun == Numbers{0, 1, 5, 2, 3});
   world.wait();
   CHECK(world.begun == Numbers{0, 1, 5, 2, 3, 4});
+}
+
+TEST_CASE("a long queue does not hold new answers up once there is room again") {
+  RoomWorld world;
+  world.ask(700);
+  REQUIRE(world.shares[0].grow_to(800));
+  for (int i = 0; i < 250; ++i) world.ask(0);
+  world.shares[0] = {};
+  world.wait();
+  REQUIRE(world.begun.size() < 251);
+  world.ask(0);
+  CHECK(world.begun.back() == 251);
+  world.wait(100ms);
+  CHECK(world.begun.size() == 252);
 }

@@ -1,5 +1,7 @@
 #include "server/net/relay_front.h"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "common/ensure.h"
@@ -28,10 +30,10 @@ class RelayFront::Request final : public Responder {
   void on_end() override {
     if (exchange_ != nullptr) post_.add(Topic::end, number_);
   }
-  void on_writable() override { tell_taken(); }
+  void on_writable() override { tell_taken(written_); }
   void on_cancelled() override {
     if (exchange_ == nullptr) return;
-    exchange_ = nullptr;
+    (void)take_exchange();
     post_.add(Topic::cancelled, number_);
   }
 
@@ -40,29 +42,46 @@ class RelayFront::Request final : public Responder {
   // Null once the client has gone.
   [[nodiscard]] ExchangePtr exchange() const { return exchange_; }
   // The application has said its last word: it is told nothing more.
-  [[nodiscard]] ExchangePtr take_exchange() { return std::exchange(exchange_, nullptr); }
+  [[nodiscard]] ExchangePtr take_exchange() {
+    next_look_.disarm();
+    return std::exchange(exchange_, nullptr);
+  }
   // The application is told once there is enough to tell. While the client takes nothing it is
   // not, so that it stops writing.
   void written(std::size_t bytes) {
     if (exchange_ == nullptr) return;
     written_ += bytes;
-    if (written_ >= kTakenBytesMin && exchange_->unsent_bytes() < Exchange::kBacklogBytes) {
-      tell_taken();
-    }
+    if (has_backlog()) return look_again();
+    if (written_ >= kTakenBytesMin) tell_taken(written_);
   }
 
  private:
   static constexpr std::size_t kTakenBytesMin = Exchange::kBacklogBytes / 4;
+  static constexpr std::chrono::milliseconds kLookInterval{250};
 
-  void tell_taken() {
-    if (exchange_ == nullptr || written_ == 0) return;
-    post_.add(Topic::taken, number_, std::exchange(written_, 0));
+  [[nodiscard]] bool has_backlog() const {
+    return exchange_->unsent_bytes() >= Exchange::kBacklogBytes;
+  }
+  // The connection speaks only when the whole backlog has gone. A client may read a long piece for
+  // minutes, and the application would take it for one that reads nothing.
+  void look_again() {
+    if (next_look_.is_armed()) return;
+    exchange_->timers().arm(next_look_, kLookInterval, [this] {
+      tell_taken(written_ - std::min(written_, exchange_->unsent_bytes()));
+      if (has_backlog()) look_again();
+    });
+  }
+  void tell_taken(std::size_t bytes) {
+    if (exchange_ == nullptr || bytes == 0) return;
+    written_ -= bytes;
+    post_.add(Topic::taken, number_, bytes);
   }
 
   ParcelPost& post_;
   ExchangePtr exchange_;
   std::uint32_t number_ = 0;
   std::size_t written_ = 0;  // and not yet told
+  Timer next_look_;          // armed during a backlog
 };
 
 RelayFront::RelayFront(Load& load, ParcelPost& to_application)

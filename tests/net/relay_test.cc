@@ -163,6 +163,27 @@ TEST_CASE("a writer stops while the client takes nothing, and hears when it may 
   CHECK(answerer->writable == 1);
 }
 
+TEST_CASE("a writer sees that a client reads on, though the backlog is still there") {
+  constexpr std::size_t kLeft = 3 * Exchange::kBacklogBytes;
+  Relayed relay;
+  const SocketPtr socket{new Socket};
+  const ResponderPtr responder = relay.open("/", socket);
+  relay.let_application_hear();
+  const AnswererPtr answerer = relay.desk.last;
+  answerer->exchange->begin(200, {});
+  answerer->exchange->write(std::string(kLeft + 2000, 'x'));
+  relay.let_connections_hear();
+  for (const std::size_t left : {kLeft + 2000, kLeft + 1000, kLeft}) {
+    socket->unsent = left;
+    socket->wheel.advance(std::chrono::seconds{1} / TimerWheel::kTick);
+    relay.let_application_hear();
+    CHECK(answerer->exchange->unsent_bytes() == left);
+  }
+  CHECK(answerer->writable == 0);
+  responder->on_cancelled();
+  CHECK(socket->wheel.armed() == 0);
+}
+
 namespace {
 
 // Bodies say whose they are.

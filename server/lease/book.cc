@@ -54,9 +54,20 @@ void Book::attach(LeaseId id, std::string_view key) {
   const auto slot = slot_of(id);
   ENSURE(slot.has_value());
   keys_.attach(*slot, key);
+  forget_orphan(key);
+}
+
+void Book::detach(std::string_view key) {
+  keys_.detach(key);
+  forget_orphan(key);
+}
+
+void Book::forget_orphan(std::string_view key) {
+  if (const auto found = orphans_.find(key); found != orphans_.end()) orphans_.erase(found);
 }
 
 void Book::clear() {
+  orphans_.clear();
   keys_.clear();
   index_.clear();
   records_.clear();
@@ -72,11 +83,10 @@ void Book::restore(const Record& record) {
 }
 
 void Book::restore_key(LeaseId id, std::string_view key) {
-  if (const auto slot = slot_of(id)) {
-    keys_.attach(*slot, key);
-  } else {
-    keys_.detach(key);
-  }
+  if (id == LeaseId{}) return detach(key);
+  if (exists(id)) return attach(id, key);
+  keys_.detach(key);
+  orphans_.insert_or_assign(std::string{key}, id);
 }
 
 std::optional<Record> Book::find(LeaseId id) const {

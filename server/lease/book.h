@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -51,7 +52,7 @@ class Book final : public mvcc::LeaseBook {
 
   [[nodiscard]] bool exists(LeaseId id) const override { return slot_of(id).has_value(); }
   void attach(LeaseId id, std::string_view key) override;
-  void detach(std::string_view key) override { keys_.detach(key); }
+  void detach(std::string_view key) override;
   [[nodiscard]] LeaseId lease_of(std::string_view key) const override;
 
   // ---- Start-up and received snapshots: clear, all records, then the rows in their order.
@@ -69,6 +70,10 @@ class Book final : public mvcc::LeaseBook {
   [[nodiscard]] std::optional<Record> find(LeaseId id) const;
   [[nodiscard]] std::size_t size() const { return index_.size(); }
   [[nodiscard]] std::size_t attached_keys() const { return keys_.size(); }
+  // The keys whose newest row names a lease that is gone. Earlier releases left such keys when they
+  // restored to a revision. They belong to no lease, so no revoke deletes them.
+  using Orphans = std::map<std::string, LeaseId, std::less<>>;
+  [[nodiscard]] const Orphans& orphans() const { return orphans_; }
   void visit(FunctionRef<void(const Record&)> visitor) const;
   // The keys of a lease, in no particular order, as etcd answers them. None for an unknown lease.
   void visit_keys(LeaseId id, AttachedKeys::Visitor visitor) const;
@@ -100,12 +105,14 @@ class Book final : public mvcc::LeaseBook {
   };
 
   void add(const Record& record);
+  void forget_orphan(std::string_view key);
 
   std::int64_t ttl_min_;
   std::vector<Record> records_;  // by slot; id 0 = free
   std::vector<Slot> free_;
   boost::unordered_flat_set<Slot, Hash, Equal> index_;  // by id
   AttachedKeys keys_;
+  Orphans orphans_;
 };
 
 }  // namespace quorate::lease

@@ -1,6 +1,7 @@
 #include "server/replica/lease_keeper.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "server/replica/errors.h"
@@ -14,6 +15,8 @@ constexpr std::size_t kTimersPerTurn = 2000;
 // Heartbeats without an entry applied, though there are some, after which the disk or the cluster
 // stands still. Less than Timekeeper::kRetryAfter.
 constexpr std::uint64_t kStandstillTicks = 10;
+
+constexpr std::size_t kOrphansPerTick = 500;
 
 }  // namespace
 
@@ -55,6 +58,40 @@ void LeaseKeeper::end_turn() {
   const auto due = timekeeper().poll(core_.clock.now(), kTimersPerTurn);
   for (const LeaseId id : due.revokes) revoke(id);
   if (!due.checkpoints.empty()) checkpoint(due.checkpoints, {}, 0);
+  delete_orphans();
+}
+
+// A key whose lease is gone has expired. The deletion goes through the log as a plain transaction,
+// so members of earlier releases apply it in the same way.
+void LeaseKeeper::delete_orphans() {
+  const lease::Book::Orphans& orphans = core_.machine.leases().book().orphans();
+  if (orphans.empty() || orphans_under_way_ > 0 || core_.ticks.now() < orphans_retry_tick_) return;
+  std::vector<std::string> keys;
+  for (auto it = orphans.begin(); it != orphans.end() && keys.size() < kOrphansPerTick; ++it) {
+    keys.push_back(it->first);
+  }
+  core_.log.warn("deleting keys whose lease no longer exists",
+                 {{"keys", std::uint64_t{orphans.size()}}, {"first-key", keys.front()}});
+  for (const std::string& key : keys) delete_orphan(key);
+}
+
+// The comparison spares a key that a client puts anew in the meantime.
+void LeaseKeeper::delete_orphan(const std::string& key) {
+  const auto state = core_.machine.table().index().find(key);
+  if (!state) return core_.machine.leases().attachments().detach(key);
+  auto request = std::make_shared<etcdserverpb::TxnRequest>();
+  etcdserverpb::Compare& unchanged = *request->add_compare();
+  unchanged.set_key(key);
+  unchanged.set_target(etcdserverpb::Compare::MOD);
+  unchanged.set_mod_revision(state->mod_revision.value());
+  request->add_success()->mutable_request_delete_range()->set_key(key);
+  const std::string wire = request->SerializeAsString();
+  ++orphans_under_way_;
+  core_.consensus.propose(core_.machine.access().root(), TxnPtr{std::move(request)}, wire,
+                          [this](const Command&, const Result<Applied>& result) {
+                            --orphans_under_way_;
+                            if (!result) orphans_retry_tick_ = core_.ticks.deadline();
+                          });
 }
 
 bool LeaseKeeper::is_standing_still() {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "server/replica/core.h"
@@ -57,6 +58,8 @@ class LeaseKeeper {
   [[nodiscard]] bool is_standing_still();
   [[nodiscard]] bool was_stopped() const;
   void revoke(LeaseId id);
+  void delete_orphans();
+  void delete_orphan(const std::string& key);
   void checkpoint(const std::vector<lease::Checkpoint>& checkpoints, LeaseRenewed done,
                   std::int64_t ttl);
   void renew(Renewal renewal);
@@ -77,6 +80,8 @@ class LeaseKeeper {
   std::chrono::steady_clock::time_point running_at_;  // this process ran then
   Index applied_;                                     // the last time we looked
   std::uint64_t applied_tick_ = 0;
+  std::size_t orphans_under_way_ = 0;
+  std::uint64_t orphans_retry_tick_ = 0;  // after a failure
 };
 
 }  // namespace quorate::replica

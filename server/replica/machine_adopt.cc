@@ -120,7 +120,9 @@ void Machine::take(PreparedRows& prepared) {
 
 void Machine::restore(const mvcc::Row& row) {
   table_.restore(row);
-  if (leases_.book().size() > 0) leases_.restore_key(row.lease(), row.key());
+  const lease::Book& book = leases_.book();
+  const bool matters = row.lease() != LeaseId{} || book.size() > 0 || !book.orphans().empty();
+  if (matters) leases_.restore_key(row.lease(), row.key());
 }
 
 }  // namespace quorate::replica

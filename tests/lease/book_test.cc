@@ -133,7 +133,9 @@ TEST_CASE("what was stored restores the book; keys follow from the rows in their
   CHECK(keys_of(book, 7) == Strings{"a"});
   CHECK(keys_of(book, 8) == Strings{"b"});
   CHECK(book.attached_keys() == 2);
+  CHECK(book.orphans() == Book::Orphans{{"c", LeaseId{5}}});
   book.clear();
+  CHECK(book.orphans().empty());
   CHECK(book.size() == 0);
   CHECK(book.attached_keys() == 0);
   CHECK(!book.exists(LeaseId{7}));

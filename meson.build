@@ -74,6 +74,7 @@ json_dep = dependency('nlohmann_json', include_type : 'system')
 cli11_dep = dependency('CLI11', include_type : 'system')
 fmt_dep = dependency('fmt', include_type : 'system')
 zlib_dep = dependency('zlib', include_type : 'system')
+zstd_dep = dependency('libzstd', include_type : 'system')
 yaml_dep = dependency('yaml-cpp', include_type : 'system')
 prometheus_dep = dependency('prometheus-cpp-core', include_type : 'system')
 # Sanitizers bring their own.

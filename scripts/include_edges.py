@@ -35,8 +35,9 @@ FOLDERS = {
                   " server/net server/replica server/watch",
     "server/backup": "common common/boltfile server/data server/store server/wal",
     "server/config": "common server/membership",
-    "server/data": "common common/boltfile proto server/keyspace server/membership server/mvcc"
-                   " server/raft server/replica server/store server/wal",
+    "server/data": "common common/boltfile proto server/auth server/keyspace server/lease"
+                   " server/membership server/mvcc server/raft server/replica server/store"
+                   " server/wal",
     "server/http": "common server/net",
     "server/metrics": "common proto",
     "server/net": "common",
@@ -78,7 +79,8 @@ LIBRARIES = {
     "prometheus/": "server/metrics",
     "sqlite3": "server/store",
     "yaml-cpp/": "server/config",
-    "zlib.h": "server/api",
+    "zlib.h": "ctl/offline server/api",
+    "zstd.h": "ctl/offline",
 }
 
 # The headers that may include one of these libraries as well, and why.

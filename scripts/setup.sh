@@ -13,7 +13,7 @@ build_packages=(
   g++ meson ninja-build ccache mold pkg-config protobuf-compiler
   libboost1.81-dev libnghttp2-dev libprotobuf-dev libsqlite3-dev libssl-dev libcrypt-dev
   nlohmann-json3-dev libcli11-dev libfmt-dev libyaml-cpp-dev
-  prometheus-cpp-dev libjemalloc-dev zlib1g-dev doctest-dev
+  prometheus-cpp-dev libjemalloc-dev zlib1g-dev libzstd-dev doctest-dev
 )
 
 # What the tests use besides: clients and tools that nobody here wrote.

@@ -112,7 +112,9 @@ data::Settings data_settings(const config::Config& config) {
           .first_cluster = [&config, first] { return first ? *first : first_cluster(config); },
           .name = config.member.name,
           .peer_urls = config.cluster.advertise_peer_urls,
-          .v2_forbidden_by = config.http.forbids_v2_data() ? config.http.v2_deprecation : ""};
+          .v2_forbidden_by = config.http.forbids_v2_data() ? config.http.v2_deprecation : "",
+          .initial_cluster = config.cluster.initial_cluster,
+          .cluster_token = config.cluster.initial_cluster_token};
 }
 
 }  // namespace quorate

@@ -2,6 +2,7 @@
 
 #include "ctl/offline/commands.h"
 #include "ctl/offline/keys_hash.h"
+#include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/invocation.h"
 
 namespace quorate::ctl::offline {
@@ -18,6 +19,7 @@ class HashKv final : public Command {
                  .group = Group::utility}},
         output_{output} {
     flags().add("rev", revision_, "hash the history up to this revision; 0 = all of it");
+    source_.add_to(flags());
   }
 
   [[nodiscard]] std::string check_args(const std::vector<std::string>& args) const override {
@@ -27,7 +29,7 @@ class HashKv final : public Command {
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
-    const auto file = boltfile::File::open(args[0]);
+    const auto file = open_checked(args[0], source_);
     if (!file) return Failure{kExitError, file.error().message};
     const auto hash = hash_keys(*file, revision_);
     if (!hash) return Failure{kExitError, hash.error().message};
@@ -37,6 +39,7 @@ class HashKv final : public Command {
  private:
   const v3::OutputFlags& output_;
   std::int64_t revision_ = 0;
+  SourceOptions source_;
 };
 
 }  // namespace

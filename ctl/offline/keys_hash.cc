@@ -27,17 +27,18 @@ Result<std::int64_t> compacted_revision(const boltfile::File& file) {
 
 // The changes that made the keys what they were at a revision.
 struct Current {
-  std::unordered_map<std::string_view, std::string_view> changes;  // revision by key
+  // The revision by key. Views would keep the whole file in memory.
+  std::unordered_map<std::string, std::string> changes;
 
   void add(const KeyChange& change) {
     if (change.is_deletion) {
-      changes.erase(change.key);
+      changes.erase(std::string{change.key});
     } else {
-      changes[change.key] = change.at;
+      changes[std::string{change.key}] = change.at;
     }
   }
   [[nodiscard]] bool has(const KeyChange& change) const {
-    const auto found = changes.find(change.key);
+    const auto found = changes.find(std::string{change.key});
     return found != changes.end() && found->second == change.at;
   }
 };

@@ -9,10 +9,12 @@ ctl_offline_lib = static_library(
   'snapshot_keys.cc',
   'snapshot_look_commands.cc',
   'snapshot_restore_command.cc',
+  'snapshot_source.cc',
   'snapshot_status.cc',
   'snapshot_status_command.cc',
+  'unpack.cc',
   include_directories : root_inc,
-  dependencies : [boltfile_dep, ctl_v3_dep, data_dep, fmt_dep],
+  dependencies : [boltfile_dep, ctl_v3_dep, data_dep, fmt_dep, zlib_dep, zstd_dep],
 )
 ctl_offline_dep = declare_dependency(
   link_with : ctl_offline_lib,

@@ -10,6 +10,7 @@
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/shell/invocation.h"
+#include "server/data/agreement.h"
 #include "server/data/layout.h"
 
 namespace quorate::ctl::offline {
@@ -76,11 +77,9 @@ class Migrate final : public Command {
     std::error_code ignored;
     if (std::filesystem::exists(place.table, ignored)) return {};
     if (std::filesystem::exists(place.etcd_table, ignored)) {
-      return Failure{
-          kExitError,
-          fmt::format("{} is the data of etcd: migrate it with etcd's own etcdutl, or "
-                      "take it over with `etcdutl snapshot restore --skip-hash-check {}`",
-                      data_dir_, place.etcd_table.string())};
+      return Failure{kExitError,
+                     fmt::format("{} is the data of etcd: migrate it with etcd's own etcdutl. {}",
+                                 data_dir_, data::kMoveFromEtcdAdvice)};
     }
     return Failure{kExitError,
                    fmt::format("stat {}: no such file or directory", place.table.string())};

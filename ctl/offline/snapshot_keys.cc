@@ -26,6 +26,29 @@ Result<std::string_view> key_in(std::string_view record) {
   return key;
 }
 
+// The callers keep copies of the keys. Comparing with views would read old pages again and again,
+// until the whole file was in memory.
+template <class Visit>
+Status visit_changes(const boltfile::File& file, std::string_view prefix, Visit visit) {
+  auto changes = KeyChanges::open(file);
+  if (!changes) return changes.error();
+  for (;;) {
+    const auto change = changes->next();
+    if (!change) return change.error();
+    if (!*change) return {};
+    if (!(*change)->key.starts_with(prefix)) continue;
+    if (const Status visited = visit(**change); !visited) return visited;
+  }
+}
+
+Result<mvccpb::KeyValue> parse_key_value(std::string_view record, Values values) {
+  mvccpb::KeyValue kv;
+  if (!kv.ParseFromArray(record.data(), static_cast<int>(record.size()))) return unreadable();
+  // clear_value() would keep the value's memory.
+  if (values == Values::without) std::string{}.swap(*kv.mutable_value());
+  return kv;
+}
+
 }  // namespace
 
 std::int64_t main_revision(std::string_view at) {
@@ -65,29 +88,38 @@ Result<std::optional<KeyChange>> KeyChanges::next() {
                 at.size() > kRevisionBytes && at[kRevisionBytes] == kDeletionMark}};
 }
 
-Result<std::vector<mvccpb::KeyValue>> find_keys(const boltfile::File& file,
-                                                std::string_view prefix) {
-  auto changes = KeyChanges::open(file);
-  if (!changes) return changes.error();
-  std::map<std::string_view, std::string_view> records;  // by key
-  for (;;) {
-    const auto change = changes->next();
-    if (!change) return change.error();
-    if (!*change) break;
-    if (!(*change)->key.starts_with(prefix)) continue;
-    if ((*change)->is_deletion) {
-      records.erase((*change)->key);
+Result<KeyNames> list_keys(const boltfile::File& file, std::string_view prefix) {
+  KeyNames names;
+  const Status read = visit_changes(file, prefix, [&](const KeyChange& change) -> Status {
+    if (change.is_deletion) {
+      names.erase(std::string{change.key});
     } else {
-      records[(*change)->key] = (*change)->record;
+      names.emplace(change.key);
     }
-  }
+    return {};
+  });
+  if (!read) return read.error();
+  return names;
+}
+
+Result<std::vector<mvccpb::KeyValue>> find_keys(const boltfile::File& file, std::string_view key,
+                                                Match match, Values values) {
+  std::map<std::string, mvccpb::KeyValue> newest;
+  const Status read = visit_changes(file, key, [&](const KeyChange& change) -> Status {
+    if (match == Match::whole_key && change.key != key) return {};
+    if (change.is_deletion) {
+      newest.erase(std::string{change.key});
+      return {};
+    }
+    auto kv = parse_key_value(change.record, values);
+    if (!kv) return kv.error();
+    newest[std::string{change.key}] = std::move(*kv);
+    return {};
+  });
+  if (!read) return read.error();
   std::vector<mvccpb::KeyValue> found;
-  found.reserve(records.size());
-  for (const auto& [key, record] : records) {
-    if (!found.emplace_back().ParseFromArray(record.data(), static_cast<int>(record.size()))) {
-      return unreadable();
-    }
-  }
+  found.reserve(newest.size());
+  while (!newest.empty()) found.push_back(std::move(newest.extract(newest.begin()).mapped()));
   return found;
 }
 

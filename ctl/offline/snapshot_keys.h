@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,8 +42,15 @@ class KeyChanges {
 // Of the last change; 1 when there was none.
 Result<std::int64_t> last_revision(const boltfile::File& file);
 
-// The keys that begin with `prefix` as they are after the last change, sorted.
-Result<std::vector<mvccpb::KeyValue>> find_keys(const boltfile::File& file,
-                                                std::string_view prefix);
+// The keys that begin with `prefix` and exist after the last change.
+using KeyNames = std::set<std::string, std::less<>>;
+Result<KeyNames> list_keys(const boltfile::File& file, std::string_view prefix);
+
+enum class Match : std::uint8_t { prefix, whole_key };
+enum class Values : std::uint8_t { with, without };
+// The keys that match `key` as they are after the last change, sorted.
+Result<std::vector<mvccpb::KeyValue>> find_keys(const boltfile::File& file, std::string_view key,
+                                                Match match = Match::prefix,
+                                                Values values = Values::with);
 
 }  // namespace quorate::ctl::offline

@@ -2,6 +2,7 @@
 
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_keys.h"
+#include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/text.h"
 
@@ -9,13 +10,12 @@ namespace quorate::ctl::offline {
 namespace {
 
 // The keys as the answer that a server would give.
-Outcome<v3::pb::RangeResponse> read_file(const std::string& path, std::string_view prefix) {
-  const auto file = boltfile::File::open(path);
-  if (!file) return Failure{kExitError, file.error().message};
-  const auto keys = find_keys(*file, prefix);
+Outcome<v3::pb::RangeResponse> read_file(const boltfile::File& file, std::string_view key,
+                                         Match match, Values values) {
+  auto keys = find_keys(file, key, match, values);
   if (!keys) return Failure{kExitError, keys.error().message};
   v3::pb::RangeResponse response;
-  for (const mvccpb::KeyValue& key : *keys) *response.add_kvs() = key;
+  for (mvccpb::KeyValue& kv : *keys) *response.add_kvs() = std::move(kv);
   response.set_count(static_cast<std::int64_t>(keys->size()));
   return response;
 }
@@ -30,7 +30,9 @@ class SnapshotLs final : public Command {
                  .examples = "  quoratectl snapshot ls backup.db\n"
                              "  quoratectl snapshot ls backup.db app/",
                  .group = Group::none}},
-        output_{output} {}
+        output_{output} {
+    source_.add_to(flags());
+  }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
     if (args.empty() || args.size() > 2) {
@@ -38,18 +40,28 @@ class SnapshotLs final : public Command {
     }
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
-    auto response = read_file(args[0], args.size() > 1 ? args[1] : "");
-    if (!response) return response.error();
-    for (mvccpb::KeyValue& kv : *response->mutable_kvs()) kv.clear_value();
-    if ((*printer)->format() != v3::OutputFormat::simple) return (*printer)->get(*response);
-    for (const mvccpb::KeyValue& kv : response->kvs()) {
-      invocation.out << (output_.hex ? hex_bytes(kv.key()) : kv.key()) << '\n';
+    const auto file = open_checked(args[0], source_);
+    if (!file) return Failure{kExitError, file.error().message};
+    const std::string prefix = args.size() > 1 ? args[1] : "";
+    if ((*printer)->format() == v3::OutputFormat::simple) {
+      return print_names(*file, prefix, invocation.out);
     }
-    return {};
+    const auto response = read_file(*file, prefix, Match::prefix, Values::without);
+    if (!response) return response.error();
+    return (*printer)->get(*response);
   }
 
  private:
+  Outcome<> print_names(const boltfile::File& file, std::string_view prefix,
+                        std::ostream& out) const {
+    const auto names = list_keys(file, prefix);
+    if (!names) return Failure{kExitError, names.error().message};
+    for (const std::string& name : *names) out << (output_.hex ? hex_bytes(name) : name) << '\n';
+    return {};
+  }
+
   const v3::OutputFlags& output_;
+  SourceOptions source_;
 };
 
 class SnapshotGet final : public Command {
@@ -66,6 +78,7 @@ class SnapshotGet final : public Command {
         output_{output} {
     flags().add("prefix", is_prefix_, "show all keys that begin with <key>");
     flags().add("print-value-only", is_value_only_, "leave out the keys");
+    source_.add_to(flags());
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
@@ -75,22 +88,18 @@ class SnapshotGet final : public Command {
     if (is_value_only_ && (*printer)->format() != v3::OutputFormat::simple) {
       return bad_args("print-value-only is only for `--write-out=simple`");
     }
-    auto response = read_file(args[0], args[1]);
+    const auto file = open_checked(args[0], source_);
+    if (!file) return Failure{kExitError, file.error().message};
+    const auto response =
+        read_file(*file, args[1], is_prefix_ ? Match::prefix : Match::whole_key, Values::with);
     if (!response) return response.error();
-    if (!is_prefix_) keep_only(args[1], *response);
     if (is_value_only_) (*printer)->show_values_only();
     return (*printer)->get(*response);
   }
 
  private:
-  // The keys are sorted, so one of that name is the first.
-  static void keep_only(const std::string& key, v3::pb::RangeResponse& response) {
-    const int count = response.kvs_size() > 0 && response.kvs(0).key() == key ? 1 : 0;
-    response.mutable_kvs()->DeleteSubrange(count, response.kvs_size() - count);
-    response.set_count(count);
-  }
-
   const v3::OutputFlags& output_;
+  SourceOptions source_;
   bool is_prefix_ = false;
   bool is_value_only_ = false;
 };

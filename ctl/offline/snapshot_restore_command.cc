@@ -4,10 +4,12 @@
 #include "common/resolved_url.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
+#include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/interruption.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/transfer_progress.h"
 #include "server/data/import_snapshot.h"
+#include "server/data/new_directory.h"
 #include "server/membership/initial_cluster.h"
 
 namespace quorate::ctl::offline {
@@ -27,6 +29,8 @@ class SnapshotRestore final : public Command {
   [[nodiscard]] Outcome<> check_numbers() const;
   [[nodiscard]] Result<data::FirstCluster> first_cluster() const;
   [[nodiscard]] data::Layout place() const;
+  Outcome<> restore(const SnapshotSource& source, data::FirstCluster cluster,
+                    std::ostream& err) const;
 
   std::string data_dir_;
   std::string wal_dir_;
@@ -34,7 +38,7 @@ class SnapshotRestore final : public Command {
   std::string initial_cluster_ = "default=http://localhost:2380";
   std::string token_ = "etcd-cluster";
   std::string peer_urls_ = "http://localhost:2380";
-  bool skips_hash_check_ = false;
+  SourceOptions source_;
   std::uint64_t memory_map_size_ = 10737418240;
   std::uint64_t revision_bump_ = 0;
   bool marks_compacted_ = false;
@@ -47,9 +51,11 @@ SnapshotRestore::SnapshotRestore()
                .description =
                    "Makes a new data directory from a snapshot file. A server that starts with it "
                    "has the snapshot's keys, leases, users and roles, and begins a new cluster. "
-                   "Needs no server. The directory appears when it is complete and on disk.",
+                   "Needs no server. The directory appears when it is complete and on disk. The "
+                   "file may be compressed with gzip or zstd, and - means standard input. The data "
+                   "directory of a stopped member can stand in its place.",
                .examples = "  quoratectl snapshot restore backup.db --data-dir /var/lib/quorate\n"
-                           "  quoratectl snapshot restore member/snap/db --skip-hash-check",
+                           "  quoratectl snapshot restore - --data-dir new.etcd <backup.db.gz",
                .group = Group::none}} {
   flags().add("data-dir", data_dir_, "The directory to make (default: <name>.etcd)");
   flags().add("wal-dir", wal_dir_, "Where the log goes (default: into the data directory)");
@@ -57,8 +63,7 @@ SnapshotRestore::SnapshotRestore()
   flags().add("initial-cluster", initial_cluster_, "The members that the cluster begins with");
   flags().add("initial-cluster-token", token_, "Keeps apart clusters that had the same members");
   flags().add("initial-advertise-peer-urls", peer_urls_, "This member's URLs for its peers");
-  flags().add("skip-hash-check", skips_hash_check_,
-              "Do not check the hash, which a file copied from a data directory does not have");
+  source_.add_to(flags());
   flags().add("initial-memory-map-size", memory_map_size_, "Has no effect");
   flags().add("bump-revision", revision_bump_,
               "Go on so many revisions later than the snapshot; needs --mark-compacted");
@@ -68,8 +73,11 @@ SnapshotRestore::SnapshotRestore()
 }
 
 Outcome<> SnapshotRestore::check_numbers() const {
-  if ((revision_bump_ > 0) != marks_compacted_) {
-    return bad_args("--mark-compacted required if --revision-bump > 0");
+  if (revision_bump_ > 0 && !marks_compacted_) {
+    return bad_args("--mark-compacted required if --bump-revision > 0");
+  }
+  if (revision_bump_ == 0 && marks_compacted_) {
+    return bad_args("--bump-revision > 0 required if --mark-compacted is set");
   }
   if (revision_bump_ > std::numeric_limits<std::int64_t>::max() / 2) {
     return bad_args("--bump-revision is too large");
@@ -97,23 +105,36 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   if (const auto sound = check_numbers(); !sound) return sound;
   auto cluster = first_cluster();
   if (!cluster) return failed(cluster.error());
-  TransferProgress progress{"restoring", Unit::bytes, invocation.err};
+  // Standard input can be read only once, so a wrong destination is refused first.
+  const Status is_free = data::NewDirectory::check(place());
+  if (!is_free) return failed(is_free.error());
+  source_.scratch = data::nearest_existing(place().root);
+  const auto source = SnapshotSource::open(args[0], source_);
+  if (!source) return failed(source.error());
+  return restore(*source, std::move(*cluster), invocation.err);
+}
+
+Outcome<> SnapshotRestore::restore(const SnapshotSource& source, data::FirstCluster cluster,
+                                   std::ostream& err) const {
+  TransferProgress progress{"restoring", Unit::bytes, err};
   const Interruption interruption;
   data::SnapshotImport import{
-      .snapshot = args[0],
-      .hash_check = skips_hash_check_ ? data::HashCheck::off : data::HashCheck::on,
+      .snapshot = source.path(),
+      .hash_check = source_.skips_hash_check ? data::HashCheck::off : data::HashCheck::on,
       .place = place(),
-      .cluster = std::move(*cluster),
+      .cluster = std::move(cluster),
       .at = revision_ > 0 ? std::optional{Revision{revision_}} : std::nullopt,
       .revisions_skipped = static_cast<std::int64_t>(revision_bump_),
-      .progress = [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {
-        progress.show(done_bytes, whole_bytes);
-        return interruption.signal() == 0;
-      }};
-  const Status done = data::import_snapshot(import, SystemClock{}, make_error_log(invocation.err));
+      .progress =
+          [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {
+            progress.show(done_bytes, whole_bytes);
+            return interruption.signal() == 0;
+          },
+      .name = source.name()};
+  const Status done = data::import_snapshot(import, SystemClock{}, make_error_log(err));
   progress.clear();
   if (!done && interruption.signal() != 0) end_by(interruption.signal());
-  if (!done) return failed(done.error());
+  if (!done) return failed(source.named(done.error()));
   return {};
 }
 

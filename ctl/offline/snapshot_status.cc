@@ -23,16 +23,16 @@ Error damaged(const Error& found) {
 Status add_keys(const boltfile::File& file, SnapshotStatus& status) {
   auto changes = KeyChanges::open(file);
   if (!changes) return changes.error();
-  std::unordered_set<std::string_view> keys;
+  std::unordered_set<std::string> keys;  // views would keep the whole file in memory
   for (;;) {
     const auto change = changes->next();
     if (!change) return change.error();
     if (!*change) break;
     status.revision = (*change)->revision;
     if ((*change)->is_deletion) {
-      keys.erase((*change)->key);
+      keys.erase(std::string{(*change)->key});
     } else {
-      keys.insert((*change)->key);
+      keys.emplace((*change)->key);
     }
   }
   status.keys = keys.size();

@@ -10,8 +10,8 @@ namespace quorate::ctl::offline {
 
 using v3::SnapshotStatus;
 
-// Reads and checks all of it; the SHA-256 that `snapshot save` leaves at the end is neither needed
-// nor looked at. Errors: "stat F: no such file or directory", "invalid database" when it is
+// Reads and checks all of it; SnapshotSource::check_hash() checks the SHA-256 at its end.
+// Errors: "stat F: no such file or directory", "invalid database" when it is
 // something else, "snapshot file integrity check failed. ..." when it is damaged.
 Result<SnapshotStatus> snapshot_status(const std::string& path);
 

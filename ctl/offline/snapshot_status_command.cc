@@ -1,4 +1,5 @@
 #include "ctl/offline/commands.h"
+#include "ctl/offline/snapshot_source.h"
 #include "ctl/offline/snapshot_status.h"
 #include "ctl/shell/invocation.h"
 
@@ -11,22 +12,30 @@ class SnapshotStatusCommand final : public Command {
       : Command{{.use = "status <filename>",
                  .summary = "Check a snapshot file and show what is in it",
                  .description = "Checks a snapshot file and prints its hash, revision, number of "
-                                "pairs and size. Needs no server.",
+                                "pairs and size. Fails if the file is damaged. Takes the same "
+                                "sources as restore. Needs no server.",
                  .examples = "  quoratectl snapshot status backup.db -w table",
                  .group = Group::none}},
-        output_{output} {}
+        output_{output} {
+    source_.add_to(flags());
+  }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
     if (args.size() != 1) return bad_args("snapshot status requires exactly one argument");
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
-    const auto status = snapshot_status(args[0]);
-    if (!status) return Failure{kExitError, status.error().message};
+    const auto source = SnapshotSource::open(args[0], source_);
+    if (!source) return Failure{kExitError, source.error().message};
+    const auto status = snapshot_status(source->path());
+    if (!status) return Failure{kExitError, source->named(status.error()).message};
+    const Status sound = source_.skips_hash_check ? Status{} : source->check_hash();
+    if (!sound) return Failure{kExitError, sound.error().message};
     return (*printer)->snapshot_status(*status);
   }
 
  private:
   const v3::OutputFlags& output_;
+  SourceOptions source_;
 };
 
 }  // namespace

@@ -5,7 +5,6 @@ ctl_shell_lib = static_library(
   'command.cc',
   'completion.cc',
   'descriptor_stream.cc',
-  'directory_copy.cc',
   'discovery.cc',
   'environment.cc',
   'flag_set.cc',

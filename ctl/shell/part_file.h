@@ -1,5 +1,6 @@
-// A file that appears whole or not at all: written as PATH.part, renamed when all of it is on disk.
-// A device or a pipe is written to as it is: a file in place of /dev/null would be a nuisance.
+// A file that appears whole or not at all: written as PATH.XXXXXX.quorate.part, renamed when all of
+// it is on disk. Each writer has a name of its own. A device, a pipe and standard output are
+// written to as they are: a file in place of /dev/null would be a nuisance.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +16,7 @@ namespace quorate::ctl {
 // Gone with its object unless it was finished.
 class PartFile {
  public:
+  // "-" is standard output. Deletes what killed writers of this name have left.
   // Readable by us only. Error: "could not open F.part (open F.part: permission denied)".
   static Result<PartFile> create(const std::string& name);
   ~PartFile();
@@ -27,6 +29,9 @@ class PartFile {
         syncing_{std::move(other.syncing_)} {}
   PartFile& operator=(PartFile&&) = delete;
 
+  // True for "-", and for other names of the same pipe or file, such as /dev/stdout.
+  [[nodiscard]] static bool is_standard_output(const std::string& name);
+
   Status append(std::string_view bytes);
   Status finish();  // to disk, and to its name
 
@@ -34,6 +39,8 @@ class PartFile {
   PartFile(std::string path, std::string part, int descriptor)
       : path_{std::move(path)}, part_{std::move(part)}, descriptor_{descriptor} {}
   [[nodiscard]] bool is_renamed() const { return part_ != path_; }
+  static Result<PartFile> open_standard_output();
+  Status finish_stream();
   Status sync_behind();
 
   std::string path_;

@@ -1,37 +1,14 @@
-#include <cerrno>
-#include <fcntl.h>
 #include <filesystem>
-#include <sys/file.h>
-#include <unistd.h>
 
-#include "ctl/shell/directory_copy.h"
 #include "ctl/v2/commands.h"
+#include "server/data/directory_lock.h"
 #include "server/data/running_copy.h"
+#include "server/data/stopped_copy.h"
 
 namespace quorate::ctl::v2 {
 namespace {
 
 namespace fs = std::filesystem;
-
-// Keeps a server from starting in the directory while it is copied. A running one holds this lock.
-class DirectoryLock {
- public:
-  explicit DirectoryLock(const fs::path& directory)
-      : descriptor_{::open((directory / "LOCK").c_str(), O_RDWR | O_CLOEXEC)} {
-    is_held_ = descriptor_ >= 0 && ::flock(descriptor_, LOCK_EX | LOCK_NB) == 0;
-  }
-  ~DirectoryLock() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  DirectoryLock(const DirectoryLock&) = delete;
-  DirectoryLock& operator=(const DirectoryLock&) = delete;
-
-  [[nodiscard]] bool is_held() const { return is_held_; }
-
- private:
-  int descriptor_;
-  bool is_held_;
-};
 
 Outcome<> run_backup(const Request& request) {
   const Options& options = request.options;
@@ -48,20 +25,17 @@ Outcome<> run_backup(const Request& request) {
   if (!fs::exists(from / "member" / "table.db", unknown)) {
     return marked_failure(kExitError, from.string() + " is no data directory of Quorate");
   }
-  const DirectoryLock lock{from};
-  if (!lock.is_held()) {
-    const Status copied =
-        data::copy_running({from, options.text("wal-dir")}, {to, options.text("backup-wal-dir")});
-    if (!copied) return marked_failure(kExitError, copied.error().message);
-    return {};
+  const data::Layout source{from, options.text("wal-dir")};
+  const data::Layout target{to, options.text("backup-wal-dir")};
+  if (!data::has_log(source)) {
+    return marked_failure(kExitError, source.wal.string() +
+                                          " holds no log, and no server starts without it. If "
+                                          "the server has a --wal-dir, give that flag here too");
   }
-  if (has_log_apart) {
-    const Status copied = copy_directory(options.text("wal-dir"), options.text("backup-wal-dir"));
-    if (!copied) return marked_failure(kExitError, copied.error().message);
-  }
-  if (const Status copied = copy_directory(from, to); !copied) {
-    return marked_failure(kExitError, copied.error().message);
-  }
+  const data::DirectoryLock lock{source.lock};
+  const Status copied =
+      lock.is_in_use() ? data::copy_running(source, target) : data::copy_stopped(source, target);
+  if (!copied) return marked_failure(kExitError, copied.error().message);
   return {};
 }
 

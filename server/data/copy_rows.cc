@@ -18,7 +18,8 @@ Error damaged(const std::string& what) {
 
 Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Revision> until,
                                     store::RowLoader& rows,
-                                    FunctionRef<Status(std::uint64_t bytes)> progress) {
+                                    FunctionRef<Status(std::uint64_t bytes)> progress,
+                                    MissingLeases* missing) {
   const auto bucket = file.bucket("key");
   if (!bucket) return damaged(bucket.error().message);
   if (!*bucket) return Error{Code::data_loss, "the file is a database, but not one of etcd"};
@@ -39,6 +40,7 @@ Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Re
     row->fields.number = last.number.next();
     last = row->fields;
     rows.add(last, row->key, row->value);
+    if (missing != nullptr) missing->add_row(row->key, last.lease);
     bytes += (*pair)->key.size() + (*pair)->value.size();
     if (bytes - bytes_reported < kBytesPerReport) continue;
     if (const Status go_on = progress(bytes_reported = bytes); !go_on) return go_on.error();

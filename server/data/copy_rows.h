@@ -7,6 +7,7 @@
 #include "common/boltfile/file.h"
 #include "common/function_ref.h"
 #include "common/result.h"
+#include "server/data/missing_leases.h"
 #include "server/mvcc/row.h"
 #include "server/store/row_loader.h"
 
@@ -14,9 +15,10 @@ namespace quorate::data {
 
 // Copies the rows up to revision `until`, or all. Returns the last one: its number is 0 if there
 // are none. `progress` is called now and then with the bytes of the file that are done; an error of
-// its own ends the copying. Failures of the table throw SqliteError.
+// its own ends the copying. `missing` sees every row. Failures of the table throw SqliteError.
 Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Revision> until,
                                     store::RowLoader& rows,
-                                    FunctionRef<Status(std::uint64_t bytes)> progress);
+                                    FunctionRef<Status(std::uint64_t bytes)> progress,
+                                    MissingLeases* missing = nullptr);
 
 }  // namespace quorate::data

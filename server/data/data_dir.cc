@@ -8,6 +8,7 @@
 #include "common/hex.h"
 #include "server/data/agreement.h"
 #include "server/data/forced_files.h"
+#include "server/data/ignored_flags.h"
 #include "server/data/lone_member.h"
 #include "server/data/new_directory.h"
 #include "server/data/state_receiver.h"
@@ -61,10 +62,8 @@ void make_dir(const fs::path& dir, const Log& log) {
 void refuse_foreign(const Layout& layout) {
   std::error_code error;
   if (!fs::exists(layout.etcd_table, error)) return;
-  refuse("data directory " + layout.root.string() +
-         " belongs to an etcd member. While etcd is stopped, this makes another one of it: "
-         "quoratectl snapshot restore " +
-         layout.etcd_table.string() + " --skip-hash-check --data-dir NEW");
+  refuse("data directory " + layout.root.string() + " belongs to an etcd member. " +
+         std::string{kMoveFromEtcdAdvice});
 }
 
 class Opening {
@@ -81,7 +80,7 @@ class Opening {
     out_.lock = std::move(*lock);
     if (const Status moved = move_late_log(paths_); !moved) refuse(moved.error().message);
     make_dir(paths_.member, log_);
-    const bool has_log = wal::Wal::exists(*out_.disk, paths_.wal);
+    const bool has_log = data::has_log(paths_);
     std::error_code error;
     if (!has_log && fs::exists(paths_.table, error)) {
       refuse_files("the log of " + paths_.table.string() + " is missing: " + paths_.wal.string() +
@@ -194,6 +193,7 @@ class Opening {
     const Status own = check_not_copied(paths_, self(), at_log_end(roster, out_.raft));
     if (!own) refuse(own.error().message);
     say_identity("restarting local member");
+    warn_of_ignored_flags(settings_, out_, at_log_end(roster, out_.raft), log_);
   }
 
   void check_cluster() {

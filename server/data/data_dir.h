@@ -33,6 +33,8 @@ struct Settings {
   std::vector<Url> peer_urls{};  // --initial-advertise-peer-urls
   // The stage of --v2-deprecation if it forbids data of version 2; otherwise empty.
   std::string v2_forbidden_by{};
+  std::string initial_cluster{};  // --initial-cluster
+  std::string cluster_token{};    // --initial-cluster-token
 };
 
 // The opened files and what they said.

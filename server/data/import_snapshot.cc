@@ -8,12 +8,15 @@
 #include <vector>
 
 #include "common/boltfile/cursor.h"
+#include "common/boltfile/image_writer.h"
 #include "common/hex.h"
 #include "server/data/copy_rows.h"
+#include "server/data/missing_leases.h"
 #include "server/data/new_directory.h"
 #include "server/data/read_area.h"
 #include "server/data/table_filler.h"
 #include "server/keyspace/stored_node.h"
+#include "server/lease/record.h"
 #include "server/membership/member_json.h"
 #include "server/replica/conf_state_json.h"
 #include "server/store/row_loader.h"
@@ -42,13 +45,22 @@ class Import {
 
  private:
   Status copy();
+  Status read_leases();
   Status copy_keys();
   void skip_revisions(const mvcc::Row::Fields& last, store::RowLoader& rows);
   Status copy_areas(TableFiller& table) const;
   Status copy_keyspace(TableFiller& table) const;
   void begin_cluster(TableFiller& table) const;
+  void grant_missing_leases(TableFiller& table) const;
   Status write_log() const;
+  void warn_of_leases() const;
+  void warn_of_content() const;
+  void warn_of_members() const;
+  void report_owner() const;
 
+  [[nodiscard]] std::string name() const {
+    return import_.name.empty() ? import_.snapshot.string() : import_.name;
+  }
   [[nodiscard]] Revision compacted() const;
   // Every member's log begins behind the entries that would have added the members.
   [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
@@ -61,13 +73,14 @@ class Import {
   std::optional<SnapshotFile> snapshot_;
   std::stop_source is_stopped_;   // for whoever checks the hash
   std::vector<AreaChange> meta_;  // how far the keys are compacted
+  MissingLeases missing_;
 };
 
 Status Import::run() {
   auto directory = NewDirectory::begin(import_.place);
   if (!directory) return directory.error();
   directory_ = std::move(*directory);
-  log_.info("restoring snapshot", {{"path", import_.snapshot.string()},
+  log_.info("restoring snapshot", {{"path", name()},
                                    {"wal-dir", import_.place.wal.string()},
                                    {"data-dir", import_.place.root.string()}});
   auto snapshot = SnapshotFile::open(import_.snapshot, import_.hash_check);
@@ -87,7 +100,11 @@ Status Import::run() {
   if (!copied) return copied;
   if (const Status written = write_log(); !written) return written;
   if (const Status finished = directory_->finish(); !finished) return finished;
-  log_.info("restored snapshot", {{"path", import_.snapshot.string()},
+  warn_of_leases();
+  warn_of_content();
+  warn_of_members();
+  report_owner();
+  log_.info("restored snapshot", {{"path", name()},
                                   {"wal-dir", import_.place.wal.string()},
                                   {"data-dir", import_.place.root.string()}});
   return {};
@@ -96,10 +113,12 @@ Status Import::run() {
 Status Import::copy() {
   const auto keep = [this](AreaChange pair) { meta_.push_back(std::move(pair)); };
   if (const Status read = read_area(snapshot_->file(), Area::meta, keep); !read) return read;
+  if (const Status read = read_leases(); !read) return read;
   if (const Status copied = copy_keys(); !copied) return copied;
   TableFiller table{directory_->parts().table, applied(), kTerm};
   if (const Status copied = copy_areas(table); !copied) return copied;
   if (const Status copied = copy_keyspace(table); !copied) return copied;
+  grant_missing_leases(table);
   begin_cluster(table);
   table.finish();
   return {};
@@ -123,11 +142,12 @@ Status Import::copy_keys() {
                                          std::to_string(compacted.value())};
   }
   store::RowLoader rows{directory_->parts().table.string()};
-  const auto last = copy_rows(snapshot_->file(), import_.at, rows, [this](std::uint64_t bytes) {
+  const auto report = [this](std::uint64_t bytes) {
     const bool goes_on =
         !import_.progress || import_.progress(bytes, snapshot_->file().image_bytes());
     return goes_on ? Status{} : Status{Error{Code::cancelled, "stopped"}};
-  });
+  };
+  const auto last = copy_rows(snapshot_->file(), import_.at, rows, report, &missing_);
   if (!last) return last.error();
   const Revision newest = std::max(last->revision.main, compacted);
   if (import_.at && *import_.at > newest) {
@@ -151,6 +171,29 @@ void Import::skip_revisions(const mvcc::Row::Fields& last, store::RowLoader& row
   rows.add(fields, {}, {});
   std::erase_if(meta_, [](const AreaChange& each) { return each.key == kScheduled; });
   meta_.push_back({Area::meta, kScheduled, replica::encode_revision(newest)});
+}
+
+// ---- Leases
+
+Status Import::read_leases() {
+  Status parsed;
+  const Status read = read_area(snapshot_->file(), Area::lease, [&](const AreaChange& pair) {
+    const auto record = lease::parse_record(pair.key, *pair.value);
+    if (record) {
+      missing_.add_lease(record->id);
+    } else {
+      parsed = damaged(record.error());
+    }
+  });
+  return read ? parsed : read;
+}
+
+// Changing the keys instead would change their history and its hash.
+void Import::grant_missing_leases(TableFiller& table) const {
+  for (const LeaseId id : missing_.leases()) {
+    lease::RecordChange record = lease::stored({id, kRegrantedTtl});
+    table.add({Area::lease, std::move(record.key), std::move(record.value)});
+  }
 }
 
 // ---- The small tables
@@ -209,6 +252,62 @@ Status Import::write_log() const {
   begin.snapshot = raft::SnapshotMeta{applied(), kTerm, import_.cluster.conf()};
   begin.hard_state = raft::HardState{kTerm, MemberId{}, applied()};
   return wal::write_new_log(disk, clock_, options, import_.cluster.identity(), begin);
+}
+
+// ---- What a person must know about the result
+
+void Import::warn_of_leases() const {
+  if (missing_.keys().empty()) return;
+  log_.warn(
+      "some keys have a lease that had ended when the snapshot was made. Their leases were granted "
+      "again: the keys expire unless a client renews the lease or puts them anew",
+      {{"keys", std::uint64_t{missing_.keys().size()}},
+       {"first-key", missing_.keys().begin()->first},
+       {"leases", std::uint64_t{missing_.leases().size()}},
+       {"ttl-seconds", kRegrantedTtl}});
+}
+
+void Import::warn_of_content() const {
+  const boltfile::File& file = snapshot_->file();
+  const auto v2 = file.bucket(keyspace::kBucket);
+  const bool has_v2 = v2 && *v2;
+  if (has_v2 && import_.at) {
+    log_.warn(
+        "--revision does not apply to version 2, which has no history: its keys and users are as "
+        "they were when the snapshot was made");
+  }
+  // We write a file in one go. etcd's file has seen many transactions.
+  if (has_v2 || file.transaction() == boltfile::ImageWriter::Options{}.transaction) return;
+  log_.warn(
+      "this file is etcd's, and etcd keeps the keys and users of version 2 elsewhere: they were "
+      "not restored. If clients use version 2, keep etcd's directory and copy them from etcd");
+  if (snapshot_->has_hash()) return;
+  log_.warn(
+      "this is etcd's own database, not a snapshot. If etcd was killed or the file was copied "
+      "while it ran, the last acknowledged writes are missing. To be sure, start etcd once more "
+      "and restore a file of `snapshot save`");
+}
+
+void Import::warn_of_members() const {
+  std::uint64_t before = 0;
+  const Status read = read_area(snapshot_->file(), Area::members, [&](const auto&) { ++before; });
+  if (!read || before <= 1 || import_.cluster.members().size() > 1) return;
+  log_.warn(
+      "the snapshot comes from a cluster of several members, but this directory begins a cluster "
+      "of one, whatever flags the server gets. For several members, restore on each with --name, "
+      "--initial-cluster and --initial-advertise-peer-urls",
+      {{"members-in-snapshot", before}});
+}
+
+void Import::report_owner() const {
+  const auto& owner = directory_->owner();
+  if (!owner) return;
+  if (const Status& given = directory_->ownership(); !given) {
+    return log_.warn("the files still belong to root: give them to the server's user with chown -R",
+                     {{"error", given.error().message}});
+  }
+  log_.info("gave the files to the owner of the destination",
+            {{"uid", owner->user}, {"gid", owner->group}});
 }
 
 }  // namespace

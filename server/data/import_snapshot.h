@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "common/clock.h"
 #include "common/log.h"
@@ -14,6 +15,9 @@
 #include "server/data/snapshot_file.h"
 
 namespace quorate::data {
+
+// A key can name a lease that the snapshot lacks. That lease is granted again for so many seconds.
+inline constexpr std::int64_t kRegrantedTtl = 60;
 
 struct SnapshotImport {
   std::filesystem::path snapshot;
@@ -29,10 +33,13 @@ struct SnapshotImport {
   // Called now and then: bytes done of all there is to do. False stops the import, and nothing is
   // left behind.
   std::function<bool(std::uint64_t done, std::uint64_t whole)> progress{};
+  // What messages call the snapshot, if `snapshot` is only a temporary file.
+  std::string name{};
 };
 
 // Leases, users, roles and alarms come along; the members are those of the new cluster. The
-// directory appears whole, durable, or not at all. Memory does not grow with the keys.
+// directory appears whole, durable, or not at all. Memory does not grow with the keys. The log gets
+// a warning for everything that differs from what a person may expect.
 Status import_snapshot(const SnapshotImport& import, const Clock& clock, const Log& log);
 
 }  // namespace quorate::data

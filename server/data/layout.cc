@@ -12,4 +12,9 @@ bool has_data(const Layout& layout) {
          std::filesystem::exists(layout.etcd_table, error);
 }
 
+bool has_log(const Layout& layout) {
+  wal::PosixDisk disk;
+  return wal::Wal::exists(disk, layout.wal);
+}
+
 }  // namespace quorate::data

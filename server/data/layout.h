@@ -34,4 +34,7 @@ struct Layout {
 // True if a member ran in this directory before, of quorate or of etcd.
 [[nodiscard]] bool has_data(const Layout& layout);
 
+// True if the log's directory holds a log.
+[[nodiscard]] bool has_log(const Layout& layout);
+
 }  // namespace quorate::data

@@ -121,6 +121,10 @@ Status SnapshotFile::check_hash(const std::stop_token& stop) const {
                "expected sha256 " + go_bytes(stored) + ", got " + go_bytes(computed)};
 }
 
+bool SnapshotFile::has_hash() const {
+  return boltfile::has_trailer(seen_.bytes);
+}
+
 Status SnapshotFile::check_unchanged() const {
   return see(path_) == seen_ ? Status{} : changed(path_);
 }

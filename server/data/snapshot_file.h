@@ -30,6 +30,7 @@ class SnapshotFile {
   SnapshotFile& operator=(SnapshotFile&&) = delete;
 
   [[nodiscard]] const boltfile::File& file() const { return *file_; }
+  [[nodiscard]] bool has_hash() const;
   // Reads all of the file and compares the SHA-256 at its end, unless it is stopped. Home: any
   // thread. Requires: HashCheck::on.
   [[nodiscard]] Status check_hash(const std::stop_token& stop = {}) const;

@@ -22,7 +22,6 @@ test(
     'command_test.cc',
     'shell/child_test.cc',
     'shell/descriptor_stream_test.cc',
-    'shell/directory_copy_test.cc',
     'shell/environment_test.cc',
     'shell/flag_set_test.cc',
     'shell/input_lines_test.cc',

@@ -55,6 +55,7 @@ std::uint64_t kill_everywhere(const char* wal_dir, bool is_there) {
     SnapshotImport import = import_into(dir, snapshot);
     if (*wal_dir != '\0') import.place = Layout{dir.path() / "new", dir.path() / wal_dir};
     if (is_there) fs::create_directory(import.place.root);
+    if (is_there && *wal_dir != '\0') fs::create_directory(import.place.wal);
     const bool is_done = import_unless_killed(import, nth);
     // It is whole, or it is not there and nothing is in the way of the next one.
     if (!fs::exists(import.place.member)) {
@@ -72,4 +73,5 @@ std::uint64_t kill_everywhere(const char* wal_dir, bool is_there) {
 TEST_CASE("killed at any step, a restore leaves a whole directory or none") {
   CHECK(kill_everywhere("", true) > 20);
   CHECK(kill_everywhere("log", false) > 20);
+  CHECK(kill_everywhere("new/log", true) > 20);
 }

@@ -63,7 +63,7 @@ TEST_CASE("an empty directory is filled, one with anything in it is left alone")
 TEST_CASE("what a killed process has left is no obstacle, a living one is") {
   const TempDir dir;
   const Layout place{dir.path() / "new", {}};
-  put_file(dir.path() / "new.part" / "member" / "table.db");
+  put_file(dir.path() / "new.quorate.part" / "member" / "table.db");
   const auto made = NewDirectory::begin(place);
   REQUIRE(made.has_value());
   CHECK(fs::is_empty((*made)->parts().member));
@@ -82,10 +82,20 @@ TEST_CASE("a log elsewhere follows its directory, at the next start at the lates
         "wal-dir \"" + dir.file("log") + "\" exists");
 
   // As after a crash between the two.
-  fs::rename(dir.path() / "log", dir.path() / "log.part");
+  fs::path part = dir.path() / "log.quorate.part";
+  SUBCASE("beside its place") {}
+  SUBCASE("left by an earlier release") {
+    part = dir.path() / "log.part";
+  }
+  SUBCASE("on a volume") {
+    part = dir.path() / "log" / "log.quorate.part";
+  }
+  fs::rename(dir.path() / "log", dir.path() / "aside");
+  fs::create_directories(part.parent_path());
+  fs::rename(dir.path() / "aside", part);
   EventLoop loop;
   const Settings settings{
       .layout = import.place, .wal_segment_bytes = 1 << 20, .first_cluster = {}};
   CHECK(open_data_dir(settings, loop, clock, Log{}).raft.applied == Index{1});
-  CHECK_FALSE(fs::exists(dir.path() / "log.part"));
+  CHECK_FALSE(fs::exists(part));
 }

@@ -231,7 +231,7 @@ TEST_CASE("the data directory of an etcd member") {
   }
   check_says(untouched_refusal({data}, data),
              "data directory " + data.string() +
-                 " belongs to an etcd member. While etcd is stopped, this makes another one");
+                 " belongs to an etcd member. To move its data, stop the clients");
 }
 
 TEST_CASE("files that are damaged, missing or of another kind") {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <ostream>
 
@@ -20,6 +21,31 @@ namespace {
 Failure save_failure(std::string text) {
   return {kExitInterrupted, std::move(text)};
 }
+
+// A snapshot may take hours, so it has no deadline. But a server must be there: this looks once in
+// each period, and gives up when there is no connection.
+class ConnectionWatch {
+ public:
+  ConnectionWatch(Client& client, std::chrono::nanoseconds period)
+      : client_{client}, period_{period}, timer_{client.loop()} {
+    look_later();
+  }
+
+  [[nodiscard]] bool has_given_up() const { return has_given_up_; }
+
+ private:
+  void look_later() {
+    timer_.set(period_, [this] {
+      has_given_up_ = !client_.channel().has_connection();
+      if (!has_given_up_) look_later();
+    });
+  }
+
+  Client& client_;
+  std::chrono::nanoseconds period_;
+  Timer timer_;
+  bool has_given_up_ = false;
+};
 
 // A snapshot on its way from the server to a file.
 class Download {
@@ -92,8 +118,9 @@ class SnapshotSave final : public ClientCommand {
              .summary = "Copy a member's whole database to a file",
              .description =
                  "Copies the whole database of one member to a file: the file appears when "
-                 "it is complete and on disk.",
+                 "it is complete and on disk. The name - means standard output.",
              .examples = "  quoratectl snapshot save backup.db\n"
+                         "  quoratectl snapshot save - | gzip >backup.db.gz\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
              .group = Group::none}} {}
 
@@ -114,10 +141,13 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   }
   const auto client = context.connect();
   if (!client) return client.error();
+  const bool is_piped = PartFile::is_standard_output(args[0]);
   auto file = PartFile::create(args[0]);
   if (!file) return save_failure(file.error().message);
   const StopSignals signals{context.loop(), StopSignals::Ignored::left};
-  (*client)->interrupt_when([&] { return signals.has_come(); });
+  const ConnectionWatch watch{**client, context.flags().command_timeout};
+  const auto is_unreachable = [&] { return watch.has_given_up() && !context.has_deadline_flag(); };
+  (*client)->interrupt_when([&] { return signals.has_come() || is_unreachable(); });
   std::optional<Download> download{std::in_place, std::move(*file), context.err()};
   const auto fetched = fetch(context, **client, *download);
   (*client)->interrupt_when(nullptr);
@@ -125,8 +155,15 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
     download.reset();  // and with it the unfinished file
     end_by(signals.number());
   }
+  if (!fetched && is_unreachable()) {
+    return save_failure(fmt::format(
+        "context deadline exceeded: no connection to {}. Check --endpoints, or wait longer with "
+        "--command-timeout",
+        config->endpoints.front()));
+  }
   if (!fetched) return fetched;
   if (const Status done = download->finish(); !done) return save_failure(done.error().message);
+  if (is_piped) return {};
   context.out() << "Snapshot saved at " << args[0] << '\n';
   if (!download->server_version().empty()) {
     context.out() << "Server version " << download->server_version() << '\n';

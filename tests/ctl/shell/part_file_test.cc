@@ -34,7 +34,7 @@ TEST_CASE("a file appears under its name when it is finished, for its owner only
   REQUIRE(file->append("c").has_value());
   REQUIRE(file->finish().has_value());
   CHECK(content(path) == "abc");
-  CHECK(!std::filesystem::exists(path.string() + ".part"));
+  CHECK(std::distance(std::filesystem::directory_iterator{dir.path()}, {}) == 1);
   using std::filesystem::perms;
   CHECK(std::filesystem::status(path).permissions() == (perms::owner_read | perms::owner_write));
 }
@@ -49,7 +49,29 @@ TEST_CASE("a file that is not finished leaves nothing, and what was there stays"
     REQUIRE(file->append("new").has_value());
   }
   CHECK(content(path) == "old");
-  CHECK(!std::filesystem::exists(path.string() + ".part"));
+  CHECK(std::distance(std::filesystem::directory_iterator{dir.path()}, {}) == 1);
+}
+
+TEST_CASE("two writers of one name each leave a whole file") {
+  const TempDir dir;
+  const auto path = dir.path() / "x.db";
+  auto slow = PartFile::create(path.string());
+  REQUIRE(slow->append("slow ").has_value());
+  auto quick = PartFile::create(path.string());
+  REQUIRE(quick->append("quick").has_value());
+  REQUIRE(quick->finish().has_value());
+  REQUIRE(slow->append("writer").has_value());
+  CHECK(content(path) == "quick");
+  REQUIRE(slow->finish().has_value());
+  CHECK(content(path) == "slow writer");
+}
+
+TEST_CASE("the file of a killed writer is deleted by the next one") {
+  const TempDir dir;
+  const auto left = dir.path() / "x.db.a1B2c3.quorate.part";
+  std::ofstream{left} << "half";
+  REQUIRE(PartFile::create(dir.file("x.db")).has_value());
+  CHECK(std::filesystem::is_empty(dir.path()));
 }
 
 TEST_CASE("a file that cannot be created says where") {

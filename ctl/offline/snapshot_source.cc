@@ -1,0 +1,210 @@
+#include "ctl/offline/snapshot_source.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <fcntl.h>
+#include <fstream>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/boltfile/trailer.h"
+#include "common/go_text.h"
+#include "ctl/offline/unpack.h"
+#include "ctl/shell/interruption.h"
+#include "ctl/shell/terminal.h"
+#include "server/data/agreement.h"
+#include "server/data/export_member.h"
+#include "server/data/new_directory.h"
+#include "server/data/snapshot_file.h"
+
+namespace quorate::ctl::offline {
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::uint64_t kSectorBytes = 512;
+
+// People also name DIR/member, or the table as they named etcd's database. The table alone would
+// lack the writes that are only in the log.
+data::Layout member_at(const std::string& argument, const std::string& wal_dir) {
+  std::error_code ignored;
+  const fs::path real = fs::canonical(argument, ignored);
+  const fs::path member = real.filename() == "table.db" ? real.parent_path() : real;
+  const bool is_inside = member.filename() == "member" && !fs::exists(member / "member", ignored);
+  return {is_inside ? member.parent_path() : fs::path{argument}, wal_dir};
+}
+
+bool begins_compressed(const std::string& path) {
+  std::string begin(kMagicBytes, '\0');
+  std::ifstream{path, std::ios::binary}.read(begin.data(), kMagicBytes);
+  return is_compressed(begin);
+}
+
+// /tmp often lies in memory, and a snapshot can be large.
+fs::path scratch_directory(const SourceOptions& options) {
+  const char* const chosen = ::secure_getenv("TMPDIR");
+  if (chosen != nullptr && *chosen != '\0') return chosen;
+  for (const fs::path& each : {options.scratch, fs::path{"/var/tmp"}, fs::path{"/tmp"}}) {
+    if (::access(each.c_str(), W_OK) == 0) return each;
+  }
+  return ".";
+}
+
+Error scratch_failed(const std::string& what) {
+  return {Code::unavailable,
+          fmt::format("cannot {}: {}. Set TMPDIR to a directory with room for the snapshot", what,
+                      go_errno(errno))};
+}
+
+Status refuse_unreadable(SourceKind kind, const std::string& argument) {
+  if (kind == SourceKind::standard_input && is_terminal(STDIN_FILENO)) {
+    return Error{Code::invalid_argument,
+                 "standard input is a terminal: pipe a snapshot into the command, or name a file"};
+  }
+  if (kind == SourceKind::etcd_directory) {
+    return Error{Code::invalid_argument, fmt::format("{} is the data directory of etcd. {}",
+                                                     argument, data::kMoveFromEtcdAdvice)};
+  }
+  if (kind != SourceKind::other_directory) return {};
+  return Error{Code::invalid_argument,
+               argument +
+                   " is not a regular file, and holds no member/table.db that can be read: name a "
+                   "snapshot file, or the data directory of a stopped member"};
+}
+
+}  // namespace
+
+SourceKind source_kind(const std::string& argument) {
+  if (argument == "-" || argument == "/dev/stdin") return SourceKind::standard_input;
+  std::error_code ignored;
+  const fs::file_status status = fs::status(argument, ignored);
+  if (fs::is_fifo(status)) return SourceKind::pipe;
+  if (!fs::exists(status)) return SourceKind::file;
+  const data::Layout member = member_at(argument, {});
+  if (fs::exists(member.table, ignored)) return SourceKind::member_directory;
+  if (fs::is_directory(status)) {
+    return fs::exists(member.etcd_table, ignored) ? SourceKind::etcd_directory
+                                                  : SourceKind::other_directory;
+  }
+  const bool is_packed = fs::is_regular_file(status) && begins_compressed(argument);
+  return is_packed ? SourceKind::compressed_file : SourceKind::file;
+}
+
+void SourceOptions::add_to(FlagSet& flags) {
+  flags.add("skip-hash-check", skips_hash_check,
+            "Do not check the hash, which a file copied from a data directory does not have");
+  flags.add("source-wal-dir", wal_dir,
+            "The --wal-dir of the stopped member whose data directory is read");
+}
+
+Result<SnapshotSource> SnapshotSource::open(const std::string& argument,
+                                            const SourceOptions& options) {
+  const SourceKind kind = source_kind(argument);
+  if (const Status usable = refuse_unreadable(kind, argument); !usable) return usable.error();
+  SnapshotSource source{argument};
+  if (kind == SourceKind::file) return source;
+  Status filled = source.create_file(scratch_directory(options));
+  if (!filled) return filled.error();
+  if (kind == SourceKind::member_directory) {
+    filled = source.fill_from_member(options);
+  } else if (kind == SourceKind::standard_input) {
+    source.name_ = "standard input";
+    filled = source.fill_from(STDIN_FILENO);
+  } else {
+    filled = source.fill_from_file();
+  }
+  if (!filled) return filled.error();
+  return source;
+}
+
+SnapshotSource::~SnapshotSource() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+// The file loses its name at once, so nothing is left of it however the process ends.
+Status SnapshotSource::create_file(const fs::path& directory) {
+  std::string name = (directory / data::kScratchPrefix).string() + "XXXXXX";
+  descriptor_ = ::mkostemp(name.data(), O_CLOEXEC);
+  if (descriptor_ < 0) return scratch_failed("create a file in " + directory.string());
+  ::unlink(name.c_str());
+  path_ = fmt::format("/proc/self/fd/{}", descriptor_);
+  return {};
+}
+
+Status SnapshotSource::append(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
+    if (size < 0 && errno != EINTR) return scratch_failed("write a temporary file");
+    if (size > 0) bytes.remove_prefix(static_cast<std::size_t>(size));
+  }
+  return {};
+}
+
+Status SnapshotSource::fill_from(int descriptor) {
+  const Status read = unpack(descriptor, [this](std::string_view bytes) { return append(bytes); });
+  if (!read) return Error{read.error().code, name_ + ": " + read.error().message};
+  if (::lseek(descriptor_, 0, SEEK_CUR) > 0) return {};
+  return Error{Code::data_loss, name_ + " is empty: check the command that wrote it"};
+}
+
+Status SnapshotSource::fill_from_file() {
+  const int descriptor = ::open(name_.c_str(), O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) {
+    return Error{Code::unavailable, fmt::format("open {}: {}", name_, go_errno(errno))};
+  }
+  Status filled = fill_from(descriptor);
+  ::close(descriptor);
+  return filled;
+}
+
+// A signal waits until the copy of the member's table is deleted.
+Status SnapshotSource::fill_from_member(const SourceOptions& options) {
+  const Interruption interruption;
+  const auto go_on = [&] {
+    return interruption.signal() == 0 ? Status{} : Status{Error{Code::cancelled, "stopped"}};
+  };
+  Status filled = data::export_member(member_at(name_, options.wal_dir), scratch_directory(options),
+                                      go_on, [this](std::string_view b) { return append(b); });
+  if (interruption.signal() != 0) end_by(interruption.signal());
+  return filled;
+}
+
+Error SnapshotSource::named(Error error) const {
+  const std::size_t at = error.message.find(path_);
+  if (at != std::string::npos) error.message.replace(at, path_.size(), name_);
+  return error;
+}
+
+// etcd's own database has whole sectors, and room to grow behind its last page.
+Status SnapshotSource::check_hash() const {
+  const auto file = boltfile::File::open(path_);
+  if (!file) return named(file.error());
+  std::error_code ignored;
+  const std::uint64_t bytes = fs::file_size(path_, ignored);
+  if (bytes % kSectorBytes == 0 && bytes > file->image_bytes()) return {};
+  const auto damaged = [this](const std::string& why) {
+    return Error{Code::data_loss,
+                 fmt::format("{} is damaged: {}. Use another snapshot, or read this one as it is "
+                             "with --skip-hash-check",
+                             name_, why)};
+  };
+  if (!boltfile::has_trailer(bytes)) return damaged("it does not end with its hash");
+  const auto snapshot = data::SnapshotFile::open(path_, data::HashCheck::on);
+  const Status sound = snapshot ? snapshot->check_hash() : Status{snapshot.error()};
+  if (sound) return {};
+  if (sound.error().code != Code::data_loss) return named(sound.error());
+  return damaged("its content does not match its sha256 hash");
+}
+
+Result<boltfile::File> open_checked(const std::string& argument, const SourceOptions& options) {
+  const auto source = SnapshotSource::open(argument, options);
+  if (!source) return source.error();
+  auto file = boltfile::File::open(source->path());
+  if (!file) return source->named(file.error());
+  const Status sound = options.skips_hash_check ? Status{} : source->check_hash();
+  if (!sound) return sound.error();
+  return file;
+}
+
+}  // namespace quorate::ctl::offline

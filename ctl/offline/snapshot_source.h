@@ -1,0 +1,76 @@
+// The argument of the commands that read a snapshot. Every kind of source becomes a plain file.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/boltfile/file.h"
+#include "common/result.h"
+#include "ctl/shell/flag_set.h"
+
+namespace quorate::ctl::offline {
+
+enum class SourceKind : std::uint8_t {
+  file,  // also when nothing is there: opening it reports that
+  compressed_file,
+  standard_input,  // "-"; it may be compressed, and so may a pipe
+  pipe,
+  member_directory,  // of Quorate
+  etcd_directory,
+  other_directory,
+};
+
+[[nodiscard]] SourceKind source_kind(const std::string& argument);
+
+struct SourceOptions {
+  bool skips_hash_check = false;
+  std::string wal_dir;  // of a member's directory
+  // Temporary files go to TMPDIR. Without that variable they go here, or else to /var/tmp.
+  std::filesystem::path scratch;
+
+  // --skip-hash-check and --source-wal-dir. The options must outlive the flags.
+  void add_to(FlagSet& flags);
+};
+
+class SnapshotSource {
+ public:
+  // Reads all of a source that is no plain file into a temporary file.
+  static Result<SnapshotSource> open(const std::string& argument, const SourceOptions& options);
+  ~SnapshotSource();
+  SnapshotSource(SnapshotSource&& other) noexcept
+      : name_{std::move(other.name_)},
+        path_{std::move(other.path_)},
+        descriptor_{std::exchange(other.descriptor_, -1)} {}
+  SnapshotSource& operator=(SnapshotSource&&) = delete;
+
+  // For messages.
+  [[nodiscard]] const std::string& name() const { return name_; }
+  // Of the plain file. Valid as long as this object lives.
+  [[nodiscard]] const std::string& path() const { return path_; }
+  // The error with name() in the place of path().
+  [[nodiscard]] Error named(Error error) const;
+
+  // Fails if the hash at the end of the file is wrong or was cut off. The database of an etcd
+  // member has no hash, and passes.
+  Status check_hash() const;
+
+ private:
+  explicit SnapshotSource(const std::string& argument) : name_{argument}, path_{argument} {}
+  Status create_file(const std::filesystem::path& directory);
+  Status append(std::string_view bytes);
+  Status fill_from(int descriptor);
+  Status fill_from_file();
+  Status fill_from_member(const SourceOptions& options);
+
+  std::string name_;
+  std::string path_;
+  int descriptor_ = -1;  // of the temporary file, which has no name in any directory
+};
+
+// Opens the source for reading its keys, and checks its hash unless the options say otherwise.
+Result<boltfile::File> open_checked(const std::string& argument, const SourceOptions& options);
+
+}  // namespace quorate::ctl::offline

@@ -1,0 +1,139 @@
+#include "server/data/export_member.h"
+
+#include <atomic>
+#include <cerrno>
+#include <cstdlib>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "common/boltfile/trailer.h"
+#include "common/go_text.h"
+#include "common/hex.h"
+#include "server/data/agreement.h"
+#include "server/data/apply_entries.h"
+#include "server/data/directory_lock.h"
+#include "server/data/new_directory.h"
+#include "server/data/state_receiver.h"
+#include "server/data/table_facts.h"
+#include "server/store/etcd_image.h"
+#include "server/wal/log_reader.h"
+#include "server/wal/posix_disk.h"
+#include "server/wal/replay.h"
+
+namespace quorate::data {
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::size_t kExportPieceBytes = std::size_t{1} << 20;
+
+// Deletes a directory with its content when it goes out of scope.
+struct ScratchDirectory {
+  std::string path;
+  ~ScratchDirectory() {
+    std::error_code ignored;
+    fs::remove_all(path, ignored);
+  }
+};
+
+// Wal::open would cut off a torn write. This leaves the files as they are.
+Result<wal::Contents> read_whole_log(const Layout& member) {
+  if (!has_log(member)) {
+    return Error{Code::not_found, member.wal.string() +
+                                      " holds no log, and the table alone may lack writes. If the "
+                                      "server had a --wal-dir, name it with --source-wal-dir"};
+  }
+  wal::PosixDisk disk;
+  auto reader = wal::LogReader::open(disk, member.wal);
+  if (!reader) return reader.error();
+  wal::Replay replay;
+  for (;;) {
+    auto group = reader->next();
+    if (!group) return group.error();
+    if (!*group) return replay.take();
+    const Status taken = replay.apply(std::move((*group)->records));
+    if (!taken) return reader->segment_reader().damage((*group)->offset, taken.error().message);
+  }
+}
+
+// Even a reader of SQLite writes files beside the table, so SQLite gets a copy.
+Status copy_closed_table(const Layout& member, const wal::Contents& log, const fs::path& copy) {
+  std::error_code error;
+  const fs::path received = received_table(member, log.start_index, log.start_term);
+  const fs::path table = fs::exists(received, error) ? received : member.table;
+  for (const std::string ending : {"", "-wal"}) {
+    const fs::path from = table.string() + ending;
+    const fs::path to = copy.string() + ending;
+    if (!ending.empty() && !fs::exists(from, error) && !error) continue;
+    if (fs::copy_file(from, to, error)) {
+      fs::permissions(to, fs::perms::owner_read | fs::perms::owner_write, error);
+    }
+    if (!error) continue;
+    return Error{Code::unavailable, "cannot copy " + from.string() + " to " + to.string() + ": " +
+                                        go_errno(error.value())};
+  }
+  return {};
+}
+
+Status bring_up_to_date(const Layout& member, wal::Contents contents, const fs::path& table,
+                        FunctionRef<Status()> go_on) {
+  const auto cluster = cluster_of_table(table);
+  if (cluster && *cluster != contents.identity.cluster) {
+    return Error{Code::data_loss, "the log in " + member.wal.string() + " belongs to cluster " +
+                                      to_hex(contents.identity.cluster) + ", but " +
+                                      member.table.string() + " to cluster " + to_hex(*cluster)};
+  }
+  raft::Restored log{.hard_state = contents.hard_state,
+                     .start_index = contents.start_index,
+                     .start_term = contents.start_term,
+                     .entries = std::move(contents.entries)};
+  if (const Status sound = check_log(member, log); !sound) return sound;
+  return apply_entries(table, std::move(log), member, go_on);
+}
+
+Status write_snapshot(const fs::path& table, FunctionRef<Status()> go_on,
+                      FunctionRef<Status(std::string_view)> sink) {
+  const std::atomic<bool> is_cancelled{false};
+  store::EtcdImage image{table.string(), is_cancelled};
+  auto writer = image.plan();
+  if (!writer) return writer.error();
+  boltfile::Sha256 hash;
+  const auto take = [&](std::string_view piece) {
+    hash.add(piece);
+    const Status wanted = go_on();
+    return wanted ? sink(piece) : wanted;
+  };
+  if (const Status written = writer->write_to(take, kExportPieceBytes); !written) return written;
+  const auto digest = hash.finish();
+  return sink({reinterpret_cast<const char*>(digest.data()), digest.size()});
+}
+
+}  // namespace
+
+Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
+                     FunctionRef<Status(std::string_view)> sink) try {
+  const DirectoryLock lock{member.lock};
+  if (lock.is_in_use()) {
+    return Error{Code::failed_precondition,
+                 member.root.string() +
+                     " is in use by a running server: stop it first, or take a snapshot of it "
+                     "with `snapshot save`"};
+  }
+  auto log = read_whole_log(member);
+  if (!log) return log.error();
+  std::string name = (scratch / kScratchPrefix).string() + "XXXXXX";
+  if (::mkdtemp(name.data()) == nullptr) {
+    return Error{Code::unavailable, "cannot create a directory in " + scratch.string() + ": " +
+                                        go_errno(errno) + ". Set TMPDIR to another place"};
+  }
+  const ScratchDirectory directory{name};
+  const fs::path table = fs::path{name} / member.table.filename();
+  if (const Status copied = copy_closed_table(member, *log, table); !copied) return copied;
+  const Status applied = bring_up_to_date(member, std::move(*log), table, go_on);
+  return applied ? write_snapshot(table, go_on, sink) : applied;
+} catch (const std::runtime_error& error) {
+  return Error{Code::unavailable, "cannot read " + member.root.string() + ": " + error.what()};
+}
+
+}  // namespace quorate::data

@@ -1,0 +1,55 @@
+"""A MemberCase for the commands that save and read snapshots.
+
+    FILE --server PROGRAM --ctl PROGRAM
+"""
+
+import os
+import subprocess
+import sys
+
+from member import PATIENCE
+from member_case import MemberCase
+
+CTL = os.path.abspath(sys.argv.pop(sys.argv.index("--ctl") + 1))
+sys.argv.remove("--ctl")
+
+
+class SnapshotCase(MemberCase):
+    def run_ctl(self, *words, stdin=b"", **streams):
+        streams = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **streams}
+        return subprocess.run([CTL, *words], input=stdin, cwd=self.directory, check=False,
+                              timeout=PATIENCE, **streams)
+
+    def ctl(self, *words, stdin=b""):
+        """The output of a command that must succeed."""
+        done = self.run_ctl(*words, stdin=stdin)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+    def refused(self, *words, stdin=b""):
+        """The message of a command that must fail."""
+        done = self.run_ctl(*words, stdin=stdin)
+        self.assertIn(done.returncode, (1, 5, 128), done.stderr)
+        return done.stderr.decode()
+
+    def save(self, member, name="s.db"):
+        self.ctl(f"--endpoints={member.url}", "snapshot", "save", name)
+        return self.read(name)
+
+    def restore(self, source, member, *flags, cluster=None):
+        """Makes the member's directory, and returns the command's messages."""
+        everybody = ",".join(f"{each.name}={each.peer_url}" for each in cluster or [member])
+        done = self.run_ctl("snapshot", "restore", source, f"--data-dir={member.directory}",
+                            f"--name={member.name}", f"--initial-cluster={everybody}",
+                            f"--initial-advertise-peer-urls={member.peer_url}", *flags)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stderr.decode()
+
+    def read(self, *names):
+        with open(self.path(*names), "rb") as file:
+            return file.read()
+
+    def write(self, name, content):
+        os.makedirs(os.path.dirname(self.path(name)), exist_ok=True)
+        with open(self.path(name), "wb") as file:
+            file.write(content)

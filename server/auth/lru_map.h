@@ -26,11 +26,12 @@ class LruMap {
     return &found->second->value;
   }
 
-  // Takes the place of an entry with the same key.
-  void put(std::string key, Value value) {
+  // Takes the place of an entry with the same key. The entry keeps its address until it is erased.
+  const Entry& put(std::string key, Value value) {
     erase(key);
     entries_.push_back({std::move(key), std::move(value)});
     by_key_.emplace(entries_.back().key, std::prev(entries_.end()));
+    return entries_.back();
   }
 
   void erase(std::string_view key) {
@@ -39,18 +40,6 @@ class LruMap {
     const auto entry = found->second;
     by_key_.erase(found);
     entries_.erase(entry);
-  }
-
-  template <class Predicate>
-  void erase_if(Predicate predicate) {
-    for (auto entry = entries_.begin(); entry != entries_.end();) {
-      const auto next = std::next(entry);
-      if (predicate(*entry)) {
-        by_key_.erase(entry->key);
-        entries_.erase(entry);
-      }
-      entry = next;
-    }
   }
 
   // Requires: it is not empty.

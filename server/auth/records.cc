@@ -25,6 +25,13 @@ bool User::has_role(std::string_view role) const {
   return std::binary_search(roles.begin(), roles.end(), role);
 }
 
+bool User::remove_role(std::string_view role) {
+  const auto found = std::lower_bound(roles.begin(), roles.end(), role);
+  if (found == roles.end() || *found != role) return false;
+  roles.erase(found);
+  return true;
+}
+
 std::string encode_user(std::string_view name, const User& user) {
   authpb::User message;
   message.set_name(name.data(), name.size());

@@ -18,6 +18,8 @@ struct User {
   bool has_no_password = false;    // named by certificates only
 
   [[nodiscard]] bool has_role(std::string_view role) const;
+  // False if the user does not have the role.
+  bool remove_role(std::string_view role);
 };
 
 // Numbers as in authpb.Permission.Type; others are kept and permit nothing.

@@ -33,11 +33,13 @@ Result<std::string> SimpleTokens::assign(const TokenRequest& request) {
   home_.check();
   const Clock::Steady now = clock_.now();
   drop_expired(now);
-  if (tokens_.size() >= count_max_) tokens_.drop_oldest();
+  if (tokens_.size() >= count_max_) drop_oldest();
   std::string token{request.prefix};
   token += '.';
   token += std::to_string(request.index.value());
-  tokens_.put(token, {std::string{request.username}, now});
+  if (const Token* old = tokens_.use(token)) by_user_.erase({old->username, token});
+  const auto& entry = tokens_.put(token, {std::string{request.username}, now});
+  by_user_.emplace(entry.value.username, entry.key);
   return token;
 }
 
@@ -62,19 +64,31 @@ Index SimpleTokens::known_after(std::string_view token) const {
 
 void SimpleTokens::forget_user(std::string_view username) {
   home_.check();
-  tokens_.erase_if([&](const auto& entry) { return entry.value.username == username; });
+  auto each = by_user_.lower_bound({username, {}});
+  while (each != by_user_.end() && each->first == username) {
+    const std::string_view token = each->second;
+    each = by_user_.erase(each);
+    tokens_.erase(token);
+  }
 }
 
 void SimpleTokens::forget_all() {
   home_.check();
+  by_user_.clear();
   tokens_.clear();
 }
 
 // The order of use is the order of expiry.
 void SimpleTokens::drop_expired(Clock::Steady now) {
   while (!tokens_.is_empty() && now - tokens_.oldest().value.last_use > ttl_) {
-    tokens_.drop_oldest();
+    drop_oldest();
   }
+}
+
+void SimpleTokens::drop_oldest() {
+  const auto& oldest = tokens_.oldest();
+  by_user_.erase({oldest.value.username, oldest.key});
+  tokens_.drop_oldest();
 }
 
 }  // namespace quorate::auth

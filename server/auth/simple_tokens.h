@@ -4,6 +4,9 @@
 
 #include <chrono>
 #include <cstddef>
+#include <set>
+#include <string_view>
+#include <utility>
 
 #include "common/clock.h"
 #include "common/home.h"
@@ -40,12 +43,14 @@ class SimpleTokens final : public TokenProvider {
   };
 
   void drop_expired(Clock::Steady now);
+  void drop_oldest();
 
   const Clock& clock_;
   SecretSource& secrets_;
   std::chrono::seconds ttl_;
   std::size_t count_max_;
   LruMap<Token> tokens_;
+  std::set<std::pair<std::string_view, std::string_view>> by_user_;  // user, token; into tokens_
   Home home_;
 };
 

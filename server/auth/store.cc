@@ -32,10 +32,12 @@ Status Store::restore(std::span<const Row> rows) {
   revision_ = records.revision.value_or(kFirstRevision);
   permissions_.clear();
   tokens_.forget_all();
-  changes_.clear();
-  if (!records.revision) {
-    changes_.push_back({Area::auth, kRevisionKey, encode_revision(revision_)});
+  holders_.clear();
+  for (const auto& [name, user] : users_) {
+    for (const std::string& role : user.roles) holders_[role].insert(name);
   }
+  unsaved_ = Unsaved{};
+  unsaved_.has_revision = !records.revision;
   return {};
 }
 
@@ -70,7 +72,24 @@ Status Store::add_row(const Row& row, Records& records) {
 
 std::vector<Store::Change> Store::take_changes() {
   home_.check();
-  return std::exchange(changes_, {});
+  const Unsaved unsaved = std::exchange(unsaved_, Unsaved{});
+  std::vector<Change> changes;
+  for (const std::string& name : unsaved.users) {
+    changes.push_back({Area::auth_users, name, std::nullopt});
+    if (const User* user = find_user(name)) changes.back().value = encode_user(name, *user);
+  }
+  for (const std::string& name : unsaved.roles) {
+    changes.push_back({Area::auth_roles, name, std::nullopt});
+    const auto role = roles_.find(name);
+    if (role != roles_.end()) changes.back().value = encode_role(name, role->second);
+  }
+  if (unsaved.has_enabled) {
+    changes.push_back({Area::auth, kEnabledKey, std::string(1, is_enabled_ ? '\1' : '\0')});
+  }
+  if (unsaved.has_revision) {
+    changes.push_back({Area::auth, kRevisionKey, encode_revision(revision_)});
+  }
+  return changes;
 }
 
 Status Store::apply(const etcdserverpb::AuthEnableRequest&) {
@@ -153,28 +172,37 @@ UserPermissions Store::merge_permissions(const User& user) const {
   return {user.has_role(kRoot), IntervalSet{read}, IntervalSet{write}};
 }
 
-void Store::save_user(const std::string& name) {
-  const auto found = users_.find(name);
-  std::optional<std::string> value;
-  if (found != users_.end()) value = encode_user(name, found->second);
-  changes_.push_back({Area::auth_users, name, std::move(value)});
+void Store::remove_holder(const std::string& role, const std::string& user) {
+  const auto holders = holders_.find(role);
+  holders->second.erase(user);
+  if (holders->second.empty()) holders_.erase(holders);
 }
 
+void Store::save_user(const std::string& name) {
+  unsaved_.users.insert(name);
+  permissions_.erase(name);
+}
+
+// Walks the shorter list: a role may have many users, and many users may be active.
 void Store::save_role(const std::string& name) {
-  const auto found = roles_.find(name);
-  std::optional<std::string> value;
-  if (found != roles_.end()) value = encode_role(name, found->second);
-  changes_.push_back({Area::auth_roles, name, std::move(value)});
+  unsaved_.roles.insert(name);
+  const auto holders = holders_.find(name);
+  if (holders == holders_.end()) return;
+  const Names& users = holders->second;
+  if (users.size() < permissions_.size()) {
+    for (const std::string& user : users) permissions_.erase(user);
+  } else {
+    std::erase_if(permissions_, [&](const auto& merged) { return users.contains(merged.first); });
+  }
 }
 
 void Store::save_enabled() {
-  changes_.push_back({Area::auth, kEnabledKey, std::string(1, is_enabled_ ? '\1' : '\0')});
+  unsaved_.has_enabled = true;
 }
 
 void Store::bump_revision() {
   revision_ = revision_.next();
-  permissions_.clear();
-  changes_.push_back({Area::auth, kRevisionKey, encode_revision(revision_)});
+  unsaved_.has_revision = true;
 }
 
 }  // namespace quorate::auth

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -45,7 +46,8 @@ class Store {
     std::string key;
     std::optional<std::string> value;
   };
-  // What is to be stored since the last call, in order. A store that was never saved has some.
+  // The rows that have changed since the last call, each once. A store that was never saved has
+  // some.
   [[nodiscard]] std::vector<Change> take_changes();
 
   [[nodiscard]] bool is_enabled() const { return is_enabled_; }
@@ -85,6 +87,7 @@ class Store {
  private:
   using Users = std::map<std::string, User, std::less<>>;
   using Roles = std::map<std::string, Role, std::less<>>;
+  using Names = std::set<std::string, std::less<>>;
   struct Records {
     Users users;
     Roles roles;
@@ -96,6 +99,8 @@ class Store {
   [[nodiscard]] UserPermissions merge_permissions(const User& user) const;
   [[nodiscard]] Result<std::string> hash_for(const std::string& password,
                                              const std::string& encoded_hash) const;
+  void remove_holder(const std::string& role, const std::string& user);
+  // These note the row for take_changes(), and drop the merged permissions that depend on it.
   void save_user(const std::string& name);
   void save_role(const std::string& name);
   void save_enabled();
@@ -116,8 +121,15 @@ class Store {
   Roles roles_;
   bool is_enabled_ = false;
   AuthRevision revision_;
-  std::vector<Change> changes_;
-  mutable Permissions permissions_;  // of the users asked for since the last change
+  std::map<std::string, Names, std::less<>> holders_;  // by role: the users who have it
+  struct Unsaved {
+    Names users;
+    Names roles;
+    bool has_enabled = false;
+    bool has_revision = false;
+  };
+  Unsaved unsaved_;
+  mutable Permissions permissions_;  // of the users asked for since they last changed
   mutable Home home_;
 };
 

@@ -16,23 +16,19 @@ bool is_range(const std::string& key, const std::string& range_end) {
   return range_end.empty() || range_end == kOpenEnd || key < range_end;
 }
 
+auto with_key(std::vector<Permission>& permissions, const std::string& key) {
+  return std::ranges::equal_range(permissions, key, {}, &Permission::key);
+}
+
 // etcd looks for the same range only at the first permission of that key. Another one of the key
 // is added beside an equal one further on; both then count. Stored bytes must be etcd's.
 void grant(std::vector<Permission>& permissions, Permission granted) {
-  const auto is_before = [](const Permission& permission, const std::string& key) {
-    return permission.key < key;
-  };
-  const auto first =
-      std::lower_bound(permissions.begin(), permissions.end(), granted.key, is_before);
-  if (first != permissions.end() && first->key == granted.key &&
-      first->range_end == granted.range_end) {
-    first->type = granted.type;
+  const auto same_key = with_key(permissions, granted.key);
+  if (!same_key.empty() && same_key.front().range_end == granted.range_end) {
+    same_key.front().type = granted.type;
     return;
   }
-  const auto behind = std::find_if(first, permissions.end(), [&](const Permission& permission) {
-    return permission.key != granted.key;
-  });
-  permissions.insert(behind, std::move(granted));
+  permissions.insert(same_key.end(), std::move(granted));
 }
 
 }  // namespace
@@ -52,8 +48,11 @@ Status Store::apply(const etcdserverpb::AuthRoleDeleteRequest& request) {
   if (is_enabled_ && request.role() == kRoot) return invalid_management();
   if (roles_.erase(request.role()) == 0) return role_not_found();
   save_role(request.role());
-  for (auto& [name, user] : users_) {
-    if (std::erase(user.roles, request.role()) > 0) save_user(name);
+  if (const auto holders = holders_.extract(request.role())) {
+    for (const std::string& name : holders.mapped()) {
+      users_.at(name).remove_role(request.role());
+      save_user(name);
+    }
   }
   bump_revision();
   return {};
@@ -77,10 +76,11 @@ Status Store::apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request
   home_.check();
   const auto found = roles_.find(request.role());
   if (found == roles_.end()) return role_not_found();
-  const auto is_revoked = [&](const Permission& permission) {
-    return permission.key == request.key() && permission.range_end == request.range_end();
-  };
-  if (std::erase_if(found->second.permissions, is_revoked) == 0) return permission_not_granted();
+  auto& permissions = found->second.permissions;
+  const auto revoked = std::ranges::remove(with_key(permissions, request.key()),
+                                           request.range_end(), &Permission::range_end);
+  if (revoked.empty()) return permission_not_granted();
+  permissions.erase(revoked.begin(), revoked.end());
   save_role(request.role());
   bump_revision();
   return {};

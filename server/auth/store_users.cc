@@ -38,7 +38,9 @@ Status Store::apply(const etcdserverpb::AuthUserAddRequest& request) {
 Status Store::apply(const etcdserverpb::AuthUserDeleteRequest& request) {
   home_.check();
   if (is_enabled_ && request.name() == kRoot) return invalid_management();
-  if (users_.erase(request.name()) == 0) return user_not_found();
+  const auto removed = users_.extract(request.name());
+  if (removed.empty()) return user_not_found();
+  for (const std::string& role : removed.mapped().roles) remove_holder(role, request.name());
   save_user(request.name());
   bump_revision();
   tokens_.forget_user(request.name());
@@ -70,6 +72,7 @@ Status Store::apply(const etcdserverpb::AuthUserGrantRoleRequest& request) {
   const auto place = std::lower_bound(roles.begin(), roles.end(), request.role());
   if (place != roles.end() && *place == request.role()) return {};
   roles.insert(place, request.role());
+  holders_[request.role()].insert(request.user());
   save_user(request.user());
   bump_revision();
   return {};
@@ -82,7 +85,8 @@ Status Store::apply(const etcdserverpb::AuthUserRevokeRoleRequest& request) {
   }
   const auto found = users_.find(request.name());
   if (found == users_.end()) return user_not_found();
-  if (std::erase(found->second.roles, request.role()) == 0) return role_not_granted();
+  if (!found->second.remove_role(request.role())) return role_not_granted();
+  remove_holder(request.role(), request.name());
   save_user(request.name());
   bump_revision();
   return {};

@@ -47,6 +47,7 @@ void Machine::change_area(Area area, std::string key, std::optional<std::string>
 }
 
 TableBatch Machine::take_batch() {
+  save_access();
   TableBatch taken = std::exchange(batch_, {});
   taken.keyspace = keyspace_.take_changes();
   batch_.applied = taken.applied;

@@ -79,10 +79,12 @@ class Machine {
   [[nodiscard]] Counters& counters() { return counters_; }
   [[nodiscard]] const Counters& counters() const { return counters_; }
 
-  // What was changed and not yet given to the table's file. The keyspace's part comes with
-  // take_batch().
+  // What was changed and not yet given to the table's file. Users, roles and the keyspace's part
+  // come with take_batch().
   [[nodiscard]] TableBatch& batch() { return batch_; }
-  [[nodiscard]] bool has_changes() const { return !batch_.is_empty() || keyspace_.has_changes(); }
+  [[nodiscard]] bool has_changes() const {
+    return !batch_.is_empty() || has_access_changes_ || keyspace_.has_changes();
+  }
   [[nodiscard]] TableBatch take_batch();
   void change_area(Area area, std::string key, std::optional<std::string> value);
 
@@ -99,7 +101,7 @@ class Machine {
   template <ChangesAccess Change>
   Result<Applied> run(const Work& /*work*/, const Change& request) {
     if (const Status status = access_.store().apply(request); !status) return status.error();
-    save_access();
+    has_access_changes_ = true;
     return applied();
   }
   Result<Applied> run(const Work& work, const membershippb::ClusterVersionSetRequest& request);
@@ -138,6 +140,7 @@ class Machine {
   Alarms alarms_;
   Counters counters_;
   TableBatch batch_;
+  bool has_access_changes_ = false;
 };
 
 }  // namespace quorate::replica

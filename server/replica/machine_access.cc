@@ -47,10 +47,14 @@ Status Machine::restore_access(const std::vector<AreaChange>& rows) {
   for (const auto& row : rows) {
     if (const auto area = auth_area(row.area)) kept.push_back({*area, row.key, *row.value});
   }
-  return access_.store().restore(kept);
+  if (Status restored = access_.store().restore(kept); !restored) return restored;
+  has_access_changes_ = false;
+  return {};
 }
 
+// Once per batch: a role with thousands of permissions is encoded once, not for each grant.
 void Machine::save_access() {
+  if (!std::exchange(has_access_changes_, false)) return;
   for (auto& change : access_.store().take_changes()) {
     change_area(to_area(change.area), std::move(change.key), std::move(change.value));
   }

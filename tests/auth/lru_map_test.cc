@@ -21,10 +21,10 @@ TEST_CASE("using an entry makes it the last to go") {
   CHECK(map.size() == 2);
 }
 
-TEST_CASE("entries go one by one, by what they are, or all") {
+TEST_CASE("entries go one by one, or all") {
   LruMap<int> map;
   for (int i = 0; i < 100; ++i) map.put(std::to_string(i), i);
-  map.erase_if([](const auto& entry) { return entry.value % 2 == 0; });
+  for (int i = 0; i < 100; i += 2) map.erase(std::to_string(i));
   CHECK(map.size() == 50);
   CHECK(map.use("2") == nullptr);
   CHECK(*map.use("3") == 3);

@@ -65,6 +65,9 @@ struct TableBatch {
 struct TableSize {
   std::int64_t allocated_bytes = 0;
   std::int64_t used_bytes = 0;
+  // Two parts of used_bytes: the nodes and the last events of version 2.
+  std::int64_t node_bytes = 0;
+  std::int64_t event_bytes = 0;
 };
 
 // What became of a batch.

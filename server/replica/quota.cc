@@ -1,5 +1,6 @@
 #include "server/replica/quota.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "server/replica/errors.h"
@@ -20,14 +21,46 @@ bool Quota::take_disk_room(std::uint64_t cost) {
   return true;
 }
 
-// What counts is the part of the file in use, not its length as in etcd: empty pages take new rows
-// before the file grows, and go back to the file system in the background. Rows on their way to the
-// file count already, or a burst would pass because the file has yet to grow.
-bool Quota::has_space_for(std::uint64_t cost) const {
+bool Quota::is_below_quota(std::int64_t stored_bytes, std::uint64_t more_bytes) const {
   const std::int64_t quota = core_.config.quota_bytes;
-  if (cost == 0 || quota < 0) return true;
-  const auto used = static_cast<std::uint64_t>(table_.size().used_bytes) + table_.unflushed_bytes();
-  return used + cost < static_cast<std::uint64_t>(quota);
+  const auto stored = static_cast<std::uint64_t>(std::max<std::int64_t>(stored_bytes, 0));
+  return quota < 0 || stored + more_bytes < static_cast<std::uint64_t>(quota);
+}
+
+// The quota limits the part of the file in use, not its length as in etcd: empty pages take new
+// rows before the file grows, and go back to the file system in the background. Rows on their way
+// to the file count already, or a burst would pass because the file has yet to grow.
+//
+// The events of version 2 never count, because no client can delete them. Its nodes do not count
+// while authentication is on, because their writers need no login of version 3.
+bool Quota::has_space_for(std::uint64_t cost) const {
+  if (cost == 0) return true;
+  const TableSize size = table_.size();
+  const std::int64_t exempt =
+      size.event_bytes + (core_.machine.access().is_on() ? size.node_bytes : 0);
+  return is_below_quota(size.used_bytes - exempt, core_.machine.table().unflushed_bytes() + cost);
+}
+
+Status Quota::admit(const keyspace::Command& request) {
+  const std::uint64_t cost = space_cost(request);
+  if (cost == 0) return {};
+  const auto grows = [&] { return !fits_in_place(request, core_.machine.keyspace().tree()); };
+  const bool has_disk_room = leaves_disk_to_version_3(cost) && take_disk_room(cost);
+  if (!has_disk_room && grows()) return no_disk_room();
+  const TableSize size = table_.size();
+  const bool has_space =
+      is_below_quota(size.used_bytes - size.event_bytes, table_.unflushed_bytes() + cost);
+  if (!has_space && grows()) return no_space();
+  return {};
+}
+
+// The disk may be smaller than the quota. While authentication is on, version 2 grows only as long
+// as it leaves as much room as it takes.
+bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
+  if (!core_.machine.access().is_on()) return true;
+  const TableSize size = table_.size();
+  const auto taken = static_cast<std::uint64_t>(size.node_bytes + size.event_bytes);
+  return taken + cost * kCopies < disk_room_;
 }
 
 // Inner transactions get past needs_space(); not here.

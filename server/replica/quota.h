@@ -15,8 +15,11 @@ class Quota {
  public:
   Quota(const Core& core, const TableFeeder& table) : core_{core}, table_{table} {}
 
-  // `cost`: as space_cost() says.
+  // For a request of version 3. `cost`: as space_cost() says.
   [[nodiscard]] bool has_space_for(std::uint64_t cost) const;
+  // Checks a request of version 2 against the quota and the disk, and takes its part of the disk's
+  // room. A refusal raises no alarm.
+  [[nodiscard]] Status admit(const keyspace::Command& request);
   // Answers it, after an alarm has told all members why.
   void refuse(Request refused, CommandDone done);
   // An alarm of any member keeps such a request out.
@@ -29,6 +32,9 @@ class Quota {
   [[nodiscard]] bool take_disk_room(std::uint64_t cost);
 
  private:
+  [[nodiscard]] bool is_below_quota(std::int64_t stored_bytes, std::uint64_t more_bytes) const;
+  [[nodiscard]] bool leaves_disk_to_version_3(std::uint64_t cost) const;
+
   Core core_;
   const TableFeeder& table_;
   std::vector<PendingCommands::Entry> refused_;  // until the alarm is there

@@ -60,11 +60,8 @@ void Replica::propose(keyspace::Command request, KeyspaceDone done) {
 }
 
 void Replica::admit(keyspace::Command request, KeyspaceDone done) {
-  const std::uint64_t cost = space_cost(request);
-  const auto grows = [&] { return !fits_in_place(request, machine_.keyspace().tree()); };
   Status admitted = is_stopped_ ? Status{stopped()} : has_room();
-  if (admitted && !quota_.take_disk_room(cost) && grows()) admitted = no_disk_room();
-  if (admitted && !quota_.has_space_for(cost) && grows()) admitted = no_space();
+  if (admitted) admitted = quota_.admit(request);
   if (!admitted) return done(admitted.error());
   if (request.operation != keyspace::Operation::expire) request.time = clock_.wall();
   enqueue(make_command(std::move(request)),

@@ -89,6 +89,11 @@ NodeState node_state(const Statement& row, int first) {
           .is_directory = row.is_null(first)};
 }
 
+KeyspacePages count_keyspace_pages(Database& database) {
+  return {database.number("SELECT count(*) - 1 FROM dbstat WHERE name = 'v2_nodes'"),
+          database.number("SELECT count(*) - 1 FROM dbstat WHERE name = 'v2_events'")};
+}
+
 KeyspaceTable::KeyspaceTable(Database& database)
     : put_node_{database,
                 "INSERT INTO v2_nodes(path, value, created_index, modified_index, expires) "
@@ -120,9 +125,7 @@ void KeyspaceTable::write_nodes(const std::vector<keyspace::NodeChange>& changes
   }
 }
 
-void KeyspaceTable::write(const keyspace::Changes& changes) {
-  if (changes.is_empty()) return;
-  write_nodes(changes.nodes);
+void KeyspaceTable::write_events(const keyspace::Changes& changes) {
   for (const auto& event : changes.events) add(*event);
   forget_events_.bind(1, number_of(changes.history_begin)).run();
   save_state_.bind_text(1, kIndexName).bind(2, number_of(changes.index)).run();

@@ -1,6 +1,7 @@
 // The keyspace of version 2 in the table's file; schema.h says what its tables hold.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "common/result.h"
@@ -9,16 +10,24 @@
 
 namespace quorate::store {
 
+// The pages of the file that nodes and events take, beyond those of the empty tables.
+struct KeyspacePages {
+  std::int64_t nodes = 0;
+  std::int64_t events = 0;
+};
+// Reads both tables whole.
+[[nodiscard]] KeyspacePages count_keyspace_pages(Database& database);
+
 // Home: the store's thread. Failures throw SqliteError.
 class KeyspaceTable {
  public:
   explicit KeyspaceTable(Database& database);
 
-  // Requires: a transaction is open.
-  void write(const keyspace::Changes& changes);
+  // A batch needs both calls, in one transaction.
+  void write_nodes(const std::vector<keyspace::NodeChange>& changes);
+  void write_events(const keyspace::Changes& changes);
 
  private:
-  void write_nodes(const std::vector<keyspace::NodeChange>& changes);
   void put(const keyspace::NodeChange& change);
   void remove(const std::string& key);
   void add(const keyspace::Event& event);

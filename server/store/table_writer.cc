@@ -4,7 +4,6 @@
 #include <string>
 
 #include "server/store/checkpoint.h"
-#include "server/store/keyspace_table.h"
 #include "server/store/row_insert.h"
 
 namespace quorate::store {
@@ -162,16 +161,19 @@ void TableWriter::copy_from(const std::string& path) {
     copy_database(source, database_);
   }
   last_row_ = {};
+  keyspace_pages_.reset();
   // All of it went through the write-ahead file, which is as long as the table now.
   if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
 }
 
 replica::TableWritten TableWriter::write(const std::vector<replica::TableBatch>& batches) {
   const auto begun = std::chrono::steady_clock::now();
+  KeyspacePages new_pages = keyspace_pages();
   Transaction transaction{database_, Transaction::Kind::write};
-  for (const auto& batch : batches) write_batch(batch);
+  for (const auto& batch : batches) write_batch(batch, new_pages);
   save_applied(batches.back().applied, batches.back().term);
   transaction.commit();
+  keyspace_pages_ = new_pages;
   applied_ = batches.back().applied;
   for (const auto& batch : batches) {
     if (!batch.rows.empty()) last_row_ = batch.rows.back()->number();
@@ -195,10 +197,29 @@ replica::TableWritten TableWriter::drop(std::span<const RowNumber> rows) {
   return state();
 }
 
-void TableWriter::write_batch(const replica::TableBatch& batch) {
+void TableWriter::write_batch(const replica::TableBatch& batch, KeyspacePages& keyspace_pages) {
   insert(batch.rows);
   for (const auto& each : batch.changes) change(each);
-  statements_->keyspace.write(batch.keyspace);
+  if (batch.keyspace.is_empty()) return;
+  const std::int64_t before = data_pages();
+  statements_->keyspace.write_nodes(batch.keyspace.nodes);
+  const std::int64_t with_nodes = data_pages();
+  statements_->keyspace.write_events(batch.keyspace);
+  keyspace_pages.nodes += with_nodes - before;
+  keyspace_pages.events += data_pages() - with_nodes;
+}
+
+const KeyspacePages& TableWriter::keyspace_pages() {
+  if (!keyspace_pages_) keyspace_pages_ = count_keyspace_pages(database_);
+  return *keyspace_pages_;
+}
+
+// The pages that hold rows. SQLite's pointer maps do not: each has five bytes for every page that
+// follows it, up to the next map.
+std::int64_t TableWriter::data_pages() {
+  const std::int64_t all = pages();
+  const std::int64_t pointer_maps = (all - 2) / static_cast<std::int64_t>(page_bytes_ / 5 + 1) + 1;
+  return all - empty_pages() - pointer_maps;
 }
 
 void TableWriter::insert(const std::vector<const mvcc::Row*>& rows) {
@@ -293,7 +314,8 @@ void TableWriter::vacuum_slice() {
 replica::TableSize TableWriter::size() {
   const auto bytes = static_cast<std::int64_t>(page_bytes_);
   const auto all = pages();
-  return {all * bytes, (all - empty_pages()) * bytes};
+  const auto [nodes, events] = keyspace_pages();
+  return {all * bytes, (all - empty_pages()) * bytes, nodes * bytes, events * bytes};
 }
 
 replica::TableWritten TableWriter::state() {

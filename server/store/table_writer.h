@@ -5,12 +5,14 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "server/keyspace/keyspace.h"
 #include "server/replica/ports.h"
 #include "server/store/kept_file.h"
+#include "server/store/keyspace_table.h"
 #include "server/store/schema.h"
 #include "server/store/sqlite.h"
 #include "server/store/table_file.h"
@@ -65,7 +67,9 @@ class TableWriter {
   [[nodiscard]] replica::TableSize size();
 
  private:
-  void write_batch(const replica::TableBatch& batch);
+  void write_batch(const replica::TableBatch& batch, KeyspacePages& keyspace_pages);
+  [[nodiscard]] const KeyspacePages& keyspace_pages();
+  [[nodiscard]] std::int64_t data_pages();
   void insert(const std::vector<const mvcc::Row*>& rows);
   void change(const replica::AreaChange& change);
   void save_applied(Index applied, Term term);
@@ -83,10 +87,11 @@ class TableWriter {
   std::size_t checkpoint_bytes_;
   std::size_t page_bytes_ = 0;
   std::chrono::steady_clock::time_point checkpoint_ended_ = std::chrono::steady_clock::now();
-  std::size_t write_ahead_pages_ = 0;  // in the write-ahead file
-  std::size_t copied_pages_ = 0;       // of them, at the last checkpoint
-  std::size_t log_bytes_ = 0;          // of the log since the last checkpoint
-  std::size_t recent_bytes_ = 0;       // of rows, in about the last minute
+  std::size_t write_ahead_pages_ = 0;            // in the write-ahead file
+  std::size_t copied_pages_ = 0;                 // of them, at the last checkpoint
+  std::size_t log_bytes_ = 0;                    // of the log since the last checkpoint
+  std::size_t recent_bytes_ = 0;                 // of rows, in about the last minute
+  std::optional<KeyspacePages> keyspace_pages_;  // counted once, then kept up by each write
   RowNumber last_row_;
   Index applied_;
   Index durable_;

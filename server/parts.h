@@ -37,6 +37,7 @@ struct Server::Parts {
 
   // ---- Building: server.cc
   void adopt_state();
+  void set_up_v2();
   api::PageSources page_sources();
   void set_constant_metrics();
 
@@ -85,7 +86,7 @@ struct Server::Parts {
   http::AnswerRoom room;
   http::RequestRoom request_room{room.bytes_max()};
   std::optional<api::Services> services;
-  std::optional<v2::Context> v2_context;  // --enable-v2
+  std::optional<v2::Context> v2_context;  // its users guard snapshots without --enable-v2 too
   std::optional<api::Application> application;
   std::optional<api::PeerPages> peer_pages;
   std::optional<peer::RaftPages> raft_pages;

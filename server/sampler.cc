@@ -1,6 +1,7 @@
 #include "server/sampler.h"
 
 #include <fstream>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -109,10 +110,27 @@ const char* state_name(raft::Role role) {
 }
 
 // The command line as the kernel has it: the arguments, each ended by a zero byte.
+// --discovery-user may be "user:password". A flag begins with one dash or two.
+bool is_secret_flag(std::string_view word) {
+  if (!word.starts_with('-')) return false;
+  word.remove_prefix(word.starts_with("--") ? 2 : 1);
+  return word == "discovery-password" || word == "discovery-user";
+}
+
+// Clients read it without a login, so passwords are left out.
 nlohmann::ordered_json command_line() {
   nlohmann::ordered_json words = nlohmann::ordered_json::array();
   std::ifstream file{"/proc/self/cmdline"};
-  for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
+  bool is_secret = false;  // the word before was such a flag
+  for (std::string word; std::getline(file, word, '\0');) {
+    const std::string flag = word.substr(0, word.find('='));
+    if (std::exchange(is_secret, is_secret_flag(word))) {
+      word = "(hidden)";
+    } else if (flag != word && is_secret_flag(flag)) {
+      word = flag + "=(hidden)";
+    }
+    words.push_back(word);
+  }
   return words;
 }
 

@@ -16,6 +16,7 @@
 #include "server/sampler.h"
 #include "server/state_log.h"
 #include "server/tokens.h"
+#include "server/v2/guests.h"
 
 namespace quorate {
 namespace {
@@ -75,16 +76,7 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   services->limits.txn_ops_max = static_cast<int>(config.limits.max_txn_ops);
   services->limits.answer_timeout = limits.answer_timeout;
   services->limits.slow_request = config.checks.warning_unary_request_duration;
-  if (config.http.enable_v2) {
-    v2_context.emplace(v2::Context{.replica = *replica,
-                                   .passwords = *passwords,
-                                   .answer_room = room,
-                                   .request_room = request_room,
-                                   .clock = clock,
-                                   .traffic = peers->transport().traffic(),
-                                   .has_certificate_users = config.client_tls.client_cert_auth,
-                                   .started = clock.wall()});
-  }
+  set_up_v2();
   application.emplace(
       api::GrpcContext{*services, methods, metrics,
                        request_bytes_max(config.limits) + kGrpcOverheadBytes, limits.body_timeout},
@@ -116,6 +108,27 @@ Server::Parts::~Parts() {
   loop.discard();
 }
 
+void Server::Parts::set_up_v2() {
+  v2_context.emplace(v2::Context{.replica = *replica,
+                                 .passwords = *passwords,
+                                 .answer_room = room,
+                                 .request_room = request_room,
+                                 .clock = clock,
+                                 .traffic = peers->transport().traffic(),
+                                 .has_certificate_users = config.client_tls.client_cert_auth,
+                                 .is_asked_for = config.http.is_v2_flag_given,
+                                 .started = clock.wall()});
+  services->v2_users = {
+      [this] { return v2::has_authentication(*v2_context); },
+      [this](std::string login, std::string common_name, Callback<void(bool)> done) {
+        v2::check_root(*v2_context, {std::move(login), std::move(common_name)}, std::move(done));
+      }};
+  if (!config.http.enable_v2) return;
+  loop.at_turn_end([this] {
+    if (services->phase == api::Phase::serving) v2::warn_of_guests(*v2_context, log);
+  });
+}
+
 api::PageSources Server::Parts::page_sources() {
   api::PageSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
   sources.scrape = [this](std::function<void(std::string)> done) {
@@ -130,7 +143,7 @@ api::PageSources Server::Parts::page_sources() {
     });
   };
   sources.variables = [this] { return debug_variables(*replica); };
-  if (v2_context) {
+  if (config.http.enable_v2) {
     sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
       return v2::open_page(*v2_context, head, std::move(exchange));
     };

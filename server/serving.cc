@@ -175,7 +175,7 @@ void Server::Parts::continue_stop() {
     return;
   }
   services->lasting.end_endless(replica::stopped());
-  if (v2_context) v2_context->waits.end_all();
+  v2_context->waits.end_all();
   const bool is_handed_over = hand_over->before_stop();
   if (is_late || (is_handed_over && port.connections() == 0)) end();
 }

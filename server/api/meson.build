@@ -23,6 +23,7 @@ api_lib = static_library(
   'rpc/method_table.cc',
   'rpc/reply.cc',
   'rpc/request_stats.cc',
+  'rpc/v2_root.cc',
   'rpc/wait_for_room.cc',
   'services/auth_login.cc',
   'services/auth_service.cc',

@@ -118,7 +118,8 @@ void drop_defaults(Config& c, const FlagSet& flags, Source source) {
       !flags.is_set("advertise-client-urls")) {
     c.cluster.advertise_client_urls.clear();
   }
-  if (c.http.deprecates_v2() && !flags.is_set("enable-v2")) c.http.enable_v2 = false;
+  c.http.is_v2_flag_given = flags.is_set("enable-v2");
+  if (c.http.deprecates_v2() && !c.http.is_v2_flag_given) c.http.enable_v2 = false;
   const bool discovers = !c.discovery.srv.empty() || !c.discovery.srv_name.empty() ||
                          !c.discovery.endpoints.empty() || !c.discovery.url.empty();
   if (discovers && !flags.is_set("initial-cluster")) c.cluster.initial_cluster.clear();

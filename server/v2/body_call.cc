@@ -4,6 +4,7 @@
 
 #include "server/replica/errors.h"
 #include "server/v2/answer.h"
+#include "server/v2/guests.h"
 
 namespace quorate::v2 {
 
@@ -33,6 +34,18 @@ void BodyCall::on_end() {
 }
 
 void BodyCall::propose(keyspace::Command command, replica::KeyspaceDone done) {
+  const bool is_read = command.operation == keyspace::Operation::get;
+  auto mark = is_read ? std::nullopt : change_of_mark(context_);
+  if (!mark) return propose_now(std::move(command), std::move(done));
+  propose_now(std::move(*mark),
+              [this, self = net::ResponderPtr{this}, command = std::move(command),
+               done = std::move(done)](const Result<replica::KeyspaceOutcome>& marked) mutable {
+                if (!marked) return done(marked.error());
+                propose_now(std::move(command), std::move(done));
+              });
+}
+
+void BodyCall::propose_now(keyspace::Command command, replica::KeyspaceDone done) {
   if (!exchange_->is_open()) return;
   const net::ResponderPtr self{this};
   context_.replica.propose(std::move(command), std::move(done));

@@ -38,6 +38,7 @@ class BodyCall : public net::Responder {
   [[nodiscard]] net::Exchange& exchange() const { return *exchange_; }
 
  private:
+  void propose_now(keyspace::Command command, replica::KeyspaceDone done);
   void forget_body();
   void withdraw_proposal();
 

@@ -20,10 +20,13 @@ struct Context {
   const Clock& clock;
   const peer::Traffic& traffic;
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
+  bool is_asked_for = false;           // --enable-v2 was given: guests may begin to use version 2
   Clock::Wall started{};               // when this process began to serve
   Waits waits{};
+  bool had_v3_authentication = false;  // at the last warn_of_guests()
 
   [[nodiscard]] keyspace::Keyspace& keyspace() const { return replica.machine().keyspace(); }
+  [[nodiscard]] bool has_v3_authentication() const { return replica.access().is_on(); }
 };
 
 }  // namespace quorate::v2

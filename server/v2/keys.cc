@@ -12,6 +12,7 @@
 #include "server/v2/answer.h"
 #include "server/v2/body_call.h"
 #include "server/v2/form.h"
+#include "server/v2/guests.h"
 #include "server/v2/key_request.h"
 #include "server/v2/key_watch.h"
 #include "server/v2/login.h"
@@ -71,11 +72,13 @@ class KeyCall final : public BodyCall {
     auto request = parse_key_request(method_, path_, form_of(body), context().clock.wall());
     if (!request) return respond(context(), exchange(), request.error());
     request_ = *std::move(request);
-    if (!keyspace::Access{context().keyspace()}.is_enabled()) return carry_out();
+    if (!keyspace::Access{context().keyspace()}.is_enabled() && serves_guests(context()))
+      return carry_out();
     log_in(context(), credentials_, [self = Ptr{this}](const std::optional<Visitor>& visitor) {
       if (visitor && self->permits(*visitor)) return self->carry_out();
-      respond(self->context(), self->exchange(),
-              {FailureCode::unauthorized, "Insufficient credentials", {}});
+      const bool is_closed = (!visitor || visitor->is_guest()) && !serves_guests(self->context());
+      const std::string cause{is_closed ? kClosedToGuests : "Insufficient credentials"};
+      respond(self->context(), self->exchange(), {FailureCode::unauthorized, cause, {}});
     });
   }
 
@@ -93,6 +96,8 @@ class KeyCall final : public BodyCall {
   }
 
   [[nodiscard]] bool permits(const Visitor& visitor) const {
+    if (visitor.is_v3_root) return true;
+    if (visitor.is_guest() && !serves_guests(context())) return false;
     using Kind = keyspace::KeyUse::Kind;
     const bool reads = method_ == "GET" || method_ == "HEAD";
     return keyspace::Access{context().keyspace()}.permits(

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "common/json/base64.h"
+#include "server/auth/identify.h"
 #include "server/keyspace/auth/access.h"
+#include "server/keyspace/auth/guests.h"
 
 namespace quorate::v2 {
 namespace {
@@ -48,19 +50,78 @@ void check_password(Context& context, NameAndPassword who, LoggedIn done) {
                           });
 }
 
+bool is_v3_root(const Context& context, std::string_view name) {
+  const auth::User* user = context.replica.access().store().find_user(name);
+  return context.has_v3_authentication() && user != nullptr && user->has_role(auth::kRoot);
+}
+
+Visitor v3_root() {
+  return {std::nullopt, true};
+}
+
+void check_v3_password(Context& context, const NameAndPassword& who, LoggedIn done) {
+  const auth::Store& store = context.replica.access().store();
+  const auto hash = store.password_hash_of(who.name);
+  if (!hash || !is_v3_root(context, who.name)) return done({});
+  context.passwords.check(who.name, *hash, who.password,
+                          [&context, &store, name = who.name, hash = *hash,
+                           done = std::move(done)](Result<bool> fits) mutable {
+                            const auto now = store.password_hash_of(name);
+                            const bool is_right = fits && *fits && now && *now == hash;
+                            if (!is_right || !is_v3_root(context, name)) return done({});
+                            done(v3_root());
+                          });
+}
+
+void check_v3_token(const Context& context, std::string_view token, LoggedIn done) {
+  const replica::Access& access = context.replica.access();
+  const auto who = auth::identify({token, {}, auth::Via::gateway}, access.store(), access.tokens());
+  if (!who || !is_v3_root(context, who->username)) return done({});
+  done(v3_root());
+}
+
+Visitor visitor_by_certificate(Context& context, const std::string& common_name) {
+  Visitor visitor;
+  if (!context.has_certificate_users || common_name.empty()) return visitor;
+  if (keyspace::has_authentication(context.keyspace())) {
+    visitor.user = keyspace::Access{context.keyspace()}.find_user(common_name);
+  }
+  visitor.is_v3_root = is_v3_root(context, common_name);
+  return visitor;
+}
+
 }  // namespace
 
+bool Visitor::may_administer() const {
+  return is_v3_root || keyspace::Access::may_administer(user);
+}
+
+bool has_authentication(const Context& context) {
+  return keyspace::has_authentication(context.keyspace());
+}
+
 void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
-  if (!credentials.authorization.empty()) {
-    auto who = parse_basic(credentials.authorization);
-    if (!who) return done({});
-    return check_password(context, std::move(*who), std::move(done));
+  if (credentials.authorization.empty()) {
+    return done(visitor_by_certificate(context, credentials.common_name));
   }
-  Visitor visitor;
-  if (context.has_certificate_users && !credentials.common_name.empty()) {
-    visitor.user = keyspace::Access{context.keyspace()}.find_user(credentials.common_name);
+  const auto who = parse_basic(credentials.authorization);
+  if (!who) return check_v3_token(context, credentials.authorization, std::move(done));
+  if (!keyspace::has_authentication(context.keyspace())) {
+    return check_v3_password(context, *who, std::move(done));
   }
-  done(std::move(visitor));
+  check_password(
+      context, *who,
+      [&context, who = *who, done = std::move(done)](std::optional<Visitor> visitor) mutable {
+        if (visitor) return done(std::move(visitor));
+        check_v3_password(context, who, std::move(done));
+      });
+}
+
+void check_root(Context& context, const Credentials& credentials, Callback<void(bool)> done) {
+  log_in(context, credentials,
+         [done = std::move(done)](const std::optional<Visitor>& visitor) mutable {
+           done(visitor && visitor->may_administer());
+         });
 }
 
 }  // namespace quorate::v2

@@ -17,6 +17,7 @@
 #include "server/keyspace/auth/access.h"
 #include "server/v2/answer.h"
 #include "server/v2/body_call.h"
+#include "server/v2/guests.h"
 #include "server/v2/login.h"
 
 namespace quorate::v2 {
@@ -106,10 +107,15 @@ class MembersCall final : public BodyCall {
 
   void serve(Body body) override {
     body_ = std::move(body.bytes);
+    require_login_if_closed(context(), credentials_, &exchange(),
+                            [self = Ptr{this}] { self->carry_out(); });
+  }
+
+  void carry_out() {
     if (method_ == "GET") return show();
     if (!keyspace::Access{context().keyspace()}.is_enabled()) return change();
-    log_in(context(), credentials_, [self = Ptr{this}](const std::optional<Visitor>& visitor) {
-      if (visitor && keyspace::Access::may_administer(visitor->user)) return self->change();
+    check_root(context(), credentials_, [self = Ptr{this}](bool is_root) {
+      if (is_root) return self->change();
       v2::refuse(self->exchange(), 401, "Insufficient credentials");
     });
   }
@@ -135,7 +141,7 @@ class MembersCall final : public BodyCall {
   }
 
   void change() {
-    // Users of version 3 decide about members, too; nobody can log in as one here.
+    // As in etcd, the members then change only through version 3.
     if (context().replica.access().is_on()) return refuse(500, kInternal);
     if (method_ == "POST") return add();
     if (name_.empty()) {
@@ -217,6 +223,17 @@ class MembersCall final : public BodyCall {
   std::string body_;
 };
 
+std::string client_urls_text(const membership::Members& members) {
+  std::vector<std::string> urls;
+  for (const Member& member : members.list()) {
+    urls.insert(urls.end(), member.client_urls.begin(), member.client_urls.end());
+  }
+  std::ranges::sort(urls);
+  std::string text;
+  for (const std::string& url : urls) text.append(text.empty() ? "" : ", ").append(url);
+  return text;
+}
+
 }  // namespace
 
 net::ResponderPtr open_members(Context& context, const net::RequestHead& head,
@@ -234,14 +251,9 @@ net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
   if (head.method != "GET" && head.method != "HEAD") {
     return http::open_wrong_method(std::move(exchange), "GET,HEAD");
   }
-  std::vector<std::string> urls;
-  for (const Member& member : context.replica.members().list()) {
-    urls.insert(urls.end(), member.client_urls.begin(), member.client_urls.end());
-  }
-  std::ranges::sort(urls);
-  std::string body;
-  for (const std::string& url : urls) body.append(body.empty() ? "" : ", ").append(url);
-  return http::open_page(std::move(exchange), 200, {http::kPlainText}, std::move(body));
+  return open_guest_page(context, head, std::move(exchange), [&context](net::Exchange& client) {
+    client.respond(200, {http::kPlainText}, client_urls_text(context.replica.members()));
+  });
 }
 
 }  // namespace quorate::v2

@@ -4,6 +4,7 @@ v2_lib = static_library(
   'answer.cc',
   'body_call.cc',
   'form.cc',
+  'guests.cc',
   'key_request.cc',
   'key_watch.cc',
   'keys.cc',

@@ -13,6 +13,7 @@
 #include "common/rfc3339.h"
 #include "server/http/text_page.h"
 #include "server/v2/answer.h"
+#include "server/v2/guests.h"
 
 namespace quorate::v2 {
 namespace {
@@ -73,20 +74,25 @@ std::string leader_json(const Context& context) {
   return out += "}}";
 }
 
+void respond_with_statistics(const Context& context, std::string_view path, net::Exchange& client) {
+  if (path == "/self") return client.respond(200, {kJson}, self_json(context));
+  if (path == "/store") return client.respond(200, {kJson}, context.keyspace().statistics_json());
+  if (context.replica.raft_status().role != raft::Role::leader) {
+    return refuse(client, 403, "not current leader");
+  }
+  client.respond(200, {kJson}, leader_json(context));
+}
+
 }  // namespace
 
 net::ResponderPtr open_statistics(Context& context, const net::RequestHead& head,
                                   std::string_view path, net::ExchangePtr exchange) {
   if (path != "/self" && path != "/leader" && path != "/store") return nullptr;
   if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
-  const auto open = [&](int status, std::string body) {
-    return http::open_page(std::move(exchange), status, {kJson}, std::move(body));
-  };
-  if (path == "/self") return open(200, self_json(context));
-  if (path == "/store") return open(200, context.keyspace().statistics_json());
-  const auto status = context.replica.raft_status();
-  if (status.role != raft::Role::leader) return open(403, R"({"message":"not current leader"})");
-  return open(200, leader_json(context));
+  return open_guest_page(context, head, std::move(exchange),
+                         [&context, page = std::string{path}](net::Exchange& client) {
+                           respond_with_statistics(context, page, client);
+                         });
 }
 
 }  // namespace quorate::v2

@@ -9,6 +9,7 @@
 #include "server/keyspace/auth/administration.h"
 #include "server/v2/answer.h"
 #include "server/v2/body_call.h"
+#include "server/v2/guests.h"
 #include "server/v2/login.h"
 
 namespace quorate::v2 {
@@ -22,6 +23,10 @@ using keyspace::Reply;
 
 // Changes of others that a change may run into before it is given up.
 constexpr int kAttemptsMax = 20;
+
+constexpr std::string_view kNeedsV3Root =
+    "Insufficient credentials: authentication of version 3 is on. Log in as its root to manage the "
+    "users of version 2";
 
 // What a page is about.
 enum class Subject : std::uint8_t { enabled, users, user, roles, role };
@@ -41,11 +46,15 @@ class UsersCall final : public BodyCall {
 
   void serve(Body body) override {
     body_ = std::move(body.bytes);
-    const bool is_open_to_all = subject_ == Subject::enabled && method_ == "GET";
-    if (is_open_to_all || !Access{context().keyspace()}.is_enabled()) return carry_out();
-    log_in(context(), credentials_, [self = Ptr{this}](const std::optional<Visitor>& visitor) {
-      if (visitor && Access::may_administer(visitor->user)) return self->carry_out();
-      refuse(self->exchange(), 401, "Insufficient credentials");
+    if (subject_ == Subject::enabled && method_ == "GET") {
+      return require_login_if_closed(context(), credentials_, &exchange(),
+                                     [self = Ptr{this}] { self->carry_out(); });
+    }
+    const bool has_own_root = Access{context().keyspace()}.is_enabled();
+    if (!has_own_root && !context().has_v3_authentication()) return carry_out();
+    check_root(context(), credentials_, [self = Ptr{this}, has_own_root](bool is_root) {
+      if (is_root) return self->carry_out();
+      refuse(self->exchange(), 401, has_own_root ? "Insufficient credentials" : kNeedsV3Root);
     });
   }
 

@@ -104,7 +104,7 @@ foreach name : ['forced', 'one_down', 'settings', 'start_scripts', 'wrong_files'
     timeout : 300,
   )
 endforeach
-foreach name : ['members_first', 'request_fields', 'rolling_restart']
+foreach name : ['access_table', 'members_first', 'request_fields', 'rolling_restart']
   test(
     name,
     find_program('/usr/bin/python3'),
@@ -112,7 +112,7 @@ foreach name : ['members_first', 'request_fields', 'rolling_restart']
     timeout : 120,
   )
 endforeach
-foreach name : ['learner_endpoint', 'without_quorum']
+foreach name : ['learner_endpoint', 'two_versions', 'without_quorum']
   test(
     name,
     find_program('/usr/bin/python3'),

@@ -1,5 +1,6 @@
 #include <ostream>
 
+#include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
 
@@ -24,6 +25,7 @@ class AuthEnable final : public ClientCommand {
 
  private:
   static Status make_root(Client& client, Deadline deadline);
+  static void warn_of_version_2(Context& context, const ClientConfig& config);
 };
 
 Outcome<> AuthEnable::run(Context& context, const std::vector<std::string>& args) {
@@ -42,7 +44,27 @@ Outcome<> AuthEnable::run(Context& context, const std::vector<std::string>& args
     if (!done) return Failure{kExitError, error_text(done.error())};
   }
   context.out() << "Authentication Enabled\n";
+  warn_of_version_2(context, (*client)->config());
   return {};
+}
+
+// Asks version 2 as a client without a login would.
+void AuthEnable::warn_of_version_2(Context& context, const ClientConfig& config) {
+  const Deadline deadline = std::chrono::steady_clock::now() + config.dial_timeout;
+  const auto get = [&](const std::string& target) {
+    return http_get(context.loop(), config.endpoints.front(), target, config.tls, config.wants_tls,
+                    deadline);
+  };
+  // Another member may have taken the call. The health check waits until this one has caught up.
+  if (config.endpoints.size() > 1) (void)get("/health");
+  const auto page = get("/v2/auth/enable");
+  if (!page) return;
+  const bool has_own_users = page->find("true") != std::string::npos;
+  context.err() << "Warning: this does not cover version 2 (/v2), which still serves clients "
+                   "without a login. "
+                << (has_own_users ? "Revoke the permissions of its role guest"
+                                  : "Enable its own authentication (quoratectl --v2 auth enable)")
+                << ", or start the servers with --enable-v2=false.\n";
 }
 
 // The role may exist already, without having been granted.

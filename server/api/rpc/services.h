@@ -45,6 +45,14 @@ struct ServiceLimits {
   std::chrono::nanoseconds answer_timeout = std::chrono::seconds{60};
 };
 
+// The users of version 2, as far as version 3 asks about them: see v2_root.h.
+struct V2Users {
+  std::function<bool()> has_authentication = [] { return false; };
+  // Calls back with true for a user with the role root. `login`: an Authorization header.
+  std::function<void(std::string login, std::string common_name, Callback<void(bool)> done)>
+      check_root{};
+};
+
 // Home: state thread. Outlives the calls.
 struct Services {
   replica::Replica& replica;
@@ -60,6 +68,7 @@ struct Services {
   Log log{};
   Phase phase = Phase::serving;
   LeaderGate leader_gate{};
+  V2Users v2_users{};
 
   // Follows each answer to a call that has passed the gate.
   template <class Value>

@@ -4,6 +4,7 @@
 #include "server/api/rpc/caller.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/v2_root.h"
 #include "server/api/services/auth_service.h"
 #include "server/auth/errors.h"
 
@@ -34,12 +35,25 @@ class Login : public net::Counted<Login> {
 
   void check() {
     if (!call_->is_open()) return;
+    if (has_only_v2_authentication(services_)) return check_v2_root();
     auto hash = store().password_hash_of(request_.name());
     if (!hash) return call_->fail(hash.error());
     services_.passwords.check(request_.name(), *std::move(hash), request_.password(),
                               [self = Ptr{this}, at = store().revision()](Result<bool> fits) {
                                 self->checked(fits, at);
                               });
+  }
+
+  // Every other client hears that it needs no login, and goes on without a token.
+  void check_v2_root() {
+    const std::string login = basic_login(request_.name(), request_.password());
+    services_.v2_users.check_root(login, {}, [self = Ptr{this}, login](bool is_root) {
+      if (!is_root) return self->call_->fail(auth::not_enabled());
+      etcdserverpb::AuthenticateResponse response;
+      fill_header(self->services_.header(), *response.mutable_header());
+      response.set_token(login);
+      self->call_->send(Reply{response});
+    });
   }
 
   void checked(const Result<bool>& fits, AuthRevision at) {

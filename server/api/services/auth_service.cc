@@ -5,6 +5,7 @@
 #include "server/api/rpc/caller.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/v2_root.h"
 
 namespace quorate::api {
 namespace {
@@ -93,6 +94,31 @@ bool drop_hash(Call& call, Request& request) {
   return false;
 }
 
+void add_user(Services& services, const CallPtr& call, AuthUserAddRequest request) {
+  using Response = etcdserverpb::AuthUserAddResponse;
+  if (!request.options().no_password()) {
+    return hash_and_propose<Response>(services, call, std::move(request));
+  }
+  request.clear_password();
+  propose_hashed<Response>(services, call, std::move(request));
+}
+
+void change_password(Services& services, const CallPtr& call,
+                     AuthUserChangePasswordRequest request) {
+  using Response = etcdserverpb::AuthUserChangePasswordResponse;
+  if (!request.password().empty()) {
+    return hash_and_propose<Response>(services, call, std::move(request));
+  }
+  // No hash: nobody can log in as the user any more, as in etcd.
+  propose_hashed<Response>(services, call, std::move(request));
+}
+
+// A client that knows the password of such a user can enable authentication and save a snapshot.
+bool may_become_root(const Services& services, const std::string& name) {
+  const auth::User* user = services.replica.access().store().find_user(name);
+  return name == auth::kRoot || (user != nullptr && user->has_role(auth::kRoot));
+}
+
 // ---- What asks something
 
 template <class Request, class Check>
@@ -144,12 +170,10 @@ void auth_status(Services& services, const CallPtr& call, std::string_view messa
 void auth_user_add(Services& services, const CallPtr& call, std::string_view message) {
   AuthUserAddRequest request;
   if (!may_change(services, *call, message, request) || !drop_hash(*call, request)) return;
-  using Response = etcdserverpb::AuthUserAddResponse;
-  if (!request.options().no_password()) {
-    return hash_and_propose<Response>(services, call, std::move(request));
-  }
-  request.clear_password();
-  propose_hashed<Response>(services, call, std::move(request));
+  if (!may_become_root(services, request.name())) return add_user(services, call, request);
+  require_v2_root(
+      services, call, [&services, call, request] { add_user(services, call, request); },
+      request.password());
 }
 
 void auth_user_get(Services& services, const CallPtr& call, std::string_view message) {
@@ -171,17 +195,22 @@ void auth_user_delete(Services& services, const CallPtr& call, std::string_view 
 void auth_user_change_password(Services& services, const CallPtr& call, std::string_view message) {
   AuthUserChangePasswordRequest request;
   if (!may_change(services, *call, message, request) || !drop_hash(*call, request)) return;
-  using Response = etcdserverpb::AuthUserChangePasswordResponse;
-  if (!request.password().empty()) {
-    return hash_and_propose<Response>(services, call, std::move(request));
-  }
-  // No hash: nobody can log in as the user any more, as in etcd.
-  propose_hashed<Response>(services, call, std::move(request));
+  if (!may_become_root(services, request.name())) return change_password(services, call, request);
+  require_v2_root(
+      services, call, [&services, call, request] { change_password(services, call, request); },
+      request.password());
 }
 
 void auth_user_grant_role(Services& services, const CallPtr& call, std::string_view message) {
-  change<etcdserverpb::AuthUserGrantRoleRequest, etcdserverpb::AuthUserGrantRoleResponse>(
-      services, call, message);
+  using Response = etcdserverpb::AuthUserGrantRoleResponse;
+  etcdserverpb::AuthUserGrantRoleRequest request;
+  if (!may_change(services, *call, message, request)) return;
+  if (request.role() != auth::kRoot || may_become_root(services, request.user())) {
+    return propose_change<Response>(services, call, std::move(request), message);
+  }
+  require_v2_root(services, call, [&services, call, request, wire = std::string{message}] {
+    propose_change<Response>(services, call, request, wire);
+  });
 }
 
 void auth_user_revoke_role(Services& services, const CallPtr& call, std::string_view message) {

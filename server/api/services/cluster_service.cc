@@ -11,6 +11,7 @@
 #include "server/api/rpc/caller.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/v2_root.h"
 
 namespace quorate::api {
 namespace {
@@ -95,12 +96,16 @@ void cluster_member_add(Services& services, const CallPtr& call, std::string_vie
   if (!permit(services, *call, auth::Action::change_members)) return;
   const auto urls = parse_peer_urls(request);
   if (!urls) return call->fail(urls.error());
-  services.replica.add_member(
-      *urls, request.islearner() ? membership::MemberKind::learner : membership::MemberKind::voter,
-      [&services, call, peer_urls = url_texts(*urls)](MembersResult members) {
-        if (!members) return call->fail(members.error());
-        answer_member_add(services, *call, *members, peer_urls);
-      });
+  const auto kind =
+      request.islearner() ? membership::MemberKind::learner : membership::MemberKind::voter;
+  // The leader sends all data to the new address.
+  require_v2_root(services, call, [&services, call, urls = *urls, kind] {
+    services.replica.add_member(
+        urls, kind, [&services, call, peer_urls = url_texts(urls)](MembersResult members) {
+          if (!members) return call->fail(members.error());
+          answer_member_add(services, *call, *members, peer_urls);
+        });
+  });
 }
 
 void cluster_member_remove(Services& services, const CallPtr& call, std::string_view message) {
@@ -118,9 +123,11 @@ void cluster_member_update(Services& services, const CallPtr& call, std::string_
   if (!permit(services, *call, auth::Action::change_members)) return;
   const auto urls = parse_peer_urls(request);
   if (!urls) return call->fail(urls.error());
-  services.replica.update_member(
-      MemberId{request.id()}, url_texts(*urls),
-      answer_with_members<etcdserverpb::MemberUpdateResponse>(services, call));
+  require_v2_root(services, call, [&services, call, urls = *urls, id = MemberId{request.id()}] {
+    services.replica.update_member(
+        id, url_texts(urls),
+        answer_with_members<etcdserverpb::MemberUpdateResponse>(services, call));
+  });
 }
 
 void cluster_member_promote(Services& services, const CallPtr& call, std::string_view message) {

@@ -7,6 +7,7 @@
 #include "server/api/rpc/patience.h"
 #include "server/api/rpc/request.h"
 #include "server/api/rpc/services.h"
+#include "server/api/rpc/v2_root.h"
 #include "server/api/services/maintenance_service.h"
 
 namespace quorate::api {
@@ -101,9 +102,11 @@ void maintenance_snapshot(Services& services, const CallPtr& call, std::string_v
   etcdserverpb::SnapshotRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::snapshot)) return;
-  if (services.snapshots >= kSnapshotsMax) return call->fail(too_many_requests());
-  const boost::intrusive_ptr<SnapshotAnswer> answer{new SnapshotAnswer{services, call}};
-  answer->start();
+  require_v2_root(services, call, [&services, call] {
+    if (services.snapshots >= kSnapshotsMax) return call->fail(too_many_requests());
+    const boost::intrusive_ptr<SnapshotAnswer> answer{new SnapshotAnswer{services, call}};
+    answer->start();
+  });
 }
 
 }  // namespace quorate::api

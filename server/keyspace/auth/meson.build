@@ -3,6 +3,7 @@ keyspace_auth_lib = static_library(
   'keyspace_auth',
   'access.cc',
   'administration.cc',
+  'guests.cc',
   'records.cc',
   include_directories : root_inc,
   dependencies : [common_dep, json_dep, keyspace_dep, message_json_dep],

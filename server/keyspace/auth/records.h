@@ -1,6 +1,7 @@
 // Users and roles of the v2 API: JSON in the keyspace, under /2, and nearly the same JSON towards
 // clients. They have nothing to do with the users of version 3.
 //
+//   /2/closed      true; see guests.h
 //   /2/enabled     true
 //   /2/users/ann   {"user":"ann","password":"$2a$10$..","roles":["ops"]}
 //   /2/roles/ops   {"role":"ops","permissions":{"kv":{"read":["/app/*"],"write":["/app/*"]}}}

@@ -1,0 +1,78 @@
+#include "server/v2/guests.h"
+
+#include <utility>
+
+#include "server/keyspace/auth/guests.h"
+#include "server/v2/answer.h"
+#include "server/v2/body_call.h"
+
+namespace quorate::v2 {
+namespace {
+
+class GuestPage final : public BodyCall {
+ public:
+  GuestPage(Context& context, const net::RequestHead& head, net::ExchangePtr exchange,
+            Callback<void(net::Exchange&)> respond)
+      : BodyCall{context, std::move(exchange), 0},
+        credentials_{head},
+        respond_{std::move(respond)} {}
+
+ private:
+  void serve(Body /*body*/) override {
+    require_login_if_closed(
+        context(), credentials_, &exchange(),
+        [self = boost::intrusive_ptr{this}] { self->respond_(self->exchange()); });
+  }
+
+  Credentials credentials_;
+  Callback<void(net::Exchange&)> respond_;
+};
+
+}  // namespace
+
+bool serves_guests(const Context& context) {
+  return !context.has_v3_authentication() || context.is_asked_for ||
+         keyspace::is_used_by_guests(context.keyspace());
+}
+
+std::optional<keyspace::Command> change_of_mark(const Context& context) {
+  if (keyspace::is_marked_closed(context.keyspace())) {
+    if (!context.has_v3_authentication()) return keyspace::remove_closed_mark();
+  } else if (!serves_guests(context)) {
+    return keyspace::mark_closed();
+  }
+  return {};
+}
+
+void require_login_if_closed(Context& context, const Credentials& credentials,
+                             net::ExchangePtr exchange, Callback<void()> serve) {
+  if (serves_guests(context)) return serve();
+  log_in(context, credentials,
+         [exchange = std::move(exchange),
+          serve = std::move(serve)](const std::optional<Visitor>& visitor) mutable {
+           if (visitor && !visitor->is_guest()) return serve();
+           refuse(*exchange, 401, kClosedToGuests);
+         });
+}
+
+net::ResponderPtr open_guest_page(Context& context, const net::RequestHead& head,
+                                  net::ExchangePtr exchange,
+                                  Callback<void(net::Exchange&)> respond) {
+  return new GuestPage{context, head, std::move(exchange), std::move(respond)};
+}
+
+void warn_of_guests(Context& context, const Log& log) {
+  const bool is_on = context.has_v3_authentication();
+  const bool was_on = std::exchange(context.had_v3_authentication, is_on);
+  if (!is_on || was_on || !serves_guests(context)) return;
+  const char* const advice = keyspace::has_authentication(context.keyspace())
+                                 ? "revoke the permissions of version 2's role guest"
+                                 : "enable the authentication of version 2";
+  log.warn(
+      "authentication of version 3 does not cover version 2 (/v2), which serves clients without a "
+      "login",
+      {{"reason", context.is_asked_for ? "--enable-v2 is given" : "clients already use version 2"},
+       {"advice", std::string{advice} + ", or start the server with --enable-v2=false"}});
+}
+
+}  // namespace quorate::v2

@@ -1,0 +1,78 @@
+"""Requests with a login of either version, and the users that tests of access need."""
+
+import base64
+import contextlib
+import http.client
+import json
+
+from member import PATIENCE, Wrong, text
+from v2_client import FORM
+
+CHEAP_HASHES = "--bcrypt-cost=4"
+REFUSALS = ("Insufficient credentials", "user name is empty", "permission denied",
+            "invalid auth token", "404 page not found")
+
+
+def basic(name, password):
+    return "Basic " + base64.b64encode(f"{name}:{password}".encode()).decode()
+
+
+V3_ROOT = basic("root", "three")
+V2_ROOT = basic("root", "two")
+
+
+def send(port, method, path, body="", login=None):
+    """The status and the first line of the response. A body that is no text is sent as JSON."""
+    headers = dict(FORM) if isinstance(body, str) else {"Content-Type": "application/json"}
+    if login:
+        headers["Authorization"] = login
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
+    with contextlib.closing(connection):
+        connection.request(method, path, body if isinstance(body, str) else json.dumps(body),
+                           headers)
+        response = connection.getresponse()
+        return response.status, response.readline().decode()
+
+
+def is_admitted(*request, more_refusals=()):
+    line = send(*request)[1]
+    return not any(refusal in line for refusal in REFUSALS + more_refusals)
+
+
+def must(member, method, path, body="", login=None):
+    status, line = send(member.port, method, path, body, login)
+    if status >= 300:
+        raise Wrong(f"{method} {path} is answered with {status} {line[:300]}")
+    return line
+
+
+def token(member, name, password):
+    login = {"name": name, "password": password}
+    return json.loads(must(member, "POST", "/v3/auth/authenticate", login))["token"]
+
+
+def enable_v3(member, login=None):
+    """With root, and with ann, who may read and write the keys that begin with "a"."""
+    permission = {"permType": "READWRITE", "key": text("a"), "range_end": text("b")}
+    for path, body in (("user/add", {"name": "root", "password": "three"}),
+                       ("user/grant", {"user": "root", "role": "root"}),
+                       ("user/add", {"name": "ann", "password": "pw"}),
+                       ("role/add", {"name": "app"}),
+                       ("role/grant", {"name": "app", "perm": permission}),
+                       ("user/grant", {"user": "ann", "role": "app"}),
+                       ("enable", {})):
+        must(member, "POST", f"/v3/auth/{path}", body, login)
+
+
+def enable_v2(member, login=None):
+    """With root, and with bob, who may read and write all keys. The role guest may, too."""
+    everything = {"kv": {"read": ["/*"], "write": ["/*"]}}
+    for path, body in (("users/root", {"user": "root", "password": "two"}),
+                       ("roles/app", {"role": "app", "permissions": everything}),
+                       ("users/bob", {"user": "bob", "password": "pw", "roles": ["app"]}),
+                       ("enable", "")):
+        must(member, "PUT", f"/v2/auth/{path}", body, login)
+
+
+def remove_guest_role(member):
+    must(member, "DELETE", "/v2/auth/roles/guest", login=V2_ROOT)

@@ -1,0 +1,173 @@
+#!/usr/bin/python3 -B
+"""Neither version of the API is a way around the other one's authentication or quota.
+
+    two_versions_test.py --server PROGRAM --ctl PROGRAM
+"""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+
+from access_client import (CHEAP_HASHES, V2_ROOT, V3_ROOT, basic, enable_v2, enable_v3, must,
+                           remove_guest_role, send, token)
+from member import text
+from member_case import MemberCase, main, stop
+
+CTL = sys.argv.pop(sys.argv.index("--ctl") + 1)
+sys.argv.remove("--ctl")
+WARNING = "does not cover version 2"
+QUOTA = "--quota-backend-bytes=1000000"
+VALUE = "v" * 100_000
+
+
+def ctl(member, *words):
+    return subprocess.run([CTL, f"--endpoints={member.url}", *words], capture_output=True,
+                          text=True, check=False)
+
+
+def set_key(member, key="a", value="1", login=None):
+    return send(member.port, "PUT", f"/v2/keys/{key}", f"value={value}", login)[0]
+
+
+def put(member, value, login=None):
+    request = {"key": text("a"), "value": text(value)}
+    return send(member.port, "POST", "/v3/kv/put", request, login)[0]
+
+
+def restart(member, *flags):
+    stop(member)
+    member.start(*flags)
+
+
+def await_backend(member, login=None):
+    """A snapshot begins when the backend has all changes. The quota knows their size then."""
+    must(member, "POST", "/v3/maintenance/snapshot", {}, login)
+
+
+class GuestsTest(MemberCase):
+    def test_an_unused_version_2_is_closed_without_a_warning(self):
+        member = self.single(CHEAP_HASHES)
+        ctl(member, "user", "add", "root:three")
+        enabled = ctl(member, "auth", "enable")
+        self.assertEqual((enabled.returncode, enabled.stderr), (0, ""))
+        status, line = send(member.port, "PUT", "/v2/keys/a", "value=1")
+        self.assertEqual((status, json.loads(line)["errorCode"]), (401, 110))
+        self.assertIn("--enable-v2", line)
+        self.assertEqual(set_key(member, login=basic("root", "wrong")), 401)
+        self.assertNotIn(WARNING, member.log())
+
+    def test_clients_of_version_2_are_still_served_with_warnings(self):
+        member = self.single(CHEAP_HASHES)
+        self.assertEqual(set_key(member, "lock"), 201)
+        ctl(member, "user", "add", "root:three")
+        self.assertIn("version 2", ctl(member, "auth", "enable").stderr)
+        member.await_line(WARNING)
+        must(member, "DELETE", "/v2/keys/lock")  # the only key
+        restart(member)
+        member.await_line(WARNING, times=2)
+        self.assertEqual(set_key(member, "lock"), 201)
+        user = {"user": "root", "password": "mine"}
+        self.assertEqual(send(member.port, "PUT", "/v2/auth/users/root", user)[0], 401)
+
+    def test_the_keys_and_users_of_root_let_no_guest_in_on_any_member(self):
+        members = self.cluster("abc", CHEAP_HASHES)
+        enable_v3(members[0])
+        self.assertEqual(set_key(members[0], login=V3_ROOT), 201)
+        enable_v2(members[0], V3_ROOT)
+        restart(members[1])
+        for member in members:
+            must(member, "GET", "/health")  # it has caught up
+            self.assertEqual(send(member.port, "GET", "/v2/keys/a")[0], 401)
+            self.assertEqual(set_key(member, login=basic("bob", "pw")), 200)
+
+    def test_guests_that_begin_while_authentication_is_off_stay_served(self):
+        member = self.single(CHEAP_HASHES)
+        enable_v3(member)
+        self.assertEqual(set_key(member, login=V3_ROOT), 201)
+        must(member, "POST", "/v3/auth/disable", {}, token(member, "root", "three"))
+        self.assertEqual(set_key(member), 200)
+        must(member, "POST", "/v3/auth/enable", {})
+        self.assertEqual(set_key(member), 200)
+
+    def test_root_of_version_3_takes_version_2_back(self):
+        member = self.single(CHEAP_HASHES)
+        enable_v2(member)
+        enable_v3(member, V2_ROOT)
+        self.assertEqual(send(member.port, "DELETE", "/v2/auth/enable", login=V3_ROOT)[0], 200)
+
+
+class SecretsTest(MemberCase):
+    def protected(self):
+        member = self.single(CHEAP_HASHES)
+        set_key(member, value="SECRET")
+        enable_v2(member)
+        remove_guest_role(member)
+        return member
+
+    def test_only_root_of_version_2_saves_a_snapshot_and_it_is_whole(self):
+        member = self.protected()
+        file = self.path("snapshot.db")
+        for flags in ([], ["--enable-v2=false"]):
+            restart(member, *flags)
+            for login in ([], ["--user=bob:pw"], ["--user=root:wrong"]):
+                saved = ctl(member, *login, "snapshot", "save", file)
+                self.assertIn("root of version 2", saved.stderr)
+                self.assertNotEqual(saved.returncode, 0)
+                self.assertFalse(os.path.exists(file))
+        self.assertEqual(ctl(member, "--user=root:two", "snapshot", "save", file).returncode, 0)
+        self.assertIn(b"SECRET", pathlib.Path(file).read_bytes())
+
+    def test_a_guest_cannot_become_root_of_version_3(self):
+        member = self.protected()
+
+        def status(path, login=None, **request):
+            return send(member.port, "POST", f"/v3/auth/user/{path}", request, login)[0]
+
+        self.assertEqual(status("add", name="root", password="mine"), 403)
+        self.assertEqual(status("add", name="root", options={"no_password": True}), 403)
+        self.assertEqual(status("add", name="root", password="two"), 200)  # as in version 2
+        self.assertEqual(status("grant", user="root", role="root"), 200)
+        self.assertEqual(status("changepw", name="root", password="mine"), 403)
+        self.assertEqual(status("add", name="eve", password="mine"), 200)
+        self.assertEqual(status("grant", user="eve", role="root"), 403)
+        self.assertEqual(status("grant", V2_ROOT, user="eve", role="root"), 200)
+        self.assertEqual(status("changepw", name="eve", password="other"), 403)
+
+    def test_the_variables_show_no_password_of_the_command_line(self):
+        member = self.single("--discovery-password=SECRET", "-discovery-user", "ann:SECRET")
+        page = subprocess.check_output(["curl", "-s", f"{member.url}/debug/vars"], text=True)
+        self.assertIn("--discovery-password", page)
+        self.assertNotIn("SECRET", page)
+
+
+class QuotaTest(MemberCase):
+    def test_a_full_version_2_leaves_version_3_its_whole_quota_and_no_more(self):
+        member = self.single(CHEAP_HASHES, QUOTA, "--enable-v2")
+        enable_v3(member)
+        self.assertIn(500, [set_key(member, f"k{n}", VALUE) for n in range(12)])
+        await_backend(member, token(member, "root", "three"))
+        self.assertEqual(put(member, VALUE * 4, token(member, "root", "three")), 200)
+        restart(member)
+        root = token(member, "root", "three")
+        self.assertEqual(put(member, VALUE * 4, root), 200)
+        self.assertEqual(put(member, VALUE * 4, root), 429)
+
+    def test_deleting_a_key_of_version_2_frees_its_space_and_keeps_its_events(self):
+        member = self.single(QUOTA)
+        first = json.loads(must(member, "PUT", "/v2/keys/a", f"value={VALUE * 8}"))
+        for _ in range(3):
+            self.assertEqual(set_key(member, value=VALUE * 8), 200)
+        must(member, "DELETE", "/v2/keys/a")
+        await_backend(member)
+        self.assertEqual(put(member, VALUE * 4), 200)
+        restart(member)
+        self.assertEqual(set_key(member, "b", VALUE * 4), 201)
+        index = first["node"]["modifiedIndex"]
+        event = must(member, "GET", f"/v2/keys/a?wait=true&waitIndex={index}")
+        self.assertEqual(json.loads(event), first)
+
+
+if __name__ == "__main__":
+    main()

@@ -26,7 +26,8 @@ raftpb::ConfChange make_change(raftpb::ConfChangeType type,
 
 }  // namespace
 
-void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done) {
+void MemberChanges::add(RequestId call, const std::vector<Url>& peer_urls,
+                        membership::MemberKind kind, Done done) {
   membership::Member member;
   member.id = membership::added_member_id(peer_urls, core_.clock.wall());
   member.peer_urls = url_texts(peer_urls);
@@ -34,18 +35,18 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
     const membership::MemberChange change{member, false, core_.config.learners_max};
-    return propose(make_change(raftpb::ConfChangeAddLearnerNode, change), std::move(done));
+    return propose(call, make_change(raftpb::ConfChangeAddLearnerNode, change), std::move(done));
   }
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_add_voter(members()); !status) return done(status.error());
   }
   propose_if_healthy(
-      make_change(raftpb::ConfChangeAddNode, {member, false}),
+      call, make_change(raftpb::ConfChangeAddNode, {member, false}),
       [this](const auto& present) { return membership::has_all_voters(members(), present); },
       std::move(done));
 }
 
-void MemberChanges::remove(MemberId id, Done done) {
+void MemberChanges::remove(RequestId call, MemberId id, Done done) {
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_remove(members(), id); !status) {
       return done(status.error());
@@ -55,25 +56,27 @@ void MemberChanges::remove(MemberId id, Done done) {
   change.set_type(raftpb::ConfChangeRemoveNode);
   change.set_node_id(id.value());
   const auto* const known = members().find(id);
-  if (known == nullptr || known->is_learner) return propose(std::move(change), std::move(done));
+  if (known == nullptr || known->is_learner)
+    return propose(call, std::move(change), std::move(done));
   propose_if_healthy(
-      std::move(change),
+      call, std::move(change),
       [this, id](const auto& present) {
         return membership::has_quorum_without(members(), id, present);
       },
       std::move(done));
 }
 
-void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done done) {
+void MemberChanges::update(RequestId call, MemberId id, std::vector<std::string> peer_urls,
+                           Done done) {
   membership::Member member;
   member.id = id;
   member.peer_urls = std::move(peer_urls);
   // Applying it replaces all that consensus knows of a member: a learner is to stay one.
   if (const auto* known = members().find(id)) member.is_learner = known->is_learner;
-  propose(make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
+  propose(call, make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
 }
 
-void MemberChanges::promote(MemberId id, Done done) {
+void MemberChanges::promote(RequestId call, MemberId id, Done done) {
   if (core_.consensus.node().role() != raft::Role::leader) {
     return ask_leader_to_promote(id, std::move(done));
   }
@@ -84,9 +87,10 @@ void MemberChanges::promote(MemberId id, Done done) {
   member.id = id;
   raftpb::ConfChange change = make_change(raftpb::ConfChangeAddNode, {member, true});
   const auto* const known = members().find(id);
-  if (known == nullptr || !known->is_learner) return propose(std::move(change), std::move(done));
+  if (known == nullptr || !known->is_learner)
+    return propose(call, std::move(change), std::move(done));
   propose_if_healthy(
-      std::move(change),
+      call, std::move(change),
       [this, id](const auto& present) {
         return membership::has_quorum_with(members(), id, present);
       },
@@ -98,7 +102,7 @@ void MemberChanges::ask_leader_to_promote(MemberId id, Done done) {
   const MemberId leader = core_.consensus.node().leader();
   if (leader == MemberId{}) return done(no_leader());
   const RequestId question = core_.ids.next();
-  pending_.add(question, std::move(done), core_.ticks.deadline());
+  pending_.add(question, question, std::move(done), core_.ticks.deadline());
   peers_.promote_member(leader, id, [this, question](Result<std::vector<membership::Member>> all) {
     if (auto waiting = pending_.take(question)) waiting(std::move(all));
   });
@@ -116,22 +120,21 @@ Status MemberChanges::check_in_sync(MemberId id) const {
   return membership::is_in_sync(*learner, own);
 }
 
-void MemberChanges::propose_if_healthy(raftpb::ConfChange change, RollCall::IsEnough is_safe,
-                                       Done done) {
-  if (!core_.config.strict_reconfig_check) return propose(std::move(change), std::move(done));
+void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change,
+                                       RollCall::IsEnough is_safe, Done done) {
+  if (!core_.config.strict_reconfig_check) return propose(call, std::move(change), std::move(done));
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
-  const RequestId question = core_.ids.next();
-  pending_.add(question, std::move(done), core_.ticks.deadline());
+  pending_.add(call, call, std::move(done), core_.ticks.deadline());
   std::vector<MemberId> all;
   for (const auto& member : members().list()) all.push_back(member.id);
-  auto decide = [this, question, is_safe, change = std::move(change)](const auto& present) mutable {
-    Done waiting = pending_.take(question);
+  auto decide = [this, call, is_safe, change = std::move(change)](const auto& present) mutable {
+    Done waiting = pending_.take(call);
     if (!waiting) return;
     // The cluster loses nothing with a member that does not respond.
     const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
                                 !present.contains(MemberId{change.node_id()});
     if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));
-    propose(std::move(change), std::move(waiting));
+    propose(call, std::move(change), std::move(waiting));
   };
   roll_call_.begin(all, std::move(is_safe), std::move(decide));
 }
@@ -149,12 +152,17 @@ void MemberChanges::refuse_unhealthy(const RollCall::Present& present, Done done
   done(unhealthy());
 }
 
-void MemberChanges::propose(raftpb::ConfChange change, Done done) {
+void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done) {
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
   const RequestId id = core_.ids.next();
   change.set_id(id.value());
   core_.consensus.propose_change(id, change.SerializeAsString());
-  pending_.add(id, std::move(done), core_.ticks.deadline());
+  pending_.add(id, call, std::move(done), core_.ticks.deadline());
+}
+
+RequestId MemberChanges::withdraw(RequestId call) {
+  answer(call, withdrawn());
+  return pending_.step_of(call);
 }
 
 void MemberChanges::answer(RequestId id, const Status& status) {

@@ -25,11 +25,15 @@ class MemberChanges {
   MemberChanges(const Core& core, PeerPort& peers)
       : core_{core}, peers_{peers}, roll_call_{core, peers} {}
 
-  // Each is answered with all members once it is applied.
-  void add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done);
-  void remove(MemberId id, Done done);
-  void update(MemberId id, std::vector<std::string> peer_urls, Done done);
-  void promote(MemberId id, Done done);
+  // Each is answered with all members once it is applied. `call` is a new id for withdraw().
+  void add(RequestId call, const std::vector<Url>& peer_urls, membership::MemberKind kind,
+           Done done);
+  void remove(RequestId call, MemberId id, Done done);
+  void update(RequestId call, MemberId id, std::vector<std::string> peer_urls, Done done);
+  void promote(RequestId call, MemberId id, Done done);
+  // The caller has gone. A change that still waits for its roll call fails here. Returns the id
+  // under which the change was proposed, or `call` if there is no such proposal.
+  [[nodiscard]] RequestId withdraw(RequestId call);
 
   // The change with this id was applied or refused; nothing happens if nobody waits for it here.
   void answer(RequestId id, const Status& status);
@@ -40,9 +44,10 @@ class MemberChanges {
   void ask_leader_to_promote(MemberId id, Done done);
   [[nodiscard]] Status check_in_sync(MemberId id) const;
   // `is_safe` says whether the members that respond are enough for this change.
-  void propose_if_healthy(raftpb::ConfChange change, RollCall::IsEnough is_safe, Done done);
+  void propose_if_healthy(RequestId call, raftpb::ConfChange change, RollCall::IsEnough is_safe,
+                          Done done);
   void refuse_unhealthy(const RollCall::Present& present, Done done) const;
-  void propose(raftpb::ConfChange change, Done done);
+  void propose(RequestId call, raftpb::ConfChange change, Done done);
   [[nodiscard]] const membership::Members& members() const { return core_.machine.members(); }
 
   Core core_;

@@ -18,9 +18,17 @@ class PendingChanges {
  public:
   using Done = Callback<void(Result<std::vector<membership::Member>>)>;
 
-  // The caller is answered at `deadline_tick` at the latest.
-  void add(RequestId id, Done done, std::uint64_t deadline_tick) {
-    waiting_.emplace(id, Waiting{std::move(done), deadline_tick});
+  // The caller is answered at `deadline_tick` at the latest. `id` names the present step of the
+  // change, and `call` the whole change.
+  void add(RequestId id, RequestId call, Done done, std::uint64_t deadline_tick) {
+    waiting_.emplace(id, Waiting{call, std::move(done), deadline_tick});
+  }
+  // The id of the step that this call waits for; `call` itself if it does not wait here.
+  [[nodiscard]] RequestId step_of(RequestId call) const {
+    for (const auto& [id, waiting] : waiting_) {
+      if (waiting.call == call) return id;
+    }
+    return call;
   }
   // Null if nobody waits here.
   [[nodiscard]] Done take(RequestId id) {
@@ -41,6 +49,7 @@ class PendingChanges {
 
  private:
   struct Waiting {
+    RequestId call;
     Done done;
     std::uint64_t deadline_tick;
   };

@@ -92,7 +92,8 @@ ProposalQueue::Deadline Replica::proposal_deadline() const {
 
 void Replica::withdraw(RequestId id) {
   home_.check();
-  if (proposals_.remove(id)) fail_proposal(id, withdrawn());
+  const RequestId proposal = changes_.withdraw(id);
+  if (proposals_.remove(proposal)) fail_proposal(proposal, withdrawn());
 }
 
 void Replica::expire_proposals() {

@@ -75,25 +75,33 @@ void Replica::add_member(const std::vector<Url>& peer_urls, membership::MemberKi
                          MembersChanged done) {
   home_.check();
   if (is_stopped_) return done(stopped());
-  changes_.add(peer_urls, kind, std::move(done));
+  const RequestId call = ids_.next();
+  changes_.add(call, peer_urls, kind, std::move(done));
+  last_proposed_ = call;
 }
 
 void Replica::remove_member(MemberId id, MembersChanged done) {
   home_.check();
   if (is_stopped_) return done(stopped());
-  changes_.remove(id, std::move(done));
+  const RequestId call = ids_.next();
+  changes_.remove(call, id, std::move(done));
+  last_proposed_ = call;
 }
 
 void Replica::update_member(MemberId id, std::vector<std::string> peer_urls, MembersChanged done) {
   home_.check();
   if (is_stopped_) return done(stopped());
-  changes_.update(id, std::move(peer_urls), std::move(done));
+  const RequestId call = ids_.next();
+  changes_.update(call, id, std::move(peer_urls), std::move(done));
+  last_proposed_ = call;
 }
 
 void Replica::promote_member(MemberId id, MembersChanged done) {
   home_.check();
   if (is_stopped_) return done(stopped());
-  changes_.promote(id, std::move(done));
+  const RequestId call = ids_.next();
+  changes_.promote(call, id, std::move(done));
+  last_proposed_ = call;
 }
 
 void Replica::set_cluster_version(std::string_view version) {

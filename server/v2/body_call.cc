@@ -49,6 +49,10 @@ void BodyCall::propose_now(keyspace::Command command, replica::KeyspaceDone done
   if (!exchange_->is_open()) return;
   const net::ResponderPtr self{this};
   context_.replica.propose(std::move(command), std::move(done));
+  own_last_proposal();
+}
+
+void BodyCall::own_last_proposal() {
   // A refusal has ended the call already, and the next request may have been proposed since.
   if (exchange_->is_open()) proposal_ = context_.replica.last_proposed();
 }

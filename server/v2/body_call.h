@@ -33,6 +33,8 @@ class BodyCall : public net::Responder {
   virtual void serve(Body body) = 0;
   // The proposal ends when the client goes. If it has gone already, `done` is dropped.
   void propose(keyspace::Command command, replica::KeyspaceDone done);
+  // Call right after proposing in another way: that proposal then ends with the client too.
+  void own_last_proposal();
 
   [[nodiscard]] Context& context() const { return context_; }
   [[nodiscard]] net::Exchange& exchange() const { return *exchange_; }

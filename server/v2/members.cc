@@ -141,6 +141,7 @@ class MembersCall final : public BodyCall {
   }
 
   void change() {
+    const Ptr self{this};  // a refusal may end the call before this function returns
     // As in etcd, the members then change only through version 3.
     if (context().replica.access().is_on()) return refuse(500, kInternal);
     if (method_ == "POST") return add();
@@ -170,6 +171,7 @@ class MembersCall final : public BodyCall {
           }
           self->refuse(500, kInternal);  // removed again already
         });
+    own_last_proposal();
   }
 
   void update(MemberId id) {
@@ -179,6 +181,7 @@ class MembersCall final : public BodyCall {
     if (members.is_removed(id)) return refuse(500, kInternal);
     if (members.find(id) == nullptr) return refuse_unknown(id);
     context().replica.update_member(id, url_texts(*urls), when_changed());
+    own_last_proposal();
   }
 
   void remove(MemberId id) {
@@ -186,6 +189,7 @@ class MembersCall final : public BodyCall {
     if (members.is_removed(id)) return refuse(410, "Member permanently removed: " + to_hex(id));
     if (members.find(id) == nullptr) return refuse_unknown(id);
     context().replica.remove_member(id, when_changed());
+    own_last_proposal();
   }
 
   // Nothing: the client was told what is wrong.

@@ -68,6 +68,22 @@ TEST_CASE("a change of the members that has timed out never leaves") {
   CHECK(forwarded_to_next_leader(member).empty());
 }
 
+TEST_CASE("a change of the members whose caller has gone never leaves") {
+  HandMember member{one_of_three()};
+  lose_leader(member);
+  std::string error;
+  const auto done = [&](const auto& members) { error += members ? "ok" : members.error().message; };
+  SUBCASE("it waits for a leader") {
+    member.replica->update_member(MemberId{3}, {"http://elsewhere:1"}, done);
+  }
+  SUBCASE("it waits for the roll call") {
+    member.replica->remove_member(MemberId{3}, done);
+  }
+  member.replica->withdraw(member.replica->last_proposed());
+  CHECK(error == "etcdserver: request canceled");
+  CHECK(forwarded_to_next_leader(member).empty());
+}
+
 TEST_CASE("a proposal that has left cannot be withdrawn") {
   HandMember member{one_of_three()};
   follow(member);

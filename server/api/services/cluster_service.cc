@@ -105,6 +105,7 @@ void cluster_member_add(Services& services, const CallPtr& call, std::string_vie
           if (!members) return call->fail(members.error());
           answer_member_add(services, *call, *members, peer_urls);
         });
+    call->own_last_proposal(services.replica);
   });
 }
 
@@ -115,6 +116,7 @@ void cluster_member_remove(Services& services, const CallPtr& call, std::string_
   services.replica.remove_member(
       MemberId{request.id()},
       answer_with_members<etcdserverpb::MemberRemoveResponse>(services, call));
+  call->own_last_proposal(services.replica);
 }
 
 void cluster_member_update(Services& services, const CallPtr& call, std::string_view message) {
@@ -127,6 +129,7 @@ void cluster_member_update(Services& services, const CallPtr& call, std::string_
     services.replica.update_member(
         id, url_texts(urls),
         answer_with_members<etcdserverpb::MemberUpdateResponse>(services, call));
+    call->own_last_proposal(services.replica);
   });
 }
 
@@ -137,6 +140,7 @@ void cluster_member_promote(Services& services, const CallPtr& call, std::string
   services.replica.promote_member(
       MemberId{request.id()},
       answer_with_members<etcdserverpb::MemberPromoteResponse>(services, call));
+  call->own_last_proposal(services.replica);
 }
 
 void cluster_member_list(Services& services, const CallPtr& call, std::string_view message) {

@@ -1,15 +1,10 @@
 #include "common/dial/tls.h"
 
-#include <cerrno>
-#include <fstream>
-#include <sstream>
-
 #include <boost/asio/ssl/context.hpp>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "common/go_text.h"
-#include "common/text_encoding.h"
+#include "common/pem_file.h"
 
 namespace quorate::dial {
 namespace {
@@ -17,34 +12,27 @@ namespace {
 namespace ssl = boost::asio::ssl;
 using boost::system::error_code;
 
-// The text of a file in PEM, in which libraries look for "-----BEGIN" at the start of a line.
-Result<std::string> read_file(const std::string& path) {
-  errno = 0;
-  std::ifstream file{path, std::ios::binary};
-  std::ostringstream content;
-  if (file) content << file.rdbuf();
-  if (!file || (content.fail() && errno != 0)) {
-    return Error{Code::invalid_argument, "open " + path + ": " + go_errno(errno)};
-  }
-  std::string bytes = std::move(content).str();
-  auto text = decode_text(bytes);
-  return text ? std::move(*text) : std::move(bytes);  // remarks may be in any encoding
-}
-
 Error tls_error(const std::string& path, const error_code& error) {
   return {Code::invalid_argument, "tls: " + path + ": " + error.message()};
 }
 
 Status use_pair(ssl::context& context, const TlsSettings& settings) {
-  auto cert = read_file(settings.cert_file);
+  auto cert = read_pem_file(settings.cert_file);
   if (!cert) return cert.error();
-  auto key = read_file(settings.key_file);
+  auto key = read_pem_file(settings.key_file);
   if (!key) return key.error();
   error_code error;
   context.use_certificate_chain(boost::asio::buffer(*cert), error);
   if (error) return tls_error(settings.cert_file, error);
   context.use_private_key(boost::asio::buffer(*key), ssl::context::pem, error);
   if (error) return tls_error(settings.key_file, error);
+  // The library takes a key of another algorithm for the half of a second pair.
+  if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
+    ERR_clear_error();
+    return Error{
+        Code::invalid_argument,
+        "tls: " + settings.key_file + " is not the key of the certificate " + settings.cert_file};
+  }
   return {};
 }
 
@@ -54,7 +42,7 @@ Status trust(ssl::context& context, const std::string& ca_file) {
     context.set_default_verify_paths(error);
     return {};  // without system authorities every certificate is unknown, which says so itself
   }
-  auto authorities = read_file(ca_file);
+  auto authorities = read_pem_file(ca_file);
   if (!authorities) return authorities.error();
   context.add_certificate_authority(boost::asio::buffer(*authorities), error);
   if (error) return tls_error(ca_file, error);
@@ -90,7 +78,7 @@ Result<TlsContext> RenewableTlsContext::newest() {
   std::string contents;
   for (const std::string& file : {settings_.cert_file, settings_.key_file, settings_.ca_file}) {
     if (file.empty()) continue;
-    if (const auto content = read_file(file)) contents += *content;
+    if (const auto content = read_pem_file(file)) contents += *content;
     contents += '\0';
   }
   if (last_ != nullptr && contents == contents_) return last_;

@@ -9,21 +9,38 @@
 #include <openssl/x509v3.h>
 
 #include "common/go_text.h"
+#include "common/pem_file.h"
 #include "server/net/common_name.h"
 
 namespace quorate::net {
 namespace {
 
+// A file may have a list of each authority. This adds their entries to the first list. False if
+// one of them is damaged.
+bool add_further_lists(BIO* text, X509_CRL* first) {
+  while (X509_CRL* next = PEM_read_bio_X509_CRL(text, nullptr, nullptr, nullptr)) {
+    const STACK_OF(X509_REVOKED)* entries = X509_CRL_get_REVOKED(next);
+    for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
+      X509_CRL_add0_revoked(first, X509_REVOKED_dup(sk_X509_REVOKED_value(entries, i)));
+    }
+    X509_CRL_free(next);
+  }
+  return ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+}
+
 // Null when the bytes are no list.
 std::shared_ptr<X509_CRL> parse_list(const std::string& bytes) {
-  BIO* text = BIO_new_mem_buf(bytes.data(), static_cast<int>(bytes.size()));
+  const std::string pem = tidy_pem(bytes);
+  BIO* text = BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
   X509_CRL* list = PEM_read_bio_X509_CRL(text, nullptr, nullptr, nullptr);
+  const bool is_whole = list == nullptr || add_further_lists(text, list);
   BIO_free(text);
   const auto* der = reinterpret_cast<const unsigned char*>(bytes.data());
   if (list == nullptr) list = d2i_X509_CRL(nullptr, &der, static_cast<long>(bytes.size()));
   ERR_clear_error();
   if (list == nullptr) return nullptr;
-  return {list, X509_CRL_free};
+  std::shared_ptr<X509_CRL> owned{list, X509_CRL_free};
+  return is_whole ? owned : nullptr;
 }
 
 std::string unreadable_list(const std::string& file) {

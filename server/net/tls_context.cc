@@ -8,6 +8,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "common/pem_file.h"
 #include "common/worker_thread.h"
 #include "server/net/renewable_certificate.h"
 #include "server/net/wire.h"
@@ -104,17 +105,35 @@ void allow_resumption(OwnedContext& owned) {
   SSL_CTX_set_session_ticket_cb(context, nullptr, judge_ticket, &owned.client_rules);
 }
 
+// Trusts all certificates in the file, and tells clients their names.
+void trust_authorities(const std::string& file, ssl::context& context) {
+  const std::string what = "cannot read trusted CA file \"" + file + '"';
+  const auto text = read_pem_file(file);
+  if (!text) throw std::runtime_error{what + ": " + text.error().message};
+  BIO* in = BIO_new_mem_buf(text->data(), static_cast<int>(text->size()));
+  STACK_OF(X509_INFO)* blocks = PEM_X509_INFO_read_bio(in, nullptr, nullptr, const_cast<char*>(""));
+  BIO_free(in);
+  int count = 0;
+  for (int i = 0; i < sk_X509_INFO_num(blocks); ++i) {
+    X509* authority = sk_X509_INFO_value(blocks, i)->x509;
+    if (authority == nullptr) continue;
+    count += X509_STORE_add_cert(SSL_CTX_get_cert_store(context.native_handle()), authority);
+    SSL_CTX_add_client_CA(context.native_handle(), authority);
+  }
+  sk_X509_INFO_pop_free(blocks, X509_INFO_free);
+  ERR_clear_error();
+  if (count == 0) throw std::runtime_error{what + ": it is damaged, or has no certificate in PEM"};
+}
+
 void demand_client_certificates(const TlsServerSettings& settings, OwnedContext& owned) {
   ssl::context& context = owned.context;
   boost::system::error_code error;
   if (settings.trusted_ca_file.empty()) {
     context.set_default_verify_paths(error);
   } else {
-    context.load_verify_file(settings.trusted_ca_file, error);
-    SSL_CTX_set_client_CA_list(context.native_handle(),
-                               SSL_load_client_CA_file(settings.trusted_ca_file.c_str()));
+    trust_authorities(settings.trusted_ca_file, context);
   }
-  if (error) refuse("cannot read trusted CA file \"" + settings.trusted_ca_file + '"', error);
+  if (error) refuse("cannot read the system's authorities", error);
   // As in Go, every certificate in the file is an authority: also one that another has signed.
   X509_STORE_set_flags(SSL_CTX_get_cert_store(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
   context.set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert);

@@ -5,6 +5,7 @@
 
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/paths.h"
 #include "ctl/tree.h"
 #include "ctl/v2/program.h"
 
@@ -45,7 +46,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
   const auto found = find_command(*root, words);
   if (!found) return report(found.error(), err);
   Command& command = *found->command;
-  const auto parsed = parse_words(command.all_flags(), found->rest);
+  auto parsed = parse_words(command.all_flags(), found->rest);
   if (!parsed) return report(usage_failure(command, parsed.error().message), err);
   if (parsed->wants_help || !command.is_runnable()) {
     out << help_page(command);
@@ -53,6 +54,9 @@ int run_program(const std::string& program, std::vector<std::string> words,
   }
   if (std::string wrong = command.check_args(parsed->positionals); !wrong.empty()) {
     return report(usage_failure(command, std::move(wrong)), err);
+  }
+  if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
+    return report(settled.error(), err);
   }
   invocation.separator = parsed->separator;
   const auto done = command.run(invocation, parsed->positionals);

@@ -66,6 +66,7 @@ struct Call::State final : public Asker, public std::enable_shared_from_this<Cal
   std::shared_ptr<Connection> connection;
   bool may_repeat = false;  // the connection was kept, and the server may have closed it
   bool is_over = false;     // nobody waits any more
+  bool was_opened = false;  // one of the connections that it has let go
 
   void start() {
     // What is sent in pieces cannot be sent twice.
@@ -109,10 +110,12 @@ struct Call::State final : public Asker, public std::enable_shared_from_this<Cal
     if (!is_over && body_rest > 0) events.written();
   }
   void on_answered() override {
+    was_opened = true;
     client->give_back(std::exchange(connection, nullptr));
     events.ended();
   }
   void on_failed(const Error& error, bool was_heard) override {
+    was_opened = was_opened || (connection != nullptr && connection->was_opened());
     if (may_repeat && !was_heard) return start_anew();
     connection = nullptr;
     events.failed(error);
@@ -132,6 +135,10 @@ void Call::write(std::string piece) {
   if (state_->connection == nullptr) return;
   state_->body_rest -= piece.size();
   state_->connection->write(std::move(piece));
+}
+
+bool Call::may_have_left() const {
+  return state_->was_opened || (state_->connection != nullptr && state_->connection->was_opened());
 }
 
 Client::Client(EventLoop& loop, const Url& server, ClientOptions options)

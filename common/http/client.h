@@ -40,6 +40,8 @@ class Call {
   // More of a body that was announced as longer. Requires: `written` was called, and this was not
   // called since.
   void write(std::string piece);
+  // False if the server cannot have got any of the request so far.
+  [[nodiscard]] bool may_have_left() const;
 
   struct State;
 

@@ -46,6 +46,8 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   void discard_unsent();
 
   [[nodiscard]] bool is_free() const { return stream_.has_value() && !parser_; }
+  // False until the first byte of a request may leave.
+  [[nodiscard]] bool was_opened() const { return is_open_; }
 
  private:
   [[nodiscard]] static dial::Destination destination_of(const Url& server);

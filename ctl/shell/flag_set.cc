@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "common/go_text.h"
+#include "ctl/shell/typed_values.h"
 
 namespace quorate::ctl {
 namespace {
@@ -26,6 +27,16 @@ std::function<Status(std::string_view)> setter(T& target, std::string_view funct
     }
     if (function.empty()) return value.error();
     return bad(fmt::format("{}: parsing {}: {}", function, go_quoted(text), value.error().message));
+  };
+}
+
+// The same for a whole number.
+template <class T, class Parse>
+std::function<Status(std::string_view)> number_setter(T& target, std::string_view function,
+                                                      Parse parse) {
+  return [set = setter(target, function, parse)](std::string_view text) -> Status {
+    const Status plain = check_not_octal(text);
+    return plain ? set(text) : plain;
   };
 }
 
@@ -97,15 +108,15 @@ void FlagSet::add(std::string_view name, std::string& target, std::string help) 
 void FlagSet::add(std::string_view name, std::int64_t& target, std::string help) {
   Flag& flag = add_flag(name, std::move(help), "int");
   if (target != 0) flag.default_text = std::to_string(target);
-  flag.set = setter(target, "strconv.ParseInt", parse_go_int);
+  flag.set = number_setter(target, "strconv.ParseInt", parse_go_int);
   flag.text = [&target] { return std::to_string(target); };
 }
 
 void FlagSet::add(std::string_view name, std::uint64_t& target, std::string help) {
   Flag& flag = add_flag(name, std::move(help), "uint");
   if (target != 0) flag.default_text = std::to_string(target);
-  flag.set = setter(target, "strconv.ParseUint",
-                    [](std::string_view text) { return parse_go_uint(text); });
+  flag.set = number_setter(target, "strconv.ParseUint",
+                           [](std::string_view text) { return parse_go_uint(text); });
   flag.text = [&target] { return std::to_string(target); };
 }
 

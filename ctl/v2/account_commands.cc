@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "ctl/shell/typed_values.h"
 #include "ctl/v2/accounts.h"
 #include "ctl/v2/commands.h"
 #include "ctl/v2/encoding.h"
@@ -69,6 +70,7 @@ Outcome<> run_user_add(const Request& request) {
   const std::string user = subject->name.substr(0, colon);
   const std::string password =
       colon == std::string::npos ? new_password(request) : subject->name.substr(colon + 1);
+  warn_of_line_end(password, request.err());
   const auto until = subject->session->until();  // typing may have taken a while
   return report(request, set_password(subject->cluster(), user, password, until),
                 fmt::format("User {} created", user));
@@ -78,6 +80,7 @@ Outcome<> run_user_passwd(const Request& request) {
   const auto subject = open_user(request);
   if (!subject) return subject.error();
   const std::string password = new_password(request);
+  if (password.empty()) return plain_failure(kExitError, "empty password: nothing was changed");
   return report(
       request, set_password(subject->cluster(), subject->name, password, subject->session->until()),
       "Password updated");

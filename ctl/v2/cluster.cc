@@ -9,6 +9,7 @@
 #include "common/http/client.h"
 #include "common/json/base64.h"
 #include "common/url.h"
+#include "ctl/shell/quoting.h"
 
 namespace quorate::ctl::v2 {
 namespace {
@@ -25,6 +26,15 @@ Trouble reached_nobody(const Url& server, const std::string& reason) {
   const std::string place =
       server.is_unix() ? "unix " + server.socket_path() : "tcp " + server.host();
   return {fmt::format("dial {}: {}", place, reason), {}, true};
+}
+
+constexpr const char* kMayBeDone =
+    "the request may have been carried out, so no other endpoint was asked; check its effect "
+    "before you repeat it";
+
+Trouble unsent_unless(bool may_have_left, Trouble trouble) {
+  trouble.is_unsent = !may_have_left;
+  return trouble;
 }
 
 // One trouble for each endpoint that was asked.
@@ -47,11 +57,8 @@ std::string with_port(const std::string& endpoint) {
 }
 
 std::string curl_line(const std::string& url, const Call& call) {
-  std::string line = "cURL Command: curl -X " + call.method + ' ' + url;
-  if (!call.body) return line;
-  line += " -d \"";
-  for (const char c : *call.body) line += c == '"' ? "\\\"" : std::string{c};
-  return line + '"';
+  const std::string line = "cURL Command: curl -X " + call.method + ' ' + shell_word(url);
+  return call.body ? line + " -d " + shell_quoted(*call.body) : line;
 }
 
 std::uint64_t to_index(std::string_view text) {
@@ -120,8 +127,14 @@ Answered<Answer> Cluster::ask(const Call& call, Instant until, Tries tries) {
     Trouble trouble =
         answer ? Trouble{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
                : answer.error();
-    if (tries == Tries::one || trouble.text == kTimeIsUp) return trouble;
+    if (trouble.text == kTimeIsUp) return trouble;
+    const bool may_repeat = trouble.is_unsent || call.is_idempotent || call.method == "GET";
+    const bool is_last = i + 1 == count;
     troubles.push_back(std::move(trouble));
+    if (may_repeat && !is_last) continue;
+    Trouble all = tries == Tries::one ? troubles.back() : all_failed(troubles);
+    if (!is_last) all.text += (all.text.ends_with('\n') ? "" : "\n") + std::string{kMayBeDone};
+    return all;
   }
   return all_failed(troubles);
 }
@@ -132,7 +145,7 @@ Answered<Answer> Cluster::ask_at(const std::string& endpoint, const Call& call, 
     err_ << curl_line(endpoint + call.path + query, call) << '\n';
   }
   const auto server = Url::parse(with_port(endpoint));
-  if (!server) return Trouble{server.error().message, {}, false};
+  if (!server) return unsent_unless(false, {server.error().message, {}, false});
   http::ClientOptions options;
   options.tls = [this] { return dial::make_tls_context(settings_.tls); };
   http::Client client{loop_, *server, std::move(options)};
@@ -145,12 +158,16 @@ Answered<Answer> Cluster::ask_at(const std::string& endpoint, const Call& call, 
   const bool is_in_time =
       loop_.run_until([&] { return arrival.has_begun || arrival.end; }, begin_until);
   if (!is_in_time && begin_until < until) {
-    return Trouble{fmt::format("client: endpoint {} exceeded header timeout", endpoint), {}, false};
+    const auto text = fmt::format("client: endpoint {} exceeded header timeout", endpoint);
+    return unsent_unless(asked.may_have_left(), {text, {}, false});
   }
   if (!is_in_time || !loop_.run_until([&] { return arrival.end.has_value(); }, until)) {
     return Trouble{kTimeIsUp, {}, true};
   }
-  if (!*arrival.end) return reached_nobody(*server, arrival.end->error().message);
+  if (!*arrival.end) {
+    return unsent_unless(asked.may_have_left(),
+                         reached_nobody(*server, arrival.end->error().message));
+  }
   return std::move(arrival.answer);
 }
 

@@ -20,6 +20,8 @@ struct Call {
   std::optional<std::string> body{};  // a form, or JSON
   std::string content_type{};         // of the body
   bool is_wait = false;               // the answer may take for ever
+  bool is_idempotent =
+      false;  // carried out twice, it has the same effect and answer; GET always is
 };
 
 struct Answer {
@@ -37,6 +39,7 @@ struct Trouble {
   std::string text;
   std::string detail;  // each endpoint's trouble on a line of its own; empty if one was asked
   bool is_connection = false;  // nobody could be reached
+  bool is_unsent = false;      // the server cannot have got the request
 };
 template <class T>
 using Answered = boost::system::result<T, Trouble>;
@@ -62,7 +65,9 @@ class Cluster {
   Cluster(EventLoop& loop, ClusterSettings settings, std::ostream& err)
       : loop_{loop}, settings_{std::move(settings)}, err_{err} {}
 
-  // Asks the endpoint that answered last, then the others in turn.
+  // Asks the endpoint that answered last, then the others in turn. A call that is not idempotent
+  // goes to the next endpoint only if it has not left for this one. With Tries::one the trouble is
+  // that of the last endpoint alone.
   Answered<Answer> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
 
   [[nodiscard]] const std::vector<std::string>& endpoints() const { return settings_.endpoints; }

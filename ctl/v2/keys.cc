@@ -1,5 +1,7 @@
 #include "ctl/v2/keys.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "ctl/v2/json_body.h"
@@ -24,6 +26,16 @@ std::string refusal(const Answer& answer) {
   return fmt::format("{}: {} ({}) [{}]", code, message, cause, index);
 }
 
+// True for `set` without a condition, `update` and `updatedir`. The second time, POST would make
+// another key, and the other requests would fail because the first one has succeeded.
+bool is_idempotent(const KeyCall& call) {
+  if (call.method != "PUT") return false;
+  const auto updates = [](const auto& field) {
+    return field.first == "prevExist" && field.second == "true";
+  };
+  return call.query.empty() || std::ranges::any_of(call.query, updates);
+}
+
 Call to_call(const KeyCall& call) {
   const std::string key = call.key.empty() || call.key[0] == '/' ? call.key : '/' + call.key;
   Call out{.method = call.method,
@@ -31,7 +43,8 @@ Call to_call(const KeyCall& call) {
            .query = encode_form(call.query),
            .body = std::nullopt,
            .content_type = {},
-           .is_wait = call.is_wait};
+           .is_wait = call.is_wait,
+           .is_idempotent = is_idempotent(call)};
   if (call.form) {
     out.body = encode_form(*call.form);
     out.content_type = "application/x-www-form-urlencoded";

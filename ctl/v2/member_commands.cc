@@ -4,7 +4,8 @@
 #include <fmt/format.h>
 
 #include "common/comma_list.h"
-#include "common/go_text.h"
+#include "ctl/shell/quoting.h"
+#include "ctl/shell/typed_values.h"
 #include "ctl/v2/commands.h"
 #include "ctl/v2/members.h"
 #include "ctl/v2/session.h"
@@ -61,6 +62,9 @@ Outcome<> run_member_add(const Request& request) {
   if (words.size() != 2) {
     return plain_failure(kExitError, "Provide a name and a single member peerURL");
   }
+  if (const auto usable = check_member_name(words[0]); !usable) {
+    return plain_failure(kExitError, usable.error().text);
+  }
   const auto session = Session::open(request);
   if (!session) return session.error();
   const auto until = (*session)->until();
@@ -72,7 +76,7 @@ Outcome<> run_member_add(const Request& request) {
   if (!members) return plain_failure(kExitError, members.error().text);
   request.out() << fmt::format(
       "\nETCD_NAME={}\nETCD_INITIAL_CLUSTER={}\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n",
-      go_quoted(words[0]), go_quoted(initial_cluster(*members, *added, words[0])));
+      shell_quoted(words[0]), shell_quoted(initial_cluster(*members, *added, words[0])));
   return {};
 }
 

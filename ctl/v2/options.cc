@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/go_text.h"
+#include "ctl/shell/typed_values.h"
 
 namespace quorate::ctl::v2 {
 namespace {
@@ -94,6 +95,11 @@ Result<Options> parse_options(const Flags& flags, std::vector<std::string> words
     if (!is_value(flag->kind, *word->value)) {
       return usage_error(bad_value(*flag, word->name, *word->value));
     }
+    if (const Status plain = check_not_octal(*word->value);
+        !plain && flag->kind == Flag::Kind::number) {
+      return usage_error(fmt::format("invalid value {} for flag -{}: {}", go_quoted(*word->value),
+                                     word->name, plain.error().message));
+    }
     const auto names = names_of(*flag);
     const std::string& name = names[0];
     const auto form = forms.emplace(name, word->name).first;
@@ -131,6 +137,10 @@ std::vector<std::string> flags_first(const Flags& flags, const std::vector<std::
   }
   front.insert(front.end(), back.begin(), back.end());
   return front;
+}
+
+void Options::replace(const std::string& name, std::string value) {
+  values_[name] = {std::move(value)};
 }
 
 bool Options::is_given(std::string_view name) const {

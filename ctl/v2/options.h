@@ -36,6 +36,7 @@ class Options {
   [[nodiscard]] std::int64_t number(std::string_view name) const;  // 0 if none
   [[nodiscard]] std::chrono::nanoseconds duration(std::string_view name,
                                                   std::chrono::nanoseconds otherwise) const;
+  void replace(const std::string& name, std::string value);
 
   std::vector<std::string> words;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "ctl/shell/paths.h"
 #include "ctl/v2/commands.h"
 #include "ctl/v2/help.h"
 #include "ctl/v2/session.h"
@@ -52,7 +53,7 @@ Outcome<> run_command(const Command& command, const std::string& path, const Opt
   const bool is_group = command.run == nullptr;
   Flags flags = command.flags;
   flags.push_back(kHelp);
-  const auto options = parse_options(flags, is_group ? words : flags_first(flags, words));
+  auto options = parse_options(flags, is_group ? words : flags_first(flags, words));
   if (!options) {
     return usage_failure(invocation.out,
                          is_group ? "Incorrect Usage. " : "Incorrect Usage: ", options.error(),
@@ -63,6 +64,10 @@ Outcome<> run_command(const Command& command, const std::string& path, const Opt
   if (wants_help) {
     invocation.out << command_help(path, command);
     return {};
+  }
+  for (const Flag& flag : flags) {
+    if (!takes_path(flag.names) || !options->is_given(flag.names)) continue;
+    options->replace(flag.names, settle_path(options->text(flag.names), invocation));
   }
   if (!is_group) return command.run({invocation, global, *options, words});
   const std::string& name = options->words[0];

@@ -5,6 +5,7 @@
 
 #include "common/comma_list.h"
 #include "ctl/shell/discovery.h"
+#include "ctl/shell/paths.h"
 #include "ctl/v2/members.h"
 
 namespace quorate::ctl::v2 {
@@ -17,7 +18,8 @@ constexpr const char* kDefaultEndpoints = "http://127.0.0.1:2379,http://127.0.0.
 // The flag's value, else the variable's.
 std::string setting(const Request& request, const char* flag, const char* variable) {
   const std::string given = request.global.text(flag);
-  return given.empty() ? request.invocation.variable(variable) : given;
+  const std::string value = given.empty() ? request.invocation.variable(variable) : given;
+  return takes_path(flag) ? settle_path(value, request.invocation) : value;
 }
 
 std::vector<std::string> endpoints_of(const Request& request) {

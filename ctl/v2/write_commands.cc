@@ -41,6 +41,14 @@ FormFields with_ttl(const Request& request, FormFields form) {
   return form;
 }
 
+// `--with-value "$UNSET"` must not turn into a change without a condition.
+Outcome<> check_condition(const Request& request, const char* value_flag) {
+  if (!request.options.is_given(value_flag) || !request.options.text(value_flag).empty()) return {};
+  return marked_failure(kExitError, std::string{"--"} + value_flag +
+                                        " is empty, and version 2 cannot compare with an empty "
+                                        "value; compare the index, or leave the flag out");
+}
+
 // Conditions that are not set are left out.
 FormFields conditions(const Request& request, const char* value_flag, const char* index_flag) {
   FormFields query;
@@ -71,6 +79,7 @@ Outcome<> put_directory(const Request& request, FormFields query,
 }
 
 Outcome<> run_set(const Request& request) {
+  if (auto sound = check_condition(request, "swap-with-value"); !sound) return sound;
   return put_value(request, conditions(request, "swap-with-value", "swap-with-index"));
 }
 Outcome<> run_mk(const Request& request) {
@@ -94,6 +103,7 @@ Outcome<> run_updatedir(const Request& request) {
 Outcome<> run_rm(const Request& request) {
   const auto key = key_of(request);
   if (!key) return key.error();
+  if (auto sound = check_condition(request, "with-value"); !sound) return sound;
   FormFields query = conditions(request, "with-value", "with-index");
   if (request.options.boolean("dir")) query.emplace_back("dir", "true");
   if (request.options.boolean("recursive")) query.emplace_back("recursive", "true");

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/go_text.h"
+#include "common/typed_path.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/terminal.h"
@@ -109,10 +110,11 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
       return bad_args(fmt::format("empty string is passed to --{} option", name));
     }
   }
+  const std::string home = invocation_.variable("HOME");  // the paths may come from variables
   return dial::TlsSettings{
-      .cert_file = flags_.cert,
-      .key_file = flags_.key,
-      .ca_file = flags_.cacert,
+      .cert_file = meant_path(flags_.cert, home),
+      .key_file = meant_path(flags_.key, home),
+      .ca_file = meant_path(flags_.cacert, home),
       .server_name = flags_.insecure_discovery ? std::string{} : flags_.discovery_srv,
       .skip_verify = flags_.insecure_skip_tls_verify};
 }

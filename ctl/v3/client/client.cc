@@ -34,6 +34,12 @@ bool is_about_token(const Error& error) {
          error.message == "etcdserver: user name is empty";
 }
 
+// A call may fail before any connection had its time: its message is too large, for example.
+bool may_be_unreachable(const Error& error) {
+  return error.code == Code::unavailable || error.code == Code::deadline_exceeded ||
+         error.code == Code::cancelled;
+}
+
 Error interrupted() {
   return {Code::cancelled, "context canceled"};
 }
@@ -131,7 +137,7 @@ Status Client::log_in_once(Deadline deadline) {
   const grpc::Call call = start_login(deadline, [&](Status status) { done = std::move(status); });
   loop_.run_until([&] { return done || is_interrupted(); });
   if (!done) return interrupted();
-  if (!*done) complain();
+  if (!*done && may_be_unreachable(done->error())) complain();
   return *done;
 }
 
@@ -173,7 +179,7 @@ Result<std::string> Client::call_bytes(std::string_view method, const std::strin
   for (int attempt = 1;; ++attempt) {
     auto answer = call_once(method, request, deadline);
     if (answer || attempt == kAttemptsMax || !may_repeat(method, answer.error(), deadline)) {
-      if (!answer) complain();
+      if (!answer && may_be_unreachable(answer.error())) complain();
       return answer;
     }
     pause(attempt);
@@ -213,7 +219,7 @@ Status Client::receive(std::string_view method, const google::protobuf::Message&
     if (!finished) return interrupted();
     if (finished->is_ok()) return {};
     if (has_begun || attempt == kAttemptsMax || !may_repeat(method, finished->status, deadline)) {
-      complain();
+      if (may_be_unreachable(finished->status)) complain();
       return finished->status;
     }
     pause(attempt);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "ctl/shell/progress_line.h"
+#include "ctl/shell/quoting.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/check.h"
 
@@ -59,7 +60,7 @@ Outcome<double> CheckDatascale::memory(Context& context, const Client& client, c
 Outcome<> CheckDatascale::run(Context& context, const std::vector<std::string>&) {
   const auto size = check_.size();
   if (!size) return size.error();
-  const std::string advice = fmt::format("etcdctl del --prefix {}", check_.prefix);
+  const std::string advice = fmt::format("etcdctl del --prefix {}", shell_word(check_.prefix));
   auto clients = begin_check(context, check_, *size, advice);
   if (!clients) return clients.error();
   Client& first = *clients->front();

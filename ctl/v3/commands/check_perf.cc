@@ -6,6 +6,7 @@
 
 #include "common/go_text.h"
 #include "ctl/shell/progress_line.h"
+#include "ctl/shell/quoting.h"
 #include "ctl/v3/commands/check.h"
 
 namespace quorate::ctl::v3 {
@@ -48,7 +49,7 @@ class CheckPerf final : public ClientCommand {
 Outcome<> CheckPerf::run(Context& context, const std::vector<std::string>&) {
   const auto size = check_.size();
   if (!size) return size.error();
-  const std::string advice = fmt::format("'etcdctl del --prefix {}'", check_.prefix);
+  const std::string advice = fmt::format("'etcdctl del --prefix {}'", shell_word(check_.prefix));
   auto clients = begin_check(context, check_, *size, advice);
   if (!clients) return clients.error();
   Client& first = *clients->front();

@@ -5,9 +5,10 @@
 #include <fmt/ranges.h>
 
 #include "common/comma_list.h"
-#include "common/go_text.h"
 #include "common/url.h"
 #include "ctl/shell/go_number.h"
+#include "ctl/shell/quoting.h"
+#include "ctl/shell/typed_values.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
@@ -48,6 +49,7 @@ class MemberAdd final : public ClientCommand {
     if (const auto urls = parse_urls(peer_urls_); !urls) {
       return Failure{kExitError, urls.error().message};
     }
+    if (auto usable = check_member_name(args[0]); !usable) return usable;
     pb::MemberAddRequest request;
     for (std::string& url : split_commas(peer_urls_)) request.add_peerurls(std::move(url));
     request.set_islearner(is_learner_);
@@ -67,7 +69,7 @@ class MemberAdd final : public ClientCommand {
     for (const std::string& arg : args) {
       std::string start = arg.substr(0, 4);
       for (char& c : start) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-      if (start == "http") text += ", did you mean --peer-urls=" + arg;
+      if (start == "http") text += ", did you mean --peer-urls=" + shell_word(arg);
     }
     return bad_args(std::move(text));
   }
@@ -82,9 +84,9 @@ class MemberAdd final : public ClientCommand {
         cluster.push_back((is_new ? name : member.name()) + '=' + url);
       }
     }
-    out << "\nETCD_NAME=" << go_quoted(name)
-        << "\nETCD_INITIAL_CLUSTER=" << go_quoted(fmt::format("{}", fmt::join(cluster, ",")))
-        << "\nETCD_INITIAL_ADVERTISE_PEER_URLS=" << go_quoted(peer_urls_)
+    out << "\nETCD_NAME=" << shell_quoted(name)
+        << "\nETCD_INITIAL_CLUSTER=" << shell_quoted(fmt::format("{}", fmt::join(cluster, ",")))
+        << "\nETCD_INITIAL_ADVERTISE_PEER_URLS=" << shell_quoted(peer_urls_)
         << "\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n";
   }
 

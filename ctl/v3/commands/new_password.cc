@@ -10,8 +10,12 @@ Outcome<std::string> new_password(const std::string& user, PasswordSource source
   if (source == PasswordSource::words) {
     const auto line = input.read_line();
     if (line && !line->trouble.empty()) return Failure{kExitBadInput, line->trouble};
-    const std::string text = line ? trimmed(line->text) : "";
-    return text.substr(0, text.find_first_of(" \t"));
+    std::string text = line ? trimmed(line->text) : "";
+    if (text.empty()) return bad_args("empty password: the first line of standard input is empty");
+    if (text.find('\0') != std::string::npos) {
+      return Failure{kExitBadInput, "the password has zero bytes in it; send it in UTF-8"};
+    }
+    return text;
   }
   std::string first =
       input.ask_secret(fmt::format("Password of {}: ", user), invocation.out).value_or("");

@@ -10,8 +10,8 @@ namespace quorate::ctl::v3 {
 
 enum class PasswordSource : bool { words, prompts };
 
-// With prompts: "Password of NAME: ", then once more; an empty one or two that differ are
-// failures. Else the next word of standard input, which may be missing.
+// With prompts: "Password of NAME: ", then once more; two that differ are a failure. Else the next
+// line of standard input. Blanks around the password are dropped, and an empty one is a failure.
 Outcome<std::string> new_password(const std::string& user, PasswordSource source,
                                   Invocation& invocation);
 

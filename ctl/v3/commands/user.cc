@@ -1,5 +1,6 @@
 #include <ostream>
 
+#include "ctl/shell/typed_values.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/new_password.h"
 #include "ctl/v3/context.h"
@@ -9,6 +10,18 @@ namespace {
 
 Failure needs_name(const char* command) {
   return bad_args(std::string{"user "} + command + " command requires user name as its argument");
+}
+
+// `user add root:$UNSET` must not lead to a cluster that nobody can manage.
+Outcome<> check_password(const pb::AuthUserAddRequest& request, std::ostream& err) {
+  warn_of_line_end(request.password(), err);
+  if (!request.password().empty() || request.options().no_password()) return {};
+  if (request.name() == "root") {
+    return bad_args(
+        "empty password: give one, or use --no-password if root logs in by certificate");
+  }
+  err << "Warning: the password is empty; --no-password makes a user that logs in by certificate\n";
+  return {};
 }
 
 class UserAdd final : public ClientCommand {
@@ -23,7 +36,7 @@ class UserAdd final : public ClientCommand {
                          "  quoratectl user add alice --no-password # logs in by certificate only",
              .group = Group::none}} {
     flags().add("interactive", is_interactive_,
-                "ask for the password; if false, the next word of standard input is the password");
+                "ask for the password; if false, the next line of standard input is the password");
     flags().add("new-user-password", password_, "the password");
     flags().add("no-password", has_no_password_, "no password: the user logs in by certificate");
   }
@@ -32,6 +45,7 @@ class UserAdd final : public ClientCommand {
     if (args.size() != 1) return needs_name("add");
     pb::AuthUserAddRequest request;
     if (auto done = name(context, args[0], request); !done) return done;
+    if (auto usable = check_password(request, context.err()); !usable) return usable;
     const auto response = context.ask<pb::AuthUserAddResponse>("/etcdserverpb.Auth/UserAdd",
                                                                request, TimeLimit::none);
     if (!response) return response.error();
@@ -161,7 +175,7 @@ class UserPassword final : public ClientCommand {
                            "  echo secret | quoratectl user passwd alice --interactive=false",
                        .group = Group::none}} {
     flags().add("interactive", is_interactive_,
-                "ask for the password; if false, the next word of standard input is the password");
+                "ask for the password; if false, the next line of standard input is the password");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {

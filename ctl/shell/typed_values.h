@@ -1,0 +1,22 @@
+// Checks of values that both versions of the command line share.
+#pragma once
+
+#include <iosfwd>
+#include <string>
+#include <string_view>
+
+#include "common/result.h"
+#include "ctl/shell/failure.h"
+
+namespace quorate::ctl {
+
+// Fails for a number such as 060, which Go's flags read as 48.
+Status check_not_octal(std::string_view number);
+
+// Fails for a name with which the member could never start.
+Outcome<> check_member_name(const std::string& name);
+
+// Warns of a new password that ends in a line end, as one from a file of Windows does.
+void warn_of_line_end(std::string_view password, std::ostream& err);
+
+}  // namespace quorate::ctl

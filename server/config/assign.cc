@@ -27,8 +27,14 @@ Status take(T* to, const Result<Parsed>& value) {
   return {};
 }
 
-std::vector<std::string> sorted_set(std::string_view list) {
+std::vector<std::string> list_items(std::string_view list) {
   auto pieces = split_commas(list);
+  for (std::string& piece : pieces) piece = std::string{trimmed(piece)};
+  return pieces;
+}
+
+std::vector<std::string> sorted_set(std::string_view list) {
+  auto pieces = list_items(list);
   std::sort(pieces.begin(), pieces.end());
   pieces.erase(std::unique(pieces.begin(), pieces.end()), pieces.end());
   return pieces;
@@ -83,7 +89,7 @@ struct Assign {
     return {};
   }
   Status operator()(const StringList& list) const {
-    *list.to = split_commas(text);
+    *list.to = list_items(text);
     return {};
   }
   Status operator()(const StringSet& set) const {
@@ -158,8 +164,14 @@ bool is_boolean(const Target& target) {
   return std::holds_alternative<bool*>(target) || std::holds_alternative<Gate>(target);
 }
 
+std::string_view without_line_end(std::string_view text) {
+  return text.substr(0, text.find_last_not_of("\r\n") + 1);
+}
+
 Status assign(const Target& target, std::string_view text) {
-  return std::visit(Assign{text}, target);
+  // A text may name a directory that has a line end in its name; review_values() decides.
+  const bool is_text = std::holds_alternative<std::string*>(target);
+  return std::visit(Assign{is_text ? text : without_line_end(text)}, target);
 }
 
 std::string text_of(const Target& target) {

@@ -25,7 +25,7 @@ void check_outputs(const LogConfig& log) {
   if (!log.enable_rotation) return;
   const auto files = std::count_if(outputs.begin(), outputs.end(), is_file);
   if (files > 1 || (outputs.size() == 1 && files == 0)) {
-    refuse("--log-outputs requires a single file path when --log-rotate-config-json is defined");
+    refuse("--log-outputs requires a single file path when --enable-log-rotation is set");
   }
 }
 

@@ -116,6 +116,46 @@ void check_client_listeners(const Config& c, const Log& log) {
   }
 }
 
+// The first setting that turns certificates away, although the server demands none. Empty if there
+// is no such setting. `side` is "client" or "peer".
+std::string idle_rule(const TlsConfig& tls, const std::string& side) {
+  if (tls.client_cert_auth || !tls.trusted_ca_file.empty()) return {};
+  const auto has_name = [](const std::vector<std::string>& names) {
+    return std::ranges::any_of(names, [](const std::string& name) { return !name.empty(); });
+  };
+  if (!tls.crl_file.empty()) return "--" + side + "-crl-file";
+  if (has_name(tls.allowed_hostnames)) return "--" + side + "-cert-allowed-hostname";
+  if (!has_name(tls.allowed_cns)) return {};
+  return side == "peer" ? "--peer-cert-allowed-cn" : "client-transport-security/allowed-cn";
+}
+
+[[noreturn]] void refuse_idle_rule(const std::string& rule, std::string_view authority) {
+  refuse(
+      fmt::format("{0} would keep nobody out, because the server checks no certificates "
+                  "without an authority. Set {1}, or remove {0}",
+                  rule, authority));
+}
+
+// etcd starts with such settings and lets everybody in.
+void enforce_certificate_rules(Config& c, const Log& log) {
+  if (const auto rule = idle_rule(c.client_tls, "client"); !rule.empty()) {
+    refuse_idle_rule(rule, "--trusted-ca-file");
+  }
+  const auto rule = idle_rule(c.peer_tls, "peer");
+  if (rule.empty()) return;
+  if (!c.peer_tls.has_certificate() || !has_tls(c.listen.peer_urls)) {
+    refuse_idle_rule(rule, "--peer-trusted-ca-file");
+  }
+  // These members already trust each other by the system's authorities when they dial. The same
+  // certificates pass on the way in; nobody has asked to compare them with addresses.
+  c.peer_tls.client_cert_auth = true;
+  c.peer_tls.skip_client_san_verification = true;
+  log.warn(
+      "without --peer-trusted-ca-file, members need a certificate from one of the system's "
+      "authorities",
+      {{"setting", rule}});
+}
+
 void check_metrics_listeners(const Config& c) {
   for (const Url& url : c.listen.metrics_urls) {
     if (!url.is_tls() || can_serve_tls(c.client_tls)) continue;
@@ -183,6 +223,7 @@ void check_start(Config& c, const Log& log) {
   check_peer_listeners(c, log);
   check_client_listeners(c, log);
   check_metrics_listeners(c);
+  enforce_certificate_rules(c, log);
   read_retention(c.compaction, log);
   warn_of_large_requests(c.limits, log);
 }

@@ -1,6 +1,7 @@
 #include "server/config/derive.h"
 
 #include <algorithm>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -69,7 +70,23 @@ void default_if_zero(T& value, T instead) {
   if (value == T{}) value = instead;
 }
 
+// As in etcd, a negative time turns its limit off, and 0 streams mean any number of them.
+void lift_limits(Config& c) {
+  ClientLimits& l = c.limits;
+  for (auto* time : {&l.handshake_timeout, &l.header_timeout, &l.body_timeout, &l.answer_timeout,
+                     &l.keepalive_min_time, &l.keepalive_interval, &l.keepalive_timeout,
+                     &c.http.watch_progress_notify_interval, &c.checks.corrupt_check_time}) {
+    *time = std::max(*time, 0ns);
+  }
+  default_if_zero(l.max_concurrent_streams, ClientLimits{}.max_concurrent_streams);
+  // Larger numbers would wrap around where they are used.
+  l.max_txn_ops = std::min<std::uint64_t>(l.max_txn_ops, std::numeric_limits<int>::max());
+  std::uint64_t& years = c.tls_policy.self_signed_cert_validity_years;
+  years = std::min<std::uint64_t>(years, 1000);
+}
+
 void fill_numbers(Config& c) {
+  lift_limits(c);
   default_if_zero(c.storage.quota_backend_bytes, std::int64_t{2} << 30);
   default_if_zero(c.storage.backend_batch_interval, std::chrono::nanoseconds{100ms});
   default_if_zero(c.storage.backend_batch_limit, std::int64_t{10'000});

@@ -18,7 +18,8 @@ namespace quorate::config {
 
 // Sets from the environment what the command line did not, and logs what it used and what it does
 // not know. An empty value counts as none. Throws ConfigError for a bad value and for a variable
-// beside its flag: there is no precedence between the two.
+// beside its flag: there is no precedence between the two. Images and units therefore give their
+// settings as QUORATE_DEFAULT_*, which count only where neither the flag nor its variable is there.
 void apply_environment(FlagSet& flags, const std::vector<std::string>& environment, const Log& log);
 
 }  // namespace quorate::config

@@ -5,8 +5,10 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <sys/stat.h>
+#include <utility>
 
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
@@ -15,6 +17,7 @@
 #include "common/go_text.h"
 #include "common/text_encoding.h"
 #include "server/config/config_error.h"
+#include "server/config/nearest.h"
 #include "server/config/whole_number.h"
 
 namespace quorate::config {
@@ -58,17 +61,21 @@ void refuse_odd_blanks(const std::string& text) {
   }
 }
 
-YAML::Node parse(const std::string& path) {
+std::string read_text(const std::string& path) {
   auto text = decode_text(read(path));
   if (!text) refuse(fmt::format("error reading {}: {}", path, text.error().message));
   // yaml-cpp takes a carriage return alone, of old editors, for part of the text.
   if (text->find('\n') == std::string::npos) std::replace(text->begin(), text->end(), '\r', '\n');
+  return std::move(*text);
+}
+
+YAML::Node parse(const std::string& text) {
   try {
-    YAML::Node root = YAML::Load(*text);
-    if (root.IsScalar()) refuse_odd_blanks(*text);
+    YAML::Node root = YAML::Load(text);
+    if (root.IsScalar()) refuse_odd_blanks(text);
     return root;
   } catch (const YAML::Exception& failure) {
-    refuse_odd_blanks(*text);
+    refuse_odd_blanks(text);
     refuse_yaml(static_cast<std::size_t>(failure.mark.line) + 1, failure.msg);
   }
 }
@@ -207,7 +214,7 @@ void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const Y
   // An empty text is the default, and a word is judged later, by the same check as a flag's.
   if (text->empty() && !std::holds_alternative<std::string*>(flag.target)) return;
   if (const auto* choice = std::get_if<Choice>(&flag.target)) {
-    *choice->to = *text;
+    *choice->to = without_line_end(*text);
     return;
   }
   const Status done = flag.name == kOnlyInFile
@@ -246,35 +253,158 @@ std::string small_letters(std::string text) {
   return text;
 }
 
-// `folder` is the way to the map: "" or "client-transport-security/".
-void apply_map(FlagSet& flags, const Places& places, const std::string& folder,
-               const YAML::Node& map, std::vector<std::string>& unknown) {
-  for (const auto& [key, value] : entries_of(map)) {
-    if (value.IsNull() || key == "<<") continue;
-    const std::string path = folder + small_letters(key);
-    if (const auto place = places.find(path); place != places.end()) {
-      apply_one(flags, *place->second.flag, place->second.key, value);
-      continue;
-    }
-    const auto inside = places.lower_bound(path + '/');
-    if (inside == places.end() || !inside->first.starts_with(path + '/')) {
-      unknown.push_back(folder + key);
-      continue;
-    }
-    if (!value.IsMap()) refuse_no_map(value, "Go struct field configYAML.Config." + path);
-    apply_map(flags, places, path + '/', value, unknown);
+// The place of the setting that `key` in the map `folder` was meant for. Empty if none is near.
+std::string nearest_place(const Places& places, const std::string& folder, std::string key) {
+  if (small_letters(key).starts_with("etcd_")) key.erase(0, 5);
+  const std::string side = folder.substr(0, folder.find('-'));  // "client" or "peer"
+  Nearest nearest;
+  for (const auto& [path, place] : places) nearest.offer(folder + key, path, path);
+  for (const std::string& typed : {side + key, key}) {
+    for (const auto& [path, place] : places) nearest.offer(typed, place.flag->name, path);
   }
+  for (const auto& [path, place] : places) {
+    nearest.offer(key, path.substr(path.rfind('/') + 1), path);
+  }
+  return nearest.answer();
 }
+
+class FileReader {
+ public:
+  FileReader(FlagSet& flags, const std::string& text) : flags_{flags}, places_{places_of(flags)} {
+    std::istringstream lines{text};
+    for (std::string line; std::getline(lines, line);) lines_.push_back(std::move(line));
+  }
+
+  // `folder` is the way to the map: "" or "client-transport-security/".
+  void apply_map(const std::string& folder, const YAML::Node& map) {
+    check_keys(folder, map);
+    for (const auto& [key, value] : entries_of(map)) {
+      if (key == "<<") continue;
+      const std::string path = folder + small_letters(key);
+      const auto inside = places_.lower_bound(path + '/');
+      if (const auto place = places_.find(path); place != places_.end()) {
+        if (!value.IsNull()) apply_value(place->second, value);
+      } else if (inside == places_.end() || !inside->first.starts_with(path + '/')) {
+        ignore_unknown(folder, key, value);
+      } else if (value.IsMap()) {
+        apply_map(path + '/', value);
+      } else if (!value.IsNull()) {
+        refuse_no_map(value, "Go struct field configYAML.Config." + path);
+      }
+    }
+  }
+
+  // Only the first document of a file counts, as in etcd.
+  void look_for_further_documents() {
+    bool has_begun = false;
+    bool has_ended = false;
+    for (const std::string& line : lines_) {
+      const std::string_view text = trimmed(line);
+      if (text.empty() || text.starts_with('#') || text.starts_with('%')) continue;
+      if (line.starts_with("---") || line.starts_with("...")) {
+        has_ended = std::exchange(has_begun, true);
+      } else if (has_ended) {
+        ignored.push_back({std::string{text.substr(0, text.find(':'))},
+                           "It stands behind a line --- or ..., which ends the settings."});
+      } else {
+        has_begun = true;
+      }
+    }
+  }
+
+  std::vector<IgnoredKey> ignored;
+
+ private:
+  void check_keys(const std::string& folder, const YAML::Node& map) {
+    std::set<std::string> seen;
+    for (const auto& entry : map) {
+      if (!entry.first.IsScalar()) continue;
+      const std::string& key = entry.first.Scalar();
+      if (entry.second.IsNull()) check_colon(entry.first);
+      if (key != "<<" && !seen.insert(small_letters(key)).second) {
+        ignored.push_back({folder + key, "It is there twice, and only one counts. Remove one."});
+      }
+    }
+  }
+
+  // yaml-cpp takes a last line such as "data-dir:mine" for a key without a value.
+  void check_colon(const YAML::Node& key) const {
+    const auto line = static_cast<std::size_t>(key.Mark().line);
+    if (key.Tag() == "!" || line >= lines_.size()) return;
+    const bool has_colon = lines_[line].find(':') != std::string::npos;
+    if (has_colon && key.Scalar().find_first_of(":=") == std::string::npos) return;
+    refuse_yaml(line + 1,
+                "could not find expected ':'; write a setting as \"key: value\", with a "
+                "blank behind the colon");
+  }
+
+  // YAML joins an indented line to the value above it.
+  void check_joined_lines(const YAML::Node& value) const {
+    if (!value.IsScalar() || value.Tag() == "!") return;
+    for (const auto& [path, place] : places_) {
+      const std::string key = path.substr(path.rfind('/') + 1);
+      if (value.Scalar().find(' ' + key + ':') == std::string::npos) continue;
+      refuse_yaml(static_cast<std::size_t>(value.Mark().line) + 1,
+                  fmt::format("the setting {0} has become part of this value; write it as "
+                              "\"{0}: value\", indented like the other keys",
+                              key));
+    }
+  }
+
+  void apply_value(const Place& place, const YAML::Node& value) {
+    check_joined_lines(value);
+    // "20" for 20 seconds would be 20 nanoseconds. The default does less harm.
+    if (!lacks_unit(*place.flag, value)) return apply_one(flags_, *place.flag, place.key, value);
+    const auto reason =
+        fmt::format("A number counts nanoseconds. Write the unit, as in {}s.", value.Scalar());
+    if (place.key == "backup-interval") refuse("invalid value for backup-interval: " + reason);
+    ignored.push_back({place.key, reason});
+  }
+
+  static bool lacks_unit(const Flag& flag, const YAML::Node& value) {
+    constexpr std::int64_t kMillisecond = 1'000'000;
+    if (!std::holds_alternative<std::chrono::nanoseconds*>(flag.target)) return false;
+    if (!value.IsScalar()) return false;
+    const auto count = parse_go_int(without_exponent(value.Scalar()));
+    return count && *count > 0 && *count < kMillisecond;
+  }
+
+  void ignore_unknown(const std::string& folder, const std::string& key, const YAML::Node& value) {
+    if (!value.IsMap() || value.size() == 0) return ignore_unknown(folder, key);
+    for (const auto& [inner, unused] : entries_of(value)) ignore_unknown(folder + key + '/', inner);
+  }
+
+  void ignore_unknown(const std::string& folder, const std::string& key) {
+    const auto named = flags_.names().find(small_letters(key));
+    const bool is_flag = named != flags_.names().end();
+    const std::string place = nearest_place(places_, folder, key);
+    std::string reason = "No setting has this name.";
+    if (is_flag && named->second->file_key == kNotInFile) {
+      reason = "It cannot be set in a file.";
+    } else if (is_flag && !place.empty()) {
+      const bool is_at_top = place.find('/') == std::string::npos;
+      reason = "Its place is " + place + (is_at_top ? ", outside all maps." : ".");
+    } else if (!place.empty()) {
+      reason += " Did you mean " + place + '?';
+    }
+    ignored.push_back({folder + key, std::move(reason)});
+  }
+
+  FlagSet& flags_;
+  const Places places_;
+  std::vector<std::string> lines_;
+};
 
 }  // namespace
 
-std::vector<std::string> apply_file(FlagSet& flags, const std::string& path) {
-  const YAML::Node root = parse(path);
-  if (root.IsNull()) return {};
-  if (!root.IsMap()) refuse_no_map(root, "Go value of type embed.configYAML");
-  std::vector<std::string> unknown;
-  apply_map(flags, places_of(flags), "", root, unknown);
-  return unknown;
+std::vector<IgnoredKey> apply_file(FlagSet& flags, const std::string& path) {
+  const std::string text = read_text(path);
+  const YAML::Node root = parse(text);
+  if (!root.IsNull() && !root.IsMap()) refuse_no_map(root, "Go value of type embed.configYAML");
+  FileReader reader{flags, text};
+  if (root.IsMap()) reader.apply_map("", root);
+  reader.look_for_further_documents();
+  return std::move(reader.ignored);
 }
 
 }  // namespace quorate::config

@@ -8,10 +8,16 @@
 
 namespace quorate::config {
 
+// A part of the file that has no effect.
+struct IgnoredKey {
+  std::string key;  // "map/key"
+  std::string reason;
+};
+
 // Sets what the file says. Keys are flag names in any letter case; some lie in maps
 // (client-transport-security, ..). Durations are numbers of nanoseconds or texts ("10s"). Nulls are
-// passed over. Returns the keys that are no setting at their place, as "map/key".
+// passed over.
 // Throws ConfigError: the file cannot be read, is no YAML, or has a value of the wrong kind.
-[[nodiscard]] std::vector<std::string> apply_file(FlagSet& flags, const std::string& path);
+[[nodiscard]] std::vector<IgnoredKey> apply_file(FlagSet& flags, const std::string& path);
 
 }  // namespace quorate::config

@@ -85,6 +85,9 @@ inline constexpr std::string_view kOnlyInFile = "";
 // Reads `text` into the target. The error says only what is wrong: "parse error".
 Status assign(const Target& target, std::string_view text);
 
+// Files of Windows leave a carriage return behind each value, and YAML's blocks a line feed.
+[[nodiscard]] std::string_view without_line_end(std::string_view text);
+
 // The present value, in the form assign() takes.
 [[nodiscard]] std::string text_of(const Target& target);
 

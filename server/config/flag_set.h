@@ -30,6 +30,11 @@ class FlagSet {
   // True for the spelling used: --experimental-x does not set --x.
   [[nodiscard]] bool is_set(std::string_view name) const { return given_.contains(name); }
 
+  // The names that were given, each with its last text.
+  [[nodiscard]] const std::map<std::string, std::string, std::less<>>& given() const {
+    return given_;
+  }
+
   // Throws ConfigError when two spellings of one setting were given.
   void check_spellings() const;
 

@@ -2,9 +2,14 @@
 
 #include <thread>
 
+#include <fmt/format.h>
+
+#include "common/go_text.h"
 #include "common/log_sink.h"
+#include "common/typed_path.h"
 #include "server/config/check.h"
 #include "server/config/derive.h"
+#include "server/config/doubts.h"
 #include "server/config/environment.h"
 #include "server/config/file.h"
 #include "server/config/flag_set.h"
@@ -44,9 +49,10 @@ Config defaults() {
   return config;
 }
 
-// From here on the log is the one that was asked for.
-void switch_log(Loaded& to, const FlagSet& flags) {
+// From here on the log is the one that was asked for. Returns the doubts that it has warned of.
+std::vector<Doubt> switch_log(Loaded& to, const FlagSet& flags, const Surroundings& around) {
   flags.check_spellings();
+  auto doubts = review_values(flags, to.config, value_of(around.environment, "HOME"));
   check_logging(to.config.log);
   open_log(to, to.config.log);
   if (to.config.log.enable_rotation && to.config.log.rotation.is_compressed) {
@@ -54,16 +60,19 @@ void switch_log(Loaded& to, const FlagSet& flags) {
   }
   warn_of_old_flags(flags, to.log);
   warn_of_no_effect(flags, to.config, to.log);
+  for (const Doubt& doubt : doubts) {
+    to.log.warn("a setting may not mean what was intended",
+                {{"setting", doubt.setting}, {"value", doubt.value}, {"reason", doubt.reason}});
+  }
+  return doubts;
 }
 
-void warn_of_unknown_key(const std::string& key, const FlagSet& flags, const Log& log) {
-  const auto named = flags.names().find(key);
-  std::string reason = "No setting has this name.";
-  if (named != flags.names().end()) {
-    const std::string& place = named->second->file_key;
-    reason = place == kNotInFile ? "It cannot be set in a file." : "Its place is " + place + ".";
+void refuse_grave(const std::vector<Doubt>& doubts) {
+  for (const Doubt& doubt : doubts) {
+    if (!doubt.is_grave) continue;
+    refuse(fmt::format("invalid value {} for --{}: {}", go_quoted(doubt.value), doubt.setting,
+                       doubt.reason));
   }
-  log.warn("ignored a key of the configuration file", {{"key", key}, {"reason", reason}});
 }
 
 // The flags and variables that a configuration file makes void.
@@ -78,20 +87,23 @@ std::vector<std::string> given_beside_file(const FlagSet& flags, const Surroundi
   return given;
 }
 
-void read_file(Loaded& to, const std::string& path) {
+std::vector<Doubt> read_file(Loaded& to, const std::string& path, const Surroundings& around) {
   to.config = defaults();  // whatever the flags were
   FlagSet values{to.config};
-  const auto unknown = apply_file(values, path);
+  const auto ignored = apply_file(values, path);
   drop_defaults(to.config, values, Source::file);
-  switch_log(to, values);
-  for (const std::string& key : unknown) warn_of_unknown_key(key, values, to.log);
+  auto doubts = switch_log(to, values, around);
+  for (const auto& [key, reason] : ignored) {
+    to.log.warn("ignored a key of the configuration file", {{"key", key}, {"reason", reason}});
+  }
   to.log.info(
       "loaded server configuration, other configuration command line flags and environment "
       "variables will be ignored if provided",
       {{"path", path}});
+  return doubts;
 }
 
-void read_values(Loaded& to, const Surroundings& around) {
+std::vector<Doubt> read_values(Loaded& to, const Surroundings& around) {
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
   FlagSet flags{to.config, program};
   flags.parse(std::span{around.args}.subspan(around.args.empty() ? 0 : 1));
@@ -99,16 +111,17 @@ void read_values(Loaded& to, const Surroundings& around) {
 
   std::string file = flags.config_file();
   if (file.empty()) file = value_of(around.environment, variable_name("config-file"));
+  file = meant_path(file, value_of(around.environment, "HOME"));
   if (!file.empty()) {
-    read_file(to, file);
+    auto doubts = read_file(to, file, around);
     if (const auto given = given_beside_file(flags, around); !given.empty()) {
       to.log.warn("settings beside the configuration file have no effect", {{"settings", given}});
     }
-    return;
+    return doubts;
   }
   apply_environment(flags, around.environment, to.log);
   drop_defaults(to.config, flags, Source::command_line);
-  switch_log(to, flags);
+  return switch_log(to, flags, around);
 }
 
 void check_file_descriptors(std::uint64_t limit, const Log& log) {
@@ -160,8 +173,9 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   Loaded to{defaults(), std::make_shared<OutputSink>(clock), {}};
   open_log(to, LogConfig{});  // standard error, until the configuration is read
   const auto say_running = [&] { to.log.info("Running: ", {{"args", around.args}}); };
+  std::vector<Doubt> doubts;
   try {
-    read_values(to, around);
+    doubts = read_values(to, around);
     check(to.config, to.log);
   } catch (ConfigError& error) {
     if (!error.is_reported()) {
@@ -177,6 +191,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   const DataState data = around.has_data(to.config.member) ? DataState::present : DataState::none;
   say_what_begins(to.config, data, to.log);
   try {
+    if (data == DataState::none) refuse_grave(doubts);
     check_against_machine(to.config, data, around, to.log);
   } catch (ConfigError& error) {
     to.log.fatal("discovery failed", {{"error", error.what()}});

@@ -71,20 +71,6 @@ void warn_of_incomplete(const FlagSet& flags, const Config& c, const Log& log) {
   const auto needs = [&](std::string_view setting, bool is_lacking, std::string_view other) {
     if (is_lacking) say_no_effect(setting, "It needs " + std::string{other} + ".", log);
   };
-  const auto checks_nobody = [](const TlsConfig& tls) {
-    return !tls.client_cert_auth && tls.trusted_ca_file.empty();
-  };
-  if (const TlsConfig& tls = c.client_tls; checks_nobody(tls)) {
-    needs("client-crl-file", !tls.crl_file.empty(), "--trusted-ca-file");
-    needs("client-cert-allowed-hostname", !tls.allowed_hostnames.empty(), "--trusted-ca-file");
-    needs("client-transport-security/allowed-cn", !tls.allowed_cns.empty(), "trusted-ca-file");
-  }
-  if (const TlsConfig& tls = c.peer_tls; checks_nobody(tls)) {
-    const char* const authority = "--peer-trusted-ca-file";
-    needs("peer-crl-file", !tls.crl_file.empty(), authority);
-    needs("peer-cert-allowed-cn", !tls.allowed_cns.empty(), authority);
-    needs("peer-cert-allowed-hostname", !tls.allowed_hostnames.empty(), authority);
-  }
   needs("trusted-ca-file",
         !c.client_tls.trusted_ca_file.empty() &&
             std::ranges::none_of(c.listen.client_side_urls(), &Url::is_tls),

@@ -69,6 +69,7 @@ client-transport-security:
   allowed-hostname: [h1, h2]
 peer-transport-security:
   auto-tls: true
+  client-cert-auth: true
   allowed-cn: [member]
   skip-client-san-verification: true
 socket-options:
@@ -166,7 +167,10 @@ TEST_CASE("keys that are unknown or in the wrong place get a warning") {
 }
 
 TEST_CASE("revocation lists can be named in a file") {
-  const Config c = from_file("client-crl-file: y\npeer-crl-file: z\n");
+  const Config c = from_file(
+      "client-crl-file: y\npeer-crl-file: z\n"
+      "client-transport-security: {client-cert-auth: true}\n"
+      "peer-transport-security: {client-cert-auth: true}\n");
   CHECK(c.client_tls.crl_file == "y");
   CHECK(c.peer_tls.crl_file == "z");
 }

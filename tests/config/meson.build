@@ -3,6 +3,7 @@ test(
   executable(
     'config_test',
     '../common/child_process.cc',
+    'doubts_test.cc',
     'effects_test.cc',
     'environment_test.cc',
     'etcd_test.cc',
@@ -19,4 +20,16 @@ test(
     cpp_args : '-DPROJECT_ROOT="@0@"'.format(meson.project_source_root()),
     dependencies : [test_dep, config_dep],
   ),
+)
+test(
+  'named_flags',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('named_flags_test.py'), quorate, quoratectl],
+  timeout : 120,
+)
+test(
+  'typed_input',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('typed_input_test.py'), '--server', quorate, '--ctl', quoratectl],
+  timeout : 180,
 )

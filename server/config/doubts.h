@@ -1,0 +1,25 @@
+// Values that can be read, but not in the way their writer meant them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "server/config/flag_set.h"
+
+namespace quorate::config {
+
+struct Doubt {
+  std::string setting;
+  std::string value;
+  std::string reason;  // says what to do
+  // A new member refuses to start. A member with data only warns: it has run with this value.
+  bool is_grave = false;
+};
+
+// Mends the values whose meaning is certain (line ends of Windows, "~/"), and returns the doubts
+// about the others. `flags` must point into `config`.
+[[nodiscard]] std::vector<Doubt> review_values(const FlagSet& flags, Config& config,
+                                               std::string_view home);
+
+}  // namespace quorate::config

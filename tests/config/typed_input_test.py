@@ -1,0 +1,212 @@
+#!/usr/bin/python3 -B
+"""Passwords, paths, names and certificates, as scripts and editors hand them to both programs.
+
+    typed_input_test.py --ctl PROGRAM --server PROGRAM
+"""
+
+import http.server
+import os
+import pathlib
+import socket
+import subprocess
+import sys
+import threading
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
+from member import PATIENCE, free_port  # noqa: E402
+from member_case import MemberCase, main  # noqa: E402
+
+NEW_KEY = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
+
+
+class CtlCase(MemberCase):
+    def ctl(self, url, *words, stdin=""):
+        return subprocess.run([CTL, *words[:1 if words[0] == "--v2" else 0], f"--endpoints={url}",
+                               *(word for word in words if word != "--v2")],
+                              input=stdin, capture_output=True, text=True, timeout=PATIENCE,
+                              cwd=self.directory, env={**os.environ, "HOME": self.path("home")},
+                              check=False)
+
+    def succeeds(self, *arguments, **more):
+        done = self.ctl(*arguments, **more)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done
+
+    def fails(self, text, *arguments, **more):
+        done = self.ctl(*arguments, **more)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(text, done.stderr)
+        return done
+
+
+class CommandLine(CtlCase):
+    def test_a_password_from_a_pipe_is_its_whole_line_and_never_empty(self):
+        url = self.single("--bcrypt-cost=4").url
+        self.fails("empty password", url, "user", "add", "root:")
+        self.succeeds(url, "user", "add", "root", "--interactive=false", stdin="two words\r\n")
+        self.succeeds(url, "user", "grant-role", "root", "root")
+        self.succeeds(url, "auth", "enable")
+        root = "--user=root:two words"
+        for stdin in ("", "\n", " \r\n"):
+            self.fails("empty password", url, root, "user", "passwd", "root",
+                       "--interactive=false", stdin=stdin)
+        self.succeeds(url, root, "user", "list")
+
+    def test_a_value_that_is_too_large_is_not_blamed_on_the_network(self):
+        done = self.fails("larger than max", self.single().url, "put", "k", stdin="x" * 2_200_000)
+        self.assertNotIn("cannot reach", done.stderr)
+
+    def test_a_shell_reads_the_settings_of_member_add_as_they_were_given(self):
+        url = self.single("--strict-reconfig-check=false").url
+        name = 'a$(touch run)`touch run`$HOME"\\!'
+        peer = f"http://127.0.0.1:{free_port()}"
+        self.fails("no comma", url, "member", "add", "a,b", f"--peer-urls={peer}")
+        added = self.succeeds(url, "member", "add", name, "--learner", f"--peer-urls={peer}")
+        script = added.stdout.partition("\n\n")[2]
+        script += 'printf "%s\\n" "$ETCD_NAME" "$ETCD_INITIAL_CLUSTER"'
+        seen = subprocess.check_output(["sh", "-c", script], text=True, cwd=self.directory)
+        self.assertEqual(seen.splitlines()[0], name)
+        self.assertIn(f"{name}={peer}", seen.splitlines()[1])
+        self.assertFalse(os.path.exists(self.path("run")))
+
+    def test_paths_lose_their_line_end_and_begin_at_home(self):
+        url = self.single().url
+        os.mkdir(self.path("home"))
+        self.succeeds(url, "snapshot", "save", "copy.db\r")
+        self.succeeds(url, "snapshot", "restore", "copy.db", "--data-dir=~/new")
+        self.assertTrue(os.path.isdir(self.path("home", "new", "member")))
+        self.fails("needs a path", url, "snapshot", "restore", "copy.db", "--data-dir", "--name=a")
+
+    def test_a_number_is_not_read_as_octal_and_a_condition_is_not_dropped(self):
+        url = self.single().url
+        self.fails("write 10", url, "get", "k", "--rev=010")
+        self.fails("write 60", url, "--v2", "set", "--ttl", "060", "k", "v")
+        self.succeeds(url, "--v2", "set", "k", "v")
+        self.fails("is empty", url, "--v2", "set", "--swap-with-value", "", "k", "other")
+        self.fails("is empty", url, "--v2", "rm", "--with-value", "", "k")
+        self.assertEqual(self.succeeds(url, "--v2", "get", "k").stdout, "v\n")
+
+
+class Repeating(CtlCase):
+    def endpoint(self, status):
+        """A server that reads each request, and answers with `status` or, for None, hangs up."""
+        requests = []
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def serve(self):
+                self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                requests.append(self.command)
+                if status is not None:
+                    self.send_response(status)
+                    self.end_headers()
+                    self.wfile.write(b'{"action":"set","node":{"key":"/k","value":"v"}}')
+
+            do_GET = do_PUT = do_POST = do_DELETE = serve
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}", requests
+
+    def test_a_request_that_may_have_been_carried_out_is_not_repeated(self):
+        good, requests = self.endpoint(200)
+        for status in (None, 500):
+            urls = f"{self.endpoint(status)[0]},{good}"
+            for words in ("mk --in-order k v", "set --swap-with-value old k v", "setdir k",
+                          "member add m http://127.0.0.1:1", "auth enable"):
+                self.fails("may have been carried out", urls, "--v2", "--no-sync", *words.split())
+        self.assertEqual(requests, [])
+
+    def test_an_idempotent_request_is_repeated(self):
+        good, requests = self.endpoint(200)
+        urls = f"{self.endpoint(None)[0]},{good}"
+        for words in ("get k", "set k v", "update k v"):
+            self.succeeds(urls, "--v2", "--no-sync", *words.split())
+        self.assertEqual(requests, ["GET", "PUT", "PUT"])
+
+    def test_an_unsent_request_goes_to_the_next_endpoint(self):
+        good, requests = self.endpoint(200)
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        urls = f"http://127.0.0.1:{closed.getsockname()[1]},{good}"
+        for words in ("mk --in-order k v", "mk k v"):
+            self.succeeds(urls, "--v2", "--no-sync", *words.split())
+        self.assertEqual(requests, ["POST", "PUT"])
+
+
+class Certificates(CtlCase):
+    def openssl(self, words):
+        subprocess.run(["openssl", *words.split()], check=True, capture_output=True,
+                       cwd=self.directory)
+
+    def read(self, name):
+        return pathlib.Path(self.path(name)).read_text(encoding="ascii")
+
+    def write(self, name, text, encoding="ascii"):
+        pathlib.Path(self.path(name)).write_text(text, encoding=encoding)
+        return self.path(name)
+
+    def setUp(self):
+        """Each of the three certificates is its own authority."""
+        super().setUp()
+        for name in "abc":
+            self.openssl(f"{NEW_KEY} -subj /CN={name} -addext subjectAltName=IP:127.0.0.1 "
+                         f"-keyout {name}.key -out {name}.crt")
+
+    def secure(self, *flags):
+        member = self.member("m", f"--cert-file={self.path('a.crt')}",
+                             f"--key-file={self.path('a.key')}", *flags)
+        member.forms([member])
+        member.url = member.url.replace("http:", "https:")
+        return member
+
+    def put_as(self, member, name, *flags):
+        return self.ctl(member.url, "--cacert=a.crt", f"--cert={name}.crt", f"--key={name}.key",
+                        f"--command-timeout={PATIENCE}s", *flags, "put", "k", "v")
+
+    def revocation_of(self, name):
+        self.write("index", "")
+        self.write("ca.cnf", "[ca]\ndefault_ca=own\n[own]\ndatabase=index\ndefault_md=sha256\n")
+        authority = f"ca -config ca.cnf -cert {name}.crt -keyfile {name}.key"
+        self.openssl(f"{authority} -revoke {name}.crt")
+        self.openssl(f"{authority} -gencrl -crldays 2 -out list")
+        return self.read("list")
+
+    def test_every_block_of_a_file_counts_however_it_was_saved(self):
+        indented = "".join(f"  {line}\r\n" for line in self.read("b.crt").splitlines())
+        bundle = indented + self.read("a.crt").rstrip() + self.read("c.crt")
+        member = self.secure("--trusted-ca-file=" + self.write("all.crt", bundle),
+                             "--key-file=" + self.write("wide.key", self.read("a.key"), "utf-16"))
+        member.spawn()
+        member.await_line("ready to serve")
+        for name in "bc":
+            self.assertEqual(self.put_as(member, name).stdout, "OK\n")
+
+    def test_every_revocation_list_of_a_file_counts(self):
+        bundle = "".join(self.read(f"{name}.crt") for name in "abc")
+        lists = self.revocation_of("b") + self.revocation_of("c")
+        member = self.secure("--trusted-ca-file=" + self.write("all.crt", bundle),
+                             "--client-crl-file=" + self.write("all.crl", lists))
+        member.spawn()
+        member.await_line("ready to serve")
+        self.assertEqual(self.put_as(member, "a").stdout, "OK\n")
+        for name in "bc":
+            self.assertNotEqual(self.put_as(member, name, "--command-timeout=500ms").returncode, 0)
+            member.await_line(f'"common-name":"{name}"')
+
+    def test_a_key_of_another_algorithm_is_refused_at_once(self):
+        self.openssl("genpkey -algorithm ed25519 -out other.key")
+        member = self.secure(f"--key-file={self.path('other.key')}")
+        self.assertIn("other.key", self.refusal(member))
+        self.fails("is not the key of", member.url, "--cert=a.crt", "--key=other.key", "get", "k")
+
+
+if __name__ == "__main__":
+    at = sys.argv.index("--ctl")
+    CTL = os.path.abspath(sys.argv[at + 1])
+    del sys.argv[at:at + 2]
+    main()

@@ -71,7 +71,7 @@ TEST_CASE("a wrong key names the nearest right one") {
       {peer + ": {crl-file: c}", "mean peer-crl-file?"},
       {peer + ": {peer-key-file: c}", "place is " + peer + "/key-file."},
       {peer + ": {data-dir: d}", "place is data-dir, outside all maps."},
-      {"peer-transport-securty: {auto-tls: true}", "mean " + peer + "/auto-tls?"},
+      {"peer-transport-securty: {auto-tls: true}", "place is " + peer + "/auto-tls."},
       {"colour: blue", "No setting has this name.\""},
   };
   for (const auto& each : cases) {

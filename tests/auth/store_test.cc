@@ -304,3 +304,42 @@ TEST_CASE("restoring replaces everything, or nothing when a row is damaged") {
   CHECK(other.store.revision() == AuthRevision{1});
   REQUIRE(other.store.take_changes().size() == 1);
 }
+
+TEST_CASE("a row that changed many times is stored once") {
+  StoreWorld world;
+  REQUIRE(world.add_user("u").has_value());
+  for (const char* role : {"a", "b", "c"}) {
+    REQUIRE(world.add_role(role).has_value());
+    REQUIRE(world.grant_role("u", role).has_value());
+  }
+  (void)world.store.take_changes();
+  for (const char* key : {"x", "y", "z"}) REQUIRE(world.grant("a", kRead, key).has_value());
+  REQUIRE(delete_role(world, "b").has_value());
+  REQUIRE(delete_role(world, "c").has_value());
+  std::vector<std::string> keys;
+  for (const auto& change : world.store.take_changes()) keys.push_back(change.key);
+  CHECK(keys == std::vector<std::string>{"u", "a", "b", "c", "authRevision"});
+}
+
+TEST_CASE("a change of a role reaches its users, also those of a restored store") {
+  StoreWorld source;
+  source.set_up({{"u", {{kRead, "a", ""}}}, {"v", {{kRead, "b", ""}}}});
+  const auto changes = source.store.take_changes();
+  std::vector<Store::Row> rows;
+  for (const auto& change : changes) rows.push_back({change.area, change.key, *change.value});
+  StoreWorld world;
+  REQUIRE(world.store.restore(rows).has_value());
+  const auto may_read = [&](const char* user, const char* key) {
+    return world.authorizer.range(world.as(user), key, {}).has_value();
+  };
+  CHECK(may_read("u", "a"));
+  REQUIRE(revoke(world, "u", "a").has_value());
+  CHECK_FALSE(may_read("u", "a"));
+  CHECK(may_read("v", "b"));
+  REQUIRE(world.grant_role("u", "v").has_value());
+  CHECK(may_read("u", "b"));
+  REQUIRE(delete_user(world, "v").has_value());
+  REQUIRE(delete_role(world, "v").has_value());
+  CHECK_FALSE(may_read("u", "b"));
+  CHECK_FALSE(world.store.find_user("u")->has_role("v"));
+}

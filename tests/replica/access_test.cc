@@ -2,6 +2,8 @@
 // name, and what a restart finds.
 #include "server/replica/access.h"
 
+#include <algorithm>
+
 #include <doctest/doctest.h>
 
 #include "server/auth/errors.h"
@@ -196,4 +198,26 @@ TEST_CASE("a damaged user in the table is an error") {
   damaged.areas = {{Area::auth_users, "u", "no user"}};
   CHECK_FALSE(member.replica->adopt(damaged).has_value());
   CHECK(member.put(member.as("u"), "mine") == "ok");
+}
+
+TEST_CASE("many grants to one role reach the table as one row") {
+  Guarded member;
+  for (int n = 0; n < 10; ++n) {
+    pb::AuthRoleGrantPermissionRequest grant;
+    grant.set_name("u");
+    grant.mutable_perm()->set_permtype(authpb::Permission::WRITE);
+    grant.mutable_perm()->set_key("key" + std::to_string(n));
+    (void)member.propose(member.as("root"), grant);
+  }
+  for (member.flush(); !member.log.waiting.empty(); member.flush()) member.log.sync_one();
+  member.replica->when_written([] {});
+  std::ptrdiff_t rows = 0;
+  for (const auto& write : member.table.writes) {
+    rows += std::ranges::count(write.batch.changes, Area::auth_roles, &AreaChange::area);
+  }
+  CHECK(rows == 1);
+  member.run();
+  member.restart();
+  member.run();
+  CHECK(member.put(member.as("u"), "key9") == "ok");
 }

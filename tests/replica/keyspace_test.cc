@@ -3,6 +3,7 @@
 
 #include "server/keyspace/event_json.h"
 #include "server/replica/cluster_keys.h"
+#include "server/replica/errors.h"
 #include "tests/replica/hand_member.h"
 
 using namespace quorate;
@@ -174,4 +175,27 @@ TEST_CASE("whoever joins, changes or leaves is seen in the keyspace") {
   member.run();
   CHECK(tree(member).find(key) == nullptr);
   CHECK(member.replica->machine().keyspace().index() == EventIndex{6});
+}
+
+TEST_CASE("with authentication on, version 2 leaves as much of the disk as it takes") {
+  HandMember member;
+  member.run();
+  etcdserverpb::AuthUserAddRequest root;
+  root.set_name("root");
+  etcdserverpb::AuthUserGrantRoleRequest grant;
+  grant.set_user("root");
+  grant.set_role("root");
+  (void)member.propose({}, root);
+  (void)member.propose({}, grant);
+  const auto answer_with_room = [&](const char* key, std::uint64_t room) {
+    member.replica->set_table_size({100'000, 100'000, 60'000, 40'000});
+    member.replica->set_disk_room(room);
+    return answer_to(member, set(key, "x"));
+  };
+  CHECK(answer_with_room("/1/a", 90'000) == "set /1/a@4");
+  (void)member.propose({}, etcdserverpb::AuthEnableRequest{});
+  member.run();
+  CHECK(answer_with_room("/1/b", 90'000) == no_disk_room().message);
+  CHECK(answer_with_room("/1/a", 90'000) == "set /1/a@5");  // it does not grow
+  CHECK(answer_with_room("/1/b", 110'000) == "set /1/b@6");
 }

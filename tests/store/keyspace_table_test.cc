@@ -111,3 +111,25 @@ TEST_CASE("a directory that is missing is damage, and named") {
   REQUIRE(!status);
   CHECK(status.error().message == "v2: no directory for \"/1/d/x\"");
 }
+
+TEST_CASE("the writer keeps up the sizes of nodes and events that a new count finds") {
+  const TempDir dir;
+  Keyspace keyspace;
+  replica::TableSize kept;
+  {
+    TableWriter writer{options_for(dir.file("table.db"))};
+    CHECK(writer.size().node_bytes == 0);
+    for (std::uint64_t n = 1; n <= 60; ++n) {
+      const std::string key = "/1/" + std::to_string(n % 20);
+      (void)keyspace.apply({.key = key, .value = SharedBytes{std::string(n * 2000, 'v')}});
+      if (n % 7 == 0) (void)keyspace.apply({.operation = Operation::remove, .key = key});
+      write_changes(writer, keyspace, n);
+      if (n % 10 == 0) writer.vacuum_slice();
+    }
+    kept = writer.size();
+  }
+  const auto counted = TableWriter{options_for(dir.file("table.db"))}.size();
+  CHECK(counted.node_bytes > 1'000'000);
+  CHECK(kept.node_bytes == counted.node_bytes);
+  CHECK(kept.event_bytes == counted.event_bytes);
+}

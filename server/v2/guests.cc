@@ -35,6 +35,14 @@ bool serves_guests(const Context& context) {
          keyspace::is_used_by_guests(context.keyspace());
 }
 
+bool may_have_missed_auth_enable(const Context& context) {
+  return !context.has_v3_authentication() && context.replica.members().size() > 1;
+}
+
+bool would_open_to_guests(const Context& context) {
+  return !context.is_asked_for && !keyspace::is_used_by_guests(context.keyspace());
+}
+
 std::optional<keyspace::Command> change_of_mark(const Context& context) {
   if (keyspace::is_marked_closed(context.keyspace())) {
     if (!context.has_v3_authentication()) return keyspace::remove_closed_mark();

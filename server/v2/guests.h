@@ -20,6 +20,11 @@ inline constexpr std::string_view kClosedToGuests =
 
 [[nodiscard]] bool serves_guests(const Context& context);
 
+// A follower may not have applied `auth enable` yet, although root has had the response. A guest's
+// first key or user would then open version 2 for good. So such a change waits for confirm_read().
+[[nodiscard]] bool may_have_missed_auth_enable(const Context& context);
+[[nodiscard]] bool would_open_to_guests(const Context& context);  // if a key were written
+
 // The command that must precede a change, so that the change neither opens version 2 to guests nor
 // leaves it closed to those who use it. Mostly there is none.
 [[nodiscard]] std::optional<keyspace::Command> change_of_mark(const Context& context);

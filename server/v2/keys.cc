@@ -72,6 +72,17 @@ class KeyCall final : public BodyCall {
     auto request = parse_key_request(method_, path_, form_of(body), context().clock.wall());
     if (!request) return respond(context(), exchange(), request.error());
     request_ = *std::move(request);
+    const bool must_catch_up =
+        !reads() && may_have_missed_auth_enable(context()) && would_open_to_guests(context());
+    if (!must_catch_up) return check_login();
+    context().replica.confirm_read([self = Ptr{this}](const Status& confirmed) {
+      confirmed ? self->check_login() : self->fail(confirmed.error().message);
+    });
+  }
+
+  [[nodiscard]] bool reads() const { return method_ == "GET" || method_ == "HEAD"; }
+
+  void check_login() {
     if (!keyspace::Access{context().keyspace()}.is_enabled() && serves_guests(context()))
       return carry_out();
     log_in(context(), credentials_, [self = Ptr{this}](const std::optional<Visitor>& visitor) {
@@ -99,9 +110,8 @@ class KeyCall final : public BodyCall {
     if (visitor.is_v3_root) return true;
     if (visitor.is_guest() && !serves_guests(context())) return false;
     using Kind = keyspace::KeyUse::Kind;
-    const bool reads = method_ == "GET" || method_ == "HEAD";
     return keyspace::Access{context().keyspace()}.permits(
-        visitor.user, {reads ? Kind::read : Kind::write, path_, request_.command.is_recursive});
+        visitor.user, {reads() ? Kind::read : Kind::write, path_, request_.command.is_recursive});
   }
 
   void carry_out() {

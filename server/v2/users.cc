@@ -50,6 +50,13 @@ class UsersCall final : public BodyCall {
       return require_login_if_closed(context(), credentials_, &exchange(),
                                      [self = Ptr{this}] { self->carry_out(); });
     }
+    if (method_ == "GET" || !may_have_missed_auth_enable(context())) return check_login();
+    context().replica.confirm_read([self = Ptr{this}](const Status& confirmed) {
+      confirmed ? self->check_login() : self->fail();
+    });
+  }
+
+  void check_login() {
     const bool has_own_root = Access{context().keyspace()}.is_enabled();
     if (!has_own_root && !context().has_v3_authentication()) return carry_out();
     check_root(context(), credentials_, [self = Ptr{this}, has_own_root](bool is_root) {

@@ -104,7 +104,9 @@ foreach name : ['forced', 'one_down', 'settings', 'start_scripts', 'wrong_files'
     timeout : 300,
   )
 endforeach
-foreach name : ['access_table', 'late_follower', 'members_first', 'request_fields', 'rolling_restart']
+foreach name : [
+  'access_table', 'late_follower', 'members_first', 'request_fields', 'rolling_restart',
+]
   test(
     name,
     find_program('/usr/bin/python3'),

@@ -33,7 +33,8 @@ FOLDERS = {
     "server/api": "common common/grpc common/json proto server/auth server/concurrency"
                   " server/http server/lease server/membership server/metrics server/mvcc"
                   " server/net server/replica server/watch",
-    "server/backup": "common common/boltfile server/data server/store server/wal",
+    "server/backup": "common common/boltfile server/data server/keyspace server/mvcc"
+                     " server/replica server/store server/wal",
     "server/config": "common server/membership",
     "server/data": "common common/boltfile proto server/auth server/keyspace server/lease"
                    " server/membership server/mvcc server/raft server/replica server/store"
@@ -59,7 +60,7 @@ FOLDERS = {
     "ctl/v3/output": "common common/json proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/dial common/grpc proto ctl/shell",
     "ctl/v3": "common common/boltfile common/dial proto ctl/shell ctl/v3/client ctl/v3/output",
-    "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/data"
+    "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup server/data"
                    " server/membership",
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client",
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",

@@ -1,4 +1,4 @@
-// Makes the backups that --backup-dir, --backup-interval and --backup-keep ask for.
+// Makes the backups that --backup-dir and the flags beside it ask for.
 #pragma once
 
 #include <atomic>
@@ -6,42 +6,59 @@
 #include <string>
 
 #include "common/clock.h"
+#include "common/executor.h"
 #include "common/log.h"
 #include "common/worker_thread.h"
-#include "server/backup/backup_folder.h"
-#include "server/config/storage_config.h"
+#include "server/archiver.h"
+#include "server/backup/open_history.h"
+#include "server/config/config.h"
+#include "server/data/data_dir.h"
 #include "server/metrics/storage_metrics.h"
-#include "server/replica/replica.h"
+#include "server/wal/posix_disk.h"
 
 namespace quorate {
 
-// Home: state thread. The files are a thread's of its own.
+namespace replica {
+class Replica;
+}
+
+// Home: state thread. The files belong to a thread of their own.
 class Backups {
  public:
-  // Everything but `config` and `member` outlives it.
-  Backups(const config::BackupConfig& config, const std::string& member, std::string table_path,
-          replica::Replica& replica, metrics::Backup& metrics, Executor& home, const Clock& clock,
-          Log log);
-  ~Backups();  // gives up what is under way
+  // The backend of `data`, the metrics, the executor and the clock must outlive this object.
+  // Requires: `data` still has its log.
+  Backups(const config::Config& config, const data::DataDir& data, metrics::Backup& metrics,
+          Executor& home, const Clock& clock, Log log);
+  ~Backups();  // gives up a snapshot that is under way
 
-  void tick();  // about every second
+  // The port to which the replica must write.
+  [[nodiscard]] replica::TablePort& backend() { return archiver_ ? *archiver_ : backend_; }
+
+  void tick(replica::Replica& replica);  // about every second
+  // Before the replica stops: the archive gets the last changes.
+  void finish(replica::Replica& replica);
 
  private:
-  // Backups go on where an earlier process stopped: the next one is due an interval after the last.
-  void look_for_newest();
-  void begin();
-  void make();  // the thread's
-  void made(const Result<backup::BackupFolder::Made>& result, const Status& cleaned);
+  void open();
+  void opened(Result<backup::OpenHistory> history);
+  void make(backup::Occasion occasion);  // on the thread
+  void made(const Result<backup::SnapshotInfo>& snapshot, const Status& cleaned);
+  void failed(const Error& error, std::chrono::nanoseconds retry_after);
 
   config::BackupConfig config_;
-  backup::BackupFolder folder_;
   std::string table_path_;
-  replica::Replica& replica_;
+  backup::HistorySettings history_;
+  replica::TablePort& backend_;
   metrics::Backup& metrics_;
   Executor& home_;
   const Clock& clock_;
   Log log_;
-  std::optional<Clock::Wall> due_;  // nothing: not known yet
+
+  wal::PosixDisk disk_;
+  std::optional<backup::BackupFolder> folder_;  // nothing: not opened yet
+  std::optional<Archiver> archiver_;
+  Clock::Steady due_;       // of the next scheduled snapshot
+  Clock::Steady retry_at_;  // nothing is tried before, after a failure
   bool is_busy_ = false;
   std::atomic<bool> is_cancelled_{false};
   std::optional<WorkerThread> thread_;  // nothing: there are no backups to make

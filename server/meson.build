@@ -22,6 +22,7 @@ subdir('v2')
 
 quorate = executable(
   'quorate',
+  'archiver.cc',
   'auto_compactor.cc',
   'backups.cc',
   'first_start.cc',

@@ -75,12 +75,12 @@ struct Server::Parts {
   data::DataDir data;
   std::optional<WalPort> wal_port;
   std::optional<data::SnapshotLoader> snapshot_loader;
+  std::optional<Backups> backups;
   std::optional<replica::Replica> replica;
   std::optional<DumpOnFailure> state_on_failure;
   std::optional<HandOver> hand_over;
   std::optional<VersionKeeper> version_keeper;
   std::optional<AutoCompactor> auto_compactor;
-  std::optional<Backups> backups;
   WorkerThread password_worker{"passwords"};
   std::optional<auth::PasswordChecker> passwords;
   http::AnswerRoom room;

@@ -55,16 +55,15 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   wal_port.emplace(*data.wal, metrics.disk, loop, clock,
                    [this] { return replica->members().size() == 1; });
   snapshot_loader.emplace(data_layout(config.member), *data.table, loop);
+  backups.emplace(config, data, metrics.backup, loop, clock, log);
   replica.emplace(replica_config(config, data.identity),
-                  replica::Ports{*wal_port, *data.table, peers->port(), tasks, *tokens,
+                  replica::Ports{*wal_port, backups->backend(), peers->port(), tasks, *tokens,
                                  make_password_hash(config.auth, secrets), &*snapshot_loader},
                   std::move(data.raft), Rng{random_seed()}, clock, log);
   state_on_failure.emplace([this] { log_state(*replica, *data.wal, log); });
   hand_over.emplace(*replica, *peers, timers, clock, config.raft.election_timeout, log);
   version_keeper.emplace(*replica, *peers);
   auto_compactor.emplace(config.compaction, *replica, clock, log);
-  backups.emplace(config.backup, config.member.name, data_layout(config.member).table.string(),
-                  *replica, metrics.backup, loop, clock, log);
   adopt_state();
   const auth::PasswordChecker::Options password_options{
       .bcrypt_cost = static_cast<unsigned>(config.auth.bcrypt_cost)};

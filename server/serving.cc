@@ -71,7 +71,7 @@ void Server::Parts::start() {
   loop.every(std::chrono::seconds{1}, [this](std::uint64_t) {
     data.table->tick();
     data.wal->tick();
-    backups->tick();
+    backups->tick(*replica);
     version_keeper->tick();
     look_at_disks();
   });
@@ -188,6 +188,7 @@ void Server::Parts::end() {
              {{"connections", port.connections()}});
   }
   services->leader_gate.fail_waiting(replica::stopped());
+  backups->finish(*replica);
   replica->stop();
   peers->port().set_members({});
   services->lasting.end_all(replica::stopped());

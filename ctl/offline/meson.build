@@ -1,6 +1,7 @@
 # Commands on files, without a server.
 ctl_offline_lib = static_library(
   'ctl_offline',
+  'backup_listing.cc',
   'defrag_command.cc',
   'error_log.cc',
   'hash_command.cc',
@@ -14,9 +15,9 @@ ctl_offline_lib = static_library(
   'snapshot_status_command.cc',
   'unpack.cc',
   include_directories : root_inc,
-  dependencies : [boltfile_dep, ctl_v3_dep, data_dep, fmt_dep, zlib_dep, zstd_dep],
+  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, data_dep, fmt_dep, zlib_dep, zstd_dep],
 )
 ctl_offline_dep = declare_dependency(
   link_with : ctl_offline_lib,
-  dependencies : [boltfile_dep, ctl_v3_dep, data_dep],
+  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, data_dep],
 )

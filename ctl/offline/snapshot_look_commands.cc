@@ -1,5 +1,6 @@
 #include <ostream>
 
+#include "ctl/offline/backup_listing.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_keys.h"
 #include "ctl/offline/snapshot_source.h"
@@ -20,15 +21,28 @@ Outcome<v3::pb::RangeResponse> read_file(const boltfile::File& file, std::string
   return response;
 }
 
+Outcome<> print_spans(const std::string& folder, v3::OutputFormat format, std::ostream& out) {
+  const bool is_json = format == v3::OutputFormat::json;
+  if (!is_json && format != v3::OutputFormat::simple) {
+    return bad_args("a directory of backups is listed with --write-out=simple or json");
+  }
+  const Status listed =
+      list_backups(folder, is_json ? ListingFormat::json : ListingFormat::text, out);
+  if (!listed) return Failure{kExitError, listed.error().message};
+  return {};
+}
+
 class SnapshotLs final : public Command {
  public:
   explicit SnapshotLs(const v3::OutputFlags& output)
       : Command{{.use = "ls <filename> [prefix]",
                  .summary = "List the keys in a snapshot file",
                  .description = "Lists the keys in a snapshot file, or those that begin with "
-                                "[prefix]. Needs no server.",
+                                "[prefix]. For a server's --backup-dir, lists the times and "
+                                "revisions that can be restored. Needs no server.",
                  .examples = "  quoratectl snapshot ls backup.db\n"
-                             "  quoratectl snapshot ls backup.db app/",
+                             "  quoratectl snapshot ls backup.db app/\n"
+                             "  quoratectl snapshot ls /backups/quorate",
                  .group = Group::none}},
         output_{output} {
     source_.add_to(flags());
@@ -40,6 +54,9 @@ class SnapshotLs final : public Command {
     }
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
+    if (args.size() == 1 && source_kind(args[0]) == SourceKind::backup_directory) {
+      return print_spans(args[0], (*printer)->format(), invocation.out);
+    }
     const auto file = open_checked(args[0], source_);
     if (!file) return Failure{kExitError, file.error().message};
     const std::string prefix = args.size() > 1 ? args[1] : "";

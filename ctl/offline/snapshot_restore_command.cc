@@ -8,6 +8,8 @@
 #include "ctl/shell/interruption.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/transfer_progress.h"
+#include "ctl/shell/typed_time.h"
+#include "server/backup/archived_changes.h"
 #include "server/data/import_snapshot.h"
 #include "server/data/new_directory.h"
 #include "server/membership/initial_cluster.h"
@@ -29,8 +31,12 @@ class SnapshotRestore final : public Command {
   [[nodiscard]] Outcome<> check_numbers() const;
   [[nodiscard]] Result<data::FirstCluster> first_cluster() const;
   [[nodiscard]] data::Layout place() const;
-  Outcome<> restore(const SnapshotSource& source, data::FirstCluster cluster,
-                    std::ostream& err) const;
+  [[nodiscard]] Outcome<backup::Wanted> wanted();
+  Outcome<> restore_backups(const std::string& folder, data::FirstCluster cluster,
+                            std::ostream& err);
+  Outcome<> restore_file(const std::string& argument, data::FirstCluster cluster,
+                         std::ostream& err);
+  Status restore(data::SnapshotImport import, std::ostream& err) const;
 
   std::string data_dir_;
   std::string wal_dir_;
@@ -43,6 +49,9 @@ class SnapshotRestore final : public Command {
   std::uint64_t revision_bump_ = 0;
   bool marks_compacted_ = false;
   std::int64_t revision_ = 0;
+  std::string time_;
+  std::string history_;
+  bool ignores_gap_ = false;
 };
 
 SnapshotRestore::SnapshotRestore()
@@ -53,9 +62,13 @@ SnapshotRestore::SnapshotRestore()
                    "has the snapshot's keys, leases, users and roles, and begins a new cluster. "
                    "Needs no server. The directory appears when it is complete and on disk. The "
                    "file may be compressed with gzip or zstd, and - means standard input. The data "
-                   "directory of a stopped member can stand in its place.",
-               .examples = "  quoratectl snapshot restore backup.db --data-dir /var/lib/quorate\n"
-                           "  quoratectl snapshot restore - --data-dir new.etcd <backup.db.gz",
+                   "directory of a stopped member can stand in its place. So can a server's "
+                   "--backup-dir, which gives the newest state unless --revision or --time asks "
+                   "for an earlier one.",
+               .examples =
+                   "  quoratectl snapshot restore backup.db --data-dir /var/lib/quorate\n"
+                   "  quoratectl snapshot restore - --data-dir new.etcd <backup.db.gz\n"
+                   "  quoratectl snapshot restore /backups/quorate --time '2026-12-24 14:05'",
                .group = Group::none}} {
   flags().add("data-dir", data_dir_, "The directory to make (default: <name>.etcd)");
   flags().add("wal-dir", wal_dir_, "Where the log goes (default: into the data directory)");
@@ -70,6 +83,10 @@ SnapshotRestore::SnapshotRestore()
   flags().add("mark-compacted", marks_compacted_,
               "Mark all revisions up to the new one as compacted; needs --bump-revision");
   flags().add("revision", revision_, "Restore the keys as they were at this revision");
+  flags().add("time", time_, "Restore a --backup-dir as of this local time: '2026-12-24 14:05'");
+  flags().add("history", history_, "The history to restore, if a --backup-dir holds several");
+  flags().add("ignore-gap", ignores_gap_,
+              "Restore the nearest earlier state if a --backup-dir lacks the wanted one");
 }
 
 Outcome<> SnapshotRestore::check_numbers() const {
@@ -108,37 +125,87 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   // Standard input can be read only once, so a wrong destination is refused first.
   const Status is_free = data::NewDirectory::check(place());
   if (!is_free) return failed(is_free.error());
-  source_.scratch = data::nearest_existing(place().root);
-  const auto source = SnapshotSource::open(args[0], source_);
-  if (!source) return failed(source.error());
-  return restore(*source, std::move(*cluster), invocation.err);
+  if (source_kind(args[0]) == SourceKind::backup_directory) {
+    return restore_backups(args[0], std::move(*cluster), invocation.err);
+  }
+  return restore_file(args[0], std::move(*cluster), invocation.err);
 }
 
-Outcome<> SnapshotRestore::restore(const SnapshotSource& source, data::FirstCluster cluster,
-                                   std::ostream& err) const {
-  TransferProgress progress{"restoring", Unit::bytes, err};
-  const Interruption interruption;
-  data::SnapshotImport import{
-      .snapshot = source.path(),
-      .hash_check = source_.skips_hash_check ? data::HashCheck::off : data::HashCheck::on,
-      .place = place(),
-      .cluster = std::move(cluster),
-      .at = revision_ > 0 ? std::optional{Revision{revision_}} : std::nullopt,
-      .revisions_skipped = static_cast<std::int64_t>(revision_bump_),
-      .progress =
-          [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {
-            progress.show(done_bytes, whole_bytes);
-            return interruption.signal() == 0;
-          },
-      .name = source.name()};
-  const Status done = data::import_snapshot(import, SystemClock{}, make_error_log(err));
-  progress.clear();
-  if (!done && interruption.signal() != 0) end_by(interruption.signal());
-  if (!done) return failed(source.named(done.error()));
+Outcome<backup::Wanted> SnapshotRestore::wanted() {
+  if (source_.skips_hash_check) {
+    return bad_args("--skip-hash-check is for one snapshot file, not for a directory of backups");
+  }
+  backup::Wanted wanted{.history = history_, .ignores_gap = ignores_gap_};
+  if (revision_ > 0) wanted.revision = Revision{revision_};
+  if (!flags().find("time")->was_given) return wanted;
+  if (wanted.revision) return bad_args("give --revision or --time, not both");
+  const auto time = parse_typed_time(time_);
+  if (!time) return bad_args("--time: " + time.error().message);
+  wanted.time = *time;
+  return wanted;
+}
+
+Outcome<> SnapshotRestore::restore_backups(const std::string& folder, data::FirstCluster cluster,
+                                           std::ostream& err) {
+  const auto state = wanted();
+  if (!state) return state.error();
+  auto catalog = backup::read_catalog(folder);
+  if (!catalog) return failed(catalog.error());
+  const auto plan = backup::plan_restore(std::move(*catalog), *state);
+  if (!plan) return failed(plan.error());
+  const Log log = make_error_log(err);
+  for (const std::string& warning : plan->warnings) log.warn(warning);
+
+  const backup::ArchivedChanges changes{*plan};
+  const Status done = restore({.snapshot = plan->base.path,
+                               .place = place(),
+                               .cluster = std::move(cluster),
+                               .later = &changes},
+                              err);
+  if (!done) return failed(done.error());
+  log.info("restored from the backup directory", {{"history", plan->base.origin.history},
+                                                  {"revision", plan->end.revision.value()},
+                                                  {"as-of", backup::local_time(plan->end.time)}});
   return {};
 }
 
+Outcome<> SnapshotRestore::restore_file(const std::string& argument, data::FirstCluster cluster,
+                                        std::ostream& err) {
+  for (const char* flag : {"time", "history", "ignore-gap"}) {
+    if (!flags().find(flag)->was_given) continue;
+    return bad_args(std::string{"--"} + flag +
+                    " needs a server's --backup-dir as the source, and " + argument + " is none");
+  }
+  source_.scratch = data::nearest_existing(place().root);
+  const auto source = SnapshotSource::open(argument, source_);
+  if (!source) return failed(source.error());
+  const Status done =
+      restore({.snapshot = source->path(),
+               .hash_check = source_.skips_hash_check ? data::HashCheck::off : data::HashCheck::on,
+               .place = place(),
+               .cluster = std::move(cluster),
+               .at = revision_ > 0 ? std::optional{Revision{revision_}} : std::nullopt,
+               .name = source->name()},
+              err);
+  if (!done) return failed(source->named(done.error()));
+  return {};
+}
+
+Status SnapshotRestore::restore(data::SnapshotImport import, std::ostream& err) const {
+  TransferProgress progress{"restoring", Unit::bytes, err};
+  const Interruption interruption;
+  import.revisions_skipped = static_cast<std::int64_t>(revision_bump_);
+  import.progress = [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {
+    progress.show(done_bytes, whole_bytes);
+  return interruption.signal() == 0;
+};
+Status done = data::import_snapshot(import, SystemClock{}, make_error_log(err));
+progress.clear();
+if (!done && interruption.signal() != 0) end_by(interruption.signal());
+return done;
 }  // namespace
+
+}  // namespace quorate::ctl::offline
 
 std::unique_ptr<Command> make_snapshot_restore() {
   return std::make_unique<SnapshotRestore>();

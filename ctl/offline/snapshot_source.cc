@@ -13,6 +13,7 @@
 #include "ctl/offline/unpack.h"
 #include "ctl/shell/interruption.h"
 #include "ctl/shell/terminal.h"
+#include "server/backup/catalog.h"
 #include "server/data/agreement.h"
 #include "server/data/export_member.h"
 #include "server/data/new_directory.h"
@@ -66,11 +67,17 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
     return Error{Code::invalid_argument, fmt::format("{} is the data directory of etcd. {}",
                                                      argument, data::kMoveFromEtcdAdvice)};
   }
+  if (kind == SourceKind::backup_directory) {
+    return Error{Code::invalid_argument,
+                 argument +
+                     " is a directory of backups: name one of its files, or see what it "
+                     "can restore with `snapshot ls` and no prefix"};
+  }
   if (kind != SourceKind::other_directory) return {};
   return Error{Code::invalid_argument,
                argument +
                    " is not a regular file, and holds no member/table.db that can be read: name a "
-                   "snapshot file, or the data directory of a stopped member"};
+                   "snapshot file, a --backup-dir, or the data directory of a stopped member"};
 }
 
 }  // namespace
@@ -84,8 +91,9 @@ SourceKind source_kind(const std::string& argument) {
   const data::Layout member = member_at(argument, {});
   if (fs::exists(member.table, ignored)) return SourceKind::member_directory;
   if (fs::is_directory(status)) {
-    return fs::exists(member.etcd_table, ignored) ? SourceKind::etcd_directory
-                                                  : SourceKind::other_directory;
+    if (fs::exists(member.etcd_table, ignored)) return SourceKind::etcd_directory;
+    return backup::is_backup_folder(argument) ? SourceKind::backup_directory
+                                              : SourceKind::other_directory;
   }
   const bool is_packed = fs::is_regular_file(status) && begins_compressed(argument);
   return is_packed ? SourceKind::compressed_file : SourceKind::file;

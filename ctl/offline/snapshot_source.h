@@ -20,6 +20,7 @@ enum class SourceKind : std::uint8_t {
   pipe,
   member_directory,  // of Quorate
   etcd_directory,
+  backup_directory,  // of --backup-dir
   other_directory,
 };
 

@@ -26,6 +26,7 @@ ctl_shell_lib = static_library(
   'transfer_progress.cc',
   'tree_commands.cc',
   'typed_values.cc',
+  'typed_time.cc',
   'words.cc',
   include_directories : root_inc,
   dependencies : [event_loop_dep, fmt_dep, man_page_dep, message_json_dep],

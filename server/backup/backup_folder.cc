@@ -1,17 +1,20 @@
 #include "server/backup/backup_folder.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <ctime>
 #include <fcntl.h>
-#include <optional>
 #include <unistd.h>
 
 #include "common/boltfile/trailer.h"
+#include "server/backup/archive_writer.h"
 #include "server/data/snapshot_file.h"
 #include "server/store/etcd_image.h"
+#include "server/store/sqlite_error.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {
+
 namespace fs = std::filesystem;
 
 namespace {
@@ -19,33 +22,16 @@ namespace {
 constexpr std::size_t kWriteBytes = 256 * 1024;
 // The log may share the disk. One sync of the whole file would hold up its writes for seconds.
 constexpr std::size_t kSyncBytes = 8 * kWriteBytes;
-constexpr const char* kTimeForm = "%Y%m%dT%H%M%SZ";
-constexpr std::string_view kEnding = ".db";
-constexpr std::string_view kPartEnding = ".db.part";
 
-std::string time_text(Clock::Wall time) {
+std::string time_in_name(Clock::Wall time) {
   const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
   std::tm parts{};
   ::gmtime_r(&seconds, &parts);
   char text[32];
-  return {text, std::strftime(text, sizeof text, kTimeForm, &parts)};
+  return {text, std::strftime(text, sizeof text, "%Y%m%dT%H%M%SZ", &parts)};
 }
 
-std::optional<Clock::Wall> parse_time(const std::string& text) {
-  std::tm parts{};
-  const char* const end = ::strptime(text.c_str(), kTimeForm, &parts);
-  if (end == nullptr || *end != '\0') return std::nullopt;
-  return std::chrono::system_clock::from_time_t(::timegm(&parts));
-}
-
-// A name that is one part of a path.
-std::string file_name_of(std::string_view member) {
-  std::string name{member};
-  std::ranges::replace(name, '/', '_');
-  return name;
-}
-
-// So that what is read next comes from the disk.
+// So that the next read comes from the disk.
 void forget_cached(const fs::path& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
@@ -53,10 +39,9 @@ void forget_cached(const fs::path& path) {
   ::close(file);
 }
 
-Result<std::uint64_t> write_image(const std::string& table_path, wal::DiskFile& file,
-                                  const std::atomic<bool>& is_cancelled) {
-  store::EtcdImage image{table_path, is_cancelled};
-  auto writer = image.plan();
+Result<std::uint64_t> write_image(store::EtcdImage& image, boltfile::PairList label,
+                                  wal::DiskFile& file) {
+  auto writer = image.plan({{std::string{kLabelBucket}, &label}});
   if (!writer) return writer.error();
   std::uint64_t bytes = 0;
   boltfile::Sha256 hash;
@@ -87,70 +72,115 @@ Status verify(const fs::path& path) {
   return sound ? snapshot->file().check() : sound;
 }
 
+// False if the name is taken.
+Result<bool> rename_unless_taken(const fs::path& from, const fs::path& to) {
+  if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return true;
+  // Some file systems, NFS among them, lack that flag.
+  std::error_code ignored;
+  if (errno == EEXIST || fs::exists(to, ignored)) return false;
+  if (const Status renamed = wal::PosixDisk{}.rename(from, to); !renamed) return renamed.error();
+  return true;
+}
+
 }  // namespace
 
-BackupFolder::BackupFolder(fs::path path, std::string_view member)
-    : path_{std::move(path)}, prefix_{file_name_of(member) + '-'} {}
+std::string BackupFolder::prefix() const {
+  std::string name = origin_.name;
+  std::ranges::replace(name, '/', '_');
+  return name + '-';
+}
 
-Result<std::vector<BackupFolder::File>> BackupFolder::files_that_end(
-    std::string_view ending) const {
-  wal::PosixDisk disk;
-  const auto items = disk.list(path_);
-  if (!items) return items.error();
-  std::vector<File> files;
-  for (const auto& [name, bytes, is_file] : *items) {
-    if (!is_file || !name.starts_with(prefix_) || !name.ends_with(ending)) continue;
-    if (name.size() < prefix_.size() + ending.size()) continue;
-    const auto length = name.size() - prefix_.size() - ending.size();
-    const auto time = parse_time(name.substr(prefix_.size(), length));
-    if (time) files.push_back({path_ / name, *time});
+Result<BackupFolder::Content> BackupFolder::content() const {
+  auto snapshots = list_snapshots(path_);
+  if (!snapshots) return snapshots.error();
+  Content content;
+  for (SnapshotInfo& each : *snapshots) {
+    // A copy that somebody has given another name is theirs.
+    const std::string name = each.path.filename().string();
+    const bool has_own_name = name.starts_with(prefix()) && name.ends_with("Z.db") &&
+                              name.size() == prefix().size() + time_in_name({}).size() + 3;
+    if (!has_own_name) continue;
+    if (each.origin.history == origin_.history) {
+      content.own.push_back(std::move(each));
+    } else {
+      ++content.foreign_count;
+      content.foreign_bytes += each.bytes;
+    }
   }
-  std::ranges::sort(files, {}, &File::time);
-  return files;
+  return content;
 }
 
-Result<std::vector<BackupFolder::File>> BackupFolder::files() const {
-  return files_that_end(kEnding);
-}
-
-Result<BackupFolder::Made> BackupFolder::add(const std::string& table_path, Clock::Wall now,
-                                             const std::atomic<bool>& is_cancelled) const {
-  const std::string name = prefix_ + time_text(now);
-  const fs::path path = path_ / (name + std::string{kEnding});
-  const fs::path part = path_ / (name + std::string{kPartEnding});
+Result<SnapshotInfo> BackupFolder::add(const std::string& table_path, Occasion occasion,
+                                       const Clock& clock,
+                                       const std::atomic<bool>& is_cancelled) const {
+  const fs::path part = path_ / (prefix() + origin_.history + ".db.part");
   wal::PosixDisk disk;
   const auto fail = [&](const Error& error) {
     (void)disk.remove(part);
     return error;
   };
-  if (const Status made = disk.make_dir(path_); !made) return made.error();
+  if (const Status made = make_folder(path_); !made) return made.error();
   auto file = disk.open(part, wal::Disk::Access::create);
   if (!file) return file.error();
-  Result<std::uint64_t> bytes = 0;
+
+  SnapshotInfo info{.path = {}, .origin = origin_, .occasion = occasion};
   try {
-    bytes = write_image(table_path, **file, is_cancelled);
+    store::EtcdImage image{table_path, is_cancelled};
+    // The clock is read second, so that the file holds nothing later than its time.
+    info.point = {image.place().applied, {}, clock.wall()};
+    const auto bytes = write_image(image, make_label(origin_, occasion, info.point.time), **file);
+    if (!bytes) return fail(bytes.error());
+    info.bytes = *bytes;
   } catch (const store::SqliteError& error) {
-    bytes = Error{Code::data_loss, std::string{"reading the table failed: "} + error.what()};
+    return fail({Code::data_loss, std::string{"reading the table failed: "} + error.what()});
   }
-  if (!bytes) return fail(bytes.error());
   if (const Status sound = verify(part); !sound) return fail(sound.error());
-  if (const Status named = disk.rename(part, path); !named) return fail(named.error());
-  if (const Status synced = disk.sync_dir(path_); !synced) return synced.error();
-  return Made{path, *bytes};
+  auto path = publish(part, info.point.time);
+  if (!path) return fail(path.error());
+  info.path = std::move(*path);
+  return info;
+}
+
+// Another cluster, or a clock that was wrong, may have taken the name. The next second serves then.
+Result<fs::path> BackupFolder::publish(const fs::path& part, Clock::Wall time) const {
+  for (;; time += std::chrono::seconds{1}) {
+    const fs::path path = path_ / (prefix() + time_in_name(time) + ".db");
+    const auto is_named = rename_unless_taken(part, path);
+    if (!is_named) return is_named.error();
+    if (!*is_named) continue;
+    if (const Status synced = wal::PosixDisk{}.sync_dir(path_); !synced) return synced.error();
+    return path;
+  }
 }
 
 Status BackupFolder::keep_newest(std::size_t count) const {
-  auto old = files();
-  if (!old) return old.error();
-  old->resize(old->size() - std::min(count, old->size()));
-  const auto unfinished = files_that_end(kPartEnding);
-  if (!unfinished) return unfinished.error();
-  old->insert(old->end(), unfinished->begin(), unfinished->end());
+  const auto found = content();
+  if (!found) return found.error();
   wal::PosixDisk disk;
-  for (const File& file : *old) {
-    if (const Status removed = disk.remove(file.path); !removed) return removed;
+  std::size_t scheduled = 0;
+  std::size_t after_gaps = 0;
+  Index oldest;
+  for (auto each = found->own.rbegin(); each != found->own.rend(); ++each) {
+    std::size_t& kept = each->occasion == Occasion::gap ? after_gaps : scheduled;
+    if (scheduled < count && kept < count) {
+      ++kept;
+      oldest = each->point.index;
+    } else if (Status removed = disk.remove(each->path); !removed) {
+      return removed;
+    }
   }
-  return {};
+  return trim_archive(disk, archive(), oldest);
+}
+
+Status make_folder(const fs::path& folder) {
+  std::error_code error;
+  if (fs::is_directory(folder, error)) return {};
+  const fs::path path = fs::absolute(folder, error);
+  if (error) return Error{Code::unavailable, "finding " + folder.string() + ": " + error.message()};
+  if (Status made = make_folder(path.parent_path()); !made) return made;
+  wal::PosixDisk disk;
+  if (Status made = disk.make_dir(path); !made) return made;
+  return disk.sync_dir(path.parent_path());
 }
 
 }  // namespace quorate::backup

@@ -1,52 +1,60 @@
-// The backups that a server makes by itself: files in --backup-dir, one for each.
+// The snapshots that one data directory has in --backup-dir.
 //
-//   default-20260102T150405Z.db         a snapshot file of etcd, named by member and time (UTC)
-//   default-20260102T150405Z.db.part    one that is being written, or was when the process ended
+//   default-20260102T150405Z.db    a snapshot file of etcd, named by member and time (UTC)
+//   default-<history>.db.part      a snapshot that is being written, or was when the process ended
+//   archive-<history>/             the changes since the oldest snapshot (archive_format.h)
 //
-// All other files are somebody else's and never touched.
+// The label in a file says which history it belongs to (snapshot_label.h). Files of other
+// histories, and files without a label, are never touched.
 #pragma once
 
 #include <atomic>
-#include <cstdint>
 #include <filesystem>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "common/clock.h"
-#include "common/result.h"
+#include "server/backup/snapshot_label.h"
 
 namespace quorate::backup {
 
 // Home: one thread.
 class BackupFolder {
  public:
-  // `member`: its name. Several members may share a folder.
-  BackupFolder(std::filesystem::path path, std::string_view member);
+  BackupFolder(std::filesystem::path path, Origin origin)
+      : path_{std::move(path)}, origin_{std::move(origin)} {}
 
-  struct File {
-    std::filesystem::path path;
-    Clock::Wall time;
-  };
-  // The oldest first.
-  [[nodiscard]] Result<std::vector<File>> files() const;
+  [[nodiscard]] const Origin& origin() const { return origin_; }
+  [[nodiscard]] std::filesystem::path archive() const {
+    return archive_path(path_, origin_.history);
+  }
 
-  // Writes what the table holds now to a new file, then reads that back from the disk and checks
-  // all of it: only then it gets its name. Once `is_cancelled`, by any thread, this soon fails.
-  struct Made {
-    std::filesystem::path path;
-    std::uint64_t bytes = 0;
+  struct Content {
+    std::vector<SnapshotInfo> own;  // the oldest state first, whatever the clock said
+    // Snapshots with this member's name that belong to another history, or to none.
+    std::size_t foreign_count = 0;
+    std::uint64_t foreign_bytes = 0;
   };
-  Result<Made> add(const std::string& table_path, Clock::Wall now,
-                   const std::atomic<bool>& is_cancelled) const;
-  // Removes the oldest until no more than `count` are left, and what was never finished.
+  [[nodiscard]] Result<Content> content() const;
+
+  // Writes the backend's present state to a new file, reads the file back from the disk and checks
+  // it, and only then names it. Fails soon after any thread sets `is_cancelled`.
+  Result<SnapshotInfo> add(const std::string& table_path, Occasion occasion, const Clock& clock,
+                           const std::atomic<bool>& is_cancelled) const;
+
+  // Keeps the newest `count` scheduled snapshots, up to `count` later ones that follow gaps, and
+  // the archive since the oldest of them. So a series of gaps does not shorten the time covered.
   [[nodiscard]] Status keep_newest(std::size_t count) const;
 
  private:
-  [[nodiscard]] Result<std::vector<File>> files_that_end(std::string_view ending) const;
+  [[nodiscard]] std::string prefix() const;
+  [[nodiscard]] Result<std::filesystem::path> publish(const std::filesystem::path& part,
+                                                      Clock::Wall time) const;
 
   std::filesystem::path path_;
-  std::string prefix_;
+  Origin origin_;
 };
+
+// Makes the folder and its missing parents, durably.
+[[nodiscard]] Status make_folder(const std::filesystem::path& folder);
 
 }  // namespace quorate::backup

@@ -1,7 +1,15 @@
-# The backups that the server makes by itself.
+# The backups that the server makes by itself, and the way back from them.
 backup_lib = static_library(
   'backup',
+  'archive_format.cc',
+  'archive_reader.cc',
+  'archive_writer.cc',
+  'archived_changes.cc',
   'backup_folder.cc',
+  'catalog.cc',
+  'open_history.cc',
+  'restore_plan.cc',
+  'snapshot_label.cc',
   include_directories : root_inc,
   dependencies : [boltfile_dep, data_dep, store_dep, wal_dep],
 )

@@ -103,6 +103,9 @@ void check_backup(const BackupConfig& backup) {
                        go_duration(backup.interval)));
   }
   if (backup.keep == 0) refuse("--backup-keep must be at least 1");
+  if (backup.is_continuous && backup.dir.empty()) {
+    refuse("--backup-continuous needs --backup-dir, the directory for the archive");
+  }
 }
 
 void check_tracing(const TracingConfig& tracing) {

@@ -45,6 +45,7 @@ struct BackupConfig {
   std::string dir;  // empty: none
   std::chrono::nanoseconds interval{std::chrono::hours{24}};
   std::uint64_t keep = 7;
+  bool is_continuous = false;
 };
 
 struct CheckConfig {

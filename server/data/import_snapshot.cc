@@ -47,6 +47,9 @@ class Import {
   Status copy();
   Status read_leases();
   Status copy_keys();
+  Status copy_later_rows(mvcc::Row::Fields& last, store::RowLoader& rows) const;
+  Status copy_later_changes(TableFiller& table) const;
+  Status report(std::uint64_t bytes) const;
   void skip_revisions(const mvcc::Row::Fields& last, store::RowLoader& rows);
   Status copy_areas(TableFiller& table) const;
   Status copy_keyspace(TableFiller& table) const;
@@ -118,6 +121,7 @@ Status Import::copy() {
   TableFiller table{directory_->parts().table, applied(), kTerm};
   if (const Status copied = copy_areas(table); !copied) return copied;
   if (const Status copied = copy_keyspace(table); !copied) return copied;
+  if (const Status copied = copy_later_changes(table); !copied) return copied;
   grant_missing_leases(table);
   begin_cluster(table);
   table.finish();
@@ -142,12 +146,10 @@ Status Import::copy_keys() {
                                          std::to_string(compacted.value())};
   }
   store::RowLoader rows{directory_->parts().table.string()};
-  const auto report = [this](std::uint64_t bytes) {
-    const bool goes_on =
-        !import_.progress || import_.progress(bytes, snapshot_->file().image_bytes());
-    return goes_on ? Status{} : Status{Error{Code::cancelled, "stopped"}};
-  };
-  const auto last = copy_rows(snapshot_->file(), import_.at, rows, report, &missing_);
+  // Later changes revoke leases together with their keys, so no lease can be missing.
+  auto last = copy_rows(
+      snapshot_->file(), import_.at, rows, [this](std::uint64_t bytes) { return report(bytes); },
+      import_.later == nullptr ? &missing_ : nullptr);
   if (!last) return last.error();
   const Revision newest = std::max(last->revision.main, compacted);
   if (import_.at && *import_.at > newest) {
@@ -155,9 +157,47 @@ Status Import::copy_keys() {
                                          " is not in the snapshot, which ends at revision " +
                                          std::to_string(newest.value())};
   }
+  last->revision.main = newest;
+  if (const Status copied = copy_later_rows(*last, rows); !copied) return copied;
   if (import_.revisions_skipped > 0) skip_revisions(*last, rows);
   rows.finish();
   return {};
+}
+
+Status Import::report(std::uint64_t bytes) const {
+  const std::uint64_t whole =
+      snapshot_->file().image_bytes() + (import_.later == nullptr ? 0 : import_.later->bytes());
+  if (!import_.progress || import_.progress(std::min(bytes, whole), whole)) return {};
+  return Error{Code::cancelled, "stopped"};
+}
+
+Status Import::copy_later_rows(mvcc::Row::Fields& last, store::RowLoader& rows) const {
+  constexpr std::int64_t kRowsPerReport = 1024;
+  if (import_.later == nullptr) return {};
+  std::uint64_t bytes = snapshot_->file().image_bytes();
+  return import_.later->rows([&](const mvcc::StoredRow& row) {
+    const RowNumber number = last.number.next();
+    last = row.fields;
+    last.number = number;
+    rows.add(last, row.key, row.value);
+    bytes += mvcc::stored_key_size(last) + row.key.size() + row.value.size();
+    return number.value() % kRowsPerReport == 0 ? report(bytes) : Status{};
+  });
+}
+
+Status Import::copy_later_changes(TableFiller& table) const {
+  if (import_.later == nullptr) return {};
+  return import_.later->others(
+      [&](AreaChange change) {
+        // The skipped revisions are compacted further than any later compaction.
+        if (change.area != Area::meta || import_.revisions_skipped == 0) {
+          table.add(std::move(change));
+        }
+      },
+      [&](keyspace::NodeChange node, keyspace::EventIndex index) {
+        table.begin_keyspace(index, index.next(), {});
+        table.add(std::move(node));
+      });
 }
 
 // As etcd does it: a change of no key, and everything before it is to be compacted.

@@ -8,16 +8,32 @@
 #include <string>
 
 #include "common/clock.h"
+#include "common/function_ref.h"
 #include "common/log.h"
 #include "common/result.h"
 #include "server/data/first_cluster.h"
 #include "server/data/layout.h"
 #include "server/data/snapshot_file.h"
+#include "server/mvcc/stored_form.h"
+#include "server/replica/ports.h"
 
 namespace quorate::data {
 
 // A key can name a lease that the snapshot lacks. That lease is granted again for so many seconds.
 inline constexpr std::int64_t kRegrantedTtl = 60;
+
+// Changes that followed a snapshot. Each function passes them on in their order.
+class LaterChanges {
+ public:
+  virtual ~LaterChanges() = default;
+
+  [[nodiscard]] virtual std::uint64_t bytes() const = 0;  // an estimate, for the progress
+  virtual Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const = 0;
+  // A node comes with the index that version 2 had after its change.
+  virtual Status others(
+      FunctionRef<void(replica::AreaChange)> take_change,
+      FunctionRef<void(keyspace::NodeChange, keyspace::EventIndex)> take_node) const = 0;
+};
 
 struct SnapshotImport {
   std::filesystem::path snapshot;
@@ -35,6 +51,8 @@ struct SnapshotImport {
   std::function<bool(std::uint64_t done, std::uint64_t whole)> progress{};
   // What messages call the snapshot, if `snapshot` is only a temporary file.
   std::string name{};
+  // Applied on top of the snapshot; null: none. Excludes `at`.
+  const LaterChanges* later = nullptr;
 };
 
 // Leases, users, roles and alarms come along; the members are those of the new cluster. The

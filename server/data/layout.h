@@ -5,6 +5,7 @@
 //   DIR/member/wal/ or        the log: everything since (server/wal/format.h)
 //     the --wal-dir
 //   DIR/member/received/      states that the leader sends (state_receiver.h)
+//   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
 #pragma once
 
 #include <filesystem>
@@ -19,6 +20,7 @@ struct Layout {
         member{root / "member"},
         table{member / "table.db"},
         received{member / "received"},
+        backup_history{member / "backup-history"},
         wal{wal_dir.empty() ? member / "wal" : wal_dir},
         etcd_table{member / "snap" / "db"} {}
 
@@ -27,6 +29,7 @@ struct Layout {
   std::filesystem::path member;
   std::filesystem::path table;
   std::filesystem::path received;
+  std::filesystem::path backup_history;
   std::filesystem::path wal;
   std::filesystem::path etcd_table;  // there only if the directory is an etcd member's
 };

@@ -23,7 +23,7 @@ TableFiller::TableFiller(const std::filesystem::path& table, Index applied, Term
 
 void TableFiller::add(replica::AreaChange change) {
   const auto& added = batch_.changes.emplace_back(std::move(change));
-  grew_by(sizeof added + added.key.size() + added.value->size());
+  grew_by(sizeof added + added.key.size() + (added.value ? added.value->size() : 0));
 }
 
 void TableFiller::begin_keyspace(keyspace::EventIndex index, keyspace::EventIndex history_begin,
@@ -35,7 +35,7 @@ void TableFiller::begin_keyspace(keyspace::EventIndex index, keyspace::EventInde
 
 void TableFiller::add(keyspace::NodeChange node) {
   const auto& added = batch_.keyspace.nodes.emplace_back(std::move(node));
-  grew_by(sizeof added + added.key.size() + added.state->value.size());
+  grew_by(sizeof added + added.key.size() + (added.state ? added.state->value.size() : 0));
 }
 
 void TableFiller::add(keyspace::EventPtr event) {

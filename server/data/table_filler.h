@@ -18,7 +18,7 @@ class TableFiller {
 
   void add(replica::AreaChange change);
 
-  // Before the first node or event.
+  // Before the first node or event, and whenever the index moves on.
   void begin_keyspace(keyspace::EventIndex index, keyspace::EventIndex history_begin,
                       const keyspace::Statistics& statistics);
   void add(keyspace::NodeChange node);

@@ -69,6 +69,7 @@ class Keyspace {
     return !changes_.nodes.empty() || untaken_ < history_.next();
   }
   [[nodiscard]] std::size_t changed_bytes() const { return changes_.bytes; }
+  [[nodiscard]] std::size_t changed_nodes() const { return changes_.nodes.size(); }
 
   // ---- Start-up, from what was stored: clear(), every node with parents before children (the
   // order of their paths will do), the events from the oldest on, then the rest. An error means

@@ -52,7 +52,11 @@ Backup::Backup(Registry& r)
     : last_success{r, "quorate_backup_last_success_timestamp_seconds",
                    "When the newest backup of --backup-dir was made, in Unix seconds."},
       failures{r, "quorate_backup_failures_total",
-               "Total number of backups for --backup-dir that failed."} {}
+               "Total number of backups for --backup-dir that failed."},
+      archive_age{r, "quorate_backup_archive_age_seconds",
+                  "Age of the newest state that --backup-continuous has made restorable."},
+      archive_gaps{r, "quorate_backup_archive_gaps_total",
+                   "Total number of gaps in the archive of --backup-continuous."} {}
 
 Mvcc::Mvcc(Registry& r)
     : put{r, "etcd_mvcc_put_total", "Total number of puts seen by this member."},

@@ -41,8 +41,10 @@ struct Snap {
 struct Backup {
   explicit Backup(Registry& registry);
 
-  Gauge last_success;  // .._timestamp_seconds; 0 = there is none
-  Counter failures;    // .._total
+  Gauge last_success;    // .._timestamp_seconds; 0 = there is none
+  Counter failures;      // .._total
+  Gauge archive_age;     // .._seconds
+  Counter archive_gaps;  // .._total
 };
 
 // Names: etcd_mvcc_<field>, or etcd_debugging_mvcc_<field> where marked (d).

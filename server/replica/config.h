@@ -36,6 +36,7 @@ struct Config {
   std::chrono::milliseconds election_timeout{1000};  // of the consensus
   std::chrono::seconds lease_checkpoint_interval{300};
   std::chrono::nanoseconds watch_progress_interval = std::chrono::minutes{10};
+  bool marks_entries = false;            // for the archive: see EntryMark
   bool checks_history_at_start = false;  // see HistoryCheck
   // Between comparisons with the other members; 0: none.
   std::uint32_t comparison_ticks = 600;      // of what was compacted

@@ -39,7 +39,22 @@ Result<Applied> Machine::apply(const Work& work) {
   Status allowed = access_.permits(command.header.who, command.request);
   if (allowed) allowed = check_alarms(command.request);
   if (!allowed) return allowed.error();
+  if (options_.marks_entries) mark(work);
   return std::visit([&](const auto& request) { return run(work, request); }, command.request);
+}
+
+void Machine::mark(const Work& work) {
+  // Consecutive changes of users and roles share one mark, because no revision lies between them.
+  const auto changes_access = []<class Change>(const Change&) { return ChangesAccess<Change>; };
+  if (!std::visit(changes_access, work.command.request)) save_access();
+  const EntryMark next{work.index, table_.revision(), keyspace_.index(), batch_.changes.size(),
+                       keyspace_.changed_nodes()};
+  auto& marks = batch_.marks;
+  if (!marks.empty() && marks.back().changes == next.changes && marks.back().nodes == next.nodes) {
+    marks.back() = next;
+  } else {
+    marks.push_back(next);
+  }
 }
 
 void Machine::change_area(Area area, std::string key, std::optional<std::string> value) {
@@ -50,7 +65,8 @@ TableBatch Machine::take_batch() {
   save_access();
   TableBatch taken = std::exchange(batch_, {});
   taken.keyspace = keyspace_.take_changes();
-  batch_.applied = taken.applied;
+  taken.revision = table_.revision();
+  batch_.after = batch_.applied = taken.applied;
   batch_.term = taken.term;
   return taken;
 }

@@ -39,6 +39,7 @@ class Machine {
     std::int64_t lease_ttl_min = 0;
     std::chrono::seconds lease_checkpoint_interval{};
     std::size_t learners_max = 1;
+    bool marks_entries = false;  // see EntryMark
     // Nothing before this revision can be read any more: its rows may be walked and dropped.
     std::function<void(Revision at, Revision before)> compacted;
     auth::Store::PasswordHash hash_password;
@@ -109,6 +110,7 @@ class Machine {
   Result<Applied> run(const Work& work, const membershippb::DowngradeInfoSetRequest& request);
   Result<Applied> run(const Work& work, const KeyspacePtr& request);
   [[nodiscard]] Status check_alarms(const Request& request) const;
+  void mark(const Work& work);
   void raise(const Alarm& alarm);
   void count_rows(std::size_t from);
   void save_member(MemberId id);

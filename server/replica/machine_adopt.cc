@@ -105,7 +105,7 @@ Result<std::optional<Revision>> Machine::adopt(const Restored& restored) {
   const Revision compacted = std::max(parts.scheduled, parts.finished);
   table_.restored(compacted, compacted);
   batch_ = {};
-  batch_.applied = restored.applied;
+  batch_.after = batch_.applied = restored.applied;
   batch_.term = restored.term;
   complete_keyspace();
   if (!cluster_version_.empty()) say_capabilities();

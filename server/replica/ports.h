@@ -48,6 +48,17 @@ struct AreaChange {
   std::optional<std::string> value;
 };
 
+// The state of a batch just before a log entry is applied. The entry's changes of the small tables
+// and of version 2 reach from this mark to the next one. An entry that changes only rows may have
+// no mark.
+struct EntryMark {
+  Index entry;
+  Revision revision;
+  keyspace::EventIndex v2_index;
+  std::size_t changes = 0;
+  std::size_t nodes = 0;
+};
+
 // Written as one transaction: after a crash either all of it is there or nothing.
 struct TableBatch {
   std::vector<const mvcc::Row*> rows;  // appended; they exist until `written` is called
@@ -56,6 +67,10 @@ struct TableBatch {
   Index applied;               // the log up to here is in
   Term term;                   // of that entry
   std::size_t log_bytes = 0;   // of the entries since the batch before
+  // For the archive. The backend does not read these fields.
+  Index after;        // the batch holds the entries behind this one
+  Revision revision;  // at the end of the batch
+  std::vector<EntryMark> marks;
 
   [[nodiscard]] bool is_empty() const {
     return rows.empty() && changes.empty() && keyspace.is_empty();

@@ -42,6 +42,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
               .lease_ttl_min = config_.lease_ttl_min,
               .lease_checkpoint_interval = config_.lease_checkpoint_interval,
               .learners_max = config_.learners_max,
+              .marks_entries = config_.marks_entries,
               .compacted = [this](Revision at, Revision before) { feeder_.compact(at, before); },
               .hash_password = std::move(ports_.hash_password)},
           ports_.tokens, clock_, log_},
@@ -71,7 +72,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       installer_{core_, ports_.snapshots, gate_, feeder_,
                  [this](const Restored& state) { return adopt_snapshot(state); }},
       applied_{node_.applied_index()} {
-  machine_.batch().applied = applied_;
+  machine_.batch().after = machine_.batch().applied = applied_;
 }
 
 // ---- The owner's side

@@ -1,5 +1,6 @@
 #include "server/store/etcd_image.h"
 
+#include <algorithm>
 #include <array>
 #include <optional>
 
@@ -154,8 +155,9 @@ Result<std::string> EtcdImage::document() {
   return document;
 }
 
-Result<boltfile::ImageWriter> EtcdImage::plan() {
-  std::vector<boltfile::ImageWriter::BucketSource> buckets;
+Result<boltfile::ImageWriter> EtcdImage::plan(
+    std::vector<boltfile::ImageWriter::BucketSource> extra) {
+  auto buckets = std::move(extra);
   for (const char* bucket : kBuckets) {
     sources_.push_back(source_of(database_, bucket, is_cancelled_));
     buckets.push_back({bucket, sources_.back().get()});
@@ -164,6 +166,7 @@ Result<boltfile::ImageWriter> EtcdImage::plan() {
     sources_.push_back(std::make_unique<KeyspaceSource>(database_, is_cancelled_));
     buckets.push_back({std::string{keyspace::kBucket}, sources_.back().get()});
   }
+  std::ranges::sort(buckets, {}, &boltfile::ImageWriter::BucketSource::name);
   return boltfile::ImageWriter::plan(std::move(buckets));
 }
 

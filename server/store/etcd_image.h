@@ -28,8 +28,10 @@ class EtcdImage {
   // The keyspace of version 2 with the members in it, as members hand it to each other.
   [[nodiscard]] Result<std::string> document();
 
-  // Walks the table for the first time. Once.
-  [[nodiscard]] Result<boltfile::ImageWriter> plan();
+  // Walks the table for the first time. Once. The file gets the `extra` buckets too; their sources
+  // must outlive the writer.
+  [[nodiscard]] Result<boltfile::ImageWriter> plan(
+      std::vector<boltfile::ImageWriter::BucketSource> extra = {});
 
  private:
   const std::atomic<bool>& is_cancelled_;

@@ -2,8 +2,9 @@ test(
   'backup_folder',
   executable(
     'backup_folder_test',
+    'archive_test.cc',
     'backup_folder_test.cc',
     '../store/sample_rows.cc',
-    dependencies : [test_dep, backup_dep, store_dep],
+    dependencies : [test_dep, backup_dep, fake_disk_dep, store_dep],
   ),
 )

@@ -30,6 +30,7 @@ test(
     'shell/table_test.cc',
     'shell/text_test.cc',
     'shell/transfer_progress_test.cc',
+    'shell/typed_time_test.cc',
     'v2/encoding_test.cc',
     'v2/exec_words_test.cc',
     'v2/key_answer_reader_test.cc',

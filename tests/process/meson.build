@@ -259,3 +259,9 @@ test(
   depends : [quorate, quoratectl, wal_dump],
   timeout : 120,
 )
+test(
+  'archive',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('archive_test.py'), '--server', quorate, '--ctl', quoratectl],
+  timeout : 180,
+)

@@ -1,0 +1,270 @@
+#include "server/backup/archive_format.h"
+
+#include <algorithm>
+
+#include "common/crc32c.h"
+#include "common/ensure.h"
+#include "common/wire.h"
+#include "server/keyspace/namespaces.h"
+#include "server/keyspace/stored_node.h"
+#include "server/store/schema.h"
+#include "server/wal/little_endian.h"
+
+namespace quorate::backup {
+namespace {
+
+using replica::Area;
+using wal::get_little_endian;
+using wal::put_little_endian;
+
+constexpr std::string_view kMagic = "QUORARCH";
+
+enum PayloadField : std::uint32_t { kRowField = 1, kEntryField };
+enum RowField : std::uint32_t { kRowKey = 1, kRowValue };
+enum EntryField : std::uint32_t {
+  kEntryIndex = 1,
+  kEntryRevision,
+  kEntryV2Index,
+  kEntryChange,
+  kEntryNode,
+  kEntryDeletedPath,
+};
+enum ChangeField : std::uint32_t { kChangeBucket = 1, kChangeKey, kChangeValue };
+
+Error malformed(std::string_view what) {
+  return {Code::data_loss, std::string{what} + " is malformed"};
+}
+
+// The last four bytes of a header or a head are the checksum of the bytes before them.
+void seal(char* bytes, std::size_t size) {
+  put_little_endian(crc32c(0, {bytes, size - 4}), bytes + size - 4);
+}
+
+bool is_sealed(std::string_view bytes) {
+  const std::size_t at = bytes.size() - 4;
+  return crc32c(0, bytes.substr(0, at)) == get_little_endian<std::uint32_t>(bytes.data() + at);
+}
+
+// A compaction is archived when it is ordered. The restored member carries it out.
+bool is_archived(const replica::AreaChange& change) {
+  if (change.area == Area::meta) return change.key == "scheduledCompactRev" && change.value;
+  return change.area != Area::members && change.area != Area::members_removed &&
+         change.area != Area::cluster;
+}
+
+bool is_archived(const keyspace::NodeChange& node) {
+  return !node.key.starts_with(keyspace::kCluster);
+}
+
+void append_length(std::uint32_t field, std::size_t bytes, std::string& out) {
+  wire::append_varint(wire::tag(field, wire::Type::bytes), out);
+  wire::append_varint(bytes, out);
+}
+
+void append_row(const mvcc::Row& row, std::string& out) {
+  const mvcc::Row::Fields fields = row.fields();
+  const std::size_t key_bytes = mvcc::stored_key_size(fields);
+  const std::size_t value_bytes =
+      mvcc::stored_value_size(fields, row.key().size(), row.value().size());
+  append_length(kRowField,
+                wire::bytes_size(kRowKey, key_bytes) + wire::bytes_size(kRowValue, value_bytes),
+                out);
+  append_length(kRowKey, key_bytes, out);
+  mvcc::append_stored_key(fields, out);
+  append_length(kRowValue, value_bytes, out);
+  mvcc::append_stored_value(fields, row.key(), row.value(), out);
+}
+
+// Appends the changes between two marks as fields of an entry.
+void append_changes(const replica::TableBatch& batch, const replica::EntryMark& from,
+                    const replica::EntryMark& to, std::string& out) {
+  std::string part;
+  for (std::size_t at = from.changes; at < to.changes; ++at) {
+    const replica::AreaChange& change = batch.changes[at];
+    if (!is_archived(change)) continue;
+    part.clear();
+    wire::append_bytes(kChangeBucket, store::table_name(change.area), part);
+    wire::append_bytes(kChangeKey, change.key, part);
+    if (change.value) wire::append_bytes(kChangeValue, *change.value, part);
+    wire::append_bytes(kEntryChange, part, out);
+  }
+  for (std::size_t at = from.nodes; at < to.nodes; ++at) {
+    const keyspace::NodeChange& node = batch.keyspace.nodes[at];
+    if (!is_archived(node)) continue;
+    if (node.state) {
+      part.clear();
+      keyspace::append_stored_node(node.key, *node.state, part);
+      wire::append_bytes(kEntryNode, part, out);
+    } else {
+      wire::append_bytes(kEntryDeletedPath, node.key, out);
+    }
+  }
+}
+
+void append_entries(const replica::TableBatch& batch, std::string& out) {
+  const replica::EntryMark end{batch.applied, batch.revision, batch.keyspace.index,
+                               batch.changes.size(), batch.keyspace.nodes.size()};
+  std::string entry;
+  for (std::size_t at = 0; at < batch.marks.size(); ++at) {
+    const replica::EntryMark& mark = batch.marks[at];
+    const replica::EntryMark& next = at + 1 < batch.marks.size() ? batch.marks[at + 1] : end;
+    entry.clear();
+    append_changes(batch, mark, next, entry);
+    if (entry.empty()) continue;
+    wire::append_number(kEntryIndex, mark.entry.value(), entry);
+    wire::append_number(kEntryRevision, mark.revision.value(), entry);
+    wire::append_number(kEntryV2Index, next.v2_index.value(), entry);
+    wire::append_bytes(kEntryField, entry, out);
+  }
+}
+
+void put_head(const BlockHead& head, char* to) {
+  const std::chrono::nanoseconds time = head.end.time.time_since_epoch();
+  put_little_endian(head.payload_bytes, to);
+  put_little_endian(head.after.value(), to + 8);
+  put_little_endian(head.end.index.value(), to + 16);
+  put_little_endian(static_cast<std::uint64_t>(head.end.revision.value()), to + 24);
+  put_little_endian(static_cast<std::uint64_t>(time.count()), to + 32);
+  put_little_endian(head.payload_checksum, to + 40);
+  seal(to, kBlockHeadBytes);
+}
+
+Result<mvcc::StoredRow> parse_row(std::string_view bytes) {
+  std::string_view key;
+  std::string_view value;
+  wire::Reader reader{bytes};
+  while (const auto field = reader.next()) {
+    if (field->number == kRowKey) key = field->bytes;
+    if (field->number == kRowValue) value = field->bytes;
+  }
+  const auto row = mvcc::parse_stored(key, value);
+  if (!reader.is_sound() || !row) return malformed("a change of a key");
+  return *row;
+}
+
+Result<replica::AreaChange> parse_change(std::string_view bytes) {
+  replica::AreaChange change;
+  std::string_view bucket;
+  wire::Reader reader{bytes};
+  while (const auto field = reader.next()) {
+    if (field->number == kChangeBucket) bucket = field->bytes;
+    if (field->number == kChangeKey) change.key = field->bytes;
+    if (field->number == kChangeValue) change.value = field->bytes;
+  }
+  const auto* const area = std::ranges::find_if(
+      store::kAreas, [&](Area each) { return store::table_name(each) == bucket; });
+  if (!reader.is_sound() || area == std::end(store::kAreas)) return malformed("a change");
+  change.area = *area;
+  if (!is_archived(change)) return malformed("a change");
+  return change;
+}
+
+template <class T>
+Status add_to(std::vector<T>& list, Result<T> parsed) {
+  if (!parsed) return parsed.error();
+  list.push_back(std::move(*parsed));
+  return {};
+}
+
+Status parse_entry_field(const wire::Reader::Field& field, ArchivedEntry& entry) {
+  switch (field.number) {
+    case kEntryIndex:
+      entry.index = Index{field.value};
+      return {};
+    case kEntryRevision:
+      entry.revision_before = Revision{static_cast<std::int64_t>(field.value)};
+      return {};
+    case kEntryV2Index:
+      entry.v2_index = keyspace::EventIndex{field.value};
+      return {};
+    case kEntryChange:
+      return add_to(entry.changes, parse_change(field.bytes));
+    case kEntryNode:
+      return add_to(entry.nodes, keyspace::parse_stored_node(field.bytes));
+    case kEntryDeletedPath:
+      entry.nodes.push_back({.key = std::string{field.bytes}});
+      return {};
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+std::string encode_segment_header(Index whole_since) {
+  std::string header{kMagic};
+  header.resize(kSegmentHeaderBytes);
+  put_little_endian(kArchiveVersion, header.data() + 8);
+  put_little_endian(whole_since.value(), header.data() + 12);
+  seal(header.data(), header.size());
+  return header;
+}
+
+Result<Index> parse_segment_header(std::string_view bytes) {
+  ENSURE(bytes.size() == kSegmentHeaderBytes);
+  if (!bytes.starts_with(kMagic) || !is_sealed(bytes)) return malformed("the header");
+  const auto version = get_little_endian<std::uint32_t>(bytes.data() + 8);
+  if (version != kArchiveVersion) {
+    return Error{Code::unimplemented, "it has format " + std::to_string(version) +
+                                          ", and this version reads format " +
+                                          std::to_string(kArchiveVersion) + ": use a later one"};
+  }
+  return Index{get_little_endian<std::uint64_t>(bytes.data() + 12)};
+}
+
+EncodedBlock encode_block(const replica::TableBatch& batch, Clock::Wall time) {
+  ENSURE(batch.after <= batch.applied);
+  EncodedBlock block{{batch.after, {batch.applied, batch.revision, time}}, {}};
+  std::size_t expected = kBlockHeadBytes + batch.keyspace.bytes;
+  for (const mvcc::Row* row : batch.rows) expected += row->footprint();
+  block.bytes.reserve(expected);
+  block.bytes.resize(kBlockHeadBytes);
+  for (const mvcc::Row* row : batch.rows) append_row(*row, block.bytes);
+  append_entries(batch, block.bytes);
+
+  const auto payload = std::string_view{block.bytes}.substr(kBlockHeadBytes);
+  block.head.payload_bytes = payload.size();
+  block.head.payload_checksum = crc32c(0, payload);
+  put_head(block.head, block.bytes.data());
+  return block;
+}
+
+Result<BlockHead> parse_block_head(std::string_view bytes) {
+  ENSURE(bytes.size() == kBlockHeadBytes);
+  if (!is_sealed(bytes)) return malformed("the head of a block");
+  const auto number = [&](std::size_t at) { return get_little_endian<std::uint64_t>(&bytes[at]); };
+  const std::chrono::nanoseconds time{static_cast<std::int64_t>(number(32))};
+  return BlockHead{.after = Index{number(8)},
+                   .end = {Index{number(16)}, Revision{static_cast<std::int64_t>(number(24))},
+                           Clock::Wall{time}},
+                   .payload_bytes = number(0),
+                   .payload_checksum = get_little_endian<std::uint32_t>(&bytes[40])};
+}
+
+Status parse_rows(std::string_view payload, FunctionRef<Status(const mvcc::StoredRow&)> take) {
+  wire::Reader reader{payload};
+  while (const auto field = reader.next()) {
+    if (field->number != kRowField) continue;
+    const auto row = parse_row(field->bytes);
+    if (!row) return row.error();
+    if (Status taken = take(*row); !taken) return taken;
+  }
+  return reader.is_sound() ? Status{} : malformed("a block");
+}
+
+Status parse_entries(std::string_view payload, FunctionRef<void(ArchivedEntry)> take) {
+  wire::Reader reader{payload};
+  while (const auto field = reader.next()) {
+    if (field->number != kEntryField) continue;
+    ArchivedEntry entry;
+    wire::Reader parts{field->bytes};
+    while (const auto part = parts.next()) {
+      if (Status parsed = parse_entry_field(*part, entry); !parsed) return parsed;
+    }
+    if (!parts.is_sound()) return malformed("an entry");
+    take(std::move(entry));
+  }
+  return reader.is_sound() ? Status{} : malformed("a block");
+}
+
+}  // namespace quorate::backup

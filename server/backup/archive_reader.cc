@@ -1,0 +1,213 @@
+#include "server/backup/archive_reader.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "common/crc32c.h"
+
+namespace quorate::backup {
+namespace {
+
+constexpr std::string_view kSegmentEnding = ".changes";
+constexpr std::size_t kSegmentDigits = 8;
+
+// Code::data_loss says that the file is damaged.
+class SegmentReader {
+ public:
+  SegmentReader(wal::DiskFile& file, std::uint64_t bytes) : file_{file}, bytes_{bytes} {}
+
+  // Each of these returns nothing at the end of the segment.
+  Result<std::optional<Index>> header() {
+    return next<Index>(kSegmentHeaderBytes, parse_segment_header);
+  }
+  Result<std::optional<BlockHead>> head() {
+    return next<BlockHead>(kBlockHeadBytes, parse_block_head);
+  }
+
+  Result<std::optional<std::string_view>> payload(const BlockHead& head) {
+    auto bytes = read(head.payload_bytes);
+    if (bytes && *bytes && crc32c(0, **bytes) != head.payload_checksum) {
+      return Error{Code::data_loss, "a block does not match its checksum"};
+    }
+    return bytes;
+  }
+
+ private:
+  template <class T>
+  Result<std::optional<T>> next(std::size_t size, Result<T> (*parse)(std::string_view)) {
+    const std::uint64_t begin = offset_;
+    const auto bytes = read(size);
+    if (!bytes) return bytes.error();
+    if (!*bytes) return std::optional<T>{};
+    auto parsed = parse(**bytes);
+    if (parsed) return std::optional{std::move(*parsed)};
+    if (has_only_zeros_from(begin)) return std::optional<T>{};
+    return parsed.error();
+  }
+
+  // After a power cut, a file may be longer than the data that reached the disk.
+  bool has_only_zeros_from(std::uint64_t offset) {
+    constexpr std::uint64_t kChunkBytes = 64 << 10;
+    for (offset_ = offset; offset_ < bytes_;) {
+      const auto chunk = read(std::min(kChunkBytes, bytes_ - offset_));
+      if (!chunk || !*chunk || (*chunk)->find_first_not_of('\0') != std::string::npos) return false;
+    }
+    return true;
+  }
+
+  Result<std::optional<std::string_view>> read(std::uint64_t size) {
+    if (size > bytes_ - offset_) return std::optional<std::string_view>{};
+    buffer_.resize(size);
+    const auto got = file_.read(offset_, buffer_);
+    if (!got) return got.error();
+    if (*got < size) return std::optional<std::string_view>{};
+    offset_ += size;
+    return std::optional<std::string_view>{buffer_};
+  }
+
+  wal::DiskFile& file_;
+  std::uint64_t bytes_;
+  std::uint64_t offset_ = 0;
+  std::string buffer_;
+};
+
+std::optional<std::uint64_t> segment_number(std::string_view name) {
+  if (!name.ends_with(kSegmentEnding)) return std::nullopt;
+  const char* const end = name.data() + name.size() - kSegmentEnding.size();
+  std::uint64_t number = 0;
+  const auto parsed = std::from_chars(name.data(), end, number);
+  if (parsed.ec != std::errc{} || parsed.ptr != end) return std::nullopt;
+  return number;
+}
+
+Error in_segment(const Segment& segment, const Error& error) {
+  if (error.code != Code::data_loss && error.code != Code::unimplemented) return error;
+  return {error.code, segment.path.string() + " cannot be read: " + error.message};
+}
+
+Status read_beginning(wal::Disk& disk, Segment& segment) {
+  const auto file = disk.open(segment.path, wal::Disk::Access::read);
+  if (!file) return file.error();
+  SegmentReader reader{**file, segment.bytes};
+  const auto header = reader.header();
+  if (!header) return header.error();
+  if (!*header) return {};
+  const auto head = reader.head();
+  if (!head) return head.error();
+  if (*head) segment.after = (*head)->after;
+  segment.whole_since = **header;
+  return {};
+}
+
+class Walk {
+ public:
+  Walk(wal::Disk& disk, const Point& from, TakeBlock take)
+      : disk_{disk}, take_{take}, end_{from, {}, {}} {}
+
+  // Damage is no gap if a later segment has the same entries.
+  Status read(const Segment& segment) {
+    const Status status = read_blocks(segment);
+    if (status || status.error().code != Code::data_loss || is_over_) return status;
+    if (!end_.gap) {
+      end_.gap = Gap{end_.reached.index.next(), in_segment(segment, status.error()).message};
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool is_over() const { return is_over_; }
+  [[nodiscard]] const WalkEnd& end() const { return end_; }
+
+ private:
+  Status read_blocks(const Segment& segment) {
+    const auto file = disk_.open(segment.path, wal::Disk::Access::read);
+    if (!file) return file.error();
+    SegmentReader reader{**file, segment.bytes};
+    const auto header = reader.header();
+    if (!header) return header.error();
+    while (*header && !is_over_) {
+      const auto head = reader.head();
+      if (!head) return head.error();
+      if (!*head) break;
+      const auto payload = reader.payload(**head);
+      if (!payload) return payload.error();
+      if (!*payload) break;
+      if (Status passed = pass(**head, **payload); !passed) return passed;
+    }
+    return {};
+  }
+
+  Status pass(const BlockHead& head, std::string_view payload) {
+    if (head.end.index < end_.reached.index) return {};
+    if (head.after > end_.reached.index) {
+      const std::string why = "the archive lacks log entries " +
+                              std::to_string(end_.reached.index.next().value()) + " to " +
+                              std::to_string(head.after.value());
+      end_.gap = Gap{head.end.index, end_.gap ? end_.gap->why : why};
+      is_over_ = true;
+      return {};
+    }
+    // The block that ends at a snapshot is older than the snapshot, and adds nothing.
+    if (head.end.index == end_.reached.index && head.end.time < end_.reached.time) return {};
+    end_.gap.reset();
+    const auto goes_on = take_(end_.reached, head, payload);
+    is_over_ = !goes_on || !*goes_on;
+    if (!goes_on) return goes_on.error();
+    if (*goes_on) {
+      end_.reached = head.end;
+    } else {
+      end_.refused = head.end.time;
+    }
+    return {};
+  }
+
+  wal::Disk& disk_;
+  TakeBlock take_;  // the walk ends before walk_archive returns
+  WalkEnd end_;
+  bool is_over_ = false;
+};
+
+}  // namespace
+
+std::filesystem::path segment_path(const std::filesystem::path& archive, std::uint64_t number) {
+  std::string name = std::to_string(number);
+  name.insert(0, kSegmentDigits - std::min(kSegmentDigits, name.size()), '0');
+  return archive / (name + std::string{kSegmentEnding});
+}
+
+Result<std::vector<Segment>> list_segments(wal::Disk& disk, const std::filesystem::path& archive) {
+  std::vector<Segment> segments;
+  const auto items = disk.list(archive);
+  if (!items && items.error().code == Code::not_found) return segments;
+  if (!items) return items.error();
+  for (const wal::DirItem& item : *items) {
+    const auto number = segment_number(item.name);
+    if (!item.is_file || !number) continue;
+    Segment segment{archive / item.name, *number, item.bytes};
+    const Status read = read_beginning(disk, segment);
+    // A walk reports the damage, if the segment lies on its way.
+    if (read || read.error().code == Code::data_loss) {
+      segments.push_back(std::move(segment));
+    } else if (read.error().code != Code::not_found) {
+      return in_segment(segment, read.error());
+    }
+  }
+  std::ranges::sort(segments, {}, &Segment::number);
+  return segments;
+}
+
+Result<WalkEnd> walk_archive(wal::Disk& disk, const std::vector<Segment>& segments,
+                             const Point& from, TakeBlock take) {
+  // An idle member begins several segments at the same index. Their times all count.
+  std::size_t first = 0;
+  for (std::size_t at = 0; at < segments.size(); ++at) {
+    const std::optional<Index>& after = segments[at].after;
+    if (after && *after <= from.index && after != segments[first].after) first = at;
+  }
+  Walk walk{disk, from, take};
+  for (std::size_t at = first; at < segments.size() && !walk.is_over(); ++at) {
+    if (const Status read = walk.read(segments[at]); !read) return read.error();
+  }
+  return walk.end();
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,122 @@
+#include "server/backup/archive_writer.h"
+
+#include <algorithm>
+
+#include "server/backup/archive_reader.h"
+
+namespace quorate::backup {
+
+Result<std::unique_ptr<ArchiveWriter>> ArchiveWriter::open(wal::Disk& disk,
+                                                           std::filesystem::path archive,
+                                                           std::uint64_t segment_bytes) {
+  if (const Status made = disk.make_dir(archive); !made) return made.error();
+  if (const Status synced = disk.sync_dir(archive.parent_path()); !synced) return synced.error();
+  auto lock = disk.lock(archive / "LOCK");
+  if (!lock) return lock.error();
+  auto writer = std::make_unique<ArchiveWriter>(disk, std::move(archive), segment_bytes);
+  writer->lock_ = std::move(*lock);
+  if (const Status found = writer->find_end(); !found) return found.error();
+  return writer;
+}
+
+Status ArchiveWriter::find_end() {
+  const auto segments = list_segments(disk_, archive_);
+  if (!segments) return segments.error();
+  if (!segments->empty()) number_ = segments->back().number;
+  const auto last = std::find_if(segments->rbegin(), segments->rend(),
+                                 [](const Segment& each) { return each.after.has_value(); });
+  if (last == segments->rend()) return {};
+
+  // A killed process may have left its last blocks unsynced.
+  const auto file = disk_.open(last->path, wal::Disk::Access::read);
+  if (!file) return file.error();
+  if (Status synced = (*file)->sync(); !synced) return synced;
+  if (Status synced = disk_.sync_dir(archive_); !synced) return synced;
+
+  const auto end = walk_archive(disk_, {*last}, Point{last->after.value_or(Index{}), {}, {}},
+                                [](auto&&...) -> Result<bool> { return true; });
+  if (!end) return end.error();
+  synced_run_ = run_ = ArchiveRun{last->whole_since, end->reached.index};
+  return {};
+}
+
+Status ArchiveWriter::append(const EncodedBlock& block) {
+  const BlockHead& head = block.head;
+  const bool is_known = run_ && (head.end.index < run_->end ||
+                                 (head.end.index == run_->end && head.after < head.end.index));
+  return is_known ? Status{} : unless_failed(write(block));
+}
+
+Status ArchiveWriter::write(const EncodedBlock& block) {
+  const bool is_behind_gap = !run_ || block.head.after > run_->end;
+  const ArchiveRun run{is_behind_gap ? block.head.after : run_->since, block.head.end.index};
+  if (!file_ || is_behind_gap || is_segment_ended_ || file_bytes_ >= segment_bytes_) {
+    if (Status begun = begin_segment(run.since); !begun) return begun;
+  }
+  if (Status written = file_->write(file_bytes_, block.bytes); !written) return written;
+  file_bytes_ += block.bytes.size();
+  run_ = run;
+  return {};
+}
+
+// The header of a segment vouches for the segments before it, so these are synced first.
+Status ArchiveWriter::begin_segment(Index whole_since) {
+  if (Status synced = sync_segment(); !synced) return synced;
+  file_.reset();
+  if (Status made = disk_.make_dir(archive_); !made) return made;
+  auto file = disk_.open(segment_path(archive_, number_ + 1), wal::Disk::Access::create);
+  if (!file) return file.error();
+  ++number_;
+  file_ = std::move(*file);
+  is_file_synced_once_ = is_segment_ended_ = false;
+  file_bytes_ = kSegmentHeaderBytes;
+  return file_->write(0, encode_segment_header(whole_since));
+}
+
+Status ArchiveWriter::sync() {
+  return unless_failed(sync_segment());
+}
+
+Status ArchiveWriter::sync_segment() {
+  if (!file_) return {};
+  if (Status synced = file_->sync(); !synced) return synced;
+  // Writes to a deleted file succeed, so look whether the file still has its name.
+  if (const auto named = disk_.open(segment_path(archive_, number_), wal::Disk::Access::read);
+      !named) {
+    if (named.error().code == Code::not_found) synced_run_.reset();
+    return named.error();
+  }
+  if (!is_file_synced_once_) {
+    if (Status synced = disk_.sync_dir(archive_); !synced) return synced;
+  }
+  is_file_synced_once_ = true;
+  synced_run_ = run_;
+  return {};
+}
+
+// After a failed write or sync, the content of the file is unknown. A new segment goes on from the
+// last sync.
+Status ArchiveWriter::unless_failed(Status status) {
+  if (status) return status;
+  if (file_ && !is_file_synced_once_ && disk_.remove(segment_path(archive_, number_))) --number_;
+  file_.reset();
+  run_ = synced_run_;
+  return status;
+}
+
+Status trim_archive(wal::Disk& disk, const std::filesystem::path& archive, Index index) {
+  const auto segments = list_segments(disk, archive);
+  if (!segments) return segments.error();
+  std::size_t first_needed = 0;
+  for (std::size_t at = 0; at < segments->size(); ++at) {
+    const std::optional<Index>& after = (*segments)[at].after;
+    // The newest segment may not be synced yet, so it cannot stand in for the one before it.
+    if (after && *after <= index && at + 1 < segments->size()) first_needed = at;
+  }
+  for (std::size_t at = 0; at < first_needed; ++at) {
+    if (Status removed = disk.remove((*segments)[at].path); !removed) return removed;
+  }
+  return {};
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,66 @@
+// Appends to the archive of one history (archive_format.h).
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+
+#include "server/backup/archive_format.h"
+#include "server/wal/disk.h"
+
+namespace quorate::backup {
+
+// The archive has every entry after `since` up to `end`.
+struct ArchiveRun {
+  Index since;
+  Index end;
+};
+
+// Home: one thread at a time.
+class ArchiveWriter {
+ public:
+  // Makes the folder if it is missing, and locks it. Code::failed_precondition: another process
+  // holds the lock. `disk` must outlive the writer.
+  static Result<std::unique_ptr<ArchiveWriter>> open(wal::Disk& disk, std::filesystem::path archive,
+                                                     std::uint64_t segment_bytes = 64 << 20);
+  ArchiveWriter(wal::Disk& disk, std::filesystem::path archive, std::uint64_t segment_bytes)
+      : disk_{disk}, archive_{std::move(archive)}, segment_bytes_{segment_bytes} {}
+
+  // The newest part without a gap. Nothing if the archive is empty.
+  [[nodiscard]] const std::optional<ArchiveRun>& run() const { return run_; }
+
+  // A block that the archive has already is skipped. After a failure of either call, the caller
+  // must append all blocks since the last successful sync() again.
+  [[nodiscard]] Status append(const EncodedBlock& block);
+  [[nodiscard]] Status sync();
+
+  // The next block begins a new segment, so that retention can remove the present one.
+  void end_segment() { is_segment_ended_ = true; }
+
+ private:
+  Status find_end();
+  Status write(const EncodedBlock& block);
+  Status begin_segment(Index whole_since);
+  Status sync_segment();
+  Status unless_failed(Status status);
+
+  wal::Disk& disk_;
+  std::filesystem::path archive_;
+  std::uint64_t segment_bytes_;
+  std::unique_ptr<wal::DiskLock> lock_;
+
+  std::uint64_t number_ = 0;  // of the newest segment
+  std::unique_ptr<wal::DiskFile> file_;
+  std::uint64_t file_bytes_ = 0;
+  bool is_file_synced_once_ = false;
+  bool is_segment_ended_ = false;
+
+  std::optional<ArchiveRun> run_;
+  std::optional<ArchiveRun> synced_run_;
+};
+
+// Removes the segments that hold nothing behind the entry `index`. The newest segment stays.
+[[nodiscard]] Status trim_archive(wal::Disk& disk, const std::filesystem::path& archive,
+                                  Index index);
+
+}  // namespace quorate::backup

@@ -1,0 +1,24 @@
+// The changes from a plan's snapshot to the plan's end, as a restore takes them.
+#pragma once
+
+#include "server/backup/restore_plan.h"
+#include "server/data/import_snapshot.h"
+
+namespace quorate::backup {
+
+class ArchivedChanges final : public data::LaterChanges {
+ public:
+  // The plan must outlive this object.
+  explicit ArchivedChanges(const RestorePlan& plan) : plan_{plan} {}
+
+  [[nodiscard]] std::uint64_t bytes() const override;
+  Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const override;
+  Status others(
+      FunctionRef<void(replica::AreaChange)> take_change,
+      FunctionRef<void(keyspace::NodeChange, keyspace::EventIndex)> take_node) const override;
+
+ private:
+  const RestorePlan& plan_;
+};
+
+}  // namespace quorate::backup

@@ -1,0 +1,45 @@
+// What a backup directory holds, and which states can be restored from it.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "server/backup/archive_reader.h"
+#include "server/backup/snapshot_label.h"
+
+namespace quorate::backup {
+
+struct History {
+  Origin origin;
+  std::vector<SnapshotInfo> snapshots;  // the oldest first; at least one
+  std::vector<Segment> segments;
+};
+
+struct Catalog {
+  std::filesystem::path folder;
+  std::vector<History> histories;   // the history with the oldest snapshot first
+  std::vector<SnapshotInfo> other;  // files without a label, and unreadable ones
+};
+
+// True if the folder has any file `*.db`.
+[[nodiscard]] bool is_backup_folder(const std::filesystem::path& folder);
+[[nodiscard]] Result<Catalog> read_catalog(const std::filesystem::path& folder);
+
+// Every state from `first` to `last` can be restored.
+struct Span {
+  Point first;
+  Point last;
+  std::optional<Gap> gap{};  // that ends the span
+};
+
+// Reads and checks the whole archive of the history.
+[[nodiscard]] Result<std::vector<Span>> spans_of(const History& history);
+
+// "2026-12-24 14:05:00 +0100": in the local time zone, and without the parts of a second.
+[[nodiscard]] std::string local_time(Clock::Wall time);
+// history 3f9a0c12e4b1 of member "default" in cluster cdf818194e3a8c32
+[[nodiscard]] std::string describe(const Origin& origin);
+
+}  // namespace quorate::backup

@@ -1,0 +1,30 @@
+// Finds out at a start which backups in --backup-dir continue in this data directory.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+
+#include "server/backup/archive_writer.h"
+#include "server/backup/backup_folder.h"
+
+namespace quorate::backup {
+
+struct HistorySettings {
+  std::filesystem::path folder;
+  std::filesystem::path id_file;  // in the data directory
+  Origin origin;                  // without its history
+  Index last_index;               // of the member's log at the start
+  bool has_archive = false;
+};
+
+struct OpenHistory {
+  BackupFolder folder;
+  BackupFolder::Content content;
+  std::unique_ptr<ArchiveWriter> archive;  // null unless it was asked for
+};
+
+// A new history begins if the data directory has no id, or if it is a copy: the backups with its id
+// are ahead of its log, or another process writes their archive. `disk` must outlive the result.
+[[nodiscard]] Result<OpenHistory> open_history(wal::Disk& disk, const HistorySettings& settings);
+
+}  // namespace quorate::backup

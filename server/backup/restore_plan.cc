@@ -1,0 +1,231 @@
+#include "server/backup/restore_plan.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "server/data/snapshot_file.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::backup {
+namespace {
+
+// A member that runs with a leader archives more often than this. Clocks of members differ by less.
+constexpr std::chrono::seconds kLongSilence{30};
+
+// How near one history comes to the wanted state.
+struct Reach {
+  const History* history = nullptr;
+  const SnapshotInfo* base = nullptr;
+  WalkEnd end;
+  bool is_wanted = false;  // otherwise the state is an earlier one
+};
+
+std::string describe(const Point& point) {
+  return "revision " + std::to_string(point.revision.value()) + " of " + local_time(point.time);
+}
+
+std::string describe(const Wanted& wanted) {
+  if (wanted.revision) return "revision " + std::to_string(wanted.revision->value());
+  return wanted.time ? "the state of " + local_time(*wanted.time) : "the newest state";
+}
+
+// A snapshot with exactly the wanted revision may hold later changes of leases, users and version
+// 2. So it is the second choice, after a snapshot from which the archive leads there.
+std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted& wanted) {
+  const SnapshotInfo* before = nullptr;
+  const SnapshotInfo* exact = nullptr;
+  for (const SnapshotInfo& each : history.snapshots) {
+    if (wanted.time && each.point.time > *wanted.time) continue;
+    if (!wanted.revision || each.point.revision < *wanted.revision) before = &each;
+    if (exact == nullptr && each.point.revision == wanted.revision) exact = &each;
+  }
+  std::vector<const SnapshotInfo*> bases{before, exact};
+  std::erase(bases, nullptr);
+  return bases;
+}
+
+Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const Wanted& wanted) {
+  wal::PosixDisk disk;
+  auto end = walk_archive(
+      disk, history.segments, base.point,
+      [&](const Point& before, const BlockHead& head, std::string_view) -> Result<bool> {
+        if (wanted.revision) return before.revision < *wanted.revision;
+        return !wanted.time || head.end.time <= *wanted.time;
+      });
+  if (!end) return end.error();
+  bool is_wanted = true;
+  if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
+  if (wanted.time) is_wanted = end->refused || end->reached.time >= *wanted.time;
+  return Reach{&history, &base, std::move(*end), is_wanted};
+}
+
+// One for each history that begins early enough.
+Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& wanted) {
+  std::vector<Reach> reaches;
+  for (const History& history : catalog.histories) {
+    std::optional<Reach> best;
+    for (const SnapshotInfo* base : bases_for(history, wanted)) {
+      if (best && best->is_wanted) break;
+      auto reach = reach_from(history, *base, wanted);
+      if (!reach) return reach.error();
+      best = std::move(*reach);
+    }
+    if (best) reaches.push_back(std::move(*best));
+  }
+  if (std::ranges::any_of(reaches, &Reach::is_wanted)) {
+    std::erase_if(reaches, [](const Reach& each) { return !each.is_wanted; });
+  }
+  return reaches;
+}
+
+// Members of one cluster have the same data. Two histories of one member, or of two clusters, may
+// differ in everything. So may a history that changed long after the furthest one had ended.
+bool may_differ(const Reach& one, const Reach& other) {
+  const Origin& first = one.history->origin;
+  const Origin& second = other.history->origin;
+  if (first.cluster != second.cluster || first.member == second.member) return true;
+  return one.end.reached.index < other.end.reached.index &&
+         one.end.reached.time > other.end.reached.time + kLongSilence;
+}
+
+Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& reaches) {
+  bool is_ambiguous = false;
+  std::string list;
+  for (const Reach& one : reaches) {
+    list += "\n  " + describe(one.history->origin) + ": " + describe(one.end.reached);
+    for (const Reach& other : reaches) is_ambiguous |= &one != &other && may_differ(one, other);
+  }
+  if (is_ambiguous) {
+    return Error{Code::failed_precondition,
+                 catalog.folder.string() +
+                     " holds backups of different histories. Choose one with --history:" + list};
+  }
+  return &*std::ranges::max_element(reaches, {}, [](const Reach& each) {
+    return std::tie(each.end.reached.index, each.end.reached.time);
+  });
+}
+
+Error nothing_before(const Catalog& catalog, const Wanted& wanted) {
+  const Point& oldest = catalog.histories.front().snapshots.front().point;
+  std::string text = describe(wanted) + " cannot be restored: the backups in " +
+                     catalog.folder.string() + " begin with " + describe(oldest);
+  if (wanted.revision) {
+    text +=
+        ". Unless it was compacted, a snapshot file still has the keys of that revision: "
+        "name the file instead of the directory";
+  }
+  return {Code::out_of_range, text};
+}
+
+// The reason why a later state than the chosen one is lost, if one is.
+std::optional<std::string> loss_behind(const Reach& chosen, const std::vector<Reach>& reaches,
+                                       const std::optional<Gap>& bad_snapshot,
+                                       const Wanted& wanted) {
+  const auto is_behind = [&](const std::optional<Gap>& gap) {
+    return gap && gap->beyond > chosen.end.reached.index;
+  };
+  if (chosen.is_wanted && (wanted.revision || wanted.time)) return std::nullopt;
+  if (bad_snapshot && is_behind(bad_snapshot)) return bad_snapshot->why;
+  for (const Reach& each : reaches) {
+    if (each.end.gap && is_behind(each.end.gap)) return each.end.gap->why;
+  }
+  if (chosen.is_wanted) return std::nullopt;
+  return "the backups do not reach it";
+}
+
+// A file without a readable label may be the newest backup, or the only one with data.
+Status check_other_files(const Catalog& catalog, const Wanted& wanted, const RestorePlan& plan) {
+  if (wanted.revision || wanted.time || !wanted.history.empty()) return {};
+  for (const SnapshotInfo& other : catalog.other) {
+    if (other.fault.empty() && other.point.revision <= plan.end.revision) continue;
+    const std::string doubt = other.fault.empty()
+                                  ? "has revision " + std::to_string(other.point.revision.value())
+                                  : "cannot be read (" + other.fault + ")";
+    return Error{Code::failed_precondition,
+                 other.path.string() + " " + doubt + ", so it may be newer than " +
+                     describe(plan.end) + ", where the server's backups end. Name a file, or " +
+                     "restore those backups with --history=" + plan.base.origin.history};
+  }
+  return {};
+}
+
+Result<RestorePlan> make_plan(const Reach& chosen, const std::optional<std::string>& loss,
+                              const Wanted& wanted) {
+  RestorePlan plan{*chosen.base, chosen.history->segments, chosen.end.reached};
+  if (wanted.revision && chosen.is_wanted) {
+    plan.end.revision = *wanted.revision;
+    plan.stops_at_revision = true;
+  }
+  if (loss) {
+    const std::string text = describe(wanted) + " cannot be restored: " + *loss +
+                             ". The nearest earlier state is " + describe(plan.end);
+    if (!wanted.ignores_gap) return Error{Code::out_of_range, text + "; --ignore-gap restores it"};
+    plan.warnings.push_back(text);
+  }
+  if (wanted.time && chosen.end.refused && *wanted.time - plan.end.time > kLongSilence) {
+    plan.warnings.push_back("this member archived nothing from " + local_time(plan.end.time) +
+                            " to " + local_time(*chosen.end.refused) +
+                            ". Changes that other members made in that time are left out");
+  }
+  return plan;
+}
+
+Status select_history(Catalog& catalog, const std::string& id) {
+  if (catalog.histories.empty()) {
+    const char* const advice = catalog.other.empty() ? "" : ". Name one of its snapshot files";
+    return Error{Code::not_found,
+                 catalog.folder.string() + " holds no labelled snapshot of --backup-dir" + advice};
+  }
+  std::erase_if(catalog.histories,
+                [&](const History& each) { return !each.origin.history.starts_with(id); });
+  if (!catalog.histories.empty()) return {};
+  return Error{Code::not_found, catalog.folder.string() + " has no history " + id +
+                                    "; `snapshot ls` lists the histories of a directory"};
+}
+
+Status check_snapshot(const SnapshotInfo& snapshot) {
+  const auto file = data::SnapshotFile::open(snapshot.path, data::HashCheck::on);
+  if (!file) return file.error();
+  return file->check_hash();
+}
+
+void forget_snapshot(Catalog& catalog, const std::filesystem::path& path) {
+  for (History& history : catalog.histories) {
+    std::erase_if(history.snapshots, [&](const SnapshotInfo& each) { return each.path == path; });
+  }
+  std::erase_if(catalog.histories, [](const History& each) { return each.snapshots.empty(); });
+}
+
+}  // namespace
+
+Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted) {
+  if (const Status selected = select_history(catalog, wanted.history); !selected) {
+    return selected.error();
+  }
+  std::optional<Gap> bad_snapshot;  // the newest one
+  std::vector<std::string> warnings;
+  for (;;) {
+    const auto reaches = reaches_of(catalog, wanted);
+    if (!reaches) return reaches.error();
+    if (reaches->empty()) {
+      if (bad_snapshot) return Error{Code::data_loss, bad_snapshot->why};
+      return nothing_before(catalog, wanted);
+    }
+    const auto chosen = choose(catalog, *reaches);
+    if (!chosen) return chosen.error();
+    const SnapshotInfo base = *(*chosen)->base;
+    if (const Status sound = check_snapshot(base); !sound) {
+      warnings.push_back(base.path.string() + " cannot be used: " + sound.error().message);
+      if (!bad_snapshot) bad_snapshot = Gap{base.point.index, warnings.back()};
+      forget_snapshot(catalog, base.path);
+      continue;
+    }
+    auto plan = make_plan(**chosen, loss_behind(**chosen, *reaches, bad_snapshot, wanted), wanted);
+    if (!plan) return plan;
+    if (const Status sure = check_other_files(catalog, wanted, *plan); !sure) return sure.error();
+    plan->warnings.insert(plan->warnings.begin(), warnings.begin(), warnings.end());
+    return plan;
+  }
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,127 @@
+#include "server/backup/snapshot_label.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "common/boltfile/file.h"
+#include "common/hex.h"
+#include "common/rfc3339.h"
+#include "common/rng.h"
+#include "server/replica/conf_state_json.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::backup {
+namespace {
+
+constexpr std::size_t kHistoryDigits = 12;
+constexpr std::size_t kRevisionBytes = 17;  // a tombstone's key has one more
+
+// Empty if the bucket or the key is missing.
+Result<std::string_view> value_of(const boltfile::File& file, std::string_view bucket,
+                                  std::string_view key) {
+  const auto found = file.bucket(bucket);
+  if (!found) return found.error();
+  if (!*found) return std::string_view{};
+  const auto value = (*found)->find(key);
+  if (!value) return value.error();
+  return value->value_or("");
+}
+
+Result<Revision> revision_of(const boltfile::File& file) {
+  const auto keys = file.bucket("key");
+  if (!keys) return keys.error();
+  if (!*keys) return Error{Code::data_loss, "it is not a snapshot"};
+  const auto last = (*keys)->last();
+  if (!last) return last.error();
+  const auto compacted = value_of(file, "meta", "scheduledCompactRev");
+  if (!compacted) return compacted.error();
+  const std::string_view last_key = *last ? (*last)->key.substr(0, kRevisionBytes) : "";
+  // A store without any change is at revision 1.
+  return std::max(replica::decode_revision(last_key).value_or(Revision{1}),
+                  replica::decode_revision(*compacted).value_or(Revision{1}));
+}
+
+Status read_label(const boltfile::File& file, SnapshotInfo& info) {
+  Status status;
+  const auto field = [&](std::string_view key) {
+    const auto value = value_of(file, kLabelBucket, key);
+    if (!value) status = value.error();
+    return value ? *value : std::string_view{};
+  };
+  const std::string_view history = field("history");
+  if (history.empty()) return status;
+  const auto cluster = parse_hex(field("cluster"));
+  const auto member = parse_hex(field("member"));
+  const auto time = parse_rfc3339(field("time"));
+  if (!is_history(history) || !cluster || !member || !time) {
+    return Error{Code::data_loss, "its label is damaged"};
+  }
+  info.origin = {std::string{history}, std::string{field("name")}, ClusterId{*cluster},
+                 MemberId{*member}};
+  info.occasion = field("occasion") == "gap" ? Occasion::gap : Occasion::schedule;
+  info.point.time = *time;
+  return status;
+}
+
+Status read_info(SnapshotInfo& info) {
+  const auto file = boltfile::File::open(info.path);
+  if (!file) return file.error();
+  const auto revision = revision_of(*file);
+  if (!revision) return revision.error();
+  const auto index = value_of(*file, "meta", "consistent_index");
+  if (!index) return index.error();
+  std::uint64_t number = 0;
+  for (const char byte : *index) number = number << 8 | static_cast<unsigned char>(byte);
+  info.point = {Index{number}, *revision, {}};
+  return read_label(*file, info);
+}
+
+}  // namespace
+
+boltfile::PairList make_label(const Origin& origin, Occasion occasion, Clock::Wall time) {
+  boltfile::PairList label;
+  label.add("cluster", to_hex(origin.cluster));
+  label.add("history", origin.history);
+  label.add("member", to_hex(origin.member));
+  label.add("name", origin.name);
+  label.add("occasion", occasion == Occasion::gap ? "gap" : "schedule");
+  label.add("time", rfc3339(time));
+  return label;
+}
+
+Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& folder) {
+  const auto items = wal::PosixDisk{}.list(folder);
+  if (!items) return items.error();
+  std::vector<SnapshotInfo> snapshots;
+  for (const wal::DirItem& item : *items) {
+    if (!item.is_file || !item.name.ends_with(".db")) continue;
+    SnapshotInfo info{folder / item.name, item.bytes};
+    if (const Status read = read_info(info); !read) {
+      std::error_code ignored;
+      if (!std::filesystem::exists(info.path, ignored)) continue;  // a server has just removed it
+      info = {.path = folder / item.name, .bytes = item.bytes, .fault = read.error().message};
+    }
+    snapshots.push_back(std::move(info));
+  }
+  std::ranges::stable_sort(snapshots, {}, [](const SnapshotInfo& each) {
+    return std::tie(each.point.index, each.point.time);
+  });
+  return snapshots;
+}
+
+std::filesystem::path archive_path(const std::filesystem::path& folder,
+                                   const std::string& history) {
+  return folder / ("archive-" + history);
+}
+
+bool is_history(std::string_view text) {
+  return text.size() == kHistoryDigits &&
+         text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+std::string random_history() {
+  // The highest bit gives the number all of its digits.
+  return to_hex(random_seed() | std::uint64_t{1} << 63).substr(16 - kHistoryDigits);
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,52 @@
+// What a snapshot in --backup-dir says about itself. The label is the bucket `backup` of the file,
+// so it survives copying and renaming. Restores, of etcd too, ignore that bucket.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "common/boltfile/pair_source.h"
+#include "server/backup/archive_format.h"
+
+namespace quorate::backup {
+
+inline constexpr std::string_view kLabelBucket = "backup";
+
+// The data directory that backups come from.
+struct Origin {
+  // A random id. A data directory that is new, restored or taken back in time has another one.
+  std::string history;
+  std::string name;  // of the member
+  ClusterId cluster;
+  MemberId member;
+};
+
+enum class Occasion : std::uint8_t {
+  schedule,
+  gap,  // the archive needed a snapshot to go on from
+};
+
+[[nodiscard]] boltfile::PairList make_label(const Origin& origin, Occasion occasion,
+                                            Clock::Wall time);
+
+struct SnapshotInfo {
+  std::filesystem::path path;
+  std::uint64_t bytes = 0;
+  Origin origin{};  // the history is empty if the file has no label
+  Occasion occasion = Occasion::schedule;
+  Point point{};        // the time is known only from a label
+  std::string fault{};  // why the file cannot be read; then only the path and size are known
+};
+
+// All files `*.db` of the folder, in the order of their log indexes. Reads a few pages of each.
+[[nodiscard]] Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& folder);
+
+[[nodiscard]] std::filesystem::path archive_path(const std::filesystem::path& folder,
+                                                 const std::string& history);
+
+// True if `text` has the form of a history's id.
+[[nodiscard]] bool is_history(std::string_view text);
+[[nodiscard]] std::string random_history();
+
+}  // namespace quorate::backup

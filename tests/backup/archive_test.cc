@@ -1,0 +1,192 @@
+#include <doctest/doctest.h>
+
+#include "common/crc32c.h"
+#include "server/backup/archive_reader.h"
+#include "server/backup/archive_writer.h"
+#include "server/wal/little_endian.h"
+#include "tests/sim/fake_disk.h"
+#include "tests/store/sample_rows.h"
+
+namespace quorate::backup {
+namespace {
+
+const std::filesystem::path kArchive = "/archive";
+
+// The entries after `after` up to `last`. Each entry puts one key, at the revision of its index.
+EncodedBlock block_of(std::uint64_t after, std::uint64_t last) {
+  std::vector<mvcc::RowPtr> rows;
+  for (auto n = static_cast<std::int64_t>(after) + 1; n <= static_cast<std::int64_t>(last); ++n) {
+    rows.push_back(mvcc::RowPtr::make({RowNumber{n}, {Revision{n}, 0}, Revision{n}, 1, {}}, "key",
+                                      std::string(300, 'v')));
+  }
+  replica::TableBatch batch = store::testing::batch_of(rows, last);
+  batch.after = Index{after};
+  batch.revision = Revision{static_cast<std::int64_t>(last)};
+  return encode_block(batch, Clock::Wall{std::chrono::seconds{last}});
+}
+
+struct Archive {
+  explicit Archive(std::uint64_t seed = 1) : disk{Rng{seed}} { reopen(); }
+
+  void reopen() {
+    writer.reset();
+    writer = std::move(ArchiveWriter::open(disk, kArchive, 2000).value());
+  }
+
+  Status write(std::uint64_t after, std::uint64_t last) {
+    const Status appended = writer->append(block_of(after, last));
+    return appended ? writer->sync() : appended;
+  }
+
+  // Checks that the walk gives each revision once.
+  WalkEnd walk(std::uint64_t from = 0) {
+    Revision last{static_cast<std::int64_t>(from)};
+    const auto take = [&](const Point& before, const BlockHead&,
+                          std::string_view payload) -> Result<bool> {
+      return parse_rows(payload,
+                        [&](const mvcc::StoredRow& row) -> Status {
+                          if (row.fields.revision.main <= before.revision) return {};
+                          CHECK(row.fields.revision.main == last.next());
+                          last = row.fields.revision.main;
+                          return {};
+                        })
+          .has_value();
+    };
+    const auto segments = list_segments(disk, kArchive).value();
+    WalkEnd end = walk_archive(disk, segments, {Index{from}, last, {}}, take).value();
+    CHECK(end.reached.revision == last);
+    return end;
+  }
+
+  sim::FakeDisk disk;
+  std::unique_ptr<ArchiveWriter> writer;
+};
+
+TEST_CASE("entries that a restarted member applies again are read once") {
+  Archive a;
+  REQUIRE(a.write(0, 10).has_value());
+  a.reopen();
+  REQUIRE(a.write(4, 8).has_value());
+  REQUIRE(a.write(8, 13).has_value());
+  CHECK(a.writer->run()->since == Index{0});
+  for (const std::uint64_t from : {0, 9, 12}) CHECK(a.walk(from).reached.index == Index{13});
+}
+
+TEST_CASE("missing entries are a gap for writer and reader, also after a restart") {
+  Archive a;
+  REQUIRE(a.write(0, 3).has_value());
+  REQUIRE(a.write(7, 9).has_value());
+  a.reopen();
+  CHECK(a.writer->run()->since == Index{7});
+  CHECK(a.walk().reached.index == Index{3});
+  CHECK(a.walk().gap.value().why == "the archive lacks log entries 4 to 7");
+  CHECK(a.walk(8).reached.index == Index{9});
+  CHECK_FALSE(a.walk(8).gap.has_value());
+}
+
+TEST_CASE("whichever operation fails, writing the unsynced block again leaves no gap") {
+  for (std::uint64_t nth = 1; nth < 40; ++nth) {
+    CAPTURE(nth);
+    Archive a{nth};
+    a.disk.fail_at(nth, sim::FakeDisk::Failing::once);
+    for (std::uint64_t after = 0; after < 24; after += 3) {
+      if (!a.write(after, after + 3)) REQUIRE(a.write(after, after + 3).has_value());
+    }
+    a.disk.stop_failing();
+    a.disk.cut_power();
+    CHECK(a.walk().reached.index == Index{24});
+    CHECK_FALSE(a.walk().gap.has_value());
+  }
+}
+
+TEST_CASE("after a power cut, the archive has all synced blocks and goes on from its end") {
+  for (std::uint64_t seed = 1; seed < 40; ++seed) {
+    CAPTURE(seed);
+    Archive a{seed};
+    REQUIRE(a.write(0, 2).has_value());
+    for (std::uint64_t after = 2; after < 2 + seed % 7 * 2; after += 2) {
+      REQUIRE(a.writer->append(block_of(after, after + 2)).has_value());
+    }
+    a.disk.cut_power();
+    a.reopen();
+    const Index end = a.writer->run()->end;
+    CHECK(end >= Index{2});
+    REQUIRE(a.write(end.value(), 30).has_value());
+    CHECK(a.walk().reached.index == Index{30});
+    CHECK_FALSE(a.walk().gap.has_value());
+  }
+}
+
+TEST_CASE("every changed byte is reported as a gap, and a cut tail is an ordinary end") {
+  Archive a;
+  REQUIRE(a.write(0, 1).has_value());
+  REQUIRE(a.write(1, 2).has_value());
+  const std::string path = segment_path(kArchive, 1).string();
+  const std::string sound = a.disk.bytes(path);
+  for (std::size_t at = 0; at < sound.size(); ++at) {
+    CAPTURE(at);
+    std::string changed = sound;
+    changed[at] = static_cast<char>(changed[at] ^ 0x10);
+    a.disk.put(path, changed);
+    CHECK(a.walk().gap.has_value());
+    a.disk.put(path, sound.substr(0, at));
+    CHECK_FALSE(a.walk().gap.has_value());
+    CHECK(a.walk().reached.index < Index{2});
+  }
+}
+
+TEST_CASE("a writer notices that its segment was deleted") {
+  Archive a;
+  REQUIRE(a.write(0, 1).has_value());
+  a.disk.forget(segment_path(kArchive, 1).string());
+  CHECK_FALSE(a.write(1, 2).has_value());
+  REQUIRE(a.write(1, 2).has_value());
+  CHECK(a.writer->run()->since == Index{1});
+}
+
+TEST_CASE("trimming keeps everything behind the oldest snapshot") {
+  Archive a;
+  for (std::uint64_t after = 0; after < 40; after += 10) {
+    REQUIRE(a.write(after, after + 10).has_value());
+  }
+  REQUIRE(trim_archive(a.disk, kArchive, Index{15}).has_value());
+  CHECK(list_segments(a.disk, kArchive).value().front().after == Index{10});
+  CHECK(a.walk(15).reached.index == Index{40});
+}
+
+TEST_CASE("a segment of a later format is refused with its version") {
+  Archive a;
+  std::string header = encode_segment_header(Index{});
+  header[8] = 2;
+  wal::put_little_endian(crc32c(0, std::string_view{header}.substr(0, 20)), header.data() + 20);
+  a.disk.put(segment_path(kArchive, 1).string(), header);
+  CHECK(list_segments(a.disk, kArchive).error().message.find("has format 2") != std::string::npos);
+}
+
+TEST_CASE("a payload with any changed byte is parsed or refused") {
+  replica::TableBatch batch;
+  batch.applied = Index{1};
+  batch.marks.push_back({Index{1}, Revision{1}, {}, 0, 0});
+  batch.changes = {{replica::Area::lease, "id", "record"}, {replica::Area::members, "id", "json"}};
+  batch.keyspace.nodes = {{"/1/a", keyspace::NodeState{}}, {"/0/member", {}}, {"/1/b", {}}};
+  const std::string sound = encode_block(batch, {}).bytes.substr(kBlockHeadBytes);
+  std::vector<ArchivedEntry> entries;
+  const auto keep = [&](ArchivedEntry entry) { entries.push_back(std::move(entry)); };
+  REQUIRE(parse_entries(sound, keep).has_value());
+  CHECK(entries.at(0).changes.size() == 1);
+  CHECK(entries.at(0).nodes.size() == 2);
+
+  int refused = 0;
+  for (std::size_t at = 0; at < sound.size(); ++at) {
+    for (const char byte : {'\0', '\x0a', '\x7f', '\xff'}) {
+      std::string changed = sound;
+      changed[at] = byte;
+      refused += parse_entries(changed, keep) ? 0 : 1;
+      (void)parse_rows(changed, [](const mvcc::StoredRow&) { return Status{}; });
+    }
+  }
+  CHECK(refused > 0);
+}
+
+}  // namespace
+}  // namespace quorate::backup

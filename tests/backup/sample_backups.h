@@ -1,0 +1,61 @@
+// A backend and its backup directory, for tests.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <string>
+#include <vector>
+
+#include <doctest/doctest.h>
+
+#include "server/backup/backup_folder.h"
+#include "server/store/table_writer.h"
+#include "tests/common/fake_clock.h"
+#include "tests/common/temp_dir.h"
+#include "tests/store/sample_rows.h"
+
+namespace quorate::backup::testing {
+
+inline const std::string kHistory = "aaaaaaaaaaaa";
+inline const std::string kOtherHistory = "bbbbbbbbbbbb";
+
+// So many days after 2026-01-01.
+inline Clock::Wall day(int number) {
+  return std::chrono::sys_days{std::chrono::year{2026} / 1 / 1} + std::chrono::days{number};
+}
+
+inline Origin origin_of(const std::string& history) {
+  return {history, "a", ClusterId{1}, MemberId{2}};
+}
+
+struct SampleBackups {
+  // Adds a snapshot of a backend that has applied the entry `index`.
+  Result<SnapshotInfo> add(std::uint64_t index, Clock::Wall time,
+                           Occasion occasion = Occasion::schedule,
+                           const std::string& history = kHistory) {
+    {
+      store::TableWriter writer{store::testing::options_for(table)};
+      store::testing::write_rows(writer, ++rows, 1, index);
+    }
+    return BackupFolder{path, origin_of(history)}.add(table, occasion, FakeClock{time},
+                                                      is_cancelled);
+  }
+
+  [[nodiscard]] std::vector<std::string> names() const {
+    std::vector<std::string> out;
+    for (const auto& each : std::filesystem::directory_iterator{path}) {
+      out.push_back(each.path().filename().string());
+    }
+    std::ranges::sort(out);
+    return out;
+  }
+
+  TempDir dir;
+  std::filesystem::path path = dir.path() / "missing" / "backups";
+  std::string table = dir.file("table.db");
+  std::int64_t rows = 0;
+  std::atomic<bool> is_cancelled{false};
+  BackupFolder folder{path, origin_of(kHistory)};
+};
+
+}  // namespace quorate::backup::testing

@@ -1,0 +1,44 @@
+#include "ctl/shell/typed_time.h"
+
+#include <cstdlib>
+
+#include <doctest/doctest.h>
+
+#include "common/rfc3339.h"
+
+namespace quorate::ctl {
+namespace {
+
+// Central European time, with its rule spelled out so that no database of zones is needed.
+struct InCentralEurope {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no other thread runs
+  InCentralEurope() { ::setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1); }
+  ~InCentralEurope() { ::unsetenv("TZ"); }
+  // NOLINTEND(concurrency-mt-unsafe)
+};
+
+std::string in_utc(std::string_view typed) {
+  const auto time = parse_typed_time(typed);
+  return time ? rfc3339(*time) : time.error().message;
+}
+
+TEST_CASE_FIXTURE(InCentralEurope, "a typed time is local unless it names its offset") {
+  for (const char* typed : {"2026-12-24 14:05", "2026-12-24T14:05:00", " 2026-12-24  14:05\r",
+                            "2026-12-24 13:05 UTC", "2026-12-24T13:05:00Z", "2026-12-24 8:05-05",
+                            "2026-12-24 15:05:00 +0200", "2026-12-24 15:05:00+02:00"}) {
+    CHECK_MESSAGE(in_utc(typed) == "2026-12-24T13:05:00Z", typed);
+  }
+  CHECK(in_utc("2026-07-01 14:05:06.25") == "2026-07-01T12:05:06.25Z");
+}
+
+TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refused") {
+  CHECK(in_utc("2026-10-25 02:30").find("occurred twice") != std::string::npos);
+  CHECK(in_utc("2026-03-29 02:30").find("did not occur") != std::string::npos);
+  for (const char* typed : {"", "2026-12-24", "14:05", "24.12.2026 14:05", "2026-02-30 14:05",
+                            "2026-12-24 2:05 PM", "2026-12-24 14:05 CET", "1677-09-22 00:00"}) {
+    CHECK_MESSAGE(in_utc(typed).find("no date with a time of day") != std::string::npos, typed);
+  }
+}
+
+}  // namespace
+}  // namespace quorate::ctl

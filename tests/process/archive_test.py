@@ -1,0 +1,290 @@
+#!/usr/bin/python3 -B
+"""--backup-continuous loses seconds at most, and a restore can stop at any revision or time.
+
+    archive_test.py --server PROGRAM --ctl PROGRAM
+"""
+
+import contextlib
+import datetime
+import glob
+import http.client
+import json
+import os
+import random
+import shutil
+import subprocess
+import sys
+import threading
+import urllib.error
+import urllib.request
+
+from cluster_member import leader_of
+from member import Wrong, text, wait_for
+from member_case import MemberCase, lines_of, main, stop
+
+CTL = sys.argv.pop(sys.argv.index("--ctl") + 1)
+sys.argv.remove("--ctl")
+SEED = int(os.environ.get("SEED", random.randrange(1 << 32)))
+KILLS = int(os.environ.get("KILLS", "5"))
+NAMESPACE = ["unshare", "--user", "--map-root-user", "--mount"]
+
+
+def ctl(*words):
+    return subprocess.run([CTL, *words], capture_output=True, text=True, check=False)
+
+
+def v2(member, method, key, body=None):
+    """The value of the key, or None."""
+    request = urllib.request.Request(f"{member.url}/v2/keys/{key}", body and body.encode(),
+                                     method=method)
+    with contextlib.suppress(urllib.error.HTTPError), urllib.request.urlopen(request) as response:
+        return json.load(response)["node"].get("value")
+    return None
+
+
+def metric(member, name):
+    with urllib.request.urlopen(f"{member.url}/metrics") as response:
+        lines = response.read().decode().splitlines()
+    return float(next(line.split()[1] for line in lines if line.startswith(f"{name} ")))
+
+
+def hash_of(member, revision):
+    response = member.ask("maintenance/hashkv", {"revision": revision})
+    return response["hash"], response.get("compact_revision")
+
+
+def now():
+    return datetime.datetime.now(datetime.timezone.utc).isoformat()
+
+
+class ArchiveCase(MemberCase):
+    def setUp(self):
+        super().setUp()
+        self.folder = self.path("disk", "backups")
+        self.flags = (f"--backup-dir={self.folder}", "--backup-continuous")
+        self.restores = 0
+
+    def archiving(self, names, *flags):
+        members = self.cluster(names, *self.flags, *flags)
+        for member in members:
+            member.await_line("made a backup")
+        return members
+
+    def spans(self, name="a"):
+        """Of the newest history of that member."""
+        listed = ctl("snapshot", "ls", self.folder, "-w", "json")
+        self.assertEqual(listed.returncode, 0, listed.stderr)
+        return [each for each in json.loads(listed.stdout)["histories"]
+                if each["member"] == name][-1]["spans"]
+
+    def await_archived(self, revision, name="a"):
+        wait_for(f"the archive of {name} has revision {revision}",
+                 lambda: self.spans(name)[-1]["to"]["revision"] >= revision)
+
+    def try_restore(self, *flags):
+        self.restores += 1
+        member = self.member(f"restored{self.restores}")
+        member.forms([member])
+        done = ctl("snapshot", "restore", self.folder, f"--data-dir={member.directory}",
+                   f"--name={member.name}", f"--initial-cluster={member.name}={member.peer_url}",
+                   f"--initial-advertise-peer-urls={member.peer_url}", *flags)
+        return member, done
+
+    def restored(self, *flags):
+        member, done = self.try_restore(*flags)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        member.start()
+        return member
+
+    def refused(self, *flags):
+        member, done = self.try_restore(*flags)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertFalse(os.path.exists(member.directory))
+        return done.stderr
+
+
+class PointInTimeTest(ArchiveCase):
+    def test_an_earlier_state_has_the_leases_users_and_version_2_of_then(self):
+        (live,) = self.archiving("a", "--bcrypt-cost=4")
+        live.ask("lease/grant", {"ID": 7, "TTL": 3600})
+        live.ask("auth/user/add", {"name": "ann", "password": "secret"})
+        v2(live, "PUT", "app/colour", "value=blue")
+        revision = int(live.ask("kv/put", {"key": text("k"), "lease": 7})["header"]["revision"])
+        self.await_archived(revision)
+        moment = now()
+        expected = hash_of(live, revision)
+
+        live.ask("auth/user/delete", {"name": "ann"})
+        live.ask("auth/user/add", {"name": "bob", "password": "secret"})
+        v2(live, "DELETE", "app?recursive=true")
+        live.ask("lease/revoke", {"ID": 7})
+        live.ask("kv/compaction", {"revision": live.put("later", "too"), "physical": True})
+        last = live.put("after", "the compaction")
+        newest = hash_of(live, last)
+        stop(live)
+
+        for flag in (f"--revision={revision}", f"--time={moment}"):
+            then = self.restored(flag)
+            self.assertEqual(int(then.status()["header"]["revision"]), revision)
+            self.assertEqual(hash_of(then, revision), expected)
+            self.assertEqual(then.ask("lease/timetolive", {"ID": 7, "keys": True})["keys"],
+                             [text("k")])
+            self.assertEqual(then.ask("auth/user/list", {})["users"], ["ann"])
+            self.assertEqual(v2(then, "GET", "app/colour"), "blue")
+        end = self.restored()
+        wait_for("the restored member has compacted", lambda: hash_of(end, last) == newest)
+        self.assertEqual(end.ask("auth/user/list", {})["users"], ["bob"])
+        self.assertNotIn("leases", end.ask("lease/leases", {}))
+        self.assertIsNone(v2(end, "GET", "app/colour"))
+        bumped = self.restored("--bump-revision=100", "--mark-compacted")
+        self.assertEqual(bumped.put("next", "one"), last + 101)
+
+        self.assertIn("the backups do not reach it", self.refused(f"--revision={last + 1}"))
+        self.assertIn("the backups do not reach it", self.refused("--time=2100-01-01 00:00"))
+        self.assertIn("begin with revision", self.refused("--time=2020-01-01 00:00"))
+
+    def test_a_revision_parts_the_changes_of_one_batch(self):
+        # The backend gets a batch with each heartbeat.
+        (live,) = self.archiving("a", "--heartbeat-interval=1000", "--election-timeout=5000")
+        revisions = []
+        for number in range(6):
+            live.ask("auth/role/add", {"name": f"role{number}"})
+            v2(live, "PUT", "count", f"value={number}")
+            revisions.append(live.put("count", str(number)))
+        stop(live)
+        for number in (1, 4):
+            then = self.restored(f"--revision={revisions[number]}")
+            self.assertEqual(len(then.ask("auth/role/list", {})["roles"]), number + 1)
+            self.assertEqual(v2(then, "GET", "count"), str(number))
+
+    def test_a_lost_disk_begins_a_history_that_is_not_restored_by_mistake(self):
+        (live,) = self.archiving("a", "--backup-keep=1")
+        live.put("precious", "data")
+        stop(live)
+        history = lines_of(live, "opened the backup directory")[0]["history"]
+        shutil.rmtree(live.directory)
+        live.start()
+        live.await_line("made a backup", 2)
+        self.assertIn("different histories", self.refused())
+        self.assertEqual(self.restored(f"--history={history}").get("precious"), "data")
+
+    def test_a_damaged_snapshot_is_replaced_by_an_older_one_and_the_archive(self):
+        (live,) = self.archiving("a", "--backup-interval=1s")
+        live.put("colour", "blue" * 5000)
+        live.await_line("made a backup", live.log().count("made a backup") + 2)
+        stop(live)
+        with open(max(glob.glob(f"{self.folder}/*.db")), "r+b") as file:
+            file.seek(file.read().index(b"blueblue"))
+            file.write(b"red!")
+        self.assertEqual(self.restored().get("colour"), "blue" * 5000)
+
+    def test_damage_in_the_archive_is_named_and_stops_the_restore(self):
+        (live,) = self.archiving("a")
+        self.await_archived(live.put("colour", "blue"))
+        live.put("colour", "green")
+        stop(live)
+        with open(max(glob.glob(f"{self.folder}/archive-*/*.changes")), "r+b") as file:
+            file.seek(file.read().index(b"green"))
+            file.write(b"X")
+        self.assertIn("checksum", self.spans()[0]["gap"])
+        self.assertIn("checksum", self.refused())
+        self.assertEqual(self.restored("--ignore-gap").get("colour"), "blue")
+
+    def test_a_time_without_the_archive_is_a_reported_gap(self):
+        (live,) = self.archiving("a")
+        stop(live)
+        live.start("--backup-continuous=false")
+        missed = live.put("colour", "blue")
+        live.put("colour", "green")
+        ctl(f"--endpoints={live.url}", "snapshot", "save", self.path("written.db"))
+        stop(live)
+        live.start()
+        live.await_line("made a backup", 2)
+        self.assertEqual(metric(live, "quorate_backup_archive_gaps_total"), 1)
+        self.await_archived(live.put("colour", "red"))
+        self.assertIn("lacks log entries", self.spans()[0]["gap"])
+        self.assertIn("lacks log entries", self.refused(f"--revision={missed}"))
+        self.assertEqual(self.restored().get("colour"), "red")
+
+    def test_changes_wait_while_the_backup_disk_is_full(self):
+        if not os.environ.get("QUORATE_IN_NAMESPACE"):
+            self.skipTest("no mount namespace")
+        os.mkdir(self.path("disk"))
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=2m", "none", self.path("disk")],
+                       check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.path("disk")], check=True)
+        (live,) = self.archiving("a")
+        with contextlib.suppress(OSError), open(self.path("disk", "filler"), "wb") as filler:
+            filler.write(bytes(2 << 20))
+        live.put("colour", "blue" * 5000)
+        live.await_line("the archive cannot be written")
+        revision = live.put("colour", "green")
+        wait_for("the archive is old",
+                 lambda: metric(live, "quorate_backup_archive_age_seconds") > 1.5)
+        os.remove(self.path("disk", "filler"))
+        self.await_archived(revision)
+        self.assertEqual(len(self.spans()), 1)
+        self.assertEqual(hash_of(self.restored(), revision), hash_of(live, revision))
+
+
+class KillTest(ArchiveCase):
+    def load(self, members, rng, is_over):
+        """Puts, deletes and leases at random members. Some requests fail."""
+        while not is_over.is_set():
+            with contextlib.suppress(OSError, Wrong, http.client.HTTPException):
+                member = rng.choice(members).another_connection()
+                for _ in range(20):
+                    key, lease = text(f"k{rng.randrange(50)}"), rng.randrange(1, 1 << 60)
+                    member.ask("kv/put", {"key": key, "value": text(str(lease))})
+                    self.writes += 1
+                member.ask("kv/deleterange", {"key": text("k1"), "range_end": text("k2")})
+                member.ask("lease/grant", {"ID": lease, "TTL": 3600})
+                member.ask("kv/put", {"key": key, "lease": lease})
+                if lease % 2:
+                    member.ask("lease/revoke", {"ID": lease})
+
+    def test_killed_members_leave_archives_without_gaps(self):
+        print(f"replay: SEED={SEED} KILLS={KILLS} {' '.join(sys.argv)} --ctl {CTL}")
+        rng = random.Random(SEED)
+        members = self.archiving("abc", "--backup-interval=4s", "--backup-keep=1000")
+        self.writes = 0
+        is_over = threading.Event()
+        self.addCleanup(is_over.set)
+        load = threading.Thread(target=self.load, args=(members, random.Random(SEED), is_over))
+        load.start()
+        for _ in range(KILLS):
+            goal = self.writes + rng.randrange(20, 150)
+            wait_for("clients write", lambda goal=goal: self.writes >= goal)
+            victim = rng.choice([*members, leader_of(members)])
+            victim.kill()
+            victim.start()
+        is_over.set()
+        load.join()
+
+        last = members[0].put("last", "one")
+        leases = members[0].ask("lease/leases", {}).get("leases")
+        for member in members:
+            self.await_archived(last, member.name)
+            self.assertEqual([span.get("gap") for span in self.spans(member.name)], [None])
+            history = lines_of(member, "opened the backup directory")[0]["history"]
+            revision = rng.randrange(2, last)
+            then = self.restored(f"--history={history}", f"--revision={revision}")
+            self.assertEqual(hash_of(then, revision), hash_of(member, revision))
+            then.kill()
+        expected = hash_of(members[0], last)
+        # Without the later snapshots, the restore must read the whole archive.
+        for member in members:
+            member.kill()
+            for later in sorted(glob.glob(f"{self.folder}/{member.name}-*.db"))[1:]:
+                os.remove(later)
+        newest = self.restored()
+        self.assertEqual(hash_of(newest, last), expected)
+        self.assertCountEqual(newest.ask("lease/leases", {}).get("leases") or [], leases or [])
+
+
+if __name__ == "__main__":
+    if not os.environ.get("QUORATE_IN_NAMESPACE") and subprocess.run(
+            [*NAMESPACE, "true"], capture_output=True, check=False).returncode == 0:
+        os.execvpe(NAMESPACE[0], [*NAMESPACE, sys.executable, "-B", *sys.argv, "--ctl", CTL],
+                   {**os.environ, "QUORATE_IN_NAMESPACE": "1"})
+    main()

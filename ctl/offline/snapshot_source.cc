@@ -184,20 +184,23 @@ Error SnapshotSource::named(Error error) const {
   return error;
 }
 
-// etcd's own database has whole sectors, and room to grow behind its last page.
+// etcd's own database has whole sectors. So has a snapshot that lost just its hash, but that ends
+// with its last page, while etcd's database mostly has room to grow.
 Status SnapshotSource::check_hash() const {
   const auto file = boltfile::File::open(path_);
   if (!file) return named(file.error());
   std::error_code ignored;
   const std::uint64_t bytes = fs::file_size(path_, ignored);
-  if (bytes % kSectorBytes == 0 && bytes > file->image_bytes()) return {};
+  const bool is_in_etcd = fs::absolute(path_, ignored).string().ends_with("/snap/db");
+  if (bytes % kSectorBytes == 0 && (is_in_etcd || bytes > file->image_bytes())) return {};
   const auto damaged = [this](const std::string& why) {
     return Error{Code::data_loss,
                  fmt::format("{} is damaged: {}. Use another snapshot, or read this one as it is "
                              "with --skip-hash-check",
                              name_, why)};
   };
-  if (!boltfile::has_trailer(bytes)) return damaged("it does not end with its hash");
+  if (!boltfile::has_trailer(bytes))
+    return damaged("it does not end with its hash, as every file of `snapshot save` does");
   const auto snapshot = data::SnapshotFile::open(path_, data::HashCheck::on);
   const Status sound = snapshot ? snapshot->check_hash() : Status{snapshot.error()};
   if (sound) return {};

@@ -32,13 +32,15 @@ class PartFile {
   // True for "-", and for other names of the same pipe or file, such as /dev/stdout.
   [[nodiscard]] static bool is_standard_output(const std::string& name);
 
+  // False for a device, a pipe and standard output.
+  [[nodiscard]] bool is_renamed() const { return part_ != path_; }
+
   Status append(std::string_view bytes);
   Status finish();  // to disk, and to its name
 
  private:
   PartFile(std::string path, std::string part, int descriptor)
       : path_{std::move(path)}, part_{std::move(part)}, descriptor_{descriptor} {}
-  [[nodiscard]] bool is_renamed() const { return part_ != path_; }
   static Result<PartFile> open_standard_output();
   Status finish_stream();
   Status sync_behind();

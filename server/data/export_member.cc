@@ -37,6 +37,13 @@ struct ScratchDirectory {
   }
 };
 
+Error in_use(const Layout& member) {
+  return {Code::failed_precondition,
+          member.root.string() +
+              " is in use by a running server: stop it first, or take a snapshot of it with "
+              "`snapshot save`"};
+}
+
 // Wal::open would cut off a torn write. This leaves the files as they are.
 Result<wal::Contents> read_whole_log(const Layout& member) {
   if (!has_log(member)) {
@@ -114,12 +121,7 @@ Status write_snapshot(const fs::path& table, FunctionRef<Status()> go_on,
 Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
                      FunctionRef<Status(std::string_view)> sink) try {
   const DirectoryLock lock{member.lock};
-  if (lock.is_in_use()) {
-    return Error{Code::failed_precondition,
-                 member.root.string() +
-                     " is in use by a running server: stop it first, or take a snapshot of it "
-                     "with `snapshot save`"};
-  }
+  if (lock.is_in_use()) return in_use(member);
   auto log = read_whole_log(member);
   if (!log) return log.error();
   std::string name = (scratch / kScratchPrefix).string() + "XXXXXX";
@@ -130,6 +132,8 @@ Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<
   const ScratchDirectory directory{name};
   const fs::path table = fs::path{name} / member.table.filename();
   if (const Status copied = copy_closed_table(member, *log, table); !copied) return copied;
+  // A restored directory has no LOCK to hold, so a server may have started meanwhile.
+  if (DirectoryLock{member.lock}.is_in_use()) return in_use(member);
   const Status applied = bring_up_to_date(member, std::move(*log), table, go_on);
   return applied ? write_snapshot(table, go_on, sink) : applied;
 } catch (const std::runtime_error& error) {

@@ -49,6 +49,15 @@ class SnapshotFilesTest(SnapshotCase):
         self.assertNotEqual(mixed.returncode, 0)
         self.assertIn(b"redirect standard error", mixed.stdout)
 
+    def test_a_save_into_a_full_pipe_ends_by_a_signal(self):
+        _, endpoint = self.server()
+        save = subprocess.Popen([CTL, endpoint, "snapshot", "save", "/dev/stdout"],
+                                stdout=subprocess.PIPE)
+        self.addCleanup(save.kill)
+        save.stdout.read(1)
+        save.terminate()
+        self.assertEqual(save.wait(30), -signal.SIGTERM)
+
     def test_compressed_files_and_standard_input_are_read(self):
         plain = self.save(self.server()[0])
         forms = {"plain": plain, "gzip": gzip.compress(plain), "zstd": zstd_frame(plain),
@@ -76,6 +85,8 @@ class SnapshotFilesTest(SnapshotCase):
                     self.assertIn(f"{name} is damaged", self.refused("snapshot", *words))
                 self.assertEqual(self.ctl("snapshot", "ls", name, "--skip-hash-check"),
                                  b"colour\nlarge\n")
+        self.write("old.etcd/member/snap/db", damaged["no-hash"])
+        self.ctl("snapshot", "status", "old.etcd/member/snap/db")
 
     def test_a_save_touches_no_file_of_the_user(self):
         self.write("s.db.part", b"mine")

@@ -144,16 +144,19 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   const bool is_piped = PartFile::is_standard_output(args[0]);
   auto file = PartFile::create(args[0]);
   if (!file) return save_failure(file.error().message);
-  const StopSignals signals{context.loop(), StopSignals::Ignored::left};
+  // A pipe leaves nothing to tidy up, and a write to it may block: there a signal ends us at once.
+  std::optional<StopSignals> signals;
+  if (file->is_renamed()) signals.emplace(context.loop(), StopSignals::Ignored::left);
+  const auto is_stopped = [&] { return signals && signals->has_come(); };
   const ConnectionWatch watch{**client, context.flags().command_timeout};
   const auto is_unreachable = [&] { return watch.has_given_up() && !context.has_deadline_flag(); };
-  (*client)->interrupt_when([&] { return signals.has_come() || is_unreachable(); });
+  (*client)->interrupt_when([&] { return is_stopped() || is_unreachable(); });
   std::optional<Download> download{std::in_place, std::move(*file), context.err()};
   const auto fetched = fetch(context, **client, *download);
   (*client)->interrupt_when(nullptr);
-  if (signals.has_come()) {
+  if (is_stopped()) {
     download.reset();  // and with it the unfinished file
-    end_by(signals.number());
+    end_by(signals->number());
   }
   if (!fetched && is_unreachable()) {
     return save_failure(fmt::format(

@@ -82,7 +82,10 @@ test(
   suite : 'on-demand',
   timeout : 300,
 )
-foreach name : ['discovery', 'history', 'members', 'recovery', 'silent_network', 'v2_faults']
+foreach name : [
+  'discovery', 'history', 'members', 'recovery', 'restoring', 'silent_network', 'snapshot_files',
+  'v2_faults',
+]
   test(
     name,
     find_program('/usr/bin/python3'),

@@ -204,6 +204,22 @@ TEST_CASE("with one of three dead, only the changes that cannot cost the quorum 
   CHECK(outcome(remove(member, MemberId{3})) == "ok");
 }
 
+TEST_CASE("a change whose caller goes during the roll call is not made") {
+  HandMember member{one_of_three()};
+  lead_and_answer(member);
+  for (const std::uint64_t id : {2, 3}) {
+    member.replica->receive(publication_of(member, MemberId{id}));
+  }
+  settle(member);
+  const auto removed = remove(member, MemberId{3});
+  member.replica->withdraw(member.replica->last_proposed());
+  member.peers.respond(2, std::optional{member.replica->position()});
+  for (int round = 0; round < 3; ++round) settle(member);
+  CHECK(removed->error == "etcdserver: request canceled");
+  CHECK(removed->times == 1);
+  CHECK(member.replica->members().size() == 3);
+}
+
 TEST_CASE("the proposer's limit on learners holds on every member") {
   for (const std::size_t limit : {0, 1}) {
     HandMember::Options options = one_of_three();

@@ -73,12 +73,7 @@ TEST_CASE("a change of the members whose caller has gone never leaves") {
   lose_leader(member);
   std::string error;
   const auto done = [&](const auto& members) { error += members ? "ok" : members.error().message; };
-  SUBCASE("it waits for a leader") {
-    member.replica->update_member(MemberId{3}, {"http://elsewhere:1"}, done);
-  }
-  SUBCASE("it waits for the roll call") {
-    member.replica->remove_member(MemberId{3}, done);
-  }
+  member.replica->update_member(MemberId{3}, {"http://elsewhere:1"}, done);
   member.replica->withdraw(member.replica->last_proposed());
   CHECK(error == "etcdserver: request canceled");
   CHECK(forwarded_to_next_leader(member).empty());

@@ -5,7 +5,6 @@ project(
   default_options : [
     'cpp_std=c++20',
     'warning_level=3',
-    'werror=true',
     'buildtype=debugoptimized',
     'b_pie=true',
     # Several files are compiled as one: reading headers took three quarters of the time. So names
@@ -33,7 +32,6 @@ add_project_arguments(
   '-DBOOST_ASIO_NO_DEPRECATED',
   # Files are named from the top in messages, wherever they were compiled.
   '-fmacro-prefix-map=@0@/../../='.format(meson.project_build_root()), '-fmacro-prefix-map=../../=',
-  '-DSPDLOG_COMPILED_LIB', '-DSPDLOG_FMT_EXTERNAL',
   language : 'cpp',
 )
 

@@ -3,37 +3,37 @@ resolv_dep = cpp.find_library('resolv')
 # What both programs need. Each entry one idea; see the headers.
 common_lib = static_library(
   'common',
-  'appender.cc',
-  'comma_list.cc',
+  'text/appender.cc',
+  'text/comma_list.cc',
   'crc32c.cc',
-  'disk_room.cc',
+  'sys/disk_space.cc',
   'ensure.cc',
   'error.cc',
-  'go_text.cc',
-  'hex.cc',
-  'journal_sink.cc',
-  'line_writer.cc',
-  'log_line.cc',
-  'log_queue.cc',
-  'log_sampler.cc',
-  'log_sink.cc',
-  'pem_file.cc',
-  'printable.cc',
-  'resolved_url.cc',
-  'rfc3339.cc',
+  'text/go_text.cc',
+  'text/hex.cc',
+  'log/journal_sink.cc',
+  'log/line_writer.cc',
+  'log/log_line.cc',
+  'log/log_queue.cc',
+  'log/log_sampler.cc',
+  'log/log_sink.cc',
+  'text/pem_file.cc',
+  'text/printable.cc',
+  'sys/resolved_url.cc',
+  'text/rfc3339.cc',
   'rng.cc',
-  'rotating_file.cc',
-  'service_lookup.cc',
+  'log/rotating_file.cc',
+  'sys/service_lookup.cc',
   'shared_bytes.cc',
   'stop_process.cc',
-  'text_encoding.cc',
-  'thread_priority.cc',
-  'typed_path.cc',
-  'url.cc',
-  'utf8.cc',
+  'text/text_encoding.cc',
+  'sys/thread_priority.cc',
+  'text/typed_path.cc',
+  'text/url.cc',
+  'text/utf8.cc',
   'wire.cc',
   'version.cc',
-  'worker_thread.cc',
+  'sys/worker_thread.cc',
   cpp_args : '-DQUORATE_VERSION="' + meson.project_version() + '"',
   include_directories : root_inc,
   dependencies : [boost_dep, fmt_dep, resolv_dep, threads_dep],
@@ -46,14 +46,14 @@ common_dep = declare_dependency(
 
 # For the programs that write the manual pages at build time.
 man_page_lib = static_library(
-  'man_page', 'man_page.cc',
+  'man_page', 'text/man_page.cc',
   include_directories : root_inc,
   dependencies : common_dep,
 )
 man_page_dep = declare_dependency(link_with : man_page_lib, dependencies : common_dep)
 
 heap_lib = static_library(
-  'heap', 'heap.cc',
+  'heap', 'sys/heap.cc',
   include_directories : root_inc,
   cpp_args : jemalloc_dep.found() ? ['-DQUORATE_JEMALLOC'] : [],
   dependencies : jemalloc_dep,
@@ -77,7 +77,7 @@ message_dep = declare_dependency(
 
 # Asio's own code, once for every program.
 asio_lib = static_library(
-  'asio', 'asio_library.cc',
+  'asio', 'sys/asio_library.cc',
   dependencies : [boost_dep, openssl_dep, threads_dep],
   cpp_args : ['-w'],
   override_options : ['warning_level=0', 'werror=false'],
@@ -89,7 +89,7 @@ asio_dep = declare_dependency(
 
 # Beast's likewise.
 beast_lib = static_library(
-  'beast', 'beast_library.cc',
+  'beast', 'sys/beast_library.cc',
   dependencies : [asio_dep],
   cpp_args : ['-w'],
   override_options : ['warning_level=0', 'werror=false'],
@@ -97,7 +97,7 @@ beast_lib = static_library(
 beast_dep = declare_dependency(link_with : beast_lib, dependencies : [asio_dep])
 
 event_loop_lib = static_library(
-  'event_loop', 'blocking_call.cc', 'event_loop.cc',
+  'event_loop', 'sys/blocking_call.cc', 'sys/event_loop.cc',
   include_directories : root_inc,
   dependencies : [common_dep, asio_dep],
 )

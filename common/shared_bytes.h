@@ -10,7 +10,7 @@
 
 namespace quorate {
 
-// Home: any thread; the bytes never change after construction and the count is atomic.
+// Thread: any thread; the bytes never change after construction and the count is atomic.
 class SharedBytes {
  public:
   SharedBytes() = default;

@@ -29,8 +29,8 @@ void print_error(std::string_view line) {
   constexpr int kMillisecondsMax = 2000;
   // A pipe that poll(2) calls writable has room for this much (pipe(7)).
   const std::string text = std::string{line.substr(0, PIPE_BUF - 1)} + '\n';
-  pollfd room{STDERR_FILENO, POLLOUT, 0};
-  if (::poll(&room, 1, kMillisecondsMax) <= 0) return;
+  pollfd space{STDERR_FILENO, POLLOUT, 0};
+  if (::poll(&space, 1, kMillisecondsMax) <= 0) return;
   // Nothing is left to do if this write fails.
   [[maybe_unused]] const auto written = ::write(STDERR_FILENO, text.data(), text.size());
 }

@@ -7,7 +7,7 @@
 
 #include "common/parse_message.h"
 #include "ctl/program.h"
-#include "ctl/shell/descriptor_stream.h"
+#include "ctl/shell/io/descriptor_stream.h"
 
 namespace {
 

@@ -18,50 +18,49 @@ FOLDERS = {
     # Pure: they decide, and know no clock, socket, file or thread.
     "server/auth": "common common/json proto",
     "server/concurrency": "common server/mvcc",
-    "server/keyspace": "common common/json",
-    "server/keyspace/auth": "common common/json server/keyspace",
+    "server/v2/store": "common common/json",
+    "server/v2/auth": "common common/json server/v2/store",
     "server/lease": "common proto server/mvcc",
     "server/membership": "common",
     "server/mvcc": "common",
     "server/raft": "common",
     "server/watch": "common proto server/mvcc",
-    "server/replica": "common common/json proto server/auth server/keyspace server/lease"
+    "server/replica": "common common/json proto server/auth server/v2/store server/lease"
                       " server/membership server/mvcc server/raft server/watch",
-    # Edges: disk, SQLite, sockets, texts. Few stand on others: api and v2 answer what net has read,
-    # with what http has for both, and metrics counts it; v2 tells what peer has sent; data keeps
-    # the log and the table together.
-    "server/api": "common common/grpc common/json proto server/auth server/concurrency"
-                  " server/http server/lease server/membership server/metrics server/mvcc"
-                  " server/net server/replica server/watch",
-    "server/backup": "common common/boltfile server/data server/keyspace server/mvcc"
-                     " server/replica server/store server/wal",
+    # Edges: disk, SQLite, sockets, texts. v3 and v2/http respond to the requests that net has read,
+    # and share http. datadir keeps the log and the backend together.
+    "server/backend": "common common/boltfile server/mvcc server/replica server/v2/store",
+    "server/backup": "common common/boltfile server/backend server/datadir server/mvcc"
+                     " server/replica server/v2/store server/wal",
     "server/config": "common server/membership",
-    "server/data": "common common/boltfile proto server/auth server/keyspace server/lease"
-                   " server/membership server/mvcc server/raft server/replica server/store"
-                   " server/wal",
+    "server/datadir": "common common/boltfile proto server/auth server/backend server/lease"
+                      " server/membership server/mvcc server/raft server/replica server/v2/store"
+                      " server/wal",
     "server/http": "common server/net",
     "server/metrics": "common proto",
     "server/net": "common",
     "server/peer": "common common/dial common/http server/http server/membership server/metrics"
                    " server/net server/raft server/replica",
-    "server/store": "common common/boltfile server/keyspace server/mvcc server/replica",
-    "server/v2": "common common/json server/auth server/http server/keyspace server/keyspace/auth"
-                 " server/membership server/net server/peer server/replica",
+    "server/v2/http": "common common/json server/auth server/http server/membership server/net"
+                      " server/peer server/replica server/v2/auth server/v2/store",
+    "server/v3": "common common/grpc common/json proto server/auth server/concurrency"
+                 " server/http server/lease server/membership server/metrics server/mvcc"
+                 " server/net server/replica server/watch",
     "server/wal": "common proto server/raft",
-    # The one place that knows everybody.
-    "server": "common common/dial common/http proto server/api server/auth server/backup"
-              " server/config server/data server/http server/keyspace server/lease"
-              " server/membership server/metrics server/net server/peer server/replica"
-              " server/store server/v2 server/wal",
+    # The wiring, and the tasks that run by the clock.
+    "server": "common common/dial common/http proto server/auth server/backend server/backup"
+              " server/config server/datadir server/http server/lease server/membership"
+              " server/metrics server/net server/peer server/replica server/v2/http"
+              " server/v2/store server/v3 server/wal",
     # shell is at the bottom; the top puts the commands together. Only offline and v2 know parts of
     # the server: they make data directories.
     "ctl/shell": "common common/json",
-    "ctl/v2": "common common/dial common/http common/json ctl/shell server/data",
+    "ctl/v2": "common common/dial common/http common/json ctl/shell server/datadir",
     "ctl/v3/output": "common common/json proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/dial common/grpc proto ctl/shell",
     "ctl/v3": "common common/boltfile common/dial proto ctl/shell ctl/v3/client ctl/v3/output",
-    "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup server/data"
-                   " server/membership",
+    "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
+                   " server/datadir server/membership",
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client",
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
 }
@@ -72,24 +71,24 @@ LIBRARIES = {
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " server/config server/membership",
-    "google/protobuf": "common common/json server server/api server/metrics",
+    "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
-    "nlohmann/": "ctl/v2 server server/auth server/config server/keyspace server/keyspace/auth"
-                 " server/membership server/peer server/replica server/v2",
+    "nlohmann/": "ctl/v2 server server/auth server/config server/v2/store server/v2/auth"
+                 " server/membership server/peer server/replica server/v2/http",
     "openssl/": "common/boltfile common/dial server/auth server/membership server/net",
     "prometheus/": "server/metrics",
-    "sqlite3": "server/store",
+    "sqlite3": "server/backend",
     "yaml-cpp/": "server/config",
-    "zlib.h": "ctl/offline server/api",
+    "zlib.h": "ctl/offline server/v3",
     "zstd.h": "ctl/offline",
 }
 
 # The headers that may include one of these libraries as well, and why.
 HEADERS = {
-    "ctl/v2/json_body.h": "between files of v2: they pick members out of answers",
+    "ctl/v2/json_body.h": "between files of v2: they pick members out of responses",
     "server/auth/jwt/key_file.h": "between files of jwt: openssl/types.h only declares EVP_PKEY",
     "server/metrics/registry.h": "implements prometheus-cpp's interface",
-    "server/net/http2_stream.h": "between two files of net: nghttp2 writes through the stream",
+    "server/net/http2/http2_stream.h": "between two files: nghttp2 writes through the stream",
     "server/net/listen.h": "between two files of net: one binds what the other accepts from",
     "server/net/socket_transport.h": "between two files of net: a socket is handed over by value",
 }

@@ -56,13 +56,14 @@ need() {
 }
 
 # configure: sets up the build directory unless it is there. The programs and their tests share it,
-# so that everything is compiled once.
+# so that everything is compiled once. With QUORATE_WERROR=true, warnings are errors in a new one.
 configure() {
   [ -f "$built/build.ninja" ] && return 0
   local ld=()
   command -v mold >/dev/null && ld=(env CXX_LD=mold)
   echo "preparing $built; the first build takes some minutes" >&2
-  "${ld[@]}" meson setup "$built" "$root" "${setup_options[@]}" >"$root/build/setup.log" 2>&1 || {
+  "${ld[@]}" meson setup "$built" "$root" "${setup_options[@]}" \
+    -Dwerror="${QUORATE_WERROR:-false}" >"$root/build/setup.log" 2>&1 || {
     cat "$root/build/setup.log" >&2
     return 1
   }

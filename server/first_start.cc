@@ -6,13 +6,13 @@
 #include <string_view>
 #include <thread>
 
-#include "common/hex.h"
-#include "common/resolved_url.h"
+#include "common/sys/resolved_url.h"
+#include "common/text/hex.h"
 #include "common/version.h"
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
 #include "server/membership/running_cluster.h"
-#include "server/peer/member_lists.h"
+#include "server/peer/clients/member_lists.h"
 #include "server/peers.h"
 #include "server/replica/errors.h"
 
@@ -35,10 +35,10 @@ std::vector<Url> others_of(const InitialCluster& cluster, const std::string& nam
   return urls;
 }
 
-std::vector<Url> other_peer_urls(const data::DataDir& data) {
+std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
   std::vector<Url> urls;
-  for (const replica::AreaChange& pair : data.state.areas) {
-    if (pair.area != replica::Area::members) continue;
+  for (const replica::BucketChange& pair : data.state.buckets) {
+    if (pair.bucket != replica::Bucket::members) continue;
     const auto parsed = membership::parse_member(*pair.value);
     if (!parsed || parsed->member.id == data.identity.member) continue;
     for (const std::string& text : parsed->member.peer_urls) {
@@ -55,8 +55,9 @@ std::vector<Url> other_peer_urls(const data::DataDir& data) {
                            "the cluster, add it anew, and start it to join"};
 }
 
-data::FirstCluster form(const config::Config& config, const InitialCluster& cluster) {
-  const data::FirstCluster first{cluster, config.member.name, config.cluster.initial_cluster_token};
+datadir::FirstCluster form(const config::Config& config, const InitialCluster& cluster) {
+  const datadir::FirstCluster first{cluster, config.member.name,
+                                    config.cluster.initial_cluster_token};
   const auto others = others_of(cluster, config.member.name);
   const auto lists =
       peer::ask_for_members({others, peer_client_options(config), std::chrono::seconds{1}});
@@ -80,7 +81,7 @@ void check_versions(const std::vector<std::string>& versions) {
   if (!is_compatible) throw std::runtime_error{"incompatible with current running cluster"};
 }
 
-data::FirstCluster join(const config::Config& config, const InitialCluster& cluster) {
+datadir::FirstCluster join(const config::Config& config, const InitialCluster& cluster) {
   peer::Question question{others_of(cluster, config.member.name), peer_client_options(config),
                           std::chrono::seconds{10}, 1};
   std::string failures;
@@ -98,26 +99,26 @@ data::FirstCluster join(const config::Config& config, const InitialCluster& clus
   if (!me) throw std::runtime_error{me.error().message};
   if (peer::has_run_before(me->id, lists)) refuse_wiped(me->id);
   question.enough = question.urls.size();
-  question.patience = std::chrono::seconds{1};
+  question.timeout = std::chrono::seconds{1};
   auto versions = peer::ask_for_cluster_versions(question);
   for (int i = 1; i < kQuestionsMax && is_undecided(versions); ++i) {
     std::this_thread::sleep_for(kPauseBetween);
     versions = peer::ask_for_cluster_versions(question);
   }
   check_versions(versions);
-  return data::FirstCluster{wal::Identity{lists[0].id, me->id}};
+  return datadir::FirstCluster{wal::Identity{lists[0].id, me->id}};
 }
 
 }  // namespace
 
-data::FirstCluster first_cluster(const config::Config& config) {
+datadir::FirstCluster first_cluster(const config::Config& config) {
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) throw std::runtime_error{cluster.error().message};
   const bool joins = config.cluster.state == config::ClusterState::existing;
   return joins ? join(config, *cluster) : form(config, *cluster);
 }
 
-void check_restored_member(const config::Config& config, const data::DataDir& data) {
+void check_restored_member(const config::Config& config, const datadir::DataDir& data) {
   const raft::Restored& log = data.raft;
   const bool is_just_restored = log.start_index != Index{} && log.hard_state.term == Term{1};
   if (!is_just_restored || config.cluster.force_new_cluster) return;

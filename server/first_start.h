@@ -2,17 +2,17 @@
 #pragma once
 
 #include "server/config/config.h"
-#include "server/data/data_dir.h"
+#include "server/datadir/data_dir.h"
 
 namespace quorate {
 
 // Asks the other members first. Throws std::runtime_error, in etcd's words, when they know that
 // this one has run before: its disk was wiped then, and what it had promised went with it.
-[[nodiscard]] data::FirstCluster first_cluster(const config::Config& config);
+[[nodiscard]] datadir::FirstCluster first_cluster(const config::Config& config);
 
 // At the first start after `snapshot restore`: throws std::runtime_error with a sentence if the
 // other members still run the cluster from before the restore. They would overwrite the restored
 // data, or count on votes and entries that this member has forgotten.
-void check_restored_member(const config::Config& config, const data::DataDir& data);
+void check_restored_member(const config::Config& config, const datadir::DataDir& data);
 
 }  // namespace quorate

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "server/net/self_signed.h"
+#include "server/net/tls/self_signed.h"
 
 namespace quorate {
 namespace {

@@ -4,10 +4,10 @@
 #include <memory>
 #include <vector>
 
-#include "common/url.h"
+#include "common/text/url.h"
 #include "server/config/config.h"
 #include "server/net/port.h"
-#include "server/net/tls_context.h"
+#include "server/net/tls/tls_context.h"
 
 namespace quorate {
 

@@ -6,8 +6,8 @@
 
 #include "common/clock.h"
 #include "common/parse_message.h"
-#include "common/resolved_url.h"
-#include "common/service_lookup.h"
+#include "common/sys/resolved_url.h"
+#include "common/sys/service_lookup.h"
 #include "server/config/config_error.h"
 #include "server/config/load.h"
 #include "server/config/machine.h"
@@ -24,7 +24,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   out.file_descriptors_max = quorate::config::raise_file_descriptors_max();
   out.default_host = quorate::config::default_host;
   out.has_data = [](const quorate::config::MemberConfig& member) {
-    return quorate::data::has_data(quorate::data_layout(member));
+    return quorate::datadir::has_data(quorate::data_layout(member));
   };
   out.resolve = quorate::resolved;
   out.look_up_service = quorate::look_up_service;

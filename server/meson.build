@@ -7,43 +7,44 @@ subdir('mvcc')
 subdir('lease')
 subdir('watch')
 subdir('concurrency')
-subdir('keyspace')
+subdir('v2/store')
+subdir('v2/auth')
 subdir('auth')
 subdir('replica')
 subdir('wal')
-subdir('store')
-subdir('data')
+subdir('backend')
+subdir('datadir')
 subdir('backup')
 subdir('net')
 subdir('http')
 subdir('peer')
-subdir('api')
-subdir('v2')
+subdir('v3')
+subdir('v2/http')
 
 quorate = executable(
   'quorate',
-  'archiver.cc',
-  'auto_compactor.cc',
-  'backups.cc',
+  'tasks/archiver.cc',
+  'tasks/auto_compactor.cc',
+  'tasks/backups.cc',
   'first_start.cc',
-  'hand_over.cc',
+  'tasks/leader_step_down.cc',
   'listening.cc',
   'main.cc',
   'notify.cc',
   'part_settings.cc',
   'peers.cc',
   'process.cc',
-  'sampler.cc',
+  'tasks/sampler.cc',
   'server.cc',
   'serving.cc',
   'snapshots.cc',
   'state_log.cc',
   'tokens.cc',
-  'version_keeper.cc',
+  'tasks/cluster_version_monitor.cc',
   include_directories : root_inc,
   dependencies : [
-    api_dep, auth_dep, backup_dep, config_dep, data_dep, heap_dep, json_dep, membership_dep,
-    metrics_dep, net_dep, peer_dep, replica_dep, store_dep, v2_dep, wal_dep,
+    v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
+    metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, v2_dep, wal_dep,
   ],
   install : true,
 )

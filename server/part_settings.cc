@@ -7,7 +7,7 @@
 #include "common/version.h"
 #include "server/config/machine.h"
 #include "server/first_start.h"
-#include "server/lease/book.h"
+#include "server/lease/lease_table.h"
 
 namespace quorate {
 namespace {
@@ -43,7 +43,7 @@ net::Limits connection_limits(const config::ClientLimits& limits) {
   out.handshake_timeout = limit_of(limits.handshake_timeout);
   out.header_timeout = limit_of(limits.header_timeout);
   out.body_timeout = limit_of(limits.body_timeout);
-  out.answer_timeout = limit_of(limits.answer_timeout);
+  out.response_timeout = limit_of(limits.response_timeout);
   out.streams_max = limits.max_concurrent_streams;
   out.ping_interval_min = duration_cast<milliseconds>(limits.keepalive_min_time);
   out.keepalive_interval = limit_of(limits.keepalive_interval);
@@ -82,8 +82,8 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.request_timeout_ticks = ticks_of(std::chrono::seconds{5} + 2 * config.raft.election_timeout);
   out.marks_entries = config.backup.is_continuous;
   out.checks_history_at_start = config.features.enabled(config::Feature::initial_corrupt_check);
-  out.comparison_ticks = ticks_of(config.checks.compact_hash_check_time);
-  out.whole_comparison_ticks = ticks_of(config.checks.corrupt_check_time);
+  out.hash_check_ticks = ticks_of(config.checks.compact_hash_check_time);
+  out.corrupt_check_ticks = ticks_of(config.checks.corrupt_check_time);
   out.read_retry_ticks = std::max(1u, ticks_of(milliseconds{500}));
   out.request_bytes_max = request_bytes_max(config.limits);
   out.cache_bytes_max = config.storage.value_cache_bytes;
@@ -97,14 +97,14 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   return out;
 }
 
-data::Layout data_layout(const config::MemberConfig& member) {
+datadir::Layout data_layout(const config::MemberConfig& member) {
   return {member.data_dir, member.wal_dir};
 }
 
-data::Settings data_settings(const config::Config& config) {
+datadir::Settings data_settings(const config::Config& config) {
   // Decided before anything is created.
-  std::optional<data::FirstCluster> first;
-  if (!data::has_data(data_layout(config.member))) first = first_cluster(config);
+  std::optional<datadir::FirstCluster> first;
+  if (!datadir::has_data(data_layout(config.member))) first = first_cluster(config);
   return {.layout = data_layout(config.member),
           .wal_segment_bytes = config.storage.wal_segment_bytes,
           .syncs = !config.storage.unsafe_no_fsync,

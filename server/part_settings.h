@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "server/config/config.h"
-#include "server/data/data_dir.h"
+#include "server/datadir/data_dir.h"
 #include "server/net/connection_limits.h"
 #include "server/replica/config.h"
 #include "server/wal/contents.h"
@@ -17,8 +17,8 @@ namespace quorate {
 [[nodiscard]] std::size_t request_bytes_max(const config::ClientLimits& limits);
 [[nodiscard]] replica::Config replica_config(const config::Config& config,
                                              const wal::Identity& identity);
-[[nodiscard]] data::Layout data_layout(const config::MemberConfig& member);
+[[nodiscard]] datadir::Layout data_layout(const config::MemberConfig& member);
 // `config` outlives the settings.
-[[nodiscard]] data::Settings data_settings(const config::Config& config);
+[[nodiscard]] datadir::Settings data_settings(const config::Config& config);
 
 }  // namespace quorate

@@ -5,40 +5,40 @@
 #include <optional>
 
 #include "common/dump_on_failure.h"
-#include "common/worker_thread.h"
-#include "server/api/application.h"
-#include "server/api/pages/metrics_pages.h"
-#include "server/api/pages/peer_pages.h"
-#include "server/api/rpc/services.h"
+#include "common/sys/worker_thread.h"
 #include "server/auth/password/password_checker.h"
-#include "server/auto_compactor.h"
-#include "server/backups.h"
-#include "server/data/data_dir.h"
-#include "server/data/snapshot_loader.h"
-#include "server/hand_over.h"
+#include "server/datadir/data_dir.h"
+#include "server/datadir/snapshot/snapshot_loader.h"
 #include "server/metrics/metrics.h"
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
+#include "server/net/loop/wheel_clock.h"
 #include "server/net/port.h"
-#include "server/net/wheel_clock.h"
 #include "server/peers.h"
 #include "server/replica/replica.h"
 #include "server/replica_ports.h"
 #include "server/server.h"
 #include "server/snapshots.h"
-#include "server/v2/pages.h"
-#include "server/version_keeper.h"
+#include "server/tasks/auto_compactor.h"
+#include "server/tasks/backups.h"
+#include "server/tasks/cluster_version_monitor.h"
+#include "server/tasks/leader_step_down.h"
+#include "server/v2/http/handlers.h"
+#include "server/v3/application.h"
+#include "server/v3/handlers/metrics_handlers.h"
+#include "server/v3/handlers/peer_handlers.h"
+#include "server/v3/rpc/services.h"
 
 namespace quorate {
 
-// Members in the order in which they depend on each other. Home: the thread that runs the loop.
+// Members in the order in which they depend on each other. Thread: the thread that runs the loop.
 struct Server::Parts {
   Parts(const config::Config& c, const Clock& clock_in, Log log_in);
   ~Parts();
 
   // ---- Building: server.cc
-  void adopt_state();
+  void restore_state();
   void set_up_v2();
-  api::PageSources page_sources();
+  v3::HandlerSources handler_sources();
   void set_constant_metrics();
 
   // ---- Starting and stopping: serving.cc
@@ -48,7 +48,7 @@ struct Server::Parts {
   void count_late_heartbeats();
   void look_at_leader();
   void look_at_disks();
-  void note_disk_room(std::uint64_t free_bytes);
+  void note_disk_space(std::uint64_t free_bytes);
   void removed();
   void stop(int signal);
   void continue_stop();
@@ -62,7 +62,7 @@ struct Server::Parts {
   net::TimerWheel timers;
   net::WheelClock timers_clock{loop, timers};
   net::Limits limits;
-  api::MethodTable methods{metrics.grpc};
+  v3::MethodTable methods{metrics.grpc};
   net::Admission admission;
   net::Port port;
   net::Port peer_port;
@@ -72,25 +72,25 @@ struct Server::Parts {
   Snapshots snapshots;
   std::optional<Peers> peers;
   LoopTasks tasks{loop};
-  data::DataDir data;
+  datadir::DataDir data;
   std::optional<WalPort> wal_port;
-  std::optional<data::SnapshotLoader> snapshot_loader;
+  std::optional<datadir::SnapshotLoader> snapshot_loader;
   std::optional<Backups> backups;
   std::optional<replica::Replica> replica;
   std::optional<DumpOnFailure> state_on_failure;
-  std::optional<HandOver> hand_over;
-  std::optional<VersionKeeper> version_keeper;
+  std::optional<LeaderStepDown> step_down;
+  std::optional<ClusterVersionMonitor> version_monitor;
   std::optional<AutoCompactor> auto_compactor;
   WorkerThread password_worker{"passwords"};
   std::optional<auth::PasswordChecker> passwords;
-  http::AnswerRoom room;
-  http::RequestRoom request_room{room.bytes_max()};
-  std::optional<api::Services> services;
+  http::ResponseBudget budget;
+  http::RequestBudget request_budget{budget.bytes_max()};
+  std::optional<v3::Services> services;
   std::optional<v2::Context> v2_context;  // its users guard snapshots without --enable-v2 too
-  std::optional<api::Application> application;
-  std::optional<api::PeerPages> peer_pages;
-  std::optional<peer::RaftPages> raft_pages;
-  std::optional<api::MetricsPages> metrics_pages;
+  std::optional<v3::Application> application;
+  std::optional<v3::PeerHandlers> peer_handlers;
+  std::optional<peer::RaftHandlers> raft_handlers;
+  std::optional<v3::MetricsHandlers> metrics_handlers;
   std::uint64_t heartbeats_without_leader = 0;
   int stop_signal = 0;
   Clock::Steady stop_deadline{};  // of the present step of a stop

@@ -3,10 +3,10 @@
 #include <memory>
 #include <utility>
 
+#include "common/sys/worker_thread.h"
 #include "common/version.h"
-#include "common/worker_thread.h"
+#include "server/backend/schema.h"
 #include "server/listening.h"
-#include "server/store/schema.h"
 
 namespace quorate {
 namespace {
@@ -17,7 +17,7 @@ peer::Identity identity_of(const config::Config& config, const wal::Identity& me
           std::string{kApiVersion},
           std::string{kMinClusterVersion},
           url_texts(config.cluster.advertise_peer_urls),
-          std::to_string(store::kFormat)};
+          std::to_string(backend::kFormat)};
 }
 
 peer::Options options_of(const config::Config& config) {
@@ -113,9 +113,9 @@ void Peers::look_up_lease(LeaseId id, replica::LeaseFound done) {
   replica_->look_up_lease(id, std::move(done));
 }
 
-void Peers::sum_history(Revision at, replica::HistorySummed done) {
+void Peers::hash_kv(Revision at, replica::KvHashed done) {
   if (replica_ == nullptr) return done(Error{Code::unavailable, "not started yet"});
-  replica_->sum_history(at, std::move(done));
+  replica_->hash_kv(at, std::move(done));
 }
 
 std::optional<replica::Position> Peers::position() const {

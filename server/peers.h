@@ -4,10 +4,10 @@
 #include <functional>
 #include <optional>
 
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 #include "server/config/config.h"
-#include "server/net/loop.h"
-#include "server/peer/raft_pages.h"
+#include "server/net/loop/loop.h"
+#include "server/peer/handlers/raft_handlers.h"
 #include "server/peer/transport.h"
 #include "server/replica/replica.h"
 #include "server/wal/contents.h"
@@ -17,7 +17,7 @@ namespace quorate {
 // How this member shows itself to the others when it connects to them.
 [[nodiscard]] http::ClientOptions peer_client_options(const config::Config& config);
 
-// Home: state thread.
+// Thread: main.
 class Peers final : private replica::PeerListener {
  public:
   // `removed` is called when the others say that this member was removed.
@@ -42,7 +42,7 @@ class Peers final : private replica::PeerListener {
   void renew_lease(LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(LeaseId id, replica::LeaseFound done) override;
   void promote_member(MemberId id, replica::MembersChanged done) override;
-  void sum_history(Revision at, replica::HistorySummed done) override;
+  void hash_kv(Revision at, replica::KvHashed done) override;
   [[nodiscard]] std::optional<replica::Position> position() const override;
   void removed() override { removed_(); }
 

@@ -12,7 +12,7 @@
 
 #include "common/clock.h"
 #include "server/metrics/metrics.h"
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
 #include "server/replica/ports.h"
 #include "server/wal/wal.h"
 

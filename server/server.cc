@@ -4,19 +4,19 @@
 #include <stdexcept>
 #include <utility>
 
-#include "common/heap.h"
-#include "common/hex.h"
 #include "common/rng.h"
+#include "common/sys/heap.h"
+#include "common/text/hex.h"
 #include "common/version.h"
-#include "server/data/agreement.h"
+#include "server/datadir/agreement.h"
 #include "server/first_start.h"
 #include "server/listening.h"
 #include "server/part_settings.h"
 #include "server/parts.h"
-#include "server/sampler.h"
 #include "server/state_log.h"
+#include "server/tasks/sampler.h"
 #include "server/tokens.h"
-#include "server/v2/guests.h"
+#include "server/v2/http/guests.h"
 
 namespace quorate {
 namespace {
@@ -37,7 +37,7 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
       metrics_port{loop, timers, limits, admission, log, net::Audience::monitors},
       tokens{make_tokens(c.auth, clock, secrets, log)},
       snapshots{data_layout(c.member), loop},
-      room{c.limits.client_memory_bytes, limits.answer_timeout, timers} {
+      budget{c.limits.client_memory_bytes, limits.response_timeout, timers} {
   listen_for_peers(peer_port, config);
   const auto& listens = config.listen;
   const auto client_side = listens.client_side_urls();
@@ -48,42 +48,42 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   listen(port, listens.client_urls, client_tls);
   listen(port, listens.client_http_urls, client_tls);
   listen(metrics_port, listens.metrics_urls, client_tls);
-  data = data::open_data_dir(data_settings(config), loop, clock, log);
+  data = datadir::open_data_dir(data_settings(config), loop, clock, log);
   check_restored_member(config, data);
   peers.emplace(config, data.identity, snapshots, loop, clock, log, metrics.network,
                 [this] { removed(); });
   wal_port.emplace(*data.wal, metrics.disk, loop, clock,
                    [this] { return replica->members().size() == 1; });
-  snapshot_loader.emplace(data_layout(config.member), *data.table, loop);
+  snapshot_loader.emplace(data_layout(config.member), *data.backend, loop);
   backups.emplace(config, data, metrics.backup, loop, clock, log);
   replica.emplace(replica_config(config, data.identity),
                   replica::Ports{*wal_port, backups->backend(), peers->port(), tasks, *tokens,
                                  make_password_hash(config.auth, secrets), &*snapshot_loader},
                   std::move(data.raft), Rng{random_seed()}, clock, log);
   state_on_failure.emplace([this] { log_state(*replica, *data.wal, log); });
-  hand_over.emplace(*replica, *peers, timers, clock, config.raft.election_timeout, log);
-  version_keeper.emplace(*replica, *peers);
+  step_down.emplace(*replica, *peers, timers, clock, config.raft.election_timeout, log);
+  version_monitor.emplace(*replica, *peers);
   auto_compactor.emplace(config.compaction, *replica, clock, log);
-  adopt_state();
+  restore_state();
   const auth::PasswordChecker::Options password_options{
       .bcrypt_cost = static_cast<unsigned>(config.auth.bcrypt_cost)};
   passwords.emplace(password_options, secrets, password_worker, loop);
-  services.emplace(api::Services{
-      *replica, *data.table, *passwords, room, request_room, {}, std::string{kApiVersion}});
+  services.emplace(v3::Services{
+      *replica, *data.backend, *passwords, budget, request_budget, {}, std::string{kApiVersion}});
   services->has_certificate_users = config.client_tls.client_cert_auth;
   services->log = log;
   services->limits.txn_ops_max = static_cast<int>(config.limits.max_txn_ops);
-  services->limits.answer_timeout = limits.answer_timeout;
+  services->limits.response_timeout = limits.response_timeout;
   services->limits.slow_request = config.checks.warning_unary_request_duration;
   set_up_v2();
   application.emplace(
-      api::GrpcContext{*services, methods, metrics,
-                       request_bytes_max(config.limits) + kGrpcOverheadBytes, limits.body_timeout},
+      v3::GrpcContext{*services, methods, metrics,
+                      request_bytes_max(config.limits) + kGrpcOverheadBytes, limits.body_timeout},
       http::Policy{config.http.cors, config.http.host_whitelist, config.http.enable_grpc_gateway},
-      page_sources());
-  peer_pages.emplace(*services, clock);
-  raft_pages.emplace(peers->transport(), *peer_pages);
-  metrics_pages.emplace(*services, application->pages());
+      handler_sources());
+  peer_handlers.emplace(*services, clock);
+  raft_handlers.emplace(peers->transport(), *peer_handlers);
+  metrics_handlers.emplace(*services, application->handlers());
   set_constant_metrics();
   loop.at_turn_end([this] { replica->flush(); });
   port.flush_at_turn_end();
@@ -103,15 +103,15 @@ Server::Parts::~Parts() {
   disk_worker.stop();
   snapshots.stop();
   snapshot_loader.reset();
-  data.table.reset();
+  data.backend.reset();
   loop.discard();
 }
 
 void Server::Parts::set_up_v2() {
   v2_context.emplace(v2::Context{.replica = *replica,
                                  .passwords = *passwords,
-                                 .answer_room = room,
-                                 .request_room = request_room,
+                                 .response_budget = budget,
+                                 .request_budget = request_budget,
                                  .clock = clock,
                                  .traffic = peers->transport().traffic(),
                                  .has_certificate_users = config.client_tls.client_cert_auth,
@@ -124,16 +124,16 @@ void Server::Parts::set_up_v2() {
       }};
   if (!config.http.enable_v2) return;
   loop.at_turn_end([this] {
-    if (services->phase == api::Phase::serving) v2::warn_of_guests(*v2_context, log);
+    if (services->phase == v3::Phase::serving) v2::warn_of_guests(*v2_context, log);
   });
 }
 
-api::PageSources Server::Parts::page_sources() {
-  api::PageSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
+v3::HandlerSources Server::Parts::handler_sources() {
+  v3::HandlerSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
   sources.scrape = [this](std::function<void(std::string)> done) {
     sample(*replica, metrics);
     metrics.server.snapshot_apply_in_progress.set(replica->is_installing_snapshot() ? 1 : 0);
-    metrics.disk.defrag_inflight.set(data.table->is_defragmenting() ? 1 : 0);
+    metrics.disk.defrag_inflight.set(data.backend->is_defragmenting() ? 1 : 0);
     // Rendering takes a millisecond: not on this thread.
     helper.post([this, done = std::move(done)]() mutable {
       loop.post([text = metrics.registry.scrape(), done = std::move(done)]() mutable {
@@ -144,7 +144,7 @@ api::PageSources Server::Parts::page_sources() {
   sources.variables = [this] { return debug_variables(*replica); };
   if (config.http.enable_v2) {
     sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
-      return v2::open_page(*v2_context, head, std::move(exchange));
+      return v2::open_handler(*v2_context, head, std::move(exchange));
     };
   }
   return sources;
@@ -156,31 +156,31 @@ void Server::Parts::set_constant_metrics() {
   server.go_version.with({std::string{kGoVersion}}).set(1);
   server.id.with({to_hex(data.identity.member)}).set(1);
   server.quota_backend_bytes.set(static_cast<double>(config.storage.quota_backend_bytes));
-  data.table->on_snapshot([this](std::chrono::nanoseconds took) {
+  data.backend->on_snapshot([this](std::chrono::nanoseconds took) {
     metrics.disk.backend_snapshot_duration.observe(took);
   });
-  data.table->on_defragmented([this](std::chrono::nanoseconds took) {
+  data.backend->on_defragmented([this](std::chrono::nanoseconds took) {
     metrics.disk.backend_defrag_duration.observe(took);
   });
-  data.table->on_commit([this](const replica::TableWritten& written) {
+  data.backend->on_commit([this](const replica::BackendWritten& written) {
     metrics.disk.backend_commit_duration.observe(written.commit_time);
   });
 }
 
-void Server::Parts::adopt_state() {
-  const Status adopted = replica->adopt(data.state);
-  if (!adopted) {
+void Server::Parts::restore_state() {
+  const Status loaded_state = replica->restore_state(data.state);
+  if (!loaded_state) {
     throw std::runtime_error{"the table of data directory " + config.member.data_dir +
-                             " cannot be used: " + adopted.error().message +
-                             std::string{data::kReplaceAdvice}};
+                             " cannot be used: " + loaded_state.error().message +
+                             std::string{datadir::kReplaceAdvice}};
   }
-  const replica::TableSize size = data.state.size;
+  const replica::BackendSize size = data.state.size;
   data.state = {};
-  data.table->on_checkpoint(
-      [this](const replica::TableWritten& written) { replica->table_advanced(written); });
+  data.backend->on_checkpoint(
+      [this](const replica::BackendWritten& written) { replica->backend_advanced(written); });
   // What reading the log and the rows took goes back to the system.
   release_free_heap();
-  log.info("kvstore restored", {{"current-rev", replica->table().revision().value()}});
+  log.info("kvstore restored", {{"current-rev", replica->store().revision().value()}});
   if (config.storage.bootstrap_defrag_threshold_megabytes > 0) {
     log.info("Skipping defragmentation", {{"current-db-size-bytes", size.allocated_bytes},
                                           {"current-db-size-in-use-bytes", size.used_bytes}});

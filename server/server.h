@@ -4,12 +4,12 @@
 #include <memory>
 
 #include "common/clock.h"
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/config/config.h"
 
 namespace quorate {
 
-// Home: the thread that calls run().
+// Thread: the thread that calls run().
 class Server {
  public:
   // Binds the addresses, then opens the data directory. Throws std::runtime_error with a sentence

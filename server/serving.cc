@@ -5,8 +5,8 @@
 #include <limits>
 #include <utility>
 
-#include "common/disk_room.h"
-#include "common/heap.h"
+#include "common/sys/disk_space.h"
+#include "common/sys/heap.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
 #include "server/parts.h"
@@ -22,7 +22,7 @@ namespace {
 constexpr std::chrono::milliseconds kRest{500};
 
 // With less the disk counts as full: most puts would be refused.
-constexpr std::uint64_t kRoomMin = 1'000'000;
+constexpr std::uint64_t kDiskSpaceMin = 1'000'000;
 
 // As in etcd, a stream that needs a leader outlasts an ordinary election.
 constexpr std::uint64_t kElectionsWithoutLeader = 3;
@@ -30,7 +30,7 @@ constexpr std::uint64_t kElectionsWithoutLeader = 3;
 // A stop: a request may arrive so long after the signal, if its client could not know of it.
 constexpr std::chrono::milliseconds kStopGrace{500};
 // Calls under way get so long, and two election timeouts more.
-constexpr std::chrono::seconds kStopPatience{3};
+constexpr std::chrono::seconds kStopTimeout{3};
 // Then the last responses and messages get so long to leave.
 constexpr std::chrono::milliseconds kLastWords{500};
 constexpr std::chrono::milliseconds kStopStep{10};
@@ -69,10 +69,10 @@ void Server::Parts::start() {
     return replica->is_at_rest() ? heartbeats_at_rest : 1;
   });
   loop.every(std::chrono::seconds{1}, [this](std::uint64_t) {
-    data.table->tick();
+    data.backend->tick();
     data.wal->tick();
     backups->tick(*replica);
-    version_keeper->tick();
+    version_monitor->tick();
     look_at_disks();
   });
   auto signals = requests_to_end();
@@ -83,12 +83,12 @@ void Server::Parts::start() {
   // The questions of six followers fit into the connections that the leader keeps for members.
   services->leader_gate.set_limit(std::clamp<std::size_t>(limits.connections_max / 64, 4, 128));
   // Probes are answered from now on. Clients wait until serve_clients().
-  services->phase = api::Phase::starting;
-  port.delay_greetings();
-  port.admit_probes(api::is_monitor_path);
+  services->phase = v3::Phase::starting;
+  port.delay_prefaces();
+  port.admit_probes(v3::is_monitor_path);
   port.open(*application, client_threads(config.limits));
-  metrics_port.open(*metrics_pages);
-  peer_port.open(*raft_pages);
+  metrics_port.open(*metrics_handlers);
+  peer_port.open(*raft_handlers);
   for (const Url& url : config.listen.peer_urls) {
     log.info("serving peer traffic", {{"address", url.host()}});
   }
@@ -96,23 +96,23 @@ void Server::Parts::start() {
 
 // A file system can take long to say how much room it has, so another thread asks.
 void Server::Parts::look_at_disks() {
-  hand_over->look_at_disk(wal_port->waits(), is_disk_full);
+  step_down->look_at_disk(wal_port->waits(), is_disk_full);
   if (std::exchange(is_asking_disks, true)) return;
   disk_worker.post([this] {
     std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();
     for (const auto& directory : {config.member.data_dir, config.member.wal_dir}) {
-      const auto disk = directory.empty() ? std::nullopt : disk_room(directory);
+      const auto disk = directory.empty() ? std::nullopt : disk_space(directory);
       if (disk) free_bytes = std::min(free_bytes, disk->bytes());
     }
-    loop.post([this, free_bytes] { note_disk_room(free_bytes); });
+    loop.post([this, free_bytes] { note_disk_space(free_bytes); });
   });
 }
 
-void Server::Parts::note_disk_room(std::uint64_t free_bytes) {
+void Server::Parts::note_disk_space(std::uint64_t free_bytes) {
   is_asking_disks = false;
-  const bool is_full = free_bytes < kRoomMin;
-  replica->set_disk_room(is_full ? 0 : free_bytes);
-  if (is_full) hand_over->look_at_disk(wal_port->waits(), is_full);
+  const bool is_full = free_bytes < kDiskSpaceMin;
+  replica->set_disk_space(is_full ? 0 : free_bytes);
+  if (is_full) step_down->look_at_disk(wal_port->waits(), is_full);
   if (is_full == std::exchange(is_disk_full, is_full)) return;
   if (is_full) {
     log.error("the disk of the data directory is nearly full: puts are refused until it has room",
@@ -131,8 +131,8 @@ void Server::Parts::start_replica() {
 
 void Server::Parts::serve_clients() {
   if (stop_signal != 0) return;
-  services->phase = api::Phase::serving;
-  port.greet();
+  services->phase = v3::Phase::serving;
+  port.send_preface();
   log.info("ready to serve client requests");
   notify_ready();
   helper.post(release_start_pages);
@@ -158,8 +158,8 @@ void Server::Parts::stop(int signal) {
   const char* const name =
       signal == SIGTERM ? "terminated" : (signal == SIGINT ? "interrupt" : "hangup");
   log.info("received signal; shutting down", {{"signal", name}});
-  if (services->phase == api::Phase::serving) services->phase = api::Phase::stopping;
-  stop_deadline = clock.now() + kStopPatience + 2 * config.raft.election_timeout;
+  if (services->phase == v3::Phase::serving) services->phase = v3::Phase::stopping;
+  stop_deadline = clock.now() + kStopTimeout + 2 * config.raft.election_timeout;
   // Clients must hear of the stop before their streams end, or they would open them here again.
   port.drain(kStopGrace);
   continue_stop();
@@ -176,8 +176,8 @@ void Server::Parts::continue_stop() {
   }
   services->lasting.end_endless(replica::stopped());
   v2_context->waits.end_all();
-  const bool is_handed_over = hand_over->before_stop();
-  if (is_late || (is_handed_over && port.connections() == 0)) end();
+  const bool has_stepped_down = step_down->before_stop();
+  if (is_late || (has_stepped_down && port.connections() == 0)) end();
 }
 
 void Server::Parts::end() {

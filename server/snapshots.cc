@@ -3,18 +3,19 @@
 #include <atomic>
 #include <utility>
 
-#include "common/worker_thread.h"
-#include "server/data/state_receiver.h"
-#include "server/replica/conf_state_json.h"
-#include "server/store/state_copy.h"
+#include "common/sys/worker_thread.h"
+#include "server/backend/snapshot/snapshot_source.h"
+#include "server/datadir/snapshot/snapshot_receiver.h"
+#include "server/replica/apply/conf_state_json.h"
 
 namespace quorate {
 
 class Snapshots::Outgoing final : public peer::OutgoingSnapshot {
  public:
-  Outgoing(Snapshots& owner, replica::StateForm form)
+  Outgoing(Snapshots& owner, replica::SnapshotFormat form)
       : owner_{owner},
-        copy_{std::make_unique<store::StateCopy>(owner.layout_.table.string(), form, owner.home_)} {
+        copy_{std::make_unique<backend::SnapshotSource>(owner.layout_.backend.string(), form,
+                                                        owner.executor_)} {
     owner_.outgoing_.insert(this);
   }
   ~Outgoing() override {
@@ -46,13 +47,13 @@ class Snapshots::Outgoing final : public peer::OutgoingSnapshot {
   }
 
   Snapshots& owner_;
-  std::unique_ptr<store::StateCopy> copy_;
+  std::unique_ptr<backend::SnapshotSource> copy_;
   raft::SnapshotMeta place_;
 };
 
 class Snapshots::Incoming final : public peer::IncomingSnapshot {
  public:
-  Incoming(Snapshots& owner, const raft::SnapshotMeta& place, replica::StateForm form,
+  Incoming(Snapshots& owner, const raft::SnapshotMeta& place, replica::SnapshotFormat form,
            std::string document)
       : owner_{owner},
         job_{std::make_unique<Job>(owner.layout_, place, form, std::move(document))} {
@@ -60,7 +61,7 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
     // Earlier states that were not taken over, since the log had come so far meanwhile.
     job_->thread.post([layout = owner.layout_, applied = owner.replica_->applied()] {
       // A founder may be about to install the one at its own applied index.
-      if (applied != Index{}) data::remove_received(layout, applied.prev());
+      if (applied != Index{}) datadir::remove_received(layout, applied.prev());
     });
   }
   ~Incoming() override {
@@ -68,8 +69,8 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
     owner_.disposer_.dispose(std::move(job_));
   }
 
-  void write(std::string piece, Callback<void(Status)> done) override {
-    work([&to = job_->receiver, piece = std::move(piece)] { return to.append(piece); },
+  void write(std::string chunk, Callback<void(Status)> done) override {
+    work([&to = job_->receiver, chunk = std::move(chunk)] { return to.append(chunk); },
          std::move(done));
   }
   void finish(Callback<void(Status)> done) override {
@@ -78,20 +79,20 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
 
  private:
   struct Job {
-    Job(const data::Layout& layout, const raft::SnapshotMeta& place, replica::StateForm form,
-        std::string document)
+    Job(const datadir::Layout& layout, const raft::SnapshotMeta& place,
+        replica::SnapshotFormat form, std::string document)
         : receiver{layout, place, form, std::move(document), is_cancelled} {}
 
     std::atomic<bool> is_cancelled = false;
-    data::StateReceiver receiver;
+    datadir::SnapshotReceiver receiver;
     WorkerThread thread{"snapshot-in"};  // last: ends before what it works on
   };
 
   template <class Work>
   void work(Work work, Callback<void(Status)> done) {
     job_->thread.post(
-        [&home = owner_.home_, work = std::move(work), done = std::move(done)]() mutable {
-          home.post([status = work(), done = std::move(done)]() mutable { done(status); });
+        [&executor = owner_.executor_, work = std::move(work), done = std::move(done)]() mutable {
+          executor.post([status = work(), done = std::move(done)]() mutable { done(status); });
         });
   }
 
@@ -105,14 +106,14 @@ void Snapshots::stop() {
   replica_ = nullptr;
 }
 
-void Snapshots::open(replica::StateForm form, Opened done) {
+void Snapshots::open(replica::SnapshotFormat form, Opened done) {
   if (replica_ == nullptr) return done(Error{Code::unavailable, "this member is not ready"});
   // What was applied before now is in it: consensus counts on that.
   replica_->when_written(
       [this, form, done = std::move(done)]() mutable { begin(form, std::move(done)); });
 }
 
-void Snapshots::begin(replica::StateForm form, Opened done) {
+void Snapshots::begin(replica::SnapshotFormat form, Opened done) {
   auto snapshot = std::make_unique<Outgoing>(*this, form);
   Outgoing& begun = *snapshot;
   begun.begin(
@@ -123,7 +124,7 @@ void Snapshots::begin(replica::StateForm form, Opened done) {
 }
 
 std::unique_ptr<peer::IncomingSnapshot> Snapshots::receive(const raft::SnapshotMeta& place,
-                                                           replica::StateForm form,
+                                                           replica::SnapshotFormat form,
                                                            std::string document) {
   return std::make_unique<Incoming>(*this, place, form, std::move(document));
 }

@@ -7,19 +7,20 @@
 #include <string>
 
 #include "common/executor.h"
-#include "common/log.h"
-#include "server/data/layout.h"
+#include "common/log/log.h"
+#include "server/backend/snapshot/disposer.h"
+#include "server/datadir/layout.h"
 #include "server/peer/snapshots.h"
 #include "server/replica/replica.h"
-#include "server/store/disposer.h"
 
 namespace quorate {
 
-// Home: state thread. The files are threads' of their own, one for each snapshot.
+// Thread: main. The files are threads' of their own, one for each snapshot.
 class Snapshots final : public peer::SnapshotStore {
  public:
   // `home` outlives it.
-  Snapshots(data::Layout layout, Executor& home) : layout_{std::move(layout)}, home_{home} {}
+  Snapshots(datadir::Layout layout, Executor& executor)
+      : layout_{std::move(layout)}, executor_{executor} {}
   ~Snapshots() override { stop(); }
 
   // Until then there is nothing to send.
@@ -27,22 +28,22 @@ class Snapshots final : public peer::SnapshotStore {
   // Ends what is under way. Nobody looks at the table afterwards.
   void stop();
 
-  void open(replica::StateForm form, Opened done) override;
+  void open(replica::SnapshotFormat form, Opened done) override;
   std::unique_ptr<peer::IncomingSnapshot> receive(const raft::SnapshotMeta& place,
-                                                  replica::StateForm form,
+                                                  replica::SnapshotFormat form,
                                                   std::string document) override;
 
  private:
   class Outgoing;
   class Incoming;
 
-  void begin(replica::StateForm form, Opened done);
+  void begin(replica::SnapshotFormat form, Opened done);
 
-  data::Layout layout_;
-  Executor& home_;
+  datadir::Layout layout_;
+  Executor& executor_;
   replica::Replica* replica_ = nullptr;
   std::set<Outgoing*> outgoing_;  // all there are
-  store::Disposer disposer_;
+  backend::Disposer disposer_;
 };
 
 }  // namespace quorate

@@ -1,7 +1,7 @@
 // What the parts of a running member know, for people who look for a fault.
 #pragma once
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/replica/replica.h"
 #include "server/wal/wal.h"
 

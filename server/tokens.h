@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "common/clock.h"
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/auth/secret_source.h"
 #include "server/auth/store.h"
 #include "server/auth/token_provider.h"

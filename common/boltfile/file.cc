@@ -103,8 +103,8 @@ Status File::check_freelist(PageClaims& claims) const {
   const std::string_view ids = span->substr(kHeadBytes);
   const bool is_long = head.count == kManyFreePages;
   const std::uint64_t count = is_long ? load<std::uint64_t>(ids, 0) : head.count;
-  const std::uint64_t room = ids.size() / sizeof(PageId) - (is_long ? 1 : 0);
-  if (count > room) return damaged("the freelist is longer than its page");
+  const std::uint64_t space = ids.size() / sizeof(PageId) - (is_long ? 1 : 0);
+  if (count > space) return damaged("the freelist is longer than its page");
   for (std::uint64_t i = 0; i < count; ++i) {
     const auto id = load<std::uint64_t>(ids, (i + (is_long ? 1 : 0)) * sizeof(PageId));
     if (id < 2 || id >= page_count()) return damaged_page(id, "free, but not of the file");

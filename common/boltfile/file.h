@@ -49,7 +49,7 @@ class Bucket {
   std::string_view inline_page_;  // then its page
 };
 
-// Home: none; constant after open, any thread may read.
+// Thread: none; constant after open, any thread may read.
 class File {
  public:
   // The file may have a trailer (trailer.h) or other bytes behind its pages. Errors: those of
@@ -59,7 +59,7 @@ class File {
   [[nodiscard]] std::uint32_t page_bytes() const { return meta_.page_bytes; }
   [[nodiscard]] std::uint64_t page_count() const { return meta_.high_water; }
   // Without what is behind: the size that `snapshot status` prints.
-  [[nodiscard]] std::uint64_t image_bytes() const { return page_count() * page_bytes(); }
+  [[nodiscard]] std::uint64_t database_bytes() const { return page_count() * page_bytes(); }
   [[nodiscard]] std::uint64_t transaction() const { return meta_.transaction; }
 
   // Whose pairs are the buckets.

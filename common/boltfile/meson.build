@@ -5,7 +5,7 @@ boltfile_lib = static_library(
   'bus_guard.cc',
   'cursor.cc',
   'file.cc',
-  'image_writer.cc',
+  'file_writer.cc',
   'mapped_file.cc',
   'meta.cc',
   'page.cc',

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::uint32_t kMagic = 0xed0cdaed;
 constexpr std::uint32_t kVersion = 2;
-constexpr std::size_t kSummedBytes = 56;
+constexpr std::size_t kChecksummedBytes = 56;
 constexpr std::uint32_t kPageBytesMin = 1024;
 constexpr std::uint32_t kPageBytesMax = kPageBytesMin << 14;
 
@@ -44,7 +44,7 @@ Result<Meta> parse_meta(std::string_view page) {
   const std::string_view meta = page.substr(kHeadBytes, kMetaBytes);
   if (load<std::uint32_t>(meta, 0) != kMagic) return unreadable("invalid database");
   if (load<std::uint32_t>(meta, 4) != kVersion) return unreadable("version mismatch");
-  if (load<std::uint64_t>(meta, kSummedBytes) != fnv1a(meta.substr(0, kSummedBytes))) {
+  if (load<std::uint64_t>(meta, kChecksummedBytes) != fnv1a(meta.substr(0, kChecksummedBytes))) {
     return unreadable("checksum error");
   }
   Meta parsed;

@@ -5,8 +5,8 @@
 
 #include "common/callback.h"
 #include "common/dial/name_lookup.h"
-#include "common/event_loop.h"
 #include "common/result.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::dial {
 
@@ -16,7 +16,7 @@ namespace quorate::dial {
 
 // Tries one address after the other. The next one begins when the one before has failed or has said
 // nothing for a quarter of a second; all go on until one of them is connected.
-// Home: the loop's thread.
+// Thread: the loop's thread.
 class Dialer {
  public:
   // A connected socket that nobody owns yet.

@@ -5,7 +5,7 @@
 #include <netdb.h>
 #include <utility>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 
 namespace quorate::dial {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "common/blocking_call.h"
 #include "common/dial/socket_address.h"
-#include "common/event_loop.h"
+#include "common/sys/blocking_call.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::dial {
 

@@ -10,7 +10,7 @@
 #include "common/callback.h"
 #include "common/dial/tls.h"
 #include "common/error.h"
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::dial {
 
@@ -29,7 +29,7 @@ struct StreamOptions {
   std::function<Result<TlsContext>()> make_tls{};
 };
 
-// Home: the loop's thread.
+// Thread: the loop's thread.
 class Stream {
  public:
   // Called from the loop, never from within a method of the stream. Any of them may destroy it.

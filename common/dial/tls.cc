@@ -4,7 +4,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "common/pem_file.h"
+#include "common/text/pem_file.h"
 
 namespace quorate::dial {
 namespace {

@@ -35,7 +35,7 @@ using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
 // "KeyFile and CertFile must both be present[key: K, cert: C]", "open F: no such file or directory"
 Result<TlsContext> make_tls_context(const TlsSettings& settings);
 
-// The context of a program that runs long, while its files may be replaced. Home: one thread.
+// The context of a program that runs long, while its files may be replaced. Thread: one thread.
 class RenewableTlsContext {
  public:
   // `adjust` is called for each new context, before any connection has it.

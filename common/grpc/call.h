@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "common/callback.h"
-#include "common/event_loop.h"
 #include "common/grpc/metadata.h"
 #include "common/grpc/response_reader.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::grpc {
 
@@ -30,7 +30,7 @@ struct CallEvents {
 };
 
 // A handle. Destroying it gives the call up without a further event; the server is told.
-// Home: the channel's loop.
+// Thread: the channel's loop.
 class Call {
  public:
   Call() = default;

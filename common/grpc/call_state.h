@@ -4,7 +4,7 @@
 //      ^                   |
 //      +----- refused -----+   the server said it did not begin: sent again
 //
-// Home: the loop's thread.
+// Thread: the loop's thread.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/event_loop.h"
 #include "common/grpc/call.h"
 #include "common/grpc/h2_client.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::grpc {
 

@@ -9,7 +9,7 @@
 #include "common/grpc/endpoint.h"
 #include "common/grpc/link.h"
 #include "common/grpc/status.h"
-#include "common/home.h"
+#include "common/thread_checker.h"
 
 namespace quorate::grpc {
 namespace {
@@ -64,7 +64,7 @@ class Channel::State final : public CallState::Host {
   Metadata request_fields(const Target& target, const CallState& call) const;
   ConnectionOptions connection_options(const Target& target) const;
 
-  Home home_;
+  ThreadChecker thread_checker_;
   EventLoop& loop_;
   const ChannelOptions options_;
   Rng rng_;
@@ -177,7 +177,7 @@ void Channel::State::bury(std::unique_ptr<Link> link, const Error& error) {
 
 std::shared_ptr<CallState> Channel::State::start(std::string_view method,
                                                  const CallOptions& options, CallEvents events) {
-  home_.check();
+  thread_checker_.check();
   auto call = std::make_shared<CallState>(*this, method, options, std::move(events));
   calls_.insert(call);
   call->start_deadline();

@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "common/dial/tls.h"
-#include "common/event_loop.h"
 #include "common/grpc/call.h"
 #include "common/result.h"
 #include "common/rng.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::grpc {
 
@@ -41,7 +41,7 @@ struct ChannelOptions {
 // says nothing, whether TLS was configured.
 [[nodiscard]] bool wants_tls(const std::vector<std::string>& endpoints, bool is_tls_configured);
 
-// Home: the loop's thread. The loop must outlive it.
+// Thread: the loop's thread. The loop must outlive it.
 class Channel {
  public:
   Channel(EventLoop& loop, ChannelOptions options, Rng rng);

@@ -1,4 +1,4 @@
-// HTTP/2 on one stream to one endpoint. Home: the loop's thread.
+// HTTP/2 on one stream to one endpoint. Thread: the loop's thread.
 #pragma once
 
 #include <chrono>
@@ -7,9 +7,9 @@
 
 #include "common/callback.h"
 #include "common/dial/stream.h"
-#include "common/event_loop.h"
 #include "common/grpc/endpoint.h"
 #include "common/grpc/h2_client.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::grpc {
 

@@ -57,7 +57,7 @@ struct H2Client::State {
   std::optional<GoAway> go_away;
   std::string broken_rule = "unexpected bytes";  // why nghttp2 gave up on the peer
   bool is_ready = false;
-  std::uint64_t pings_answered = 0;
+  std::uint64_t pings_acknowledged = 0;
 
   Stream* find(StreamNumber number) {
     const auto it = streams.find(number);
@@ -146,7 +146,7 @@ int H2Client::State::on_frame(nghttp2_session*, const nghttp2_frame* frame, void
       if ((frame->hd.flags & NGHTTP2_FLAG_ACK) == 0) self.is_ready = true;
       break;
     case NGHTTP2_PING:
-      if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++self.pings_answered;
+      if ((frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++self.pings_acknowledged;
       break;
     case NGHTTP2_GOAWAY:
       self.go_away =
@@ -208,7 +208,7 @@ void H2Client::State::on_close(StreamNumber number, std::uint32_t http2_error) {
   Stream* stream = find(number);
   if (stream == nullptr) return;
   stream->is_closed = true;
-  stream->was_refused = http2_error == NGHTTP2_REFUSED_STREAM && !stream->reader.has_answer();
+  stream->was_refused = http2_error == NGHTTP2_REFUSED_STREAM && !stream->reader.has_response();
   stream->reader.on_reset(http2_error);
   touch(number, *stream);
 }
@@ -349,8 +349,8 @@ void H2Client::ping() {
   ENSURE(nghttp2_submit_ping(state_->session, NGHTTP2_FLAG_NONE, nullptr) == 0);
 }
 
-std::uint64_t H2Client::pings_answered() const {
-  return state_->pings_answered;
+std::uint64_t H2Client::pings_acknowledged() const {
+  return state_->pings_acknowledged;
 }
 
 }  // namespace quorate::grpc

@@ -1,6 +1,6 @@
 // The client's half of an HTTP/2 connection that carries gRPC calls, without I/O: bytes from the
 // peer go in, bytes for the peer come out, and each stream's reader says what was answered.
-// nghttp2 does the protocol (RFC 9113). Home: the thread of its connection.
+// nghttp2 does the protocol (RFC 9113). Thread: the thread of its connection.
 #pragma once
 
 #include <cstdint>
@@ -75,7 +75,7 @@ class H2Client {
   // ---- Liveness
 
   void ping();
-  [[nodiscard]] std::uint64_t pings_answered() const;
+  [[nodiscard]] std::uint64_t pings_acknowledged() const;
 
  private:
   struct State;

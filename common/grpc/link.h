@@ -1,4 +1,4 @@
-// A connection with the calls that run on it. Part of the channel. Home: the loop's thread.
+// A connection with the calls that run on it. Part of the channel. Thread: the loop's thread.
 #pragma once
 
 #include <cstdint>

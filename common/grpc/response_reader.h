@@ -52,7 +52,7 @@ class ResponseReader {
   // stream must be reset.
   [[nodiscard]] const std::optional<Finished>& finished() const { return finished_; }
   // True once the server has shown that it took the call up: it must not be sent again unasked.
-  [[nodiscard]] bool has_answer() const { return saw_headers_; }
+  [[nodiscard]] bool has_response() const { return saw_headers_; }
 
  private:
   void read_headers();

@@ -20,25 +20,25 @@ Result<Message> parse_message(std::string_view bytes) {
   return message;
 }
 
-template <class Answer, class Request>
-Result<Answer> call_unary(Channel& channel, std::string_view method, const Request& request,
-                          const CallOptions& options) {
+template <class Response, class Request>
+Result<Response> call_unary(Channel& channel, std::string_view method, const Request& request,
+                            const CallOptions& options) {
   auto bytes = call_unary(channel, method, std::string_view{request.SerializeAsString()}, options);
   if (!bytes) return bytes.error();
-  return parse_message<Answer>(*bytes);
+  return parse_message<Response>(*bytes);
 }
 
-template <class Answer, class Request>
+template <class Response, class Request>
 [[nodiscard]] Call start_unary(Channel& channel, std::string_view method, const Request& request,
                                const CallOptions& options,
-                               Callback<void(Result<Answer>)> answered) {
+                               Callback<void(Result<Response>)> responded) {
   return start_unary(channel, method, std::string_view{request.SerializeAsString()}, options,
                      Callback<void(Result<std::string>)>{
-                         [answered = std::move(answered)](Result<std::string> bytes) mutable {
+                         [responded = std::move(responded)](Result<std::string> bytes) mutable {
                            if (bytes) {
-                             answered(parse_message<Answer>(*bytes));
+                             responded(parse_message<Response>(*bytes));
                            } else {
-                             answered(bytes.error());
+                             responded(bytes.error());
                            }
                          }});
 }

@@ -7,39 +7,39 @@
 namespace quorate::grpc {
 namespace {
 
-struct Answer {
-  Callback<void(Result<std::string>)> answered;
+struct Response {
+  Callback<void(Result<std::string>)> responded;
   std::optional<std::string> message;
   bool has_several = false;
 };
 
-Result<std::string> outcome(Answer& answer, Finished finished) {
+Result<std::string> outcome(Response& response, Finished finished) {
   if (!finished.is_ok()) return std::move(finished.status);
-  if (answer.has_several) {
+  if (response.has_several) {
     return Error{Code::internal, "cardinality violation: received several answers to a unary call"};
   }
-  if (!answer.message) {
+  if (!response.message) {
     return Error{Code::internal, "cardinality violation: received no answer to a unary call"};
   }
-  return std::move(*answer.message);
+  return std::move(*response.message);
 }
 
 }  // namespace
 
 Call start_unary(Channel& channel, std::string_view method, std::string_view request,
-                 const CallOptions& options, Callback<void(Result<std::string>)> answered) {
+                 const CallOptions& options, Callback<void(Result<std::string>)> responded) {
   // Shared by the two closures, which live and die with the call.
-  auto answer = std::make_shared<Answer>(Answer{std::move(answered), std::nullopt, false});
+  auto response = std::make_shared<Response>(Response{std::move(responded), std::nullopt, false});
   Call call = channel.start(method, options,
                             {.headers = nullptr,
                              .message =
-                                 [answer](std::string message) {
-                                   answer->has_several = answer->message.has_value();
-                                   answer->message = std::move(message);
+                                 [response](std::string message) {
+                                   response->has_several = response->message.has_value();
+                                   response->message = std::move(message);
                                  },
                              .finished =
-                                 [answer](Finished finished) {
-                                   answer->answered(outcome(*answer, std::move(finished)));
+                                 [response](Finished finished) {
+                                   response->responded(outcome(*response, std::move(finished)));
                                  }});
   call.send(request);
   call.end_sending();

@@ -14,7 +14,7 @@ namespace quorate::grpc {
 // the call up and nothing is called.
 [[nodiscard]] Call start_unary(Channel& channel, std::string_view method, std::string_view request,
                                const CallOptions& options,
-                               Callback<void(Result<std::string>)> answered);
+                               Callback<void(Result<std::string>)> responded);
 
 // Runs the channel's loop until the answer is there. Must not be called from the loop's own work.
 Result<std::string> call_unary(Channel& channel, std::string_view method, std::string_view request,

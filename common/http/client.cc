@@ -46,7 +46,7 @@ struct Client::State {
   }
 };
 
-struct Call::State final : public Asker, public std::enable_shared_from_this<Call::State> {
+struct Call::State final : public Requester, public std::enable_shared_from_this<Call::State> {
   State(std::shared_ptr<Client::State> c, const Request& request, CallEvents e)
       : client{std::move(c)},
         events{std::move(e)},
@@ -103,13 +103,13 @@ struct Call::State final : public Asker, public std::enable_shared_from_this<Cal
   void on_head(const ResponseHead& head) override {
     if (!is_over && events.head) events.head(head);
   }
-  void on_body(std::string_view piece) override {
-    if (!is_over && events.body) events.body(piece);
+  void on_body(std::string_view chunk) override {
+    if (!is_over && events.body) events.body(chunk);
   }
   void on_written() override {
     if (!is_over && body_rest > 0) events.written();
   }
-  void on_answered() override {
+  void on_responded() override {
     was_opened = true;
     client->give_back(std::exchange(connection, nullptr));
     events.ended();
@@ -131,10 +131,10 @@ Call& Call::operator=(Call&& other) noexcept {
   return *this;
 }
 
-void Call::write(std::string piece) {
+void Call::write(std::string chunk) {
   if (state_->connection == nullptr) return;
-  state_->body_rest -= piece.size();
-  state_->connection->write(std::move(piece));
+  state_->body_rest -= chunk.size();
+  state_->connection->write(std::move(chunk));
 }
 
 bool Call::may_have_left() const {

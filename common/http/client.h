@@ -14,9 +14,9 @@
 
 #include "common/callback.h"
 #include "common/dial/tls.h"
-#include "common/event_loop.h"
 #include "common/http/message.h"
-#include "common/url.h"
+#include "common/sys/event_loop.h"
+#include "common/text/url.h"
 
 namespace quorate::http {
 
@@ -30,7 +30,7 @@ struct CallEvents {
   Callback<void()> written{};           // Call::write() may be called: more of the body is wanted
 };
 
-// One request. Home: the loop's thread.
+// One request. Thread: the loop's thread.
 class Call {
  public:
   ~Call();  // gives up; nothing is called afterwards
@@ -39,7 +39,7 @@ class Call {
 
   // More of a body that was announced as longer. Requires: `written` was called, and this was not
   // called since.
-  void write(std::string piece);
+  void write(std::string chunk);
   // False if the server cannot have got any of the request so far.
   [[nodiscard]] bool may_have_left() const;
 
@@ -60,7 +60,7 @@ struct ClientOptions {
   std::chrono::nanoseconds idle_timeout = std::chrono::seconds{4};
 };
 
-// Home: the loop's thread. The loop outlives it.
+// Thread: the loop's thread. The loop outlives it.
 class Client {
  public:
   Client(EventLoop& loop, const Url& server, ClientOptions options = {});

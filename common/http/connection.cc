@@ -28,11 +28,11 @@ Connection::Connection(EventLoop& loop, const Url& server, dial::StreamOptions o
   });
 }
 
-void Connection::ask(std::weak_ptr<Asker> asker, std::string request, std::uint64_t body_rest,
-                     ResponseParser::Body body) {
+void Connection::ask(std::weak_ptr<Requester> requester, std::string request,
+                     std::uint64_t body_rest, ResponseParser::Body body) {
   ENSURE(is_free());
   if (is_open_) timer_.cancel();
-  asker_ = std::move(asker);
+  requester_ = std::move(requester);
   ResponseEvents& events = *this;
   parser_.emplace(events, body);
   was_heard_ = false;
@@ -41,11 +41,11 @@ void Connection::ask(std::weak_ptr<Asker> asker, std::string request, std::uint6
   send();
 }
 
-void Connection::write(std::string piece) {
+void Connection::write(std::string chunk) {
   if (!stream_) return;
-  ENSURE(piece.size() <= body_rest_);
-  body_rest_ -= piece.size();
-  output_ = std::move(piece);
+  ENSURE(chunk.size() <= body_rest_);
+  body_rest_ -= chunk.size();
+  output_ = std::move(chunk);
   send();
 }
 
@@ -78,7 +78,8 @@ void Connection::on_written() {
   const auto self = shared_from_this();
   is_writing_ = false;
   output_.clear();
-  if (const auto asker = asker_.lock(); asker != nullptr && parser_) asker->on_written();
+  if (const auto requester = requester_.lock(); requester != nullptr && parser_)
+    requester->on_written();
 }
 
 void Connection::on_received(std::string_view bytes) {
@@ -105,22 +106,23 @@ void Connection::on_ended() {
 void Connection::finish() {
   if (!parser_->is_keep_alive() || is_writing_ || body_rest_ > 0) close();
   parser_.reset();
-  if (const auto asker = std::exchange(asker_, {}).lock()) asker->on_answered();
+  if (const auto requester = std::exchange(requester_, {}).lock()) requester->on_responded();
 }
 
 void Connection::fail(const Error& error) {
   const auto self = shared_from_this();
   close();
   parser_.reset();
-  if (const auto asker = std::exchange(asker_, {}).lock()) asker->on_failed(error, was_heard_);
+  if (const auto requester = std::exchange(requester_, {}).lock())
+    requester->on_failed(error, was_heard_);
 }
 
 void Connection::on_head(const ResponseHead& head) {
-  if (const auto asker = asker_.lock()) asker->on_head(head);
+  if (const auto requester = requester_.lock()) requester->on_head(head);
 }
 
-void Connection::on_body(std::string_view piece) {
-  if (const auto asker = asker_.lock()) asker->on_body(piece);
+void Connection::on_body(std::string_view chunk) {
+  if (const auto requester = requester_.lock()) requester->on_body(chunk);
 }
 
 }  // namespace quorate::http

@@ -9,25 +9,25 @@
 #include <string_view>
 
 #include "common/dial/stream.h"
-#include "common/event_loop.h"
 #include "common/http/response_parser.h"
-#include "common/url.h"
+#include "common/sys/event_loop.h"
+#include "common/text/url.h"
 
 namespace quorate::http {
 
 // Who has asked. May let the connection go in any of these calls.
-class Asker {
+class Requester {
  public:
-  virtual ~Asker() = default;
+  virtual ~Requester() = default;
   virtual void on_head(const ResponseHead& head) = 0;
-  virtual void on_body(std::string_view piece) = 0;
+  virtual void on_body(std::string_view chunk) = 0;
   virtual void on_written() = 0;  // everything given so far is on its way
-  virtual void on_answered() = 0;
+  virtual void on_responded() = 0;
   // `was_heard`: some of an answer had come.
   virtual void on_failed(const Error& error, bool was_heard) = 0;
 };
 
-// Home: the loop's thread. Whoever holds it may let it go at any time.
+// Thread: the loop's thread. Whoever holds it may let it go at any time.
 class Connection final : public std::enable_shared_from_this<Connection>, private ResponseEvents {
  public:
   Connection(EventLoop& loop, const Url& server, dial::StreamOptions options,
@@ -35,10 +35,10 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   ~Connection() override = default;
 
   // `body_rest`: bytes of the request that follow with write(). Requires: is_free().
-  void ask(std::weak_ptr<Asker> asker, std::string request, std::uint64_t body_rest,
+  void ask(std::weak_ptr<Requester> requester, std::string request, std::uint64_t body_rest,
            ResponseParser::Body body);
   // Requires: on_written() was called since the last one.
-  void write(std::string piece);
+  void write(std::string chunk);
   // Nobody asks: closes itself after this time, or when the server does.
   void rest(std::chrono::nanoseconds time);
   void close();
@@ -61,11 +61,11 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
 
   // ---- ResponseEvents
   void on_head(const ResponseHead& head) override;
-  void on_body(std::string_view piece) override;
+  void on_body(std::string_view chunk) override;
   void on_end() override {}
 
   Timer timer_;  // for connecting, then for the rest
-  std::weak_ptr<Asker> asker_;
+  std::weak_ptr<Requester> requester_;
   std::optional<ResponseParser> parser_;  // while a request is under way
   std::string output_;
   std::uint64_t body_rest_ = 0;

@@ -13,11 +13,11 @@ Fetch::Fetch(EventLoop& loop, Client& client, Request request, Limits limits,
           std::move(request),
           {.head = [this](const ResponseHead& head) { response_.head = head; },
            .body =
-               [this](std::string_view piece) {
-                 if (response_.body.size() + piece.size() > limits_.bytes) {
+               [this](std::string_view chunk) {
+                 if (response_.body.size() + chunk.size() > limits_.bytes) {
                    return finish(Error{Code::resource_exhausted, "the response is too large"});
                  }
-                 response_.body += piece;
+                 response_.body += chunk;
                },
            .ended = [this] { finish(std::move(response_)); },
            .failed = [this](const Error& error) { finish(error); }})} {

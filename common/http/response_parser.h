@@ -16,11 +16,11 @@ class ResponseEvents {
  public:
   virtual ~ResponseEvents() = default;
   virtual void on_head(const ResponseHead& head) = 0;
-  virtual void on_body(std::string_view piece) = 0;
+  virtual void on_body(std::string_view chunk) = 0;
   virtual void on_end() = 0;
 };
 
-// One answer. Home: its connection's. Lives until a call to it has returned.
+// One answer. Thread: its connection's. Lives until a call to it has returned.
 class ResponseParser {
  public:
   enum class Body : std::uint8_t { as_said, none };  // none: this answers HEAD

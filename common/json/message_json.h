@@ -42,7 +42,7 @@ class JsonStream {
   JsonStream(JsonStream&&) noexcept;
   JsonStream& operator=(JsonStream&&) noexcept;
 
-  void append(std::string_view piece);
+  void append(std::string_view chunk);
   void finish();  // no more pieces will come
 
   enum class Next { message, more, end };

@@ -63,13 +63,13 @@ JsonStream::~JsonStream() = default;
 JsonStream::JsonStream(JsonStream&&) noexcept = default;
 JsonStream& JsonStream::operator=(JsonStream&&) noexcept = default;
 
-void JsonStream::append(std::string_view piece) {
+void JsonStream::append(std::string_view chunk) {
   State& s = *state_;
   if (s.taken > s.text.size() / 2) {  // now and then, not at each value: that would be quadratic
     s.text.erase(0, s.taken);
     s.taken = 0;
   }
-  s.text += piece;
+  s.text += chunk;
 }
 
 void JsonStream::finish() {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/appender.h"
+#include "common/text/appender.h"
 
 namespace quorate::json {
 

@@ -5,7 +5,7 @@
 
 #include "ctl/migrate/commands.h"
 #include "ctl/migrate/writer.h"
-#include "ctl/shell/transfer_progress.h"
+#include "ctl/shell/io/transfer_progress.h"
 #include "ctl/v2/keys.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
@@ -107,14 +107,14 @@ Outcome<v2::Node> V2ToV3::read_tree(v3::Context& context, const std::string& dir
     settings.password = who.password;
   }
   v2::Cluster cluster{context.loop(), std::move(settings), context.err()};
-  auto answer = v2::ask(cluster,
-                        {.method = "GET",
-                         .key = directory,
-                         .query = {{"quorum", "true"}, {"recursive", "true"}, {"sorted", "true"}},
-                         .form = std::nullopt},
-                        v2::Cluster::Instant::max());
-  if (!answer) return answer.error();
-  return std::move(answer->node);
+  auto response = v2::ask(cluster,
+                          {.method = "GET",
+                           .key = directory,
+                           .query = {{"quorum", "true"}, {"recursive", "true"}, {"sorted", "true"}},
+                           .form = std::nullopt},
+                          v2::Cluster::Instant::max());
+  if (!response) return response.error();
+  return std::move(response->node);
 }
 
 }  // namespace

@@ -14,12 +14,12 @@ namespace pb = etcdserverpb;
 constexpr std::size_t kBatchKeysMax = 100;
 constexpr std::size_t kBatchBytesMax = std::size_t{1024} * 1024;
 
-template <class Answer, class Request>
-Outcome<Answer> call(v3::Client& client, std::string_view method, const Request& request,
-                     v3::Deadline deadline) {
-  auto answer = client.call<Answer>(method, request, deadline);
-  if (!answer) return Failure{kExitError, v3::error_text(answer.error())};
-  return std::move(*answer);
+template <class Response, class Request>
+Outcome<Response> call(v3::Client& client, std::string_view method, const Request& request,
+                       v3::Deadline deadline) {
+  auto response = client.call<Response>(method, request, deadline);
+  if (!response) return Failure{kExitError, v3::error_text(response.error())};
+  return std::move(*response);
 }
 
 // Whether the key is as it would be written.

@@ -12,7 +12,7 @@
 
 namespace quorate::ctl::migrate {
 
-// Home: the client's loop.
+// Thread: the client's loop.
 class Writer {
  public:
   // Every name gets `prefix` before it. Times to live count from now. `client` outlives the writer.

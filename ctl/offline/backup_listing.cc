@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "common/hex.h"
-#include "common/rfc3339.h"
-#include "ctl/shell/json_writer.h"
+#include "common/text/hex.h"
+#include "common/text/rfc3339.h"
+#include "ctl/shell/text/json_writer.h"
 #include "server/backup/catalog.h"
 
 namespace quorate::ctl::offline {

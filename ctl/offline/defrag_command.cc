@@ -5,7 +5,7 @@
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/shell/invocation.h"
-#include "server/data/defragment.h"
+#include "server/datadir/defragment.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -27,7 +27,7 @@ class Defrag final : public Command {
     if (data_dir_.empty()) return Failure{kExitError, "required flag(s) \"data-dir\" not set"};
     const Log log = make_error_log(invocation.err);
     log.info("defragmenting", {{"data-dir", data_dir_}});
-    if (const Status done = data::defragment({data_dir_, ""}); !done) {
+    if (const Status done = datadir::defragment({data_dir_, ""}); !done) {
       return Failure{kExitError, fmt::format("Failed to defragment etcd data[{}] ({})", data_dir_,
                                              done.error().message)};
     }

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "common/log_line.h"
+#include "common/log/log_line.h"
 
 namespace quorate::ctl::offline {
 namespace {

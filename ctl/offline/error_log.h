@@ -3,7 +3,7 @@
 
 #include <iosfwd>
 
-#include "common/log.h"
+#include "common/log/log.h"
 
 namespace quorate::ctl::offline {
 

@@ -15,9 +15,9 @@ ctl_offline_lib = static_library(
   'snapshot_status_command.cc',
   'unpack.cc',
   include_directories : root_inc,
-  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, data_dep, fmt_dep, zlib_dep, zstd_dep],
+  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, datadir_dep, fmt_dep, zlib_dep, zstd_dep],
 )
 ctl_offline_dep = declare_dependency(
   link_with : ctl_offline_lib,
-  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, data_dep],
+  dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, datadir_dep],
 )

@@ -6,12 +6,12 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/shell/invocation.h"
-#include "server/data/agreement.h"
-#include "server/data/layout.h"
+#include "server/datadir/agreement.h"
+#include "server/datadir/layout.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -73,16 +73,16 @@ class Migrate final : public Command {
 
  private:
   [[nodiscard]] Outcome<> check_data() const {
-    const data::Layout place{data_dir_, ""};
+    const datadir::Layout place{data_dir_, ""};
     std::error_code ignored;
-    if (std::filesystem::exists(place.table, ignored)) return {};
-    if (std::filesystem::exists(place.etcd_table, ignored)) {
+    if (std::filesystem::exists(place.backend, ignored)) return {};
+    if (std::filesystem::exists(place.etcd_backend, ignored)) {
       return Failure{kExitError,
                      fmt::format("{} is the data of etcd: migrate it with etcd's own etcdutl. {}",
-                                 data_dir_, data::kMoveFromEtcdAdvice)};
+                                 data_dir_, datadir::kMoveFromEtcdAdvice)};
     }
     return Failure{kExitError,
-                   fmt::format("stat {}: no such file or directory", place.table.string())};
+                   fmt::format("stat {}: no such file or directory", place.backend.string())};
   }
 
   std::string data_dir_;

@@ -5,7 +5,7 @@
 #include "ctl/offline/snapshot_keys.h"
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/invocation.h"
-#include "ctl/shell/text.h"
+#include "ctl/shell/text/text.h"
 
 namespace quorate::ctl::offline {
 namespace {

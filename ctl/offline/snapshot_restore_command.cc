@@ -1,17 +1,17 @@
 #include <limits>
 #include <string>
 
-#include "common/resolved_url.h"
+#include "common/sys/resolved_url.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/offline/snapshot_source.h"
-#include "ctl/shell/interruption.h"
 #include "ctl/shell/invocation.h"
-#include "ctl/shell/transfer_progress.h"
-#include "ctl/shell/typed_time.h"
+#include "ctl/shell/io/interruption.h"
+#include "ctl/shell/io/transfer_progress.h"
+#include "ctl/shell/text/typed_time.h"
 #include "server/backup/archived_changes.h"
-#include "server/data/import_snapshot.h"
-#include "server/data/new_directory.h"
+#include "server/datadir/new_directory.h"
+#include "server/datadir/snapshot/import_snapshot.h"
 #include "server/membership/initial_cluster.h"
 
 namespace quorate::ctl::offline {
@@ -29,14 +29,14 @@ class SnapshotRestore final : public Command {
 
  private:
   [[nodiscard]] Outcome<> check_numbers() const;
-  [[nodiscard]] Result<data::FirstCluster> first_cluster() const;
-  [[nodiscard]] data::Layout place() const;
+  [[nodiscard]] Result<datadir::FirstCluster> first_cluster() const;
+  [[nodiscard]] datadir::Layout place() const;
   [[nodiscard]] Outcome<backup::Wanted> wanted();
-  Outcome<> restore_backups(const std::string& folder, data::FirstCluster cluster,
+  Outcome<> restore_backups(const std::string& folder, datadir::FirstCluster cluster,
                             std::ostream& err);
-  Outcome<> restore_file(const std::string& argument, data::FirstCluster cluster,
+  Outcome<> restore_file(const std::string& argument, datadir::FirstCluster cluster,
                          std::ostream& err);
-  Status restore(data::SnapshotImport import, std::ostream& err) const;
+  Status restore(datadir::SnapshotImport import, std::ostream& err) const;
 
   std::string data_dir_;
   std::string wal_dir_;
@@ -103,17 +103,17 @@ Outcome<> SnapshotRestore::check_numbers() const {
   return {};
 }
 
-Result<data::FirstCluster> SnapshotRestore::first_cluster() const {
+Result<datadir::FirstCluster> SnapshotRestore::first_cluster() const {
   const auto peer_urls = parse_urls(peer_urls_);
   if (!peer_urls) return peer_urls.error();
   const auto cluster = membership::parse_initial_cluster(initial_cluster_);
   if (!cluster) return cluster.error();
   const Status sound = membership::check_first_member(*cluster, name_, *peer_urls, resolved);
   if (!sound) return sound.error();
-  return data::FirstCluster{*cluster, name_, token_};
+  return datadir::FirstCluster{*cluster, name_, token_};
 }
 
-data::Layout SnapshotRestore::place() const {
+datadir::Layout SnapshotRestore::place() const {
   return {data_dir_.empty() ? name_ + ".etcd" : data_dir_, wal_dir_};
 }
 
@@ -123,7 +123,7 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   auto cluster = first_cluster();
   if (!cluster) return failed(cluster.error());
   // Standard input can be read only once, so a wrong destination is refused first.
-  const Status is_free = data::NewDirectory::check(place());
+  const Status is_free = datadir::NewDirectory::check(place());
   if (!is_free) return failed(is_free.error());
   if (source_kind(args[0]) == SourceKind::backup_directory) {
     return restore_backups(args[0], std::move(*cluster), invocation.err);
@@ -145,7 +145,7 @@ Outcome<backup::Wanted> SnapshotRestore::wanted() {
   return wanted;
 }
 
-Outcome<> SnapshotRestore::restore_backups(const std::string& folder, data::FirstCluster cluster,
+Outcome<> SnapshotRestore::restore_backups(const std::string& folder, datadir::FirstCluster cluster,
                                            std::ostream& err) {
   const auto state = wanted();
   if (!state) return state.error();
@@ -169,29 +169,29 @@ Outcome<> SnapshotRestore::restore_backups(const std::string& folder, data::Firs
   return {};
 }
 
-Outcome<> SnapshotRestore::restore_file(const std::string& argument, data::FirstCluster cluster,
+Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::FirstCluster cluster,
                                         std::ostream& err) {
   for (const char* flag : {"time", "history", "ignore-gap"}) {
     if (!flags().find(flag)->was_given) continue;
     return bad_args(std::string{"--"} + flag +
                     " needs a server's --backup-dir as the source, and " + argument + " is none");
   }
-  source_.scratch = data::nearest_existing(place().root);
+  source_.scratch = datadir::nearest_existing(place().root);
   const auto source = SnapshotSource::open(argument, source_);
   if (!source) return failed(source.error());
-  const Status done =
-      restore({.snapshot = source->path(),
-               .hash_check = source_.skips_hash_check ? data::HashCheck::off : data::HashCheck::on,
-               .place = place(),
-               .cluster = std::move(cluster),
-               .at = revision_ > 0 ? std::optional{Revision{revision_}} : std::nullopt,
-               .name = source->name()},
-              err);
+  const Status done = restore(
+      {.snapshot = source->path(),
+       .hash_check = source_.skips_hash_check ? datadir::HashCheck::off : datadir::HashCheck::on,
+       .place = place(),
+       .cluster = std::move(cluster),
+       .at = revision_ > 0 ? std::optional{Revision{revision_}} : std::nullopt,
+       .name = source->name()},
+      err);
   if (!done) return failed(source->named(done.error()));
   return {};
 }
 
-Status SnapshotRestore::restore(data::SnapshotImport import, std::ostream& err) const {
+Status SnapshotRestore::restore(datadir::SnapshotImport import, std::ostream& err) const {
   TransferProgress progress{"restoring", Unit::bytes, err};
   const Interruption interruption;
   import.revisions_skipped = static_cast<std::int64_t>(revision_bump_);
@@ -199,7 +199,7 @@ Status SnapshotRestore::restore(data::SnapshotImport import, std::ostream& err) 
     progress.show(done_bytes, whole_bytes);
   return interruption.signal() == 0;
 };
-Status done = data::import_snapshot(import, SystemClock{}, make_error_log(err));
+Status done = datadir::import_snapshot(import, SystemClock{}, make_error_log(err));
 progress.clear();
 if (!done && interruption.signal() != 0) end_by(interruption.signal());
 return done;

@@ -9,15 +9,15 @@
 #include <fmt/format.h>
 
 #include "common/boltfile/trailer.h"
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/offline/unpack.h"
-#include "ctl/shell/interruption.h"
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/interruption.h"
+#include "ctl/shell/io/terminal.h"
 #include "server/backup/catalog.h"
-#include "server/data/agreement.h"
-#include "server/data/export_member.h"
-#include "server/data/new_directory.h"
-#include "server/data/snapshot_file.h"
+#include "server/datadir/agreement.h"
+#include "server/datadir/new_directory.h"
+#include "server/datadir/snapshot/export_member.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 
 namespace quorate::ctl::offline {
 namespace fs = std::filesystem;
@@ -28,7 +28,7 @@ constexpr std::uint64_t kSectorBytes = 512;
 
 // People also name DIR/member, or the table as they named etcd's database. The table alone would
 // lack the writes that are only in the log.
-data::Layout member_at(const std::string& argument, const std::string& wal_dir) {
+datadir::Layout member_at(const std::string& argument, const std::string& wal_dir) {
   std::error_code ignored;
   const fs::path real = fs::canonical(argument, ignored);
   const fs::path member = real.filename() == "table.db" ? real.parent_path() : real;
@@ -65,7 +65,7 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
   }
   if (kind == SourceKind::etcd_directory) {
     return Error{Code::invalid_argument, fmt::format("{} is the data directory of etcd. {}",
-                                                     argument, data::kMoveFromEtcdAdvice)};
+                                                     argument, datadir::kMoveFromEtcdAdvice)};
   }
   if (kind == SourceKind::backup_directory) {
     return Error{Code::invalid_argument,
@@ -88,10 +88,10 @@ SourceKind source_kind(const std::string& argument) {
   const fs::file_status status = fs::status(argument, ignored);
   if (fs::is_fifo(status)) return SourceKind::pipe;
   if (!fs::exists(status)) return SourceKind::file;
-  const data::Layout member = member_at(argument, {});
-  if (fs::exists(member.table, ignored)) return SourceKind::member_directory;
+  const datadir::Layout member = member_at(argument, {});
+  if (fs::exists(member.backend, ignored)) return SourceKind::member_directory;
   if (fs::is_directory(status)) {
-    if (fs::exists(member.etcd_table, ignored)) return SourceKind::etcd_directory;
+    if (fs::exists(member.etcd_backend, ignored)) return SourceKind::etcd_directory;
     return backup::is_backup_folder(argument) ? SourceKind::backup_directory
                                               : SourceKind::other_directory;
   }
@@ -132,7 +132,7 @@ SnapshotSource::~SnapshotSource() {
 
 // The file loses its name at once, so nothing is left of it however the process ends.
 Status SnapshotSource::create_file(const fs::path& directory) {
-  std::string name = (directory / data::kScratchPrefix).string() + "XXXXXX";
+  std::string name = (directory / datadir::kScratchPrefix).string() + "XXXXXX";
   descriptor_ = ::mkostemp(name.data(), O_CLOEXEC);
   if (descriptor_ < 0) return scratch_failed("create a file in " + directory.string());
   ::unlink(name.c_str());
@@ -172,8 +172,9 @@ Status SnapshotSource::fill_from_member(const SourceOptions& options) {
   const auto go_on = [&] {
     return interruption.signal() == 0 ? Status{} : Status{Error{Code::cancelled, "stopped"}};
   };
-  Status filled = data::export_member(member_at(name_, options.wal_dir), scratch_directory(options),
-                                      go_on, [this](std::string_view b) { return append(b); });
+  Status filled =
+      datadir::export_member(member_at(name_, options.wal_dir), scratch_directory(options), go_on,
+                             [this](std::string_view b) { return append(b); });
   if (interruption.signal() != 0) end_by(interruption.signal());
   return filled;
 }
@@ -192,7 +193,7 @@ Status SnapshotSource::check_hash() const {
   std::error_code ignored;
   const std::uint64_t bytes = fs::file_size(path_, ignored);
   const bool is_in_etcd = fs::absolute(path_, ignored).string().ends_with("/snap/db");
-  if (bytes % kSectorBytes == 0 && (is_in_etcd || bytes > file->image_bytes())) return {};
+  if (bytes % kSectorBytes == 0 && (is_in_etcd || bytes > file->database_bytes())) return {};
   const auto damaged = [this](const std::string& why) {
     return Error{Code::data_loss,
                  fmt::format("{} is damaged: {}. Use another snapshot, or read this one as it is "
@@ -201,7 +202,7 @@ Status SnapshotSource::check_hash() const {
   };
   if (!boltfile::has_trailer(bytes))
     return damaged("it does not end with its hash, as every file of `snapshot save` does");
-  const auto snapshot = data::SnapshotFile::open(path_, data::HashCheck::on);
+  const auto snapshot = datadir::SnapshotFile::open(path_, datadir::HashCheck::on);
   const Status sound = snapshot ? snapshot->check_hash() : Status{snapshot.error()};
   if (sound) return {};
   if (sound.error().code != Code::data_loss) return named(sound.error());

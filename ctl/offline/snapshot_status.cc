@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/boltfile/file.h"
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/offline/snapshot_keys.h"
 
 namespace quorate::ctl::offline {
@@ -63,7 +63,7 @@ Result<SnapshotStatus> snapshot_status(const std::string& path) {
   if (!digest) return damaged(digest.error());
   SnapshotStatus status;
   status.hash = digest->crc;
-  status.bytes = file->image_bytes();
+  status.bytes = file->database_bytes();
   if (const Status done = add_keys(*file, status); !done) return damaged(done.error());
   auto version = storage_version(*file);
   if (!version) return damaged(version.error());

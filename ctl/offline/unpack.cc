@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -39,9 +39,9 @@ Error damaged_stream(std::string_view format, std::string_view why) {
 }
 
 // A descriptor's bytes, piece by piece.
-class Pieces {
+class Chunks {
  public:
-  explicit Pieces(int descriptor) : descriptor_{descriptor} {}
+  explicit Chunks(int descriptor) : descriptor_{descriptor} {}
 
   [[nodiscard]] std::string_view current() const { return {buffer_.data(), size_}; }
   // Fills the buffer, unless the stream ends first. The piece behind the last one is empty.
@@ -77,15 +77,15 @@ class Pieces {
 };
 
 // A file may hold several gzip streams, one behind the other.
-Status unpack_gzip(Pieces& pieces, Sink sink) {
+Status unpack_gzip(Chunks& chunks, Sink sink) {
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindowBits) != Z_OK) return Error{Code::internal, "out of memory"};
   const std::unique_ptr<z_stream, int (*)(z_stream*)> ends{&stream, inflateEnd};
   std::vector<char> out(kUnpackBytes);
   int state = Z_OK;
-  const Status read = pieces.for_each([&](std::string_view piece) -> Status {
-    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(piece.data()));
-    stream.avail_in = static_cast<uInt>(piece.size());
+  const Status read = chunks.for_each([&](std::string_view chunk) -> Status {
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(chunk.data()));
+    stream.avail_in = static_cast<uInt>(chunk.size());
     do {
       if (state == Z_STREAM_END) inflateReset(&stream);
       stream.next_out = reinterpret_cast<Bytef*>(out.data());
@@ -103,22 +103,22 @@ Status unpack_gzip(Pieces& pieces, Sink sink) {
   return damaged_stream("gzip", "its end is missing");
 }
 
-Status unpack_zstd(Pieces& pieces, Sink sink) {
+Status unpack_zstd(Chunks& chunks, Sink sink) {
   const std::unique_ptr<ZSTD_DCtx, std::size_t (*)(ZSTD_DCtx*)> context{ZSTD_createDCtx(),
                                                                         ZSTD_freeDCtx};
   if (!context) return Error{Code::internal, "out of memory"};
   ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kZstdWindowBitsMax);
-  std::vector<char> room(kUnpackBytes);
+  std::vector<char> space(kUnpackBytes);
   std::size_t left_of_frame = 0;
-  const Status read = pieces.for_each([&](std::string_view piece) -> Status {
-    ZSTD_inBuffer in{piece.data(), piece.size(), 0};
+  const Status read = chunks.for_each([&](std::string_view chunk) -> Status {
+    ZSTD_inBuffer in{chunk.data(), chunk.size(), 0};
     for (bool has_more = true; has_more;) {
-      ZSTD_outBuffer out{room.data(), room.size(), 0};
+      ZSTD_outBuffer out{space.data(), space.size(), 0};
       left_of_frame = ZSTD_decompressStream(context.get(), &out, &in);
       if (ZSTD_isError(left_of_frame) != 0) {
         return damaged_stream("zstd", ZSTD_getErrorName(left_of_frame));
       }
-      if (const Status taken = sink({room.data(), out.pos}); !taken) return taken;
+      if (const Status taken = sink({space.data(), out.pos}); !taken) return taken;
       has_more = in.pos < in.size || (out.pos == out.size && left_of_frame != 0);
     }
     return {};
@@ -134,12 +134,12 @@ bool is_compressed(std::string_view begin) {
 }
 
 Status unpack(int descriptor, Sink sink) {
-  Pieces pieces{descriptor};
-  if (const Status read = pieces.advance(); !read) return read;
-  const std::string_view format = compression_of(pieces.current());
-  if (format.empty()) return pieces.for_each(sink);
-  if (format == "gzip") return unpack_gzip(pieces, sink);
-  if (format == "zstd") return unpack_zstd(pieces, sink);
+  Chunks chunks{descriptor};
+  if (const Status read = chunks.advance(); !read) return read;
+  const std::string_view format = compression_of(chunks.current());
+  if (format.empty()) return chunks.for_each(sink);
+  if (format == "gzip") return unpack_gzip(chunks, sink);
+  if (format == "zstd") return unpack_zstd(chunks, sink);
   return Error{Code::invalid_argument,
                fmt::format("it is compressed with {0}: pipe it through `{0} -dc`, and give - as "
                            "the file's name",

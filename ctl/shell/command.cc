@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 
 namespace quorate::ctl {
 

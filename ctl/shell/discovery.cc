@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "common/blocking_call.h"
-#include "common/go_text.h"
-#include "common/service_lookup.h"
+#include "common/sys/blocking_call.h"
+#include "common/sys/service_lookup.h"
+#include "common/text/go_text.h"
 
 namespace quorate::ctl {
 namespace {
@@ -38,11 +38,11 @@ Result<Endpoints> ask_dns(const std::string& domain, const std::string& suffix) 
 Result<std::vector<std::string>> discover_endpoints(EventLoop& loop, const std::string& domain,
                                                     const std::string& suffix,
                                                     std::chrono::nanoseconds timeout) {
-  std::optional<Result<Endpoints>> answer;
+  std::optional<Result<Endpoints>> response;
   const BlockingCall<Endpoints> call{loop, [domain, suffix] { return ask_dns(domain, suffix); },
-                                     [&](Result<Endpoints> found) { answer = std::move(found); }};
-  loop.run_until([&] { return answer.has_value(); }, std::chrono::steady_clock::now() + timeout);
-  if (answer) return std::move(*answer);
+                                     [&](Result<Endpoints> found) { response = std::move(found); }};
+  loop.run_until([&] { return response.has_value(); }, std::chrono::steady_clock::now() + timeout);
+  if (response) return std::move(*response);
   return Error{Code::unavailable,
                fmt::format("dns lookup errors: no answer within {}", go_duration(timeout))};
 }

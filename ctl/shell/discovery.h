@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/event_loop.h"
 #include "common/result.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::ctl {
 

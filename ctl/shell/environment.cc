@@ -5,7 +5,7 @@
 #include <ostream>
 
 #include "common/clock.h"
-#include "common/log_line.h"
+#include "common/log/log_line.h"
 
 namespace quorate::ctl {
 namespace {

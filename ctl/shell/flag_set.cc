@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/go_text.h"
-#include "ctl/shell/typed_values.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/text/typed_values.h"
 
 namespace quorate::ctl {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/man_page.h"
+#include "common/text/man_page.h"
 
 namespace quorate::ctl {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/terminal.h"
 
 namespace quorate::ctl {
 

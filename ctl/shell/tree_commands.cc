@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"

@@ -1,6 +1,6 @@
 #include "ctl/shell/words.h"
 
-#include "ctl/shell/go_literal.h"
+#include "ctl/shell/text/go_literal.h"
 
 namespace quorate::ctl {
 namespace {

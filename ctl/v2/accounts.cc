@@ -20,16 +20,16 @@ Call json_call(std::string path, const Json& body) {
 }
 
 // The body of an answer 200 or 201.
-Answered<std::string> ask_for_body(Cluster& cluster, const Call& call, Cluster::Instant until) {
-  auto answer = cluster.ask(call, until);
-  if (!answer) return answer.error();
-  if (answer->status == 200 || answer->status == 201) return std::move(answer->body);
-  const std::string message = message_of(*answer);
-  if (message.empty()) return unexpected_status(*answer);
+Responded<std::string> ask_for_body(Cluster& cluster, const Call& call, Cluster::Instant until) {
+  auto response = cluster.ask(call, until);
+  if (!response) return response.error();
+  if (response->status == 200 || response->status == 201) return std::move(response->body);
+  const std::string message = message_of(*response);
+  if (message.empty()) return unexpected_status(*response);
   return Trouble{message, {}, false};
 }
 
-Answered<void> order(Cluster& cluster, const Call& call, Cluster::Instant until) {
+Responded<void> order(Cluster& cluster, const Call& call, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, call, until);
   if (!body) return body.error();
   return {};
@@ -46,13 +46,13 @@ std::vector<std::string> names_in(const std::string& body, const char* list, con
 
 }  // namespace
 
-Answered<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until) {
+Responded<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("users", "")}, until);
   if (!body) return body.error();
   return names_in(*body, "users", "user");
 }
 
-Answered<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("users", name)}, until);
   if (!body) return body.error();
   User user;
@@ -61,32 +61,32 @@ Answered<User> get_user(Cluster& cluster, const std::string& name, Cluster::Inst
   return user;
 }
 
-Answered<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
-                            Cluster::Instant until) {
+Responded<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
+                             Cluster::Instant until) {
   return order(cluster,
                json_call(auth_path("users", name), {{"user", name}, {"password", password}}),
                until);
 }
 
-Answered<void> change_user(Cluster& cluster, const std::string& name, Change change,
-                           const std::vector<std::string>& roles, Cluster::Instant until) {
+Responded<void> change_user(Cluster& cluster, const std::string& name, Change change,
+                            const std::vector<std::string>& roles, Cluster::Instant until) {
   const char* what = change == Change::grant ? "grant" : "revoke";
   return order(cluster, json_call(auth_path("users", name), {{"user", name}, {what, roles}}),
                until);
 }
 
-Answered<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+Responded<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, {.method = "DELETE", .path = auth_path("users", name)}, until);
 }
 
-Answered<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until) {
-  const auto answer = cluster.ask({.path = auth_path("roles", "")}, until);
-  if (!answer) return answer.error();
-  if (answer->status != 200) return unexpected_status(*answer);  // as etcdctl, here only
-  return names_in(answer->body, "roles", "role");
+Responded<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until) {
+  const auto response = cluster.ask({.path = auth_path("roles", "")}, until);
+  if (!response) return response.error();
+  if (response->status != 200) return unexpected_status(*response);  // as etcdctl, here only
+  return names_in(response->body, "roles", "role");
 }
 
-Answered<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+Responded<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("roles", name)}, until);
   if (!body) return body.error();
   const Json object = parse_body(*body);
@@ -101,12 +101,12 @@ Answered<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Inst
   return role;
 }
 
-Answered<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+Responded<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, json_call(auth_path("roles", name), {{"role", name}}), until);
 }
 
-Answered<void> change_role(Cluster& cluster, Change change, const Role& patterns,
-                           Cluster::Instant until) {
+Responded<void> change_role(Cluster& cluster, Change change, const Role& patterns,
+                            Cluster::Instant until) {
   const char* what = change == Change::grant ? "grant" : "revoke";
   const Json keys{{"read", patterns.read}, {"write", patterns.write}};
   return order(cluster,
@@ -115,11 +115,11 @@ Answered<void> change_role(Cluster& cluster, Change change, const Role& patterns
                until);
 }
 
-Answered<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+Responded<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, {.method = "DELETE", .path = auth_path("roles", name)}, until);
 }
 
-Answered<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until) {
+Responded<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until) {
   return order(cluster, {.method = is_on ? "PUT" : "DELETE", .path = "/v2/auth/enable"}, until);
 }
 

@@ -21,24 +21,24 @@ enum class Change : bool { grant, revoke };
 
 // ---- Refusals are worded by the server: "auth: User u does not exist."
 
-Answered<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until);
-Answered<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
+Responded<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until);
+Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
 // Of a new user or one that exists.
-Answered<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
-                            Cluster::Instant until);
-Answered<void> change_user(Cluster& cluster, const std::string& name, Change change,
-                           const std::vector<std::string>& roles, Cluster::Instant until);
-Answered<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
+Responded<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
+                             Cluster::Instant until);
+Responded<void> change_user(Cluster& cluster, const std::string& name, Change change,
+                            const std::vector<std::string>& roles, Cluster::Instant until);
+Responded<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
 
-Answered<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until);
-Answered<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
-Answered<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+Responded<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until);
+Responded<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+Responded<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
 // `patterns` has the name of the role, and the patterns to grant or revoke.
-Answered<void> change_role(Cluster& cluster, Change change, const Role& patterns,
-                           Cluster::Instant until);
-Answered<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+Responded<void> change_role(Cluster& cluster, Change change, const Role& patterns,
+                            Cluster::Instant until);
+Responded<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
 
 // Whether users and roles count.
-Answered<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until);
+Responded<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until);
 
 }  // namespace quorate::ctl::v2

@@ -8,8 +8,8 @@
 
 #include "common/http/client.h"
 #include "common/json/base64.h"
-#include "common/url.h"
-#include "ctl/shell/quoting.h"
+#include "common/text/url.h"
+#include "ctl/shell/text/quoting.h"
 
 namespace quorate::ctl::v2 {
 namespace {
@@ -83,7 +83,7 @@ http::Request to_request(const Call& call, const ClusterSettings& settings) {
 
 // What has come of an answer.
 struct Arrival {
-  Answer answer;
+  Response response;
   bool has_begun = false;
   std::optional<Status> end;
 
@@ -92,10 +92,10 @@ struct Arrival {
     http::CallEvents events;
     events.head = [this](const http::ResponseHead& head) {
       has_begun = true;
-      answer.status = head.status;
-      answer.index = to_index(head.find("x-etcd-index"));
+      response.status = head.status;
+      response.index = to_index(head.find("x-etcd-index"));
     };
-    events.body = [this](std::string_view piece) { answer.body += piece; };
+    events.body = [this](std::string_view chunk) { response.body += chunk; };
     events.ended = [this] { end = Status{}; };
     events.failed = [this](const Error& error) { end = Status{error}; };
     return events;
@@ -113,20 +113,20 @@ void Cluster::set_endpoints(std::vector<std::string> endpoints) {
   first_ = 0;
 }
 
-Answered<Answer> Cluster::ask(const Call& call, Instant until, Tries tries) {
+Responded<Response> Cluster::ask(const Call& call, Instant until, Tries tries) {
   std::vector<Trouble> troubles;
   const std::size_t count = settings_.endpoints.size();
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t at = (first_ + i) % count;
     const std::string& endpoint = settings_.endpoints[at];
-    auto answer = ask_at(endpoint, call, until);
-    if (answer && answer->status / 100 != 5) {
+    auto response = ask_at(endpoint, call, until);
+    if (response && response->status / 100 != 5) {
       first_ = at;
-      return answer;
+      return response;
     }
     Trouble trouble =
-        answer ? Trouble{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
-               : answer.error();
+        response ? Trouble{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
+                 : response.error();
     if (trouble.text == kTimeIsUp) return trouble;
     const bool may_repeat = trouble.is_unsent || call.is_idempotent || call.method == "GET";
     const bool is_last = i + 1 == count;
@@ -139,7 +139,7 @@ Answered<Answer> Cluster::ask(const Call& call, Instant until, Tries tries) {
   return all_failed(troubles);
 }
 
-Answered<Answer> Cluster::ask_at(const std::string& endpoint, const Call& call, Instant until) {
+Responded<Response> Cluster::ask_at(const std::string& endpoint, const Call& call, Instant until) {
   if (settings_.shows_calls) {
     const std::string query = call.query.empty() ? "" : '?' + call.query;
     err_ << curl_line(endpoint + call.path + query, call) << '\n';
@@ -151,9 +151,9 @@ Answered<Answer> Cluster::ask_at(const std::string& endpoint, const Call& call, 
   http::Client client{loop_, *server, std::move(options)};
   Arrival arrival;
   const http::Call asked = client.start(to_request(call, settings_), arrival.events());
-  const bool is_bounded = !call.is_wait && settings_.answer_timeout.count() > 0;
+  const bool is_bounded = !call.is_wait && settings_.response_timeout.count() > 0;
   const Instant begin_until =
-      is_bounded ? std::min(until, std::chrono::steady_clock::now() + settings_.answer_timeout)
+      is_bounded ? std::min(until, std::chrono::steady_clock::now() + settings_.response_timeout)
                  : until;
   const bool is_in_time =
       loop_.run_until([&] { return arrival.has_begun || arrival.end; }, begin_until);
@@ -168,7 +168,7 @@ Answered<Answer> Cluster::ask_at(const std::string& endpoint, const Call& call, 
     return unsent_unless(asked.may_have_left(),
                          reached_nobody(*server, arrival.end->error().message));
   }
-  return std::move(arrival.answer);
+  return std::move(arrival.response);
 }
 
 }  // namespace quorate::ctl::v2

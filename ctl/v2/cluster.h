@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/dial/tls.h"
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 #include "ctl/shell/failure.h"
 
 namespace quorate::ctl::v2 {
@@ -24,7 +24,7 @@ struct Call {
       false;  // carried out twice, it has the same effect and answer; GET always is
 };
 
-struct Answer {
+struct Response {
   int status = 0;
   std::uint64_t index = 0;  // X-Etcd-Index
   std::string body;
@@ -42,7 +42,7 @@ struct Trouble {
   bool is_unsent = false;      // the server cannot have got the request
 };
 template <class T>
-using Answered = boost::system::result<T, Trouble>;
+using Responded = boost::system::result<T, Trouble>;
 [[noreturn]] void throw_exception_from_error(const Trouble& trouble,
                                              const boost::source_location& where);
 
@@ -51,11 +51,11 @@ struct ClusterSettings {
   dial::TlsSettings tls;
   std::string user;  // empty: nobody
   std::string password;
-  std::chrono::nanoseconds answer_timeout{};  // until an answer begins; 0 = none
-  bool shows_calls = false;                   // as command lines for curl
+  std::chrono::nanoseconds response_timeout{};  // until an answer begins; 0 = none
+  bool shows_calls = false;                     // as command lines for curl
 };
 
-// Home: the loop's thread.
+// Thread: the loop's thread.
 class Cluster {
  public:
   using Instant = EventLoop::Instant;
@@ -68,12 +68,12 @@ class Cluster {
   // Asks the endpoint that answered last, then the others in turn. A call that is not idempotent
   // goes to the next endpoint only if it has not left for this one. With Tries::one the trouble is
   // that of the last endpoint alone.
-  Answered<Answer> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
+  Responded<Response> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
 
   [[nodiscard]] const std::vector<std::string>& endpoints() const { return settings_.endpoints; }
   void set_endpoints(std::vector<std::string> endpoints);
   // Asks this endpoint only, and takes whatever it answers.
-  Answered<Answer> ask_at(const std::string& endpoint, const Call& call, Instant until);
+  Responded<Response> ask_at(const std::string& endpoint, const Call& call, Instant until);
 
  private:
   EventLoop& loop_;

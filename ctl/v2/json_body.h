@@ -33,14 +33,14 @@ void read(const Json& object, const char* name, T& target) {
 }
 
 // {"message":"..."}: how /v2/members and /v2/auth refuse.
-[[nodiscard]] inline std::string message_of(const Answer& answer) {
+[[nodiscard]] inline std::string message_of(const Response& response) {
   std::string message;
-  read(parse_body(answer.body), "message", message);
+  read(parse_body(response.body), "message", message);
   return message;
 }
 
-[[nodiscard]] inline Trouble unexpected_status(const Answer& answer) {
-  return {"unexpected status code " + std::to_string(answer.status), {}, false};
+[[nodiscard]] inline Trouble unexpected_status(const Response& response) {
+  return {"unexpected status code " + std::to_string(response.status), {}, false};
 }
 
 }  // namespace quorate::ctl::v2

@@ -12,8 +12,8 @@ namespace {
 constexpr std::chrono::milliseconds kPause{100};  // after an answer without an event
 
 // "100: Key not found (/nope) [1242]". Pages of other servers are no errors of etcd.
-std::string refusal(const Answer& answer) {
-  const Json json = parse_body(answer.body);
+std::string refusal(const Response& response) {
+  const Json json = parse_body(response.body);
   if (!json.is_object()) return kNoJson;
   int code = 0;
   std::string message;
@@ -53,31 +53,31 @@ Call to_call(const KeyCall& call) {
 }
 
 // Nothing when the answer has no event: a proxy may end a wait like that.
-Outcome<std::optional<KeyAnswer>> read_answer(const Answer& answer) {
-  if (answer.status != 200 && answer.status != 201) {
-    return marked_failure(kExitServerError, refusal(answer));
+Outcome<std::optional<KeyResponse>> read_response(const Response& response) {
+  if (response.status != 200 && response.status != 201) {
+    return marked_failure(kExitServerError, refusal(response));
   }
-  if (answer.body.empty()) return std::optional<KeyAnswer>{};
-  auto parsed = parse_key_answer(answer.body);
+  if (response.body.empty()) return std::optional<KeyResponse>{};
+  auto parsed = parse_key_response(response.body);
   if (!parsed) return marked_failure(kExitServerError, parsed.error().message);
-  parsed->index = answer.index;
+  parsed->index = response.index;
   return std::optional{std::move(*parsed)};
 }
 
 }  // namespace
 
-Outcome<KeyAnswer> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
-                       Cluster::Tries tries) {
-  const auto answer = cluster.ask(to_call(call), until, tries);
-  if (!answer) return failure_of(kExitServerError, answer.error());
-  auto parsed = read_answer(*answer);
+Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
+                         Cluster::Tries tries) {
+  const auto response = cluster.ask(to_call(call), until, tries);
+  if (!response) return failure_of(kExitServerError, response.error());
+  auto parsed = read_response(*response);
   if (!parsed) return parsed.error();
   if (!*parsed) return marked_failure(kExitServerError, "client: response body is empty");
   return std::move(**parsed);
 }
 
-Outcome<KeyAnswer> wait_for_change(Session& session, const std::string& key, bool is_recursive,
-                                   std::uint64_t& after) {
+Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
+                                     std::uint64_t& after) {
   const KeyCall call{"GET",
                      key,
                      {{"recursive", is_recursive ? "true" : "false"},
@@ -86,9 +86,9 @@ Outcome<KeyAnswer> wait_for_change(Session& session, const std::string& key, boo
                      std::nullopt,
                      true};
   for (;;) {
-    const auto answer = session.cluster().ask(to_call(call), Cluster::Instant::max());
-    if (!answer) return failure_of(kExitServerError, answer.error());
-    auto parsed = read_answer(*answer);
+    const auto response = session.cluster().ask(to_call(call), Cluster::Instant::max());
+    if (!response) return failure_of(kExitServerError, response.error());
+    auto parsed = read_response(*response);
     if (!parsed) return parsed.error();
     if (*parsed) {
       after = (*parsed)->node.modified;

@@ -20,12 +20,12 @@ struct KeyCall {
 };
 
 // Fails with status 4: "Error:  100: Key not found (/nope) [1242]".
-Outcome<KeyAnswer> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
-                       Cluster::Tries tries = Cluster::Tries::all_endpoints);
+Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
+                         Cluster::Tries tries = Cluster::Tries::all_endpoints);
 
 // The next change behind the one with index `after` (0: from now on), however long it takes; then
 // `after` is its index.
-Outcome<KeyAnswer> wait_for_change(Session& session, const std::string& key, bool is_recursive,
-                                   std::uint64_t& after);
+Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
+                                     std::uint64_t& after);
 
 }  // namespace quorate::ctl::v2

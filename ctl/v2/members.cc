@@ -2,8 +2,8 @@
 
 #include <initializer_list>
 
-#include "common/comma_list.h"
-#include "common/url.h"
+#include "common/text/comma_list.h"
+#include "common/text/url.h"
 #include "ctl/v2/encoding.h"
 #include "ctl/v2/json_body.h"
 
@@ -44,48 +44,49 @@ std::string member_path(const std::string& id) {
 
 }  // namespace
 
-Answered<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until) {
-  const auto answer = cluster.ask({.path = kMembersPath}, until);
-  if (!answer) return answer.error();
-  if (answer->status != 200) return unexpected_status(*answer);
+Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until) {
+  const auto response = cluster.ask({.path = kMembersPath}, until);
+  if (!response) return response.error();
+  if (response->status != 200) return unexpected_status(*response);
   std::vector<Json> objects;
-  read(parse_body(answer->body), "members", objects);
+  read(parse_body(response->body), "members", objects);
   std::vector<Member> members;
   members.reserve(objects.size());
   for (const Json& object : objects) members.push_back(to_member(object));
   return members;
 }
 
-Answered<Member> find_leader(Cluster& cluster, Cluster::Instant until) {
-  const auto answer = cluster.ask({.path = std::string{kMembersPath} + "/leader"}, until);
-  if (!answer) return answer.error();
-  if (answer->status != 200) return unexpected_status(*answer);
-  return to_member(parse_body(answer->body));
+Responded<Member> find_leader(Cluster& cluster, Cluster::Instant until) {
+  const auto response = cluster.ask({.path = std::string{kMembersPath} + "/leader"}, until);
+  if (!response) return response.error();
+  if (response->status != 200) return unexpected_status(*response);
+  return to_member(parse_body(response->body));
 }
 
-Answered<Member> add_member(Cluster& cluster, const std::string& peer_url, Cluster::Instant until) {
+Responded<Member> add_member(Cluster& cluster, const std::string& peer_url,
+                             Cluster::Instant until) {
   if (const auto trouble = url_trouble({peer_url})) return *trouble;
-  const auto answer = cluster.ask(with_urls("POST", kMembersPath, {peer_url}), until);
-  if (!answer) return answer.error();
-  if (answer->status == 409) return Trouble{message_of(*answer), {}, {}};
-  if (answer->status != 201) return unexpected_status(*answer);
-  return to_member(parse_body(answer->body));
+  const auto response = cluster.ask(with_urls("POST", kMembersPath, {peer_url}), until);
+  if (!response) return response.error();
+  if (response->status == 409) return Trouble{message_of(*response), {}, {}};
+  if (response->status != 201) return unexpected_status(*response);
+  return to_member(parse_body(response->body));
 }
 
-Answered<void> update_member(Cluster& cluster, const std::string& id,
-                             const std::vector<std::string>& peer_urls, Cluster::Instant until) {
+Responded<void> update_member(Cluster& cluster, const std::string& id,
+                              const std::vector<std::string>& peer_urls, Cluster::Instant until) {
   if (const auto trouble = url_trouble(peer_urls)) return *trouble;
-  const auto answer = cluster.ask(with_urls("PUT", member_path(id), peer_urls), until);
-  if (!answer) return answer.error();
-  if (answer->status == 204) return {};
-  if (answer->status != 404 && answer->status != 409) return unexpected_status(*answer);
-  return Trouble{message_of(*answer), {}, {}};
+  const auto response = cluster.ask(with_urls("PUT", member_path(id), peer_urls), until);
+  if (!response) return response.error();
+  if (response->status == 204) return {};
+  if (response->status != 404 && response->status != 409) return unexpected_status(*response);
+  return Trouble{message_of(*response), {}, {}};
 }
 
-Answered<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until) {
-  const auto answer = cluster.ask({.method = "DELETE", .path = member_path(id)}, until);
-  if (!answer) return answer.error();
-  if (answer->status != 204 && answer->status != 410) return unexpected_status(*answer);
+Responded<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until) {
+  const auto response = cluster.ask({.method = "DELETE", .path = member_path(id)}, until);
+  if (!response) return response.error();
+  if (response->status != 204 && response->status != 410) return unexpected_status(*response);
   return {};
 }
 

@@ -15,14 +15,14 @@ struct Member {
   std::vector<std::string> client_urls;
 };
 
-Answered<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until);
+Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until);
 // The one that leads.
-Answered<Member> find_leader(Cluster& cluster, Cluster::Instant until);
+Responded<Member> find_leader(Cluster& cluster, Cluster::Instant until);
 // The new one, which has an id and no name yet.
-Answered<Member> add_member(Cluster& cluster, const std::string& peer_url, Cluster::Instant until);
+Responded<Member> add_member(Cluster& cluster, const std::string& peer_url, Cluster::Instant until);
 // Replaces the peer URLs. Both take the id.
-Answered<void> update_member(Cluster& cluster, const std::string& id,
-                             const std::vector<std::string>& peer_urls, Cluster::Instant until);
-Answered<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until);
+Responded<void> update_member(Cluster& cluster, const std::string& id,
+                              const std::vector<std::string>& peer_urls, Cluster::Instant until);
+Responded<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until);
 
 }  // namespace quorate::ctl::v2

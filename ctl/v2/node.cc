@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "ctl/shell/json_writer.h"
+#include "ctl/shell/text/json_writer.h"
 
 namespace quorate::ctl::v2 {
 namespace {
@@ -31,16 +31,16 @@ void write_node(const Node& node, JsonWriter& json) {
   json.end_object();
 }
 
-std::string json_text(const KeyAnswer& answer) {
+std::string json_text(const KeyResponse& response) {
   JsonWriter json;
   json.begin_object();
   json.key("action");
-  json.string(answer.action);
+  json.string(response.action);
   json.key("node");
-  write_node(answer.node, json);
+  write_node(response.node, json);
   json.key("prevNode");
-  if (answer.previous) {
-    write_node(*answer.previous, json);
+  if (response.previous) {
+    write_node(*response.previous, json);
   } else {
     json.null();
   }
@@ -48,26 +48,27 @@ std::string json_text(const KeyAnswer& answer) {
   return json.text();
 }
 
-void print_fields(const KeyAnswer& answer, std::ostream& out) {
-  const Node& node = answer.node;
+void print_fields(const KeyResponse& response, std::ostream& out) {
+  const Node& node = response.node;
   out << "Key: " << node.key << "\nCreated-Index: " << node.created
       << "\nModified-Index: " << node.modified << '\n';
-  if (answer.previous) out << "PrevNode.Value: " << answer.previous->value << '\n';
-  out << "TTL: " << node.ttl << "\nIndex: " << answer.index << '\n';
-  if (answer.action != "delete") out << '\n' << node.value << '\n';
+  if (response.previous) out << "PrevNode.Value: " << response.previous->value << '\n';
+  out << "TTL: " << node.ttl << "\nIndex: " << response.index << '\n';
+  if (response.action != "delete") out << '\n' << node.value << '\n';
 }
 
 }  // namespace
 
-void print(const KeyAnswer& answer, std::string_view form, std::ostream& out, std::ostream& err) {
-  if (form == "simple" && answer.action == "delete") {
-    out << "PrevNode.Value: " << (answer.previous ? answer.previous->value : "") << '\n';
+void print(const KeyResponse& response, std::string_view form, std::ostream& out,
+           std::ostream& err) {
+  if (form == "simple" && response.action == "delete") {
+    out << "PrevNode.Value: " << (response.previous ? response.previous->value : "") << '\n';
   } else if (form == "simple") {
-    out << answer.node.value << '\n';
+    out << response.node.value << '\n';
   } else if (form == "extended") {
-    print_fields(answer, out);
+    print_fields(response, out);
   } else if (form == "json") {
-    out << json_text(answer) << '\n';
+    out << json_text(response) << '\n';
   } else {
     err << "Unsupported output format: " << form << '\n';
   }

@@ -23,7 +23,7 @@ struct Node {
   std::int64_t ttl = 0;    // seconds
 };
 
-struct KeyAnswer {
+struct KeyResponse {
   std::string action;
   Node node;
   std::optional<Node> previous;
@@ -31,10 +31,11 @@ struct KeyAnswer {
 };
 
 // Of a body in JSON.
-Result<KeyAnswer> parse_key_answer(const std::string& body);
+Result<KeyResponse> parse_key_response(const std::string& body);
 
 // As --output says: "simple" is the value, or what it was before it was deleted; "extended" the
 // fields line by line; "json" all of it. Another form is named on `err`, and nothing is printed.
-void print(const KeyAnswer& answer, std::string_view form, std::ostream& out, std::ostream& err);
+void print(const KeyResponse& response, std::string_view form, std::ostream& out,
+           std::ostream& err);
 
 }  // namespace quorate::ctl::v2

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "ctl/shell/typed_values.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/text/typed_values.h"
 
 namespace quorate::ctl::v2 {
 namespace {

@@ -14,10 +14,10 @@ namespace quorate::ctl::v2 {
 }
 
 // Changed directories have no value, and are only shown in the longer forms.
-inline void print_change(const KeyAnswer& answer, const Request& request) {
+inline void print_change(const KeyResponse& response, const Request& request) {
   const std::string form = output_form(request);
-  if (answer.node.is_directory && form == "simple") return;
-  print(answer, form, request.out(), request.err());
+  if (response.node.is_directory && form == "simple") return;
+  print(response, form, request.out(), request.err());
 }
 
 }  // namespace quorate::ctl::v2

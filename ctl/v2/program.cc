@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ostream>
 
-#include "ctl/shell/paths.h"
-#include "ctl/v2/commands.h"
+#include "ctl/shell/io/paths.h"
+#include "ctl/v2/commands/commands.h"
 #include "ctl/v2/help.h"
 #include "ctl/v2/session.h"
 #include "ctl/v2/version.h"

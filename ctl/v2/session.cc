@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/comma_list.h"
+#include "common/text/comma_list.h"
 #include "ctl/shell/discovery.h"
-#include "ctl/shell/paths.h"
+#include "ctl/shell/io/paths.h"
 #include "ctl/v2/members.h"
 
 namespace quorate::ctl::v2 {
 namespace {
 
-constexpr std::chrono::seconds kAnswerTimeout{2};
+constexpr std::chrono::seconds kResponseTimeout{2};
 constexpr std::chrono::seconds kTotalTimeout{5};
 constexpr const char* kDefaultEndpoints = "http://127.0.0.1:2379,http://127.0.0.1:4001";
 
@@ -44,7 +44,7 @@ ClusterSettings settings_of(const Request& request) {
   settings.tls.cert_file = setting(request, "cert-file", "ETCDCTL_CERT_FILE");
   settings.tls.key_file = setting(request, "key-file", "ETCDCTL_KEY_FILE");
   settings.tls.ca_file = setting(request, "ca-file", "ETCDCTL_CA_FILE");
-  settings.answer_timeout = request.global.duration("timeout", kAnswerTimeout);
+  settings.response_timeout = request.global.duration("timeout", kResponseTimeout);
   settings.shows_calls = request.global.boolean("debug");
   const std::string login = setting(request, "username", "ETCDCTL_USERNAME");
   const auto colon = login.find(':');

@@ -12,7 +12,7 @@ namespace quorate::ctl::v2 {
 // The flags that stand before the command's name.
 [[nodiscard]] const Flags& global_flags();
 
-// Home: the thread of the command.
+// Thread: the thread of the command.
 class Session {
  public:
   // Asks for a missing password, then asks the cluster for its members and goes on with their

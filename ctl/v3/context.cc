@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "common/typed_path.h"
+#include "common/text/go_text.h"
+#include "common/text/typed_path.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/terminal.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -110,11 +110,11 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
       return bad_args(fmt::format("empty string is passed to --{} option", name));
     }
   }
-  const std::string home = invocation_.variable("HOME");  // the paths may come from variables
+  const std::string executor = invocation_.variable("HOME");  // the paths may come from variables
   return dial::TlsSettings{
-      .cert_file = meant_path(flags_.cert, home),
-      .key_file = meant_path(flags_.key, home),
-      .ca_file = meant_path(flags_.cacert, home),
+      .cert_file = meant_path(flags_.cert, executor),
+      .key_file = meant_path(flags_.key, executor),
+      .ca_file = meant_path(flags_.cacert, executor),
       .server_name = flags_.insecure_discovery ? std::string{} : flags_.discovery_srv,
       .skip_verify = flags_.insecure_skip_tls_verify};
 }

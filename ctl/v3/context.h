@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 #include "ctl/shell/command.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/v3/client/client.h"
@@ -41,16 +41,16 @@ class Context {
   // To one endpoint only, whatever --endpoints says.
   Outcome<std::unique_ptr<Client>> connect_to(const std::string& endpoint);
   // Connects, asks once and returns the answer; any error ends the command with status 1.
-  template <class Answer, class Request>
-  Outcome<Answer> ask(std::string_view method, const Request& request,
-                      TimeLimit limit = TimeLimit::command_timeout) {
+  template <class Response, class Request>
+  Outcome<Response> ask(std::string_view method, const Request& request,
+                        TimeLimit limit = TimeLimit::command_timeout) {
     if (const auto config = client_config(); !config) return config.error();  // may ask a person
     const Deadline until = limit == TimeLimit::none ? std::nullopt : deadline();
     const auto client = connect();
     if (!client) return client.error();
-    auto answer = (*client)->template call<Answer>(method, request, until);
-    if (!answer) return Failure{kExitError, error_text(answer.error())};
-    return std::move(*answer);
+    auto response = (*client)->template call<Response>(method, request, until);
+    if (!response) return Failure{kExitError, error_text(response.error())};
+    return std::move(*response);
   }
   // Requires: client_config() succeeded.
   Printer& printer() { return *printer_; }

@@ -54,7 +54,7 @@ struct ClaimAccess {
   LeaseId lease;
 };
 
-// Home: state thread. While authentication is off everything is permitted.
+// Thread: main. While authentication is off everything is permitted.
 class Authorizer {
  public:
   Authorizer(const Store& store, const LeaseKeys& leases) : store_{store}, leases_{leases} {}

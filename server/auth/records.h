@@ -36,7 +36,7 @@ struct Role {
 };
 
 // Which small table a row belongs to.
-enum class Area : std::uint8_t {
+enum class Bucket : std::uint8_t {
   auth,        // authEnabled: one byte; authRevision: 8 bytes, big-endian
   auth_users,  // name -> authpb.User
   auth_roles,  // name -> authpb.Role

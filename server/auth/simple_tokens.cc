@@ -13,7 +13,7 @@ constexpr std::size_t kPrefixLetters = 16;
 }  // namespace
 
 std::string SimpleTokens::make_prefix() {
-  home_.check();
+  thread_checker_.check();
   // Bytes from here on would favour the first letters.
   constexpr std::size_t kFair = 256 / kLetters.size() * kLetters.size();
   std::string prefix;
@@ -30,7 +30,7 @@ std::string SimpleTokens::make_prefix() {
 }
 
 Result<std::string> SimpleTokens::assign(const TokenRequest& request) {
-  home_.check();
+  thread_checker_.check();
   const Clock::Steady now = clock_.now();
   drop_expired(now);
   if (tokens_.size() >= count_max_) drop_oldest();
@@ -44,7 +44,7 @@ Result<std::string> SimpleTokens::assign(const TokenRequest& request) {
 }
 
 std::optional<Identity> SimpleTokens::check(std::string_view token, AuthRevision current) {
-  home_.check();
+  thread_checker_.check();
   const Clock::Steady now = clock_.now();
   drop_expired(now);
   Token* found = tokens_.use(token);
@@ -63,7 +63,7 @@ Index SimpleTokens::known_after(std::string_view token) const {
 }
 
 void SimpleTokens::forget_user(std::string_view username) {
-  home_.check();
+  thread_checker_.check();
   auto each = by_user_.lower_bound({username, {}});
   while (each != by_user_.end() && each->first == username) {
     const std::string_view token = each->second;
@@ -73,7 +73,7 @@ void SimpleTokens::forget_user(std::string_view username) {
 }
 
 void SimpleTokens::forget_all() {
-  home_.check();
+  thread_checker_.check();
   by_user_.clear();
   tokens_.clear();
 }

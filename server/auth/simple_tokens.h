@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "common/clock.h"
-#include "common/home.h"
+#include "common/thread_checker.h"
 #include "server/auth/lru_map.h"
 #include "server/auth/secret_source.h"
 #include "server/auth/token_provider.h"
@@ -51,7 +51,7 @@ class SimpleTokens final : public TokenProvider {
   std::size_t count_max_;
   LruMap<Token> tokens_;
   std::set<std::pair<std::string_view, std::string_view>> by_user_;  // user, token; into tokens_
-  Home home_;
+  ThreadChecker thread_checker_;
 };
 
 }  // namespace quorate::auth

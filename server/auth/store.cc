@@ -21,7 +21,7 @@ Store::Store(TokenProvider& tokens, PasswordHash hash_password)
 }
 
 Status Store::restore(std::span<const Row> rows) {
-  home_.check();
+  thread_checker_.check();
   Records records;
   for (const Row& row : rows) {
     if (Status added = add_row(row, records); !added) return added;
@@ -42,20 +42,20 @@ Status Store::restore(std::span<const Row> rows) {
 }
 
 Status Store::add_row(const Row& row, Records& records) {
-  switch (row.area) {
-    case Area::auth_users: {
+  switch (row.bucket) {
+    case Bucket::auth_users: {
       auto user = decode_user(row.key, row.value);
       if (!user) return user.error();
       records.users.insert_or_assign(std::string{row.key}, std::move(*user));
       return {};
     }
-    case Area::auth_roles: {
+    case Bucket::auth_roles: {
       auto role = decode_role(row.key, row.value);
       if (!role) return role.error();
       records.roles.insert_or_assign(std::string{row.key}, std::move(*role));
       return {};
     }
-    case Area::auth:
+    case Bucket::auth:
       break;
   }
   if (row.key == kEnabledKey) {
@@ -71,29 +71,29 @@ Status Store::add_row(const Row& row, Records& records) {
 }
 
 std::vector<Store::Change> Store::take_changes() {
-  home_.check();
+  thread_checker_.check();
   const Unsaved unsaved = std::exchange(unsaved_, Unsaved{});
   std::vector<Change> changes;
   for (const std::string& name : unsaved.users) {
-    changes.push_back({Area::auth_users, name, std::nullopt});
+    changes.push_back({Bucket::auth_users, name, std::nullopt});
     if (const User* user = find_user(name)) changes.back().value = encode_user(name, *user);
   }
   for (const std::string& name : unsaved.roles) {
-    changes.push_back({Area::auth_roles, name, std::nullopt});
+    changes.push_back({Bucket::auth_roles, name, std::nullopt});
     const auto role = roles_.find(name);
     if (role != roles_.end()) changes.back().value = encode_role(name, role->second);
   }
   if (unsaved.has_enabled) {
-    changes.push_back({Area::auth, kEnabledKey, std::string(1, is_enabled_ ? '\1' : '\0')});
+    changes.push_back({Bucket::auth, kEnabledKey, std::string(1, is_enabled_ ? '\1' : '\0')});
   }
   if (unsaved.has_revision) {
-    changes.push_back({Area::auth, kRevisionKey, encode_revision(revision_)});
+    changes.push_back({Bucket::auth, kRevisionKey, encode_revision(revision_)});
   }
   return changes;
 }
 
 Status Store::apply(const etcdserverpb::AuthEnableRequest&) {
-  home_.check();
+  thread_checker_.check();
   if (is_enabled_) return {};
   const User* root = find_user(kRoot);
   if (root == nullptr) return root_user_missing();
@@ -104,7 +104,7 @@ Status Store::apply(const etcdserverpb::AuthEnableRequest&) {
 }
 
 Status Store::apply(const etcdserverpb::AuthDisableRequest&) {
-  home_.check();
+  thread_checker_.check();
   if (!is_enabled_) return {};
   is_enabled_ = false;
   save_enabled();
@@ -113,8 +113,8 @@ Status Store::apply(const etcdserverpb::AuthDisableRequest&) {
   return {};
 }
 
-etcdserverpb::AuthStatusResponse Store::answer(const etcdserverpb::AuthStatusRequest&) const {
-  home_.check();
+etcdserverpb::AuthStatusResponse Store::respond(const etcdserverpb::AuthStatusRequest&) const {
+  thread_checker_.check();
   etcdserverpb::AuthStatusResponse response;
   response.set_enabled(is_enabled_);
   response.set_authrevision(revision_.value());
@@ -122,7 +122,7 @@ etcdserverpb::AuthStatusResponse Store::answer(const etcdserverpb::AuthStatusReq
 }
 
 Result<std::string> Store::password_hash_of(std::string_view username) const {
-  home_.check();
+  thread_checker_.check();
   if (!is_enabled_) return not_enabled();
   const User* user = find_user(username);
   if (user == nullptr) return wrong_password();
@@ -131,7 +131,7 @@ Result<std::string> Store::password_hash_of(std::string_view username) const {
 }
 
 Result<std::string> Store::authenticate(const TokenRequest& request, Waiting waiting) {
-  home_.check();
+  thread_checker_.check();
   if (!is_enabled_) return not_enabled();
   const User* user = find_user(request.username);
   if (user == nullptr || user->has_no_password) return wrong_password();
@@ -145,7 +145,7 @@ const User* Store::find_user(std::string_view name) const {
 }
 
 const UserPermissions* Store::permissions_of(std::string_view username) const {
-  home_.check();
+  thread_checker_.check();
   if (const auto known = permissions_.find(username); known != permissions_.end()) {
     return &known->second;
   }

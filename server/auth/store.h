@@ -11,8 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "common/home.h"
 #include "common/result.h"
+#include "common/thread_checker.h"
 #include "server/auth/fwd.h"
 #include "server/auth/identity.h"
 #include "server/auth/permissions.h"
@@ -21,7 +21,7 @@
 
 namespace quorate::auth {
 
-// Home: state thread. Every request is one function, `apply` for those that change something; none
+// Thread: main. Every request is one function, `apply` for those that change something; none
 // asks who is calling: that is the Authorizer's part.
 class Store {
  public:
@@ -32,7 +32,7 @@ class Store {
 
   // A row as it is stored.
   struct Row {
-    Area area = Area::auth;
+    Bucket bucket = Bucket::auth;
     std::string_view key;
     std::string_view value;
   };
@@ -42,7 +42,7 @@ class Store {
 
   // Puts a value, or takes the key away.
   struct Change {
-    Area area = Area::auth;
+    Bucket bucket = Bucket::auth;
     std::string key;
     std::optional<std::string> value;
   };
@@ -66,11 +66,11 @@ class Store {
   [[nodiscard]] Status apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request);
 
   // The answers, without their headers.
-  Result<etcdserverpb::AuthUserGetResponse> answer(const etcdserverpb::AuthUserGetRequest&) const;
-  Result<etcdserverpb::AuthRoleGetResponse> answer(const etcdserverpb::AuthRoleGetRequest&) const;
-  etcdserverpb::AuthUserListResponse answer(const etcdserverpb::AuthUserListRequest&) const;
-  etcdserverpb::AuthRoleListResponse answer(const etcdserverpb::AuthRoleListRequest&) const;
-  etcdserverpb::AuthStatusResponse answer(const etcdserverpb::AuthStatusRequest&) const;
+  Result<etcdserverpb::AuthUserGetResponse> respond(const etcdserverpb::AuthUserGetRequest&) const;
+  Result<etcdserverpb::AuthRoleGetResponse> respond(const etcdserverpb::AuthRoleGetRequest&) const;
+  etcdserverpb::AuthUserListResponse respond(const etcdserverpb::AuthUserListRequest&) const;
+  etcdserverpb::AuthRoleListResponse respond(const etcdserverpb::AuthRoleListRequest&) const;
+  etcdserverpb::AuthStatusResponse respond(const etcdserverpb::AuthStatusRequest&) const;
 
   // The hash that the password must fit, before an Authenticate is proposed. When the entry is
   // applied and the revision is another than it was here, the password is to be checked again.
@@ -130,7 +130,7 @@ class Store {
   };
   Unsaved unsaved_;
   mutable Permissions permissions_;  // of the users asked for since they last changed
-  mutable Home home_;
+  mutable ThreadChecker thread_checker_;
 };
 
 }  // namespace quorate::auth

@@ -34,7 +34,7 @@ void grant(std::vector<Permission>& permissions, Permission granted) {
 }  // namespace
 
 Status Store::apply(const etcdserverpb::AuthRoleAddRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (request.name().empty()) return role_empty();
   if (roles_.contains(request.name())) return role_exists();
   roles_.emplace(request.name(), Role{});
@@ -44,7 +44,7 @@ Status Store::apply(const etcdserverpb::AuthRoleAddRequest& request) {
 }
 
 Status Store::apply(const etcdserverpb::AuthRoleDeleteRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (is_enabled_ && request.role() == kRoot) return invalid_management();
   if (roles_.erase(request.role()) == 0) return role_not_found();
   save_role(request.role());
@@ -59,7 +59,7 @@ Status Store::apply(const etcdserverpb::AuthRoleDeleteRequest& request) {
 }
 
 Status Store::apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (!request.has_perm()) return permission_not_given();
   const auto& perm = request.perm();
   if (!is_range(perm.key(), perm.range_end())) return invalid_management();
@@ -73,7 +73,7 @@ Status Store::apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request)
 }
 
 Status Store::apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request) {
-  home_.check();
+  thread_checker_.check();
   const auto found = roles_.find(request.role());
   if (found == roles_.end()) return role_not_found();
   auto& permissions = found->second.permissions;
@@ -86,9 +86,9 @@ Status Store::apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request
   return {};
 }
 
-Result<etcdserverpb::AuthRoleGetResponse> Store::answer(
+Result<etcdserverpb::AuthRoleGetResponse> Store::respond(
     const etcdserverpb::AuthRoleGetRequest& request) const {
-  home_.check();
+  thread_checker_.check();
   const auto found = roles_.find(request.role());
   if (found == roles_.end()) return role_not_found();
   etcdserverpb::AuthRoleGetResponse response;
@@ -108,8 +108,8 @@ Result<etcdserverpb::AuthRoleGetResponse> Store::answer(
   return response;
 }
 
-etcdserverpb::AuthRoleListResponse Store::answer(const etcdserverpb::AuthRoleListRequest&) const {
-  home_.check();
+etcdserverpb::AuthRoleListResponse Store::respond(const etcdserverpb::AuthRoleListRequest&) const {
+  thread_checker_.check();
   etcdserverpb::AuthRoleListResponse response;
   for (const auto& [name, role] : roles_) response.add_roles(name);
   return response;

@@ -19,7 +19,7 @@ Result<std::string> Store::hash_for(const std::string& password,
 }
 
 Status Store::apply(const etcdserverpb::AuthUserAddRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (request.name().empty()) return user_empty();
   if (users_.contains(request.name())) return user_exists();
   User user;
@@ -36,7 +36,7 @@ Status Store::apply(const etcdserverpb::AuthUserAddRequest& request) {
 }
 
 Status Store::apply(const etcdserverpb::AuthUserDeleteRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (is_enabled_ && request.name() == kRoot) return invalid_management();
   const auto removed = users_.extract(request.name());
   if (removed.empty()) return user_not_found();
@@ -48,7 +48,7 @@ Status Store::apply(const etcdserverpb::AuthUserDeleteRequest& request) {
 }
 
 Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) {
-  home_.check();
+  thread_checker_.check();
   const auto found = users_.find(request.name());
   if (found == users_.end()) return user_not_found();
   User& user = found->second;
@@ -64,7 +64,7 @@ Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) 
 }
 
 Status Store::apply(const etcdserverpb::AuthUserGrantRoleRequest& request) {
-  home_.check();
+  thread_checker_.check();
   const auto found = users_.find(request.user());
   if (found == users_.end()) return user_not_found();
   if (request.role() != kRoot && !roles_.contains(request.role())) return role_not_found();
@@ -79,7 +79,7 @@ Status Store::apply(const etcdserverpb::AuthUserGrantRoleRequest& request) {
 }
 
 Status Store::apply(const etcdserverpb::AuthUserRevokeRoleRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (is_enabled_ && request.name() == kRoot && request.role() == kRoot) {
     return invalid_management();
   }
@@ -92,9 +92,9 @@ Status Store::apply(const etcdserverpb::AuthUserRevokeRoleRequest& request) {
   return {};
 }
 
-Result<etcdserverpb::AuthUserGetResponse> Store::answer(
+Result<etcdserverpb::AuthUserGetResponse> Store::respond(
     const etcdserverpb::AuthUserGetRequest& request) const {
-  home_.check();
+  thread_checker_.check();
   const User* user = find_user(request.name());
   if (user == nullptr) return user_not_found();
   etcdserverpb::AuthUserGetResponse response;
@@ -102,8 +102,8 @@ Result<etcdserverpb::AuthUserGetResponse> Store::answer(
   return response;
 }
 
-etcdserverpb::AuthUserListResponse Store::answer(const etcdserverpb::AuthUserListRequest&) const {
-  home_.check();
+etcdserverpb::AuthUserListResponse Store::respond(const etcdserverpb::AuthUserListRequest&) const {
+  thread_checker_.check();
   etcdserverpb::AuthUserListResponse response;
   for (const auto& [name, user] : users_) response.add_users(name);
   return response;

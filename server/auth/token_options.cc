@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "server/auth/errors.h"
 #include "server/auth/jwt/jwt_tokens.h"
 #include "server/auth/simple_tokens.h"

@@ -19,7 +19,7 @@ struct TokenRequest {
   Index index;              // the number behind the prefix; which one is the caller's choice
 };
 
-// Home: state thread.
+// Thread: main.
 class TokenProvider {
  public:
   virtual ~TokenProvider() = default;

@@ -5,15 +5,15 @@
 #include "common/crc32c.h"
 #include "common/ensure.h"
 #include "common/wire.h"
-#include "server/keyspace/namespaces.h"
-#include "server/keyspace/stored_node.h"
-#include "server/store/schema.h"
+#include "server/backend/schema.h"
+#include "server/v2/store/namespaces.h"
+#include "server/v2/store/stored_node.h"
 #include "server/wal/little_endian.h"
 
 namespace quorate::backup {
 namespace {
 
-using replica::Area;
+using replica::Bucket;
 using wal::get_little_endian;
 using wal::put_little_endian;
 
@@ -46,14 +46,14 @@ bool is_sealed(std::string_view bytes) {
 }
 
 // A compaction is archived when it is ordered. The restored member carries it out.
-bool is_archived(const replica::AreaChange& change) {
-  if (change.area == Area::meta) return change.key == "scheduledCompactRev" && change.value;
-  return change.area != Area::members && change.area != Area::members_removed &&
-         change.area != Area::cluster;
+bool is_archived(const replica::BucketChange& change) {
+  if (change.bucket == Bucket::meta) return change.key == "scheduledCompactRev" && change.value;
+  return change.bucket != Bucket::members && change.bucket != Bucket::members_removed &&
+         change.bucket != Bucket::cluster;
 }
 
-bool is_archived(const keyspace::NodeChange& node) {
-  return !node.key.starts_with(keyspace::kCluster);
+bool is_archived(const v2store::NodeChange& node) {
+  return !node.key.starts_with(v2store::kCluster);
 }
 
 void append_length(std::uint32_t field, std::size_t bytes, std::string& out) {
@@ -76,24 +76,24 @@ void append_row(const mvcc::Row& row, std::string& out) {
 }
 
 // Appends the changes between two marks as fields of an entry.
-void append_changes(const replica::TableBatch& batch, const replica::EntryMark& from,
+void append_changes(const replica::BackendBatch& batch, const replica::EntryMark& from,
                     const replica::EntryMark& to, std::string& out) {
   std::string part;
   for (std::size_t at = from.changes; at < to.changes; ++at) {
-    const replica::AreaChange& change = batch.changes[at];
+    const replica::BucketChange& change = batch.changes[at];
     if (!is_archived(change)) continue;
     part.clear();
-    wire::append_bytes(kChangeBucket, store::table_name(change.area), part);
+    wire::append_bytes(kChangeBucket, backend::bucket_name(change.bucket), part);
     wire::append_bytes(kChangeKey, change.key, part);
     if (change.value) wire::append_bytes(kChangeValue, *change.value, part);
     wire::append_bytes(kEntryChange, part, out);
   }
   for (std::size_t at = from.nodes; at < to.nodes; ++at) {
-    const keyspace::NodeChange& node = batch.keyspace.nodes[at];
+    const v2store::NodeChange& node = batch.v2_store.nodes[at];
     if (!is_archived(node)) continue;
     if (node.state) {
       part.clear();
-      keyspace::append_stored_node(node.key, *node.state, part);
+      v2store::append_stored_node(node.key, *node.state, part);
       wire::append_bytes(kEntryNode, part, out);
     } else {
       wire::append_bytes(kEntryDeletedPath, node.key, out);
@@ -101,9 +101,9 @@ void append_changes(const replica::TableBatch& batch, const replica::EntryMark& 
   }
 }
 
-void append_entries(const replica::TableBatch& batch, std::string& out) {
-  const replica::EntryMark end{batch.applied, batch.revision, batch.keyspace.index,
-                               batch.changes.size(), batch.keyspace.nodes.size()};
+void append_entries(const replica::BackendBatch& batch, std::string& out) {
+  const replica::EntryMark end{batch.applied, batch.revision, batch.v2_store.index,
+                               batch.changes.size(), batch.v2_store.nodes.size()};
   std::string entry;
   for (std::size_t at = 0; at < batch.marks.size(); ++at) {
     const replica::EntryMark& mark = batch.marks[at];
@@ -142,8 +142,8 @@ Result<mvcc::StoredRow> parse_row(std::string_view bytes) {
   return *row;
 }
 
-Result<replica::AreaChange> parse_change(std::string_view bytes) {
-  replica::AreaChange change;
+Result<replica::BucketChange> parse_change(std::string_view bytes) {
+  replica::BucketChange change;
   std::string_view bucket;
   wire::Reader reader{bytes};
   while (const auto field = reader.next()) {
@@ -151,10 +151,10 @@ Result<replica::AreaChange> parse_change(std::string_view bytes) {
     if (field->number == kChangeKey) change.key = field->bytes;
     if (field->number == kChangeValue) change.value = field->bytes;
   }
-  const auto* const area = std::ranges::find_if(
-      store::kAreas, [&](Area each) { return store::table_name(each) == bucket; });
-  if (!reader.is_sound() || area == std::end(store::kAreas)) return malformed("a change");
-  change.area = *area;
+  const auto* const bucket_id = std::ranges::find_if(
+      backend::kBuckets, [&](Bucket each) { return backend::bucket_name(each) == bucket; });
+  if (!reader.is_sound() || bucket_id == std::end(backend::kBuckets)) return malformed("a change");
+  change.bucket = *bucket_id;
   if (!is_archived(change)) return malformed("a change");
   return change;
 }
@@ -175,12 +175,12 @@ Status parse_entry_field(const wire::Reader::Field& field, ArchivedEntry& entry)
       entry.revision_before = Revision{static_cast<std::int64_t>(field.value)};
       return {};
     case kEntryV2Index:
-      entry.v2_index = keyspace::EventIndex{field.value};
+      entry.v2_index = v2store::EventIndex{field.value};
       return {};
     case kEntryChange:
       return add_to(entry.changes, parse_change(field.bytes));
     case kEntryNode:
-      return add_to(entry.nodes, keyspace::parse_stored_node(field.bytes));
+      return add_to(entry.nodes, v2store::parse_stored_node(field.bytes));
     case kEntryDeletedPath:
       entry.nodes.push_back({.key = std::string{field.bytes}});
       return {};
@@ -212,10 +212,10 @@ Result<Index> parse_segment_header(std::string_view bytes) {
   return Index{get_little_endian<std::uint64_t>(bytes.data() + 12)};
 }
 
-EncodedBlock encode_block(const replica::TableBatch& batch, Clock::Wall time) {
+EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time) {
   ENSURE(batch.after <= batch.applied);
   EncodedBlock block{{batch.after, {batch.applied, batch.revision, time}}, {}};
-  std::size_t expected = kBlockHeadBytes + batch.keyspace.bytes;
+  std::size_t expected = kBlockHeadBytes + batch.v2_store.bytes;
   for (const mvcc::Row* row : batch.rows) expected += row->footprint();
   block.bytes.reserve(expected);
   block.bytes.resize(kBlockHeadBytes);

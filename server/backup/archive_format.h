@@ -60,9 +60,9 @@ struct EncodedBlock {
 struct ArchivedEntry {
   Index index;
   Revision revision_before;
-  keyspace::EventIndex v2_index;
-  std::vector<replica::AreaChange> changes;
-  std::vector<keyspace::NodeChange> nodes;
+  v2store::EventIndex v2_index;
+  std::vector<replica::BucketChange> changes;
+  std::vector<v2store::NodeChange> nodes;
 };
 
 [[nodiscard]] std::string encode_segment_header(Index whole_since);
@@ -71,7 +71,7 @@ struct ArchivedEntry {
 [[nodiscard]] Result<Index> parse_segment_header(std::string_view bytes);
 
 // Leaves out the members and the cluster's version, because a restored cluster has its own.
-[[nodiscard]] EncodedBlock encode_block(const replica::TableBatch& batch, Clock::Wall time);
+[[nodiscard]] EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time);
 // Requires: `bytes` has kBlockHeadBytes.
 [[nodiscard]] Result<BlockHead> parse_block_head(std::string_view bytes);
 [[nodiscard]] Status parse_rows(std::string_view payload,

@@ -16,7 +16,7 @@ struct ArchiveRun {
   Index end;
 };
 
-// Home: one thread at a time.
+// Thread: one thread at a time.
 class ArchiveWriter {
  public:
   // Makes the folder if it is missing, and locks it. Code::failed_precondition: another process

@@ -52,8 +52,8 @@ Status ArchivedChanges::rows(FunctionRef<Status(const mvcc::StoredRow&)> take) c
 }
 
 Status ArchivedChanges::others(
-    FunctionRef<void(replica::AreaChange)> take_change,
-    FunctionRef<void(keyspace::NodeChange, keyspace::EventIndex)> take_node) const {
+    FunctionRef<void(replica::BucketChange)> take_change,
+    FunctionRef<void(v2store::NodeChange, v2store::EventIndex)> take_node) const {
   return replay(plan_, [&](const Point& before, std::string_view payload) {
     return parse_entries(payload, [&](ArchivedEntry entry) {
       const bool is_late = plan_.stops_at_revision && entry.revision_before >= plan_.end.revision;

@@ -2,11 +2,11 @@
 #pragma once
 
 #include "server/backup/restore_plan.h"
-#include "server/data/import_snapshot.h"
+#include "server/datadir/snapshot/import_snapshot.h"
 
 namespace quorate::backup {
 
-class ArchivedChanges final : public data::LaterChanges {
+class ArchivedChanges final : public datadir::LaterChanges {
  public:
   // The plan must outlive this object.
   explicit ArchivedChanges(const RestorePlan& plan) : plan_{plan} {}
@@ -14,8 +14,8 @@ class ArchivedChanges final : public data::LaterChanges {
   [[nodiscard]] std::uint64_t bytes() const override;
   Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const override;
   Status others(
-      FunctionRef<void(replica::AreaChange)> take_change,
-      FunctionRef<void(keyspace::NodeChange, keyspace::EventIndex)> take_node) const override;
+      FunctionRef<void(replica::BucketChange)> take_change,
+      FunctionRef<void(v2store::NodeChange, v2store::EventIndex)> take_node) const override;
 
  private:
   const RestorePlan& plan_;

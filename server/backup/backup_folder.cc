@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "common/boltfile/trailer.h"
+#include "server/backend/snapshot/etcd_snapshot.h"
+#include "server/backend/sqlite_error.h"
 #include "server/backup/archive_writer.h"
-#include "server/data/snapshot_file.h"
-#include "server/store/etcd_image.h"
-#include "server/store/sqlite_error.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {
@@ -39,9 +39,9 @@ void forget_cached(const fs::path& path) {
   ::close(file);
 }
 
-Result<std::uint64_t> write_image(store::EtcdImage& image, boltfile::PairList label,
-                                  wal::DiskFile& file) {
-  auto writer = image.plan({{std::string{kLabelBucket}, &label}});
+Result<std::uint64_t> write_snapshot(backend::EtcdSnapshot& snapshot, boltfile::PairList label,
+                                     wal::DiskFile& file) {
+  auto writer = snapshot.plan({{std::string{kLabelBucket}, &label}});
   if (!writer) return writer.error();
   std::uint64_t bytes = 0;
   boltfile::Sha256 hash;
@@ -66,7 +66,7 @@ Result<std::uint64_t> write_image(store::EtcdImage& image, boltfile::PairList la
 
 Status verify(const fs::path& path) {
   forget_cached(path);
-  const auto snapshot = data::SnapshotFile::open(path, data::HashCheck::on);
+  const auto snapshot = datadir::SnapshotFile::open(path, datadir::HashCheck::on);
   if (!snapshot) return snapshot.error();
   const Status sound = snapshot->check_hash();
   return sound ? snapshot->file().check() : sound;
@@ -110,7 +110,7 @@ Result<BackupFolder::Content> BackupFolder::content() const {
   return content;
 }
 
-Result<SnapshotInfo> BackupFolder::add(const std::string& table_path, Occasion occasion,
+Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion occasion,
                                        const Clock& clock,
                                        const std::atomic<bool>& is_cancelled) const {
   const fs::path part = path_ / (prefix() + origin_.history + ".db.part");
@@ -125,13 +125,14 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& table_path, Occasion o
 
   SnapshotInfo info{.path = {}, .origin = origin_, .occasion = occasion};
   try {
-    store::EtcdImage image{table_path, is_cancelled};
+    backend::EtcdSnapshot snapshot{backend_path, is_cancelled};
     // The clock is read second, so that the file holds nothing later than its time.
-    info.point = {image.place().applied, {}, clock.wall()};
-    const auto bytes = write_image(image, make_label(origin_, occasion, info.point.time), **file);
+    info.point = {snapshot.place().applied, {}, clock.wall()};
+    const auto bytes =
+        write_snapshot(snapshot, make_label(origin_, occasion, info.point.time), **file);
     if (!bytes) return fail(bytes.error());
     info.bytes = *bytes;
-  } catch (const store::SqliteError& error) {
+  } catch (const backend::SqliteError& error) {
     return fail({Code::data_loss, std::string{"reading the table failed: "} + error.what()});
   }
   if (const Status sound = verify(part); !sound) return fail(sound.error());

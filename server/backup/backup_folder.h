@@ -17,7 +17,7 @@
 
 namespace quorate::backup {
 
-// Home: one thread.
+// Thread: one thread.
 class BackupFolder {
  public:
   BackupFolder(std::filesystem::path path, Origin origin)
@@ -38,7 +38,7 @@ class BackupFolder {
 
   // Writes the backend's present state to a new file, reads the file back from the disk and checks
   // it, and only then names it. Fails soon after any thread sets `is_cancelled`.
-  Result<SnapshotInfo> add(const std::string& table_path, Occasion occasion, const Clock& clock,
+  Result<SnapshotInfo> add(const std::string& backend_path, Occasion occasion, const Clock& clock,
                            const std::atomic<bool>& is_cancelled) const;
 
   // Keeps the newest `count` scheduled snapshots, up to `count` later ones that follow gaps, and

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ctime>
 
-#include "common/go_text.h"
-#include "common/hex.h"
+#include "common/text/go_text.h"
+#include "common/text/hex.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {

@@ -11,9 +11,9 @@ backup_lib = static_library(
   'restore_plan.cc',
   'snapshot_label.cc',
   include_directories : root_inc,
-  dependencies : [boltfile_dep, data_dep, store_dep, wal_dep],
+  dependencies : [boltfile_dep, datadir_dep, backend_dep, wal_dep],
 )
 backup_dep = declare_dependency(
   link_with : backup_lib,
-  dependencies : [boltfile_dep, data_dep, store_dep, wal_dep],
+  dependencies : [boltfile_dep, datadir_dep, backend_dep, wal_dep],
 )

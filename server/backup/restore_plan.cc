@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "server/data/snapshot_file.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {
@@ -184,7 +184,7 @@ Status select_history(Catalog& catalog, const std::string& id) {
 }
 
 Status check_snapshot(const SnapshotInfo& snapshot) {
-  const auto file = data::SnapshotFile::open(snapshot.path, data::HashCheck::on);
+  const auto file = datadir::SnapshotFile::open(snapshot.path, datadir::HashCheck::on);
   if (!file) return file.error();
   return file->check_hash();
 }

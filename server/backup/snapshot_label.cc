@@ -4,10 +4,10 @@
 #include <tuple>
 
 #include "common/boltfile/file.h"
-#include "common/hex.h"
-#include "common/rfc3339.h"
 #include "common/rng.h"
-#include "server/replica/conf_state_json.h"
+#include "common/text/hex.h"
+#include "common/text/rfc3339.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {

@@ -12,7 +12,7 @@ Error session_expired() {
 }  // namespace
 
 Next Contender::begin() {
-  if (contest_.lease != LeaseId{}) return take_place();
+  if (lock_call_.lease != LeaseId{}) return take_place();
   state_ = State::granting;
   return GrantLease{};
 }
@@ -20,14 +20,14 @@ Next Contender::begin() {
 Next Contender::granted(const Result<LeaseId>& lease) {
   if (state_ == State::left) return Idle{};
   if (!lease) return lose(lease.error());
-  contest_.lease = *lease;
+  lock_call_.lease = *lease;
   return take_place();
 }
 
 Next Contender::take_place() {
   state_ = State::placing;
-  place_.key = queue_key(contest_.name, contest_.lease);
-  return TakePlace{place_.key, contest_.lease};
+  place_.key = queue_key(lock_call_.name, lock_call_.lease);
+  return TakePlace{place_.key, lock_call_.lease};
 }
 
 Next Contender::placed(const Result<Placed>& placed) {
@@ -52,7 +52,7 @@ Next Contender::looked(const Ahead& ahead) {
     return AwaitDeletion{ahead.place->key, ahead.revision};
   }
   // The answer to a candidate is as old as its key; that to a lock tells when it was free.
-  if (contest_.prize == Prize::leadership || !has_waited_) return win(placed_at_);
+  if (lock_call_.kind == LockKind::leadership || !has_waited_) return win(placed_at_);
   if (!ahead.is_own_there) return lose(session_expired());
   return win(ahead.revision);
 }
@@ -87,7 +87,7 @@ Next Contender::leave() {
 
 Next Contender::win(Revision revision) {
   state_ = State::over;
-  return Won{place_, contest_.lease, revision};
+  return Won{place_, lock_call_.lease, revision};
 }
 
 Next Contender::lose(const Error& error) {

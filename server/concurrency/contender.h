@@ -19,10 +19,10 @@
 
 namespace quorate::concurrency {
 
-enum class Prize : std::uint8_t { lock, leadership };
+enum class LockKind : std::uint8_t { lock, leadership };
 
-struct Contest {
-  Prize prize = Prize::lock;
+struct LockCall {
+  LockKind kind = LockKind::lock;
   std::string name;
   LeaseId lease;      // 0: one is granted
   std::string value;  // of the key; leadership only
@@ -74,12 +74,12 @@ struct Ahead {
   Revision revision;          // of the store
 };
 
-// Home: state thread.
+// Thread: main.
 class Contender {
  public:
-  explicit Contender(Contest contest) : contest_{std::move(contest)} {}
+  explicit Contender(LockCall lock_call) : lock_call_{std::move(lock_call)} {}
 
-  [[nodiscard]] const Contest& contest() const { return contest_; }
+  [[nodiscard]] const LockCall& lock_call() const { return lock_call_; }
   [[nodiscard]] const Place& place() const { return place_; }
 
   [[nodiscard]] Next begin();
@@ -98,7 +98,7 @@ class Contender {
   Next win(Revision revision);
   Next lose(const Error& error);
 
-  Contest contest_;
+  LockCall lock_call_;
   Place place_;         // once taken
   Revision placed_at_;  // the store's revision then
   bool has_waited_ = false;

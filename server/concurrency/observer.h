@@ -45,7 +45,7 @@ struct Heard {
   Revision revision;
 };
 
-// Home: state thread.
+// Thread: main.
 class Observer {
  public:
   [[nodiscard]] NextToSee begin() { return LookFirst{}; }

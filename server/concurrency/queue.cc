@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::concurrency {
 

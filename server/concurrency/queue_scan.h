@@ -9,7 +9,7 @@
 
 namespace quorate::concurrency {
 
-// Home: state thread. Keys may come and go between slices. What is found existed when it was seen,
+// Thread: main. Keys may come and go between slices. What is found existed when it was seen,
 // and when nothing is found there was a moment without any: keys that come later are younger than
 // the limit.
 class QueueScan {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "common/comma_list.h"
-#include "common/go_text.h"
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
 #include "server/config/config_error.h"
 
 namespace quorate::config {

@@ -1,7 +1,7 @@
 // Settings that contradict each other or the machine are refused, with etcd's texts.
 #pragma once
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/config/config.h"
 
 namespace quorate::config {

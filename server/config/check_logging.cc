@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "common/go_text.h"
-#include "common/log_sink.h"
+#include "common/log/log_sink.h"
+#include "common/text/go_text.h"
 #include "server/config/check.h"
 #include "server/config/config_error.h"
 

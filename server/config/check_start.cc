@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "server/config/check.h"
 #include "server/config/cipher_suites.h"
 #include "server/config/config_error.h"
-#include "server/config/whole_number.h"
+#include "server/config/flags/whole_number.h"
 
 namespace quorate::config {
 namespace {

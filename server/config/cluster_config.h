@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/url.h"
+#include "common/text/url.h"
 
 namespace quorate::config {
 

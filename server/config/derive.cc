@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/ensure.h"
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 
 namespace quorate::config {
 namespace {
@@ -73,7 +73,7 @@ void default_if_zero(T& value, T instead) {
 // As in etcd, a negative time turns its limit off, and 0 streams mean any number of them.
 void lift_limits(Config& c) {
   ClientLimits& l = c.limits;
-  for (auto* time : {&l.handshake_timeout, &l.header_timeout, &l.body_timeout, &l.answer_timeout,
+  for (auto* time : {&l.handshake_timeout, &l.header_timeout, &l.body_timeout, &l.response_timeout,
                      &l.keepalive_min_time, &l.keepalive_interval, &l.keepalive_timeout,
                      &c.http.watch_progress_notify_interval, &c.checks.corrupt_check_time}) {
     *time = std::max(*time, 0ns);

@@ -3,10 +3,10 @@
 
 #include <functional>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "common/result.h"
 #include "server/config/config.h"
-#include "server/config/flag_set.h"
+#include "server/config/flags/flag_set.h"
 
 namespace quorate::config {
 

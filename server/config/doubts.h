@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "server/config/flag_set.h"
+#include "server/config/flags/flag_set.h"
 
 namespace quorate::config {
 
@@ -20,6 +20,6 @@ struct Doubt {
 // Mends the values whose meaning is certain (line ends of Windows, "~/"), and returns the doubts
 // about the others. `flags` must point into `config`.
 [[nodiscard]] std::vector<Doubt> review_values(const FlagSet& flags, Config& config,
-                                               std::string_view home);
+                                               std::string_view executor);
 
 }  // namespace quorate::config

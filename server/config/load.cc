@@ -4,18 +4,18 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "common/log_sink.h"
-#include "common/typed_path.h"
+#include "common/log/log_sink.h"
+#include "common/text/go_text.h"
+#include "common/text/typed_path.h"
 #include "server/config/check.h"
 #include "server/config/derive.h"
 #include "server/config/doubts.h"
-#include "server/config/environment.h"
-#include "server/config/file.h"
-#include "server/config/flag_set.h"
-#include "server/config/help.h"
+#include "server/config/flags/environment.h"
+#include "server/config/flags/file.h"
+#include "server/config/flags/flag_set.h"
+#include "server/config/flags/help.h"
+#include "server/config/flags/old_flags.h"
 #include "server/config/no_effect.h"
-#include "server/config/old_flags.h"
 #include "server/config/start_lines.h"
 
 namespace quorate::config {
@@ -107,7 +107,7 @@ std::vector<Doubt> read_values(Loaded& to, const Surroundings& around) {
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
   FlagSet flags{to.config, program};
   flags.parse(std::span{around.args}.subspan(around.args.empty() ? 0 : 1));
-  if (flags.wants_version()) throw version_answer(program);
+  if (flags.wants_version()) throw version_response(program);
 
   std::string file = flags.config_file();
   if (file.empty()) file = value_of(around.environment, variable_name("config-file"));

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "common/clock.h"
-#include "common/log.h"
-#include "common/log_sink.h"
+#include "common/log/log.h"
+#include "common/log/log_sink.h"
 #include "common/result.h"
 #include "server/config/config.h"
 #include "server/config/config_error.h"

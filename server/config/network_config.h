@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/url.h"
+#include "common/text/url.h"
 
 namespace quorate::config {
 
@@ -45,7 +45,7 @@ struct ClientLimits {
   std::chrono::nanoseconds handshake_timeout{std::chrono::seconds{10}};  // --client-handshake-..
   std::chrono::nanoseconds header_timeout{std::chrono::seconds{10}};     // --client-header-..
   std::chrono::nanoseconds body_timeout{std::chrono::seconds{30}};       // --client-body-timeout
-  std::chrono::nanoseconds answer_timeout{std::chrono::seconds{60}};     // --client-answer-timeout
+  std::chrono::nanoseconds response_timeout{std::chrono::seconds{60}};   // --client-answer-timeout
 
   // Clients that ping more often than this are disconnected (too_many_pings).
   std::chrono::nanoseconds keepalive_min_time{std::chrono::seconds{5}};  // --grpc-keepalive-..

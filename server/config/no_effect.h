@@ -6,8 +6,8 @@
 #include <span>
 #include <string_view>
 
-#include "common/log.h"
-#include "server/config/flag_set.h"
+#include "common/log/log.h"
+#include "server/config/flags/flag_set.h"
 
 namespace quorate::config {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/log_line.h"
+#include "common/log/log_line.h"
 
 namespace quorate::config {
 
@@ -20,7 +20,7 @@ struct LogRotation {
 
 struct LogConfig {
   std::string logger = "zap";                   // the only one
-  std::vector<std::string> outputs{"default"};  // --log-outputs, see common/log_sink.h
+  std::vector<std::string> outputs{"default"};  // --log-outputs, see common/log/log_sink.h
   std::string level_name = "info";              // --log-level
   bool debug = false;                           // of etcd 3.4: the same as --log-level=debug
   std::string format_name = "json";             // --log-format

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "common/comma_list.h"
-#include "common/go_text.h"
-#include "common/url.h"
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
+#include "common/text/url.h"
 
 namespace quorate::config {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "common/result.h"
-#include "common/service_lookup.h"
+#include "common/sys/service_lookup.h"
 #include "server/config/config.h"
 #include "server/membership/initial_cluster.h"
 

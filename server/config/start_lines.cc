@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "common/comma_list.h"
-#include "common/go_text.h"
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
 #include "common/version.h"
 
 namespace quorate::config {

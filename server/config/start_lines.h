@@ -2,7 +2,7 @@
 // look for these lines and their fields.
 #pragma once
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/config/config.h"
 
 namespace quorate::config {

@@ -1,11 +1,11 @@
 # What both versions of the API need above the connections.
 http_server_lib = static_library(
   'http_server',
-  'answer_room.cc',
+  'response_budget.cc',
   'clean_path.cc',
   'policy.cc',
   'redirect.cc',
-  'text_page.cc',
+  'text_handler.cc',
   cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [common_dep, net_dep],

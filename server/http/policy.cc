@@ -21,12 +21,12 @@ class CorsExchange final : public net::Exchange {
   void begin(int status, const net::HeaderLines& headers) override {
     exchange_->begin(status, extended(headers));
   }
-  void write(std::string piece) override { exchange_->write(std::move(piece)); }
+  void write(std::string chunk) override { exchange_->write(std::move(chunk)); }
   void finish(const net::HeaderLines& trailers) override { exchange_->finish(trailers); }
   void reset(net::ResetCode code) override { exchange_->reset(code); }
   void take_over() override { exchange_->take_over(); }
   void limit_body_time() override { exchange_->limit_body_time(); }
-  void answer_may_last() override { exchange_->answer_may_last(); }
+  void response_may_last() override { exchange_->response_may_last(); }
   [[nodiscard]] std::size_t unsent_bytes() const override { return exchange_->unsent_bytes(); }
   [[nodiscard]] bool is_open() const override { return exchange_->is_open(); }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "server/http/clean_path.h"
-#include "server/http/text_page.h"
+#include "server/http/text_handler.h"
 
 namespace quorate::http {
 namespace {
@@ -50,8 +50,8 @@ net::ResponderPtr open_redirect(net::ExchangePtr exchange, const net::RequestHea
   if (head.method == "GET" || head.method == "HEAD") {
     lines.push_back({"content-type", "text/html; charset=utf-8"});
   }
-  return open_page(std::move(exchange), 301, std::move(lines), std::move(body),
-                   {"location", std::move(location)});
+  return open_handler(std::move(exchange), 301, std::move(lines), std::move(body),
+                      {"location", std::move(location)});
 }
 
 }  // namespace quorate::http

@@ -15,7 +15,7 @@
 
 namespace quorate::lease {
 
-// Home: state thread. Leases are numbered densely from 0 by the owner; a lease nobody attached a
+// Thread: main. Leases are numbered densely from 0 by the owner; a lease nobody attached a
 // key to has none.
 class AttachedKeys {
  public:

@@ -10,7 +10,7 @@
 
 namespace quorate::lease {
 
-// Home: state thread.
+// Thread: main.
 class KeyBlocks {
  public:
   using Address = std::uint32_t;  // 0 = none

@@ -7,53 +7,53 @@
 
 namespace quorate::lease {
 
-Lessor::Lessor(std::int64_t ttl_min, const TimekeeperOptions& options)
-    : book_{ttl_min}, timekeeper_{book_, options} {}
+Lessor::Lessor(std::int64_t ttl_min, const ExpiryOptions& options)
+    : lease_table_{ttl_min}, expiry_{lease_table_, options} {}
 
 Result<Record> Lessor::grant(LeaseId id, std::int64_t ttl, Clock::Steady now) {
-  auto granted = book_.grant(id, ttl);
-  if (granted) timekeeper_.granted(id, now);
+  auto granted = lease_table_.grant(id, ttl);
+  if (granted) expiry_.granted(id, now);
   return granted;
 }
 
 Result<std::vector<std::string>> Lessor::revoke(LeaseId id) {
-  timekeeper_.revoking(id);
-  return book_.revoke(id);
+  expiry_.revoking(id);
+  return lease_table_.revoke(id);
 }
 
 std::optional<Record> Lessor::checkpoint(LeaseId id, std::int64_t remaining) {
-  auto record = book_.checkpoint(id, remaining);
-  if (record) timekeeper_.checkpointed(id, remaining);
+  auto record = lease_table_.checkpoint(id, remaining);
+  if (record) expiry_.checkpointed(id, remaining);
   return record;
 }
 
 void Lessor::clear() {
-  ENSURE(!timekeeper_.is_primary());
-  book_.clear();
+  ENSURE(!expiry_.is_primary());
+  lease_table_.clear();
 }
 
 void Lessor::restore(const Record& record) {
-  ENSURE(!timekeeper_.is_primary());
-  book_.restore(record);
+  ENSURE(!expiry_.is_primary());
+  lease_table_.restore(record);
 }
 
 void Lessor::restore_key(LeaseId id, std::string_view key) {
-  ENSURE(!timekeeper_.is_primary());
-  book_.restore_key(id, key);
+  ENSURE(!expiry_.is_primary());
+  lease_table_.restore_key(id, key);
 }
 
 std::vector<LeaseId> Lessor::list() const {
-  if (timekeeper_.is_primary()) return timekeeper_.list();
+  if (expiry_.is_primary()) return expiry_.list();
   std::vector<LeaseId> ids;
-  ids.reserve(book_.size());
-  book_.visit([&](const Record& record) { ids.push_back(record.id); });
+  ids.reserve(lease_table_.size());
+  lease_table_.visit([&](const Record& record) { ids.push_back(record.id); });
   std::ranges::sort(ids);
   return ids;
 }
 
 void Lessor::dump(std::ostream& out) const {
-  out << "leases count=" << book_.size() << " keys=" << book_.attached_keys() << '\n';
-  timekeeper_.dump(out);
+  out << "leases count=" << lease_table_.size() << " keys=" << lease_table_.attached_keys() << '\n';
+  expiry_.dump(out);
 }
 
 }  // namespace quorate::lease

@@ -13,16 +13,16 @@
 #include <vector>
 
 #include "common/clock.h"
-#include "server/lease/book.h"
-#include "server/lease/timekeeper.h"
+#include "server/lease/expiry_tracker.h"
+#include "server/lease/lease_table.h"
 
 namespace quorate::lease {
 
-// Home: state thread.
+// Thread: main.
 class Lessor {
  public:
   // `ttl_min`: see Book.
-  explicit Lessor(std::int64_t ttl_min, const TimekeeperOptions& options = {});
+  explicit Lessor(std::int64_t ttl_min, const ExpiryOptions& options = {});
 
   // ---- Applied entries; see Book. `now` only matters to the leader.
 
@@ -36,13 +36,13 @@ class Lessor {
   void restore(const Record& record);
   void restore_key(LeaseId id, std::string_view key);
 
-  [[nodiscard]] const Book& book() const { return book_; }
-  [[nodiscard]] mvcc::LeaseBook& attachments() { return book_; }  // for the table
+  [[nodiscard]] const LeaseTable& lease_table() const { return lease_table_; }
+  [[nodiscard]] mvcc::LeaseLookup& attachments() { return lease_table_; }  // for the table
 
   // ---- The leader's side: see Timekeeper.
 
-  [[nodiscard]] Timekeeper& timekeeper() { return timekeeper_; }
-  [[nodiscard]] const Timekeeper& timekeeper() const { return timekeeper_; }
+  [[nodiscard]] ExpiryTracker& expiry() { return expiry_; }
+  [[nodiscard]] const ExpiryTracker& expiry() const { return expiry_; }
 
   // For LeaseLeases, which every member answers by itself: by their ends on the leader. Elsewhere
   // etcd knows no ends and its order is any; ours is by id.
@@ -51,8 +51,8 @@ class Lessor {
   void dump(std::ostream& out) const;
 
  private:
-  Book book_;
-  Timekeeper timekeeper_;
+  LeaseTable lease_table_;
+  ExpiryTracker expiry_;
 };
 
 }  // namespace quorate::lease

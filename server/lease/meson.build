@@ -2,11 +2,11 @@
 lease_lib = static_library(
   'lease',
   'attached_keys.cc',
-  'book.cc',
+  'lease_table.cc',
   'key_blocks.cc',
   'lessor.cc',
   'record.cc',
-  'timekeeper.cc',
+  'expiry_tracker.cc',
   'timer_wheel.cc',
   include_directories : root_inc,
   dependencies : [mvcc_dep],

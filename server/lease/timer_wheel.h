@@ -18,7 +18,7 @@
 
 namespace quorate::lease {
 
-// Home: its owner's. Timers are numbered densely from 0 by the owner.
+// Thread: its owner's. Timers are numbered densely from 0 by the owner.
 class TimerWheel {
  public:
   using Timer = std::uint32_t;
@@ -65,7 +65,7 @@ class TimerWheel {
   };
 
   static unsigned digit(Tick tick, unsigned level);
-  [[nodiscard]] Place place_of(Tick due) const;
+  [[nodiscard]] Place meta_of(Tick due) const;
   // The next slot with timers after now; nothing if there is none.
   [[nodiscard]] std::optional<Place> next_occupied() const;
   [[nodiscard]] Tick first_tick_of(const Place& place) const;

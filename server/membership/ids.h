@@ -8,7 +8,7 @@
 
 #include "common/clock.h"
 #include "common/id.h"
-#include "common/url.h"
+#include "common/text/url.h"
 
 namespace quorate::membership {
 

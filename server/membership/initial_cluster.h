@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "common/url.h"
+#include "common/text/url.h"
 
 namespace quorate::membership {
 

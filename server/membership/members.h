@@ -26,7 +26,7 @@ struct Member {
 
 enum class MemberKind : std::uint8_t { voter, learner };
 
-// Home: state thread.
+// Thread: main.
 class Members {
  public:
   [[nodiscard]] const Member* find(MemberId id) const;

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::membership {
 namespace {

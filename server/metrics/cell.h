@@ -26,7 +26,7 @@ class Cell {
   ~Cell() = default;
 };
 
-// Only grows. Home: any thread.
+// Only grows. Thread: any thread.
 class Counter : public Cell {
  public:
   Counter() = default;
@@ -39,7 +39,7 @@ class Counter : public Cell {
   std::atomic<std::uint64_t> value_{0};
 };
 
-// Goes up and down. Home: any thread.
+// Goes up and down. Thread: any thread.
 class Gauge : public Cell {
  public:
   Gauge() = default;
@@ -80,7 +80,7 @@ struct Buckets {
 // Seconds: what etcd counts most durations by.
 inline constexpr Buckets kFromOneMs = Buckets::exponential(0.001, 14);
 
-// How values are spread. Home: any thread.
+// How values are spread. Thread: any thread.
 class Histogram : public Cell {
  public:
   explicit Histogram(const Buckets& buckets) : buckets_{buckets} {}

@@ -11,8 +11,8 @@
 
 namespace quorate::metrics {
 
-// Home: any thread. Users ask for their cell once and keep the reference; it stays good as long as
-// the family. The mutex is there because connections and members come and go on several threads
+// Thread: any thread. Users ask for their cell once and keep the reference; it stays good as long
+// as the family. The mutex is there because connections and members come and go on several threads
 // while a scrape reads; nobody holds it for longer than a look-up.
 template <class Kind>
 class Family {

@@ -30,7 +30,7 @@ struct Metrics {
         backup{registry},
         mvcc{registry},
         lease{registry},
-        keyspace{registry},
+        v2_store{registry},
         network{registry},
         watch_send_loop{registry},
         grpc{registry, detail},
@@ -45,7 +45,7 @@ struct Metrics {
   Backup backup;
   Mvcc mvcc;
   Lease lease;
-  Keyspace keyspace;
+  Store v2_store;
   Network network;
   WatchSendLoop watch_send_loop;
   Grpc grpc;

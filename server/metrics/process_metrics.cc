@@ -12,7 +12,7 @@
 
 #include <prometheus/metric_family.h>
 
-#include "common/heap.h"
+#include "common/sys/heap.h"
 #include "common/version.h"
 
 namespace quorate::metrics {

@@ -16,7 +16,7 @@ enum class RequestType : std::uint8_t { unary, stream };
 struct Server {
   explicit Server(Registry& registry);
 
-  // ---- Updated by the state home (replica).
+  // ---- Updated by the main thread (replica).
   Gauge has_leader;  // 0 or 1, as is_leader, is_learner
   Gauge is_leader;
   Gauge is_learner;
@@ -47,14 +47,14 @@ struct Server {
   Family<Gauge> healthcheck;     // type, name
   Family<Counter> healthchecks;  // .._total: type, name, status
 
-  // ---- Set by main, and cluster_version by the state home: always 1, the value is the label.
+  // ---- Set by main, and cluster_version by the main thread: always 1, the value is the label.
   Family<Gauge> version;          // server_version
   Family<Gauge> go_version;       // server_go_version
   Family<Gauge> id;               // server_id, hexadecimal
   Family<Gauge> cluster_version;  // etcd_cluster_version: cluster_version; the one before is 0
   Family<Gauge> feature_enabled;  // name, stage
 
-  // `client_version` is what the client says of itself, so anything. Home: the state's alone.
+  // `client_version` is what the client says of itself, so anything. Thread: the state's alone.
   void count_request(RequestType type, std::string_view client_version);
 
  private:

@@ -117,7 +117,7 @@ Lease::Lease(Registry& r)
       ttl{r, "etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.",
           Buckets::exponential(1, 24)} {}
 
-Keyspace::Keyspace(Registry& r)
+Store::Store(Registry& r)
     : reads{r,
             "etcd_debugging_store_reads_total",
             "Total number of reads action by (get/getRecursive), local to this member.",

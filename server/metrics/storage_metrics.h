@@ -37,7 +37,7 @@ struct Snap {
 };
 
 // The backups that the server makes by itself; etcd has none. Names: quorate_backup_<field>.
-// Updated by the state home.
+// Updated by the main thread.
 struct Backup {
   explicit Backup(Registry& registry);
 
@@ -51,7 +51,7 @@ struct Backup {
 struct Mvcc {
   explicit Mvcc(Registry& registry);
 
-  // ---- Updated by the state home.
+  // ---- Updated by the main thread.
   Counter put;             // .._total, also (d)
   Counter del;             // delete_total, also (d)
   Counter range;           // .._total, also (d)
@@ -81,7 +81,7 @@ struct Mvcc {
   Histogram hash_rev_duration;  // .._seconds
 };
 
-// Names: etcd_debugging_lease_<field>_total. Updated by the state home.
+// Names: etcd_debugging_lease_<field>_total. Updated by the main thread.
 struct Lease {
   explicit Lease(Registry& registry);
 
@@ -91,9 +91,9 @@ struct Lease {
   Histogram ttl;  // seconds
 };
 
-// The v2 tree. Names: etcd_debugging_store_<field>_total. Updated by the state home.
-struct Keyspace {
-  explicit Keyspace(Registry& registry);
+// The v2 tree. Names: etcd_debugging_store_<field>_total. Updated by the main thread.
+struct Store {
+  explicit Store(Registry& registry);
 
   Family<Counter> reads;   // action: get, for listings too; like writes, with those that fail
   Family<Counter> writes;  // action: set, compareAndDelete, ..

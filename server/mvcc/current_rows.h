@@ -23,7 +23,7 @@
 
 namespace quorate::mvcc {
 
-// Home: state thread. Memory: `bytes_max`. When that does not suffice, it is off again.
+// Thread: main. Memory: `bytes_max`. When that does not suffice, it is off again.
 class CurrentRows {
  public:
   explicit CurrentRows(std::size_t bytes_max) : bytes_max_{bytes_max} {}
@@ -64,7 +64,7 @@ class CurrentRows {
     std::size_t count = 0;                // never 0
   };
 
-  [[nodiscard]] const RowPtr* place_of(RowNumber number) const;
+  [[nodiscard]] const RowPtr* meta_of(RowNumber number) const;
   [[nodiscard]] static std::size_t cost_of(const Row& row);
 
   std::size_t bytes_max_;

@@ -2,7 +2,7 @@
 
 #include <compare>
 
-#include "server/mvcc/table.h"
+#include "server/mvcc/store.h"
 
 namespace quorate::mvcc {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "common/result.h"
 #include "server/mvcc/key_index.h"
-#include "server/mvcc/lease_book.h"
+#include "server/mvcc/lease_lookup.h"
 #include "server/mvcc/operation.h"
 
 namespace quorate::mvcc {
@@ -15,12 +15,12 @@ namespace quorate::mvcc {
 // nested in the branch it takes. All compares read the state before any operation runs.
 using TxnPath = std::vector<bool>;
 
-// Looks at a state that does not change while it lives. Home: state thread.
+// Looks at a state that does not change while it lives. Thread: main.
 class Evaluator {
  public:
   using RowLookup = std::function<RowPtr(RowNumber)>;  // requires that the row is in memory
 
-  Evaluator(const KeyIndex& index, const LeaseBook& leases, Revision newest, Revision compacted,
+  Evaluator(const KeyIndex& index, const LeaseLookup& leases, Revision newest, Revision compacted,
             RowLookup row)
       : index_{index},
         leases_{leases},
@@ -45,7 +45,7 @@ class Evaluator {
                                  Checked what) const;
 
   const KeyIndex& index_;
-  const LeaseBook& leases_;
+  const LeaseLookup& leases_;
   Revision newest_;
   Revision compacted_;
   RowLookup row_;

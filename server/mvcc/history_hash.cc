@@ -18,11 +18,11 @@ bool has_any(const KeyIndex& index, Revision at) {
 
 }  // namespace
 
-HistoryHash::HistoryHash(const Table& table, Revision at)
-    : HistoryHash{table.index(), Of::revision, at, table.compacted(), has_any(table.index(), at)} {}
+HistoryHash::HistoryHash(const Store& store, Revision at)
+    : HistoryHash{store.index(), Of::revision, at, store.compacted(), has_any(store.index(), at)} {}
 
-HistoryHash HistoryHash::of_compaction(const Table& table, Revision at, Revision before) {
-  const auto& index = table.index();
+HistoryHash HistoryHash::of_compaction(const Store& store, Revision at, Revision before) {
+  const auto& index = store.index();
   return {index, Of::compaction, at, before, index.keeps_any_at(at)};
 }
 

@@ -5,21 +5,21 @@
 #include <cstdint>
 #include <string>
 
-#include "server/mvcc/table.h"
+#include "server/mvcc/store.h"
 
 namespace quorate::mvcc {
 
 // CRC-32C of the bytes "key", then of every row as etcd stores it: the revision as its file's key,
 // the KeyValue as its value. Rows that a compaction is about to delete do not count.
-// Home: state thread.
+// Thread: main.
 class HistoryHash {
  public:
   // Requires: `at` is below 0, before everything, or table.read_revision(at) is fine and stays so
   // through a pin while rows are added.
-  HistoryHash(const Table& table, Revision at);
+  HistoryHash(const Store& store, Revision at);
   // Of the history up to `at`, as a compaction there makes it; everything up to `before` was
   // compacted earlier. Requires: nothing after that was dropped yet.
-  [[nodiscard]] static HistoryHash of_compaction(const Table& table, Revision at, Revision before);
+  [[nodiscard]] static HistoryHash of_compaction(const Store& store, Revision at, Revision before);
 
   // Rows in the order of the history, from its beginning. False: nothing after this row counts.
   bool add(const Row& row);

@@ -39,7 +39,7 @@ KeyIndex& KeyIndex::operator=(KeyIndex&&) noexcept = default;
 
 KeyState KeyIndex::put(std::string_view key, Revision main, RowNumber row) {
   State& state = *state_;
-  state.home.check();
+  state.thread_checker.check();
   state.advance(main, row);
   const Path path = state.tree.seek(key);
   if (!path.is_exact()) {
@@ -61,7 +61,7 @@ KeyState KeyIndex::put(std::string_view key, Revision main, RowNumber row) {
 
 bool KeyIndex::remove(std::string_view key, Revision main, RowNumber row) {
   State& state = *state_;
-  state.home.check();
+  state.thread_checker.check();
   const Path path = state.tree.seek(key);
   if (!path.is_exact() || !path.entry().is_live()) return false;
   state.advance(main, row);
@@ -96,31 +96,31 @@ void KeyIndex::restore(const Row& row) {
 }
 
 std::optional<KeyState> KeyIndex::find(std::string_view key) const {
-  state_->home.check();
+  state_->thread_checker.check();
   const Path path = state_->tree.seek(key);
   if (!path.is_exact() || !path.entry().is_live()) return std::nullopt;
   return newest_state(path.entry());
 }
 
 std::int64_t KeyIndex::live_keys() const {
-  state_->home.check();
+  state_->thread_checker.check();
   return static_cast<std::int64_t>(state_->tree.live());
 }
 
 std::size_t KeyIndex::memory_bytes() const {
-  state_->home.check();
+  state_->thread_checker.check();
   return state_->blocks.cost() + keytree::Blocks::cost_of(sizeof(State));
 }
 
 void KeyIndex::dump(std::ostream& out) const {
-  state_->home.check();
+  state_->thread_checker.check();
   out << "key_index live=" << live_keys() << " nodes=" << state_->tree.node_count()
       << " levels=" << state_->tree.levels() << " bytes=" << memory_bytes()
       << " revision=" << state_->last_main.value() << " row=" << state_->last_row.value() << '\n';
 }
 
 void KeyIndex::check_invariants() const {
-  state_->home.check();
+  state_->thread_checker.check();
   ENSURE(state_->tree.check() == state_->blocks.cost());
 }
 

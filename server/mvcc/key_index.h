@@ -42,7 +42,7 @@ struct Found {
   std::int64_t version = 0;
 };
 
-// Home: state thread.
+// Thread: main.
 class KeyIndex {
  public:
   // How big nodes may grow before they are split. The default is right for production; tests make

@@ -50,7 +50,7 @@ std::optional<Entry> compact(keytree::Blocks& blocks, const Entry& entry, Revisi
 std::optional<std::string> KeyIndex::compact_slice(std::string_view from, Revision at,
                                                    std::size_t work_max, RowSet& dropped) {
   State& state = *state_;
-  state.home.check();
+  state.thread_checker.check();
   // The store's revision may be ahead of the newest change that is left; from now on ours is too.
   state.last_main = std::max(state.last_main, at);
   std::optional<std::string> next{from};
@@ -85,7 +85,7 @@ std::optional<std::string> KeyIndex::compact_slice(std::string_view from, Revisi
 }
 
 bool KeyIndex::is_kept_at(std::string_view key, RowNumber row, Revision at) const {
-  state_->home.check();
+  state_->thread_checker.check();
   const Path path = state_->tree.seek(key);
   if (!path.is_exact()) return false;
   const Entry entry = path.entry();
@@ -94,7 +94,7 @@ bool KeyIndex::is_kept_at(std::string_view key, RowNumber row, Revision at) cons
 }
 
 bool KeyIndex::keeps_any_at(Revision at) const {
-  state_->home.check();
+  state_->thread_checker.check();
   Path path = state_->tree.seek({});
   if (path.levels() == 0) return false;
   do {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "common/home.h"
+#include "common/thread_checker.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/keytree/tree.h"
 
@@ -13,7 +13,7 @@ struct KeyIndex::State {
   explicit State(const NodeLimits& limits)
       : tree{blocks, {limits.leaf_bytes_max, limits.inner_bytes_max}} {}
 
-  Home home;
+  ThreadChecker thread_checker;
   keytree::Blocks blocks;
   keytree::Tree tree;
   Revision last_main;  // of the newest change, dropped ones included

@@ -21,7 +21,7 @@ mvcc_lib = static_library(
   'row_cache.cc',
   'row_set.cc',
   'stored_form.cc',
-  'table.cc',
+  'store.cc',
   include_directories : root_inc,
   dependencies : [common_dep],
 )

@@ -9,7 +9,7 @@
 
 namespace quorate::mvcc {
 
-// Home: state thread. Owns its bounds. The revision it reads at must not be compacted away before
+// Thread: main. Owns its bounds. The revision it reads at must not be compacted away before
 // it is done: its owner holds a pin.
 class RangeScan {
  public:

@@ -8,7 +8,7 @@
 
 namespace quorate::mvcc {
 
-// Home: any one thread at a time.
+// Thread: any one thread at a time.
 class RestoredRows {
  public:
   // All rows of the file, those of each key in order.
@@ -19,7 +19,7 @@ class RestoredRows {
   }
 
  private:
-  friend class Table;
+  friend class Store;
 
   KeyIndex index_;
   Revision newest_{1};

@@ -20,7 +20,7 @@ struct RevisionPair {
 };
 
 // Immutable once built, one allocation with key and value behind the head. Other homes may look at
-// a row that the state home holds for them; only the state home counts owners.
+// a row that the main thread holds for them; only the main thread counts owners.
 class Row {
  public:
   struct Fields {
@@ -68,7 +68,7 @@ class Row {
   LeaseId lease_;
 };
 
-// A shared owner of a row: the cache, answers under way. Home: state thread; one made elsewhere is
+// A shared owner of a row: the cache, answers under way. Thread: main; one made elsewhere is
 // handed over by posting.
 class RowPtr {
  public:

@@ -12,7 +12,7 @@
 
 namespace quorate::mvcc {
 
-// Home: state thread. Memory: at most `bytes_max`, plus rows not yet flushed, which cannot be
+// Thread: main. Memory: at most `bytes_max`, plus rows not yet flushed, which cannot be
 // dropped: whoever adds rows watches unflushed_bytes().
 class RowCache {
  public:

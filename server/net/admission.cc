@@ -29,7 +29,7 @@ Admission::~Admission() {
   lend_spare();
 }
 
-bool Admission::has_room_for(Audience audience) const {
+bool Admission::has_capacity_for(Audience audience) const {
   if (audience == Audience::members) return connections_ < connections_max_;
   const std::size_t for_monitors = audience == Audience::monitors ? reserved_ / 4 : 0;
   return connections_ < connections_max_ - reserved_ + for_monitors;

@@ -8,15 +8,15 @@
 #include <cstdint>
 #include <string>
 
-#include "common/log.h"
-#include "server/net/timer_wheel.h"
+#include "common/log/log.h"
+#include "server/net/loop/timer_wheel.h"
 
 namespace quorate::net {
 
 // The users of a port.
 enum class Audience : std::uint8_t { clients, monitors, members };
 
-// Home: the loop of the ports.
+// Thread: the loop of the ports.
 class Admission {
  public:
   Admission(std::size_t connections_max, TimerWheel& timers, Log log);
@@ -24,7 +24,7 @@ class Admission {
   Admission(const Admission&) = delete;
   Admission& operator=(const Admission&) = delete;
 
-  [[nodiscard]] bool has_room_for(Audience audience) const;
+  [[nodiscard]] bool has_capacity_for(Audience audience) const;
   void entered() { ++connections_; }
   void left() { --connections_; }
 

@@ -4,12 +4,12 @@
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "server/net/address_check.h"
-#include "server/net/http1_session.h"
-#include "server/net/http2_session.h"
-#include "server/net/loop.h"
-#include "server/net/tls_context.h"
-#include "server/net/tls_wire.h"
+#include "server/net/http1/http1_session.h"
+#include "server/net/http2/http2_session.h"
+#include "server/net/loop/loop.h"
+#include "server/net/tls/address_check.h"
+#include "server/net/tls/tls_context.h"
+#include "server/net/tls/tls_wire.h"
 
 namespace quorate::net {
 namespace {
@@ -116,7 +116,7 @@ void Connection::start_session(std::unique_ptr<Session> session) {
   deadline_.disarm();
   session_ = std::move(session);
   transport_->set_user(*session_);
-  if (port_.is_starting) session_->delay_greeting();
+  if (port_.is_starting) session_->delay_preface();
   if (grace_) session_->drain(*grace_);
   std::string seen;
   seen.swap(seen_);
@@ -163,8 +163,8 @@ void Connection::drain(std::chrono::milliseconds grace) {
   port_.timers.arm(deadline_, grace, [this] { give_up(); });
 }
 
-void Connection::greet() {
-  if (session_ != nullptr) session_->greet();
+void Connection::send_preface() {
+  if (session_ != nullptr) session_->send_preface();
 }
 
 }  // namespace quorate::net

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "common/blocking_call.h"
-#include "common/log.h"
+#include "common/log/log.h"
+#include "common/sys/blocking_call.h"
 #include "server/net/connection_limits.h"
 #include "server/net/session.h"
 #include "server/net/socket_transport.h"
@@ -37,8 +37,8 @@ class ConnectionOwner {
   virtual void finished(Connection& connection) = 0;
   // flush() of the session is to be called at the end of this turn.
   virtual void will_flush(Session& session) = 0;
-  // As SessionOwner::has_answer.
-  virtual void has_answer(Session& session) = 0;
+  // As SessionOwner::has_response.
+  virtual void has_response(Session& session) = 0;
 };
 
 // Everything the connections of a port share. Outlives them.
@@ -49,12 +49,12 @@ struct PortContext {
   Application* application;  // set before the first connection
   Log log;
   std::string_view side = "client";  // who connects here, for the log: "client" or "peer"
-  bool is_starting = false;          // see Session::delay_greeting()
+  bool is_starting = false;          // see Session::delay_preface()
 };
 
 enum class WireKind : std::uint8_t { plain, tls };
 
-// Home: its loop.
+// Thread: its loop.
 //
 //   first byte 0x16 --> TLS handshake --+--> "PRI * HTTP/2.0..." --> Http2Session
 //   anything else ----------------------+--> anything else       --> Http1Session
@@ -67,7 +67,7 @@ class Connection final : public TransportUser, public SessionOwner {
   void start();
   // As Session says.
   void drain(std::chrono::milliseconds grace);
-  void greet();
+  void send_preface();
 
   // ---- TransportUser, until there is a session and when it is over
   void on_secured(std::string common_name) override;
@@ -77,7 +77,7 @@ class Connection final : public TransportUser, public SessionOwner {
 
   // ---- SessionOwner
   void will_flush(Session& session) override { owner_.will_flush(session); }
-  void has_answer(Session& session) override { owner_.has_answer(session); }
+  void has_response(Session& session) override { owner_.has_response(session); }
   void finished(Session& session) override;
 
  private:

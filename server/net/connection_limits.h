@@ -22,7 +22,7 @@ struct Limits {
   std::chrono::milliseconds idle_timeout{std::chrono::minutes{5}};
   // A complete answer of which the client takes nothing for so long is given up: the stream is
   // reset, the connection of HTTP/1.1 closed.
-  std::chrono::milliseconds answer_timeout{60'000};
+  std::chrono::milliseconds response_timeout{60'000};
   // All header fields of one request; 431, or stream reset.
   std::size_t header_bytes_max = 1024 * 1024;
   // Streams of one HTTP/2 connection at the same time; more are refused.

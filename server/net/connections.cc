@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
 
 namespace quorate::net {
 namespace {
@@ -10,7 +10,7 @@ namespace {
 // A batch of the log answers many clients. If each answer left at once, the system's code would
 // push ours out of the processor's caches each time. If all left at the end, no client could work
 // meanwhile.
-constexpr std::size_t kAnswersPerGroup = 16;
+constexpr std::size_t kResponsesPerGroup = 16;
 
 }  // namespace
 
@@ -34,19 +34,19 @@ void Connections::flush() {
   std::vector<Session*> sessions;
   sessions.swap(dirty_);
   for (Session* session : sessions) session->flush();
-  send_answers();  // while all their sessions exist
+  send_responses();  // while all their sessions exist
   if (!dirty_.empty() || !over_.empty()) context_.loop.post([] {});
 }
 
-void Connections::has_answer(Session& session) {
-  if (answered_.empty()) context_.loop.after_event([this] { send_answers(); });
-  answered_.push_back(&session);
-  if (answered_.size() == kAnswersPerGroup) send_answers();
+void Connections::has_response(Session& session) {
+  if (responded_.empty()) context_.loop.after_event([this] { send_responses(); });
+  responded_.push_back(&session);
+  if (responded_.size() == kResponsesPerGroup) send_responses();
 }
 
-void Connections::send_answers() {
-  for (Session* session : answered_) session->send_answer();
-  answered_.clear();
+void Connections::send_responses() {
+  for (Session* session : responded_) session->send_response();
+  responded_.clear();
 }
 
 void Connections::drain(std::chrono::milliseconds grace) {
@@ -55,9 +55,9 @@ void Connections::drain(std::chrono::milliseconds grace) {
   for (Connection* connection : connections) connection->drain(grace);
 }
 
-void Connections::greet() {
+void Connections::send_preface() {
   context_.is_starting = false;
-  for (const auto& [connection, owner] : connections_) connection->greet();
+  for (const auto& [connection, owner] : connections_) connection->send_preface();
 }
 
 void Connections::close() {
@@ -65,7 +65,7 @@ void Connections::close() {
   connections.clear();
   over_.clear();
   dirty_.clear();
-  answered_.clear();
+  responded_.clear();
 }
 
 void Connections::finished(Connection& connection) {

@@ -12,7 +12,7 @@
 
 namespace quorate::net {
 
-// Home: its loop.
+// Thread: its loop.
 class Connections final : public ConnectionOwner {
  public:
   // `ended` is called when a connection is over.
@@ -25,8 +25,8 @@ class Connections final : public ConnectionOwner {
   void flush();
   // As Session says.
   void drain(std::chrono::milliseconds grace);
-  void delay_greetings() { context_.is_starting = true; }
-  void greet();
+  void delay_prefaces() { context_.is_starting = true; }
+  void send_preface();
   // They end now: whoever answers on them hears that its client is gone. Requires: the loop is
   // stopped.
   void close();
@@ -35,17 +35,17 @@ class Connections final : public ConnectionOwner {
   // ---- ConnectionOwner
   void finished(Connection& connection) override;
   void will_flush(Session& session) override { dirty_.push_back(&session); }
-  void has_answer(Session& session) override;
+  void has_response(Session& session) override;
 
  private:
-  void send_answers();
+  void send_responses();
 
   PortContext context_;
   std::function<void()> ended_;
   boost::unordered_flat_map<Connection*, std::unique_ptr<Connection>> connections_;
   std::vector<std::unique_ptr<Connection>> over_;  // destroyed at the end of the turn
   std::vector<Session*> dirty_;
-  std::vector<Session*> answered_;  // their answers leave with the next group
+  std::vector<Session*> responded_;  // their answers leave with the next group
 };
 
 }  // namespace quorate::net

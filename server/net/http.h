@@ -19,7 +19,7 @@
 #include <boost/smart_ptr/intrusive_ref_counter.hpp>
 
 #include "server/net/headers.h"
-#include "server/net/timer_wheel.h"
+#include "server/net/loop/timer_wheel.h"
 
 namespace quorate::net {
 
@@ -72,7 +72,7 @@ class Exchange : public Counted<Exchange> {
   virtual void respond(int status, const HeaderLines& headers, std::string body) = 0;
   // The answer in pieces: begin, any number of write, then finish. Trailers are for HTTP/2.
   virtual void begin(int status, const HeaderLines& headers) = 0;
-  virtual void write(std::string piece) = 0;
+  virtual void write(std::string chunk) = 0;
   virtual void finish(const HeaderLines& trailers) = 0;
   // Ends with headers only (gRPC's trailers-only form) when nothing was sent, else with trailers.
   virtual void reset(ResetCode code) = 0;
@@ -87,7 +87,7 @@ class Exchange : public Counted<Exchange> {
   virtual void limit_body_time() = 0;
   // Nobody knows when the answer comes. A client that sends no more is then taken to have gone:
   // nothing else would tell.
-  virtual void answer_may_last() = 0;
+  virtual void response_may_last() = 0;
   // While it is held the rest of the request's body waits with the client, but for some pieces that
   // are here already.
   virtual void hold_body(bool /*is_held*/) {}

@@ -13,7 +13,7 @@ namespace quorate::net {
 class Outbox {
  public:
   void add(std::string_view bytes);
-  void adopt(std::string bytes);
+  void take_socket(std::string bytes);
 
   [[nodiscard]] std::size_t size() const { return size_; }
   // Also counts what has left of the first piece: its memory goes back only as a whole.
@@ -27,14 +27,14 @@ class Outbox {
 
  private:
   // Short texts share pieces of this size.
-  static constexpr std::size_t kPieceBytes = 64 * 1024;
+  static constexpr std::size_t kChunkBytes = 64 * 1024;
   // Memory that stays for the next answer.
   static constexpr std::size_t kKeptBytes = 16 * 1024;
 
   [[nodiscard]] bool last_takes(std::size_t bytes) const;
   void drop_first();
 
-  std::vector<std::string> pieces_;
+  std::vector<std::string> chunks_;
   std::size_t first_ = 0;   // the pieces before this one have left
   std::size_t offset_ = 0;  // so much of the first piece has left
   std::size_t size_ = 0;

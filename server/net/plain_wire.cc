@@ -18,20 +18,20 @@ class PlainWire final : public Wire {
   Outcome open() override { return {}; }
   [[nodiscard]] std::optional<std::string> client_name() const override { return {}; }
 
-  Outcome read(std::span<char> room) override {
-    const auto got = ::recv(socket_, room.data(), room.size(), 0);
+  Outcome read(std::span<char> capacity) override {
+    const auto got = ::recv(socket_, capacity.data(), capacity.size(), 0);
     if (got < 0) return stopped_by(errno, Stop::no_input, 0);
     if (got == 0) return {0, Stop::end};
     const auto bytes = static_cast<std::size_t>(got);
-    return {bytes, bytes < room.size() ? Stop::no_input : Stop::nothing};
+    return {bytes, bytes < capacity.size() ? Stop::no_input : Stop::nothing};
   }
 
   Outcome write(std::string_view bytes) override {
     if (bytes.empty()) return {};
     const auto sent = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent < 0) return stopped_by(errno, Stop::no_room, 0);
+    if (sent < 0) return stopped_by(errno, Stop::no_capacity, 0);
     const auto taken = static_cast<std::size_t>(sent);
-    return {taken, taken < bytes.size() ? Stop::no_room : Stop::nothing};
+    return {taken, taken < bytes.size() ? Stop::no_capacity : Stop::nothing};
   }
 
   Outcome say_goodbye() override { return {}; }

@@ -8,11 +8,11 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "server/net/connection_thread.h"
 #include "server/net/connections.h"
 #include "server/net/listen.h"
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
 #include "server/net/probe_filter.h"
+#include "server/net/threads/connection_thread.h"
 
 namespace quorate::net {
 namespace asio = boost::asio;
@@ -74,8 +74,8 @@ struct Port::State {
 
   void accept_waiting(Listener& listener) {
     for (std::size_t i = 0; i < kAcceptsPerTurn; ++i) {
-      const bool has_room = admission.has_room_for(audience);
-      ConnectionThread* thread = has_room ? next_thread() : nullptr;
+      const bool has_capacity = admission.has_capacity_for(audience);
+      ConnectionThread* thread = has_capacity ? next_thread() : nullptr;
       StreamSocket socket =
           thread == nullptr ? StreamSocket{context.loop.context()} : thread->make_socket();
       Endpoint from;
@@ -88,24 +88,24 @@ struct Port::State {
       if (error == asio::error::would_block) break;
       if (error == asio::error::connection_aborted) continue;
       if (error) return pause(listener, error);
-      if (has_room) {
+      if (has_capacity) {
         take(std::move(socket), from, listener.accepts, thread);
       } else if (probes && listener.accepts.plain) {
         probes->add(std::move(socket), from);
       } else {
-        report_no_room(from);
+        report_no_capacity(from);
       }
     }
     accept_on(listener);
   }
 
-  void report_no_room(const Endpoint& from) {
+  void report_no_capacity(const Endpoint& from) {
     admission.turned_away(name_of(from), "too many connections");
   }
 
   // The connection ends after its first response.
   void take_probe(StreamSocket socket, const Endpoint& from) {
-    if (!admission.has_room_for(Audience::monitors)) return report_no_room(from);
+    if (!admission.has_capacity_for(Audience::monitors)) return report_no_capacity(from);
     admission.entered();
     Peer peer;
     peer.address = name_of(from);
@@ -220,18 +220,18 @@ void Port::admit_probes(std::function<bool(std::string_view path)> is_probe) {
           .is_probe = std::move(is_probe),
           .passed = [state](StreamSocket socket,
                             const Endpoint& from) { state->take_probe(std::move(socket), from); },
-          .closed = [state](const Endpoint& from) { state->report_no_room(from); }});
+          .closed = [state](const Endpoint& from) { state->report_no_capacity(from); }});
 }
 
-void Port::delay_greetings() {
+void Port::delay_prefaces() {
   state_->context.is_starting = true;
-  state_->connections.delay_greetings();
+  state_->connections.delay_prefaces();
 }
 
-void Port::greet() {
+void Port::send_preface() {
   state_->context.is_starting = false;
-  state_->connections.greet();
-  for (const auto& thread : state_->threads) thread->greet();
+  state_->connections.send_preface();
+  for (const auto& thread : state_->threads) thread->send_preface();
 }
 
 void Port::drain(std::chrono::milliseconds grace) {

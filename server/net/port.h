@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/net/address.h"
 #include "server/net/admission.h"
 #include "server/net/connection.h"
 
 namespace quorate::net {
 
-// Home: its loop.
+// Thread: its loop.
 class Port {
  public:
   Port(Loop& loop, TimerWheel& timers, const Limits& limits, Admission& admission, Log log,
@@ -29,10 +29,10 @@ class Port {
   void admit_probes(std::function<bool(std::string_view path)> is_probe);
   // Registers the sending of what turns produce; to be called after the hooks that produce it.
   void flush_at_turn_end();
-  // Between these two calls the server is starting: see Session::delay_greeting(). Call the first
+  // Between these two calls the server is starting: see Session::delay_preface(). Call the first
   // one before open().
-  void delay_greetings();
-  void greet();
+  void delay_prefaces();
+  void send_preface();
   // Accepts no more connections. The others end as Session::drain() says.
   void drain(std::chrono::milliseconds grace = {});
   // Ends all connections now: whoever answers on them hears that its client is gone. Requires: the

@@ -13,7 +13,7 @@
 
 namespace quorate::net {
 
-// Home: the loop of its port.
+// Thread: the loop of its port.
 class ProbeFilter {
  public:
   struct Events {

@@ -6,8 +6,8 @@
 #include <sys/socket.h>
 #include <utility>
 
-#include "server/net/loop.h"
-#include "server/net/poller.h"
+#include "server/net/loop/loop.h"
+#include "server/net/loop/poller.h"
 
 namespace quorate::net {
 namespace {
@@ -38,7 +38,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   std::size_t write(std::string_view bytes) {
     if (output_wait_ != 0 || is_closing_ || !socket_.is_open()) return 0;
     const Wire::Outcome done = wire_->write(bytes);
-    if (is_temporary(done.stop)) await_room(done.stop);
+    if (is_temporary(done.stop)) await_capacity(done.stop);
     if (done.stop == Stop::failure) fail_later(done.error);
     return done.bytes;
   }
@@ -62,12 +62,14 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   void close() { socket_.close(); }
 
  private:
-  static bool is_temporary(Stop stop) { return stop == Stop::no_input || stop == Stop::no_room; }
+  static bool is_temporary(Stop stop) {
+    return stop == Stop::no_input || stop == Stop::no_capacity;
+  }
 
   [[nodiscard]] bool is_used() const { return user_ != nullptr && socket_.is_open(); }
 
   void await(Readiness& wait, Stop stop) {
-    wait = stop == Stop::no_room ? kWritable : kReadable;
+    wait = stop == Stop::no_capacity ? kWritable : kReadable;
     tell_poller();
   }
   void tell_poller() {
@@ -79,7 +81,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
     const auto self = shared_from_this();
     if ((output_wait_ & ready) != 0) {
       output_wait_ = 0;
-      if (is_used()) room_came();
+      if (is_used()) on_capacity();
     }
     if ((input_wait_ & ready) != 0) {
       input_wait_ = 0;
@@ -132,17 +134,17 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   // ---- Output
 
-  void await_room(Stop stop) { await(output_wait_, stop); }
-  void room_came() {
+  void await_capacity(Stop stop) { await(output_wait_, stop); }
+  void on_capacity() {
     if (is_closing_) return end_output();
     const Wire::Outcome done = wire_->write({});
-    if (is_temporary(done.stop)) return await_room(done.stop);
+    if (is_temporary(done.stop)) return await_capacity(done.stop);
     done.stop == Stop::nothing ? user_->on_writable() : closed(done.error);
   }
 
   void end_output() {
     const Wire::Outcome done = wire_->say_goodbye();
-    if (is_temporary(done.stop)) return await_room(done.stop);
+    if (is_temporary(done.stop)) return await_capacity(done.stop);
     const bool is_waiting = !is_input_ended_ && (client_may_send_ || is_output_under_way());
     const bool is_shut = ::shutdown(socket_.descriptor(), SHUT_WR) == 0;
     if (done.stop != Stop::nothing || !is_shut || !is_waiting) closed({});
@@ -173,7 +175,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   TransportUser* user_ = nullptr;  // null while nothing may be reported
   // With TLS, either direction may wait for the other.
   Readiness input_wait_ = 0;   // then open() or read() goes on
-  Readiness output_wait_ = 0;  // then room_came() is called
+  Readiness output_wait_ = 0;  // then on_capacity() is called
   bool is_opened_ = false;     // the wire
   bool is_reading_ = false;    // read() will be called
   bool is_paused_ = false;

@@ -29,7 +29,7 @@ class TransportUser {
 // What is to be expected of a client whose connection ends.
 enum class ClientInput : std::uint8_t { is_over, goes_on };
 
-// Home: its loop. Destroying it closes the socket. May be destroyed inside a call to its user.
+// Thread: its loop. Destroying it closes the socket. May be destroyed inside a call to its user.
 class Transport {
  public:
   virtual ~Transport() = default;

@@ -11,7 +11,7 @@
 
 #include <boost/system/error_code.hpp>
 
-#include "server/net/common_name.h"
+#include "server/net/tls/common_name.h"
 
 namespace quorate::net {
 
@@ -21,14 +21,14 @@ struct ClientCertificate {
 };
 
 // Nothing here waits: an operation does what is possible now, and says what keeps it from more.
-// Home: that of its transport.
+// Thread: that of its transport.
 class Wire {
  public:
   enum class Stop : std::uint8_t {
-    nothing,   // all was done that was asked for
-    no_input,  // goes on once the socket is readable
-    no_room,   // goes on once the socket is writable
-    end,       // the client sends no more
+    nothing,      // all was done that was asked for
+    no_input,     // goes on once the socket is readable
+    no_capacity,  // goes on once the socket is writable
+    end,          // the client sends no more
     failure,
   };
   struct Outcome {
@@ -47,9 +47,9 @@ class Wire {
   [[nodiscard]] virtual std::optional<ClientCertificate> client_certificate() const { return {}; }
 
   // Fills `room` as far as it can.
-  virtual Outcome read(std::span<char> room) = 0;
-  // Takes some of `bytes`. With no_room more may have been taken than has left: call again, if only
-  // with nothing, once the socket is writable.
+  virtual Outcome read(std::span<char> capacity) = 0;
+  // Takes some of `bytes`. With no_capacity more may have been taken than has left: call again, if
+  // only with nothing, once the socket is writable.
   virtual Outcome write(std::string_view bytes) = 0;
   // Nothing is written after this. As with write(), the goodbye may have to wait.
   virtual Outcome say_goodbye() = 0;

@@ -10,7 +10,7 @@
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class Addresses {
  public:
   Addresses(const Context& context, const std::vector<std::string>& urls);

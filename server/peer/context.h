@@ -6,11 +6,11 @@
 
 #include "common/clock.h"
 #include "common/dial/tls.h"
-#include "common/event_loop.h"
-#include "common/log.h"
+#include "common/log/log.h"
+#include "common/sys/event_loop.h"
 #include "server/metrics/network_metrics.h"
-#include "server/peer/greeting.h"
 #include "server/peer/traffic.h"
+#include "server/peer/wire/peer_headers.h"
 #include "server/replica/peer_port.h"
 
 namespace quorate::peer {

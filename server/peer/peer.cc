@@ -19,7 +19,7 @@ Peer::Peer(const Context& context, MemberId id, const std::vector<std::string>& 
       posts_{context, id, addresses_, status_},
       snapshot_{context, id, addresses_, status_, snapshots},
       questions_{context, addresses_},
-      sums_{context, id, addresses_, status_},
+      hasher_{context, id, addresses_, status_},
       append_receiver_{context, id, StreamKind::append, addresses_, status_},
       message_receiver_{context, id, StreamKind::message, addresses_, status_},
       prober_{context, id, addresses_} {}

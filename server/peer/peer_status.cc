@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::peer {
 namespace {

@@ -9,13 +9,13 @@
 #include <string_view>
 
 #include "common/error.h"
-#include "common/event_loop.h"
 #include "common/id.h"
+#include "common/sys/event_loop.h"
 #include "server/peer/context.h"
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class PeerStatus {
  public:
   PeerStatus(const Context& context, MemberId peer);
@@ -35,8 +35,8 @@ class PeerStatus {
   [[nodiscard]] const std::string& version() const { return version_; }
 
   // See Identity. What the newest request of the member has said.
-  void set_table_format(std::string_view format) { table_format_ = format; }
-  [[nodiscard]] const std::string& table_format() const { return table_format_; }
+  void set_backend_format(std::string_view format) { backend_format_ = format; }
+  [[nodiscard]] const std::string& backend_format() const { return backend_format_; }
 
   // Since when it has been reached without a failure; nothing while it cannot be.
   [[nodiscard]] std::optional<EventLoop::Instant> active_since() const { return since_; }
@@ -49,7 +49,7 @@ class PeerStatus {
   metrics::Counter& sent_bytes_;
   metrics::Counter& received_bytes_;
   std::string version_;
-  std::string table_format_;
+  std::string backend_format_;
   std::optional<EventLoop::Instant> since_;
   std::set<std::string> reasons_;  // that were logged since it was last reached
 };

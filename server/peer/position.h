@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/http/message.h"
-#include "server/peer/greeting.h"
+#include "server/peer/wire/peer_headers.h"
 #include "server/replica/peer_port.h"
 
 namespace quorate::peer {

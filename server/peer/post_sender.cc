@@ -2,15 +2,15 @@
 
 #include <utility>
 
-#include "common/hex.h"
-#include "server/peer/message_codec.h"
+#include "common/text/hex.h"
+#include "server/peer/wire/message_codec.h"
 
 namespace quorate::peer {
 namespace {
 
 constexpr std::size_t kSlowestBytesPerSecond = std::size_t{1} << 20;
 
-std::chrono::nanoseconds patience_for(std::size_t bytes) {
+std::chrono::nanoseconds timeout_for(std::size_t bytes) {
   return std::chrono::seconds{5 + bytes / kSlowestBytesPerSecond};
 }
 
@@ -38,12 +38,13 @@ void PostSender::pump() {
 void PostSender::post(const raft::Message& message) {
   const auto client = addresses_.pick();
   if (client == nullptr) return context_.reports.lost(peer_);
-  http::Request request{.method = "POST", .target = "/raft", .headers = greeting_of(context_.me)};
+  http::Request request{
+      .method = "POST", .target = "/raft", .headers = peer_headers_of(context_.me)};
   request.headers.push_back({"Content-Type", "application/protobuf"});
   request.is_idempotent = is_idempotent(message);
   append_message(message, request.body);
   const std::size_t bytes = request.body.size();
-  const http::Fetch::Limits limits{.time = patience_for(bytes), .bytes = 64 * 1024};
+  const http::Fetch::Limits limits{.time = timeout_for(bytes), .bytes = 64 * 1024};
   const auto place = posts_.emplace(posts_.end());
   const bool is_append = message.type == raft::MessageType::append;
   *place = std::make_unique<http::Fetch>(
@@ -54,7 +55,7 @@ void PostSender::post(const raft::Message& message) {
         posts_.erase(place);
         if (is_append) note_append(response, std::chrono::steady_clock::now() - begun);
         if (response) status_.count_sent(bytes);
-        answered(client, response);
+        responded(client, response);
       });
 }
 
@@ -65,8 +66,8 @@ void PostSender::note_append(const Result<http::Response>& response,
   response && response->head.status == 204 ? latency->accepted(took) : latency->failed();
 }
 
-void PostSender::answered(const std::shared_ptr<http::Client>& client,
-                          const Result<http::Response>& response) {
+void PostSender::responded(const std::shared_ptr<http::Client>& client,
+                           const Result<http::Response>& response) {
   if (response && response->head.status == 204) {
     status_.reached();
   } else {

@@ -11,7 +11,7 @@
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class PostSender {
  public:
   PostSender(const Context& context, MemberId peer, Addresses& addresses, PeerStatus& status)
@@ -28,8 +28,8 @@ class PostSender {
   void drop_proposals(SendQueue::Instant pushed_before);
   void post(const raft::Message& message);
   void note_append(const Result<http::Response>& response, std::chrono::nanoseconds took);
-  void answered(const std::shared_ptr<http::Client>& client,
-                const Result<http::Response>& response);
+  void responded(const std::shared_ptr<http::Client>& client,
+                 const Result<http::Response>& response);
 
   const Context& context_;
   MemberId peer_;

@@ -31,9 +31,9 @@ bool SendQueue::push(raft::Message message, Instant now) {
     return true;
   }
   const std::size_t bytes = size_of(message);
-  const bool has_room =
+  const bool has_capacity =
       others_.empty() || (others_.size() < limits_.messages && bytes_ + bytes <= limits_.bytes);
-  if (!has_room) return false;
+  if (!has_capacity) return false;
   bytes_ += bytes;
   if (message.type == raft::MessageType::propose) ++proposals_;
   others_.push_back({std::move(message), now});

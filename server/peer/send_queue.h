@@ -19,7 +19,7 @@ namespace quorate::peer {
 // About what it takes on the wire.
 [[nodiscard]] std::size_t size_of(const raft::Message& message);
 
-// Urgent messages overtake all others; within each kind the order stays. Home: that of its owner.
+// Urgent messages overtake all others; within each kind the order stays. Thread: that of its owner.
 class SendQueue {
  public:
   using Instant = std::chrono::steady_clock::time_point;

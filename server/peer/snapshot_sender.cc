@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "common/hex.h"
-#include "server/peer/big_endian.h"
-#include "server/peer/message_codec.h"
-#include "server/peer/snapshot_answer.h"
+#include "common/text/hex.h"
+#include "server/peer/handlers/snapshot_handler.h"
+#include "server/peer/wire/big_endian.h"
+#include "server/peer/wire/message_codec.h"
 
 namespace quorate::peer {
 namespace {
@@ -34,9 +34,9 @@ void SnapshotSender::send(raft::Message message) {
   message_ = std::move(message);
   count_.emplace(context_.metrics, TransferCount::Direction::send, peer_);
   begun_ = std::chrono::steady_clock::now();
-  const std::string& format = context_.me.table_format;
-  const bool takes_table = !format.empty() && status_.table_format() == format;
-  form_ = takes_table ? replica::StateForm::table : replica::StateForm::etcd;
+  const std::string& format = context_.me.backend_format;
+  const bool takes_sqlite = !format.empty() && status_.backend_format() == format;
+  form_ = takes_sqlite ? replica::SnapshotFormat::sqlite : replica::SnapshotFormat::etcd;
   store_.open(form_, [alive = alive_](Result<std::unique_ptr<OutgoingSnapshot>> snapshot) {
     if (*alive != nullptr) (*alive)->opened(std::move(snapshot));
   });
@@ -53,9 +53,9 @@ void SnapshotSender::opened(Result<std::unique_ptr<OutgoingSnapshot>> snapshot) 
 void SnapshotSender::start() {
   message_.snapshot = snapshot_->place();
   http::Request request{
-      .method = "POST", .target = "/raft/snapshot", .headers = greeting_of(context_.me)};
+      .method = "POST", .target = "/raft/snapshot", .headers = peer_headers_of(context_.me)};
   request.headers.push_back(
-      {"Content-Type", form_ == replica::StateForm::table ? kTableType : kEtcdType});
+      {"Content-Type", form_ == replica::SnapshotFormat::sqlite ? kSqliteType : kEtcdType});
   std::string message;
   append_message(message_, snapshot_->document(), message);
   append_big_endian(message.size(), request.body);
@@ -65,48 +65,46 @@ void SnapshotSender::start() {
                     {{"snapshot-index", message_.snapshot->index.value()},
                      {"remote-peer-id", to_hex(peer_)},
                      {"bytes", snapshot_->bytes()}});
-  answer_status_ = 0;
+  response_status_ = 0;
   given_bytes_ = 0;
   watch_progress();
   call_.emplace(
       client_->start(std::move(request), {.head =
                                               [this](const http::ResponseHead& head) {
-                                                answer_status_ = head.status;
+                                                response_status_ = head.status;
                                                 refusal_ = refusal_of(context_.me, head);
                                               },
                                           .body = {},
-                                          .ended = [this] { answered(); },
+                                          .ended = [this] { responded(); },
                                           .failed = [this](const Error& error) { finish(error); },
                                           .written = [this] { send_next(); }}));
 }
 
 void SnapshotSender::send_next() {
   watch_progress();
-  snapshot_->next([alive = alive_](Result<std::string> piece) {
+  snapshot_->next([alive = alive_](Result<std::string> chunk) {
     SnapshotSender* const self = *alive;
     if (self == nullptr || !self->call_) return;
-    if (!piece) return self->finish(piece.error());
-    self->given_bytes_ += piece->size();
-    self->status_.count_sent(piece->size());
-    self->call_->write(*std::move(piece));
+    if (!chunk) return self->finish(chunk.error());
+    self->given_bytes_ += chunk->size();
+    self->status_.count_sent(chunk->size());
+    self->call_->write(*std::move(chunk));
   });
 }
 
-void SnapshotSender::answered() {
-  if (answer_status_ == 403) context_.reports.removed();
-  if (answer_status_ != 204) return finish(refusal_);
+void SnapshotSender::responded() {
+  if (response_status_ == 403) context_.reports.removed();
+  if (response_status_ != 204) return finish(refusal_);
   finish({});
 }
 
 // With the last piece the member has all, and makes it its own before it answers.
 void SnapshotSender::watch_progress() {
-  auto patience = context_.options.snapshot_stall_max;
+  auto timeout = context_.options.snapshot_stall_max;
   if (snapshot_ != nullptr && given_bytes_ == snapshot_->bytes()) {
-    patience += std::chrono::seconds{given_bytes_ / kTakenOverPerSecond};
+    timeout += std::chrono::seconds{given_bytes_ / kTakenOverPerSecond};
   }
-  stall_.set(patience, [this] {
-    finish(Error{Code::deadline_exceeded, "the peer takes nothing"});
-  });
+  stall_.set(timeout, [this] { finish(Error{Code::deadline_exceeded, "the peer takes nothing"}); });
 }
 
 // A copy: what the status came from may end here.

@@ -11,7 +11,7 @@
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class SnapshotSender {
  public:
   SnapshotSender(const Context& context, MemberId peer, Addresses& addresses, PeerStatus& status,
@@ -25,7 +25,7 @@ class SnapshotSender {
   void opened(Result<std::unique_ptr<OutgoingSnapshot>> snapshot);
   void start();
   void send_next();
-  void answered();
+  void responded();
   void finish(Status result);
   void watch_progress();
 
@@ -35,13 +35,13 @@ class SnapshotSender {
   PeerStatus& status_;
   SnapshotStore& store_;
   raft::Message message_;
-  replica::StateForm form_ = replica::StateForm::etcd;
+  replica::SnapshotFormat form_ = replica::SnapshotFormat::etcd;
   std::shared_ptr<SnapshotSender*> alive_;  // what the store still has to answer looks at it
   std::unique_ptr<OutgoingSnapshot> snapshot_;
   std::shared_ptr<http::Client> client_;
   std::optional<http::Call> call_;
   std::uint64_t given_bytes_ = 0;  // of the image
-  int answer_status_ = 0;
+  int response_status_ = 0;
   Error refusal_;
   std::optional<TransferCount> count_;  // while it is busy
   Timer stall_;

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::peer {
 namespace {
@@ -34,7 +34,7 @@ void StreamReceiver::dial() {
   if (client_ == nullptr) return ended({Code::unavailable, "no address is known"});
   reader_ = FrameReader{kind_, peer_, context_.me.member};
   http::Request request{.target = stream_path(kind_, context_.me.member),
-                        .headers = greeting_of(context_.me)};
+                        .headers = peer_headers_of(context_.me)};
   request.headers.push_back({"X-Raft-To", to_hex(peer_)});
   call_.emplace(client_->start(std::move(request),
                                {.head = [this](const http::ResponseHead& head) { on_head(head); },

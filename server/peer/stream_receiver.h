@@ -8,7 +8,7 @@
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class StreamReceiver {
  public:
   StreamReceiver(const Context& context, MemberId peer, StreamKind kind, Addresses& addresses,

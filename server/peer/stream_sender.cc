@@ -2,14 +2,14 @@
 
 #include <utility>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::peer {
 
 // What the connection tells; the sender may be gone before it.
-class StreamSender::Answer final : public net::Responder {
+class StreamSender::Response final : public net::Responder {
  public:
-  explicit Answer(StreamSender& sender) : sender_{&sender} {}
+  explicit Response(StreamSender& sender) : sender_{&sender} {}
   void let_go() { sender_ = nullptr; }
 
   void on_body(std::string_view /*bytes*/) override {}
@@ -44,7 +44,7 @@ net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
     context_.reports.lost(peer_);  // some of what has left may not have arrived
   }
   exchange_ = std::move(exchange);
-  answer_ = new Answer{*this};
+  response_ = new Response{*this};
   writer_ = FrameWriter{kind_};
   given_bytes_ = taken_bytes_ = 0;
   stalled_ = {};
@@ -57,7 +57,7 @@ net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
                      {"remote-peer-id", to_hex(peer_)}});
   status_.reached();
   life_.set(context_.options.life_interval, [this] { give_sign_of_life(); });
-  return answer_;
+  return response_;
 }
 
 void StreamSender::send(raft::Message message) {
@@ -116,7 +116,7 @@ void StreamSender::detached(const Error& why) {
 
 void StreamSender::let_go() {
   life_.cancel();
-  if (answer_ != nullptr) std::exchange(answer_, nullptr)->let_go();
+  if (response_ != nullptr) std::exchange(response_, nullptr)->let_go();
   if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->reset(net::ResetCode::cancel);
 }
 

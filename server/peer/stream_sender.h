@@ -10,7 +10,7 @@
 
 namespace quorate::peer {
 
-// Home: that of its peer.
+// Thread: that of its peer.
 class StreamSender {
  public:
   StreamSender(const Context& context, MemberId peer, StreamKind kind, PeerStatus& status);
@@ -25,7 +25,7 @@ class StreamSender {
   void send(raft::Message message);
 
  private:
-  class Answer;
+  class Response;
 
   void pump();
   void write(std::string bytes);
@@ -40,8 +40,8 @@ class StreamSender {
   SendQueue queue_;
   EventLoop::Instant next_since_;  // since when the first one in the queue waits for room
   FrameWriter writer_;
-  net::ExchangePtr exchange_;            // null: nobody takes messages
-  boost::intrusive_ptr<Answer> answer_;  // likewise
+  net::ExchangePtr exchange_;                // null: nobody takes messages
+  boost::intrusive_ptr<Response> response_;  // likewise
   Timer life_;
   std::size_t given_bytes_ = 0;  // to the exchange
   std::size_t taken_bytes_ = 0;  // by the socket, at the last sign of life

@@ -7,13 +7,13 @@
 #include <deque>
 #include <map>
 
-#include "common/event_loop.h"
 #include "common/id.h"
+#include "common/sys/event_loop.h"
 #include "server/raft/types.h"
 
 namespace quorate::peer {
 
-// One direction, all members together. Home: that of its owner.
+// One direction, all members together. Thread: that of its owner.
 class AppendRate {
  public:
   struct PerSecond {
@@ -37,7 +37,7 @@ class AppendRate {
 };
 
 // What is sent to one member, and how long its connection took to accept each message, in
-// milliseconds. Home: that of its owner.
+// milliseconds. Thread: that of its owner.
 class AppendLatency {
  public:
   void accepted(std::chrono::nanoseconds took);

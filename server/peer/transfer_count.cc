@@ -1,6 +1,6 @@
 #include "server/peer/transfer_count.h"
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::peer {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 namespace quorate::peer {
 namespace {
@@ -92,8 +92,8 @@ void Transport::promote_member(MemberId leader, MemberId id, replica::MembersCha
   if (Peer* const peer = find(leader)) peer->questions().promote(id, std::move(done));
 }
 
-void Transport::ask_sum(MemberId member, Revision at, replica::HistorySummed done) {
-  if (Peer* const peer = find(member)) peer->ask_sum(at, std::move(done));
+void Transport::ask_hash(MemberId member, Revision at, replica::KvHashed done) {
+  if (Peer* const peer = find(member)) peer->ask_hash(at, std::move(done));
 }
 
 void Transport::probe(MemberId member, replica::Probed done) {

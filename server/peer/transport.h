@@ -2,7 +2,7 @@
 // peer protocol, so that members of both kinds understand each other.
 //
 //   replica --send()--> Transport --> Peer --> connections
-//   replica <--PeerListener--------- Peer <-- connections, RaftPages
+//   replica <--PeerListener--------- Peer <-- connections, RaftHandlers
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@
 
 namespace quorate::peer {
 
-// Home: state thread. The loop, the clock, the listener, the store and the metrics outlive it.
+// Thread: main. The loop, the clock, the listener, the store and the metrics outlive it.
 class Transport final : public replica::PeerPort, private Reports {
  public:
   Transport(EventLoop& loop, const Clock& clock, const Log& log, Identity me, Options options,
@@ -32,7 +32,7 @@ class Transport final : public replica::PeerPort, private Reports {
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(MemberId leader, LeaseId id, replica::LeaseFound done) override;
   void promote_member(MemberId leader, MemberId id, replica::MembersChanged done) override;
-  void ask_sum(MemberId member, Revision at, replica::HistorySummed done) override;
+  void ask_hash(MemberId member, Revision at, replica::KvHashed done) override;
   void probe(MemberId member, replica::Probed done) override;
 
   struct PeerState {

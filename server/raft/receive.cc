@@ -50,7 +50,7 @@ void Node::State::receive(const Message& message) {
   if (is_forwarded(message.type)) return dispatch(message);
   if (message.term == Term{}) return;
 
-  if (message.term < term) return answer_older_term(message);
+  if (message.term < term) return reject_older_term(message);
   if (message.term > term && !accept_newer_term(message)) return;
   dispatch(message);
 }
@@ -70,7 +70,7 @@ bool Node::State::accept_newer_term(const Message& message) {
   return true;
 }
 
-void Node::State::answer_older_term(const Message& message) {
+void Node::State::reject_older_term(const Message& message) {
   switch (message.type) {
     case MessageType::append:
     case MessageType::heartbeat:

@@ -39,7 +39,7 @@ struct Node::State {
   // receive.cc: what terms demand, then by kind
   void receive(const Message& message);
   [[nodiscard]] bool accept_newer_term(const Message& message);
-  void answer_older_term(const Message& message);
+  void reject_older_term(const Message& message);
   void dispatch(const Message& message);
 
   // election.cc
@@ -105,7 +105,7 @@ struct Node::State {
   void append_own(EntryType type, SharedBytes data);
   [[nodiscard]] bool may_change_conf(const Proposal& proposal) const;
   void leave_joint_if_due();
-  void adopt_conf(const ConfState& conf);
+  void apply_conf(const ConfState& conf);
   void transfer_to(MemberId to);
   void send_timeout_now(MemberId to);
   void hand_over();
@@ -113,7 +113,7 @@ struct Node::State {
   void queue_read(MemberId from, const SharedBytes& context);
   void start_early_reads();
   void confirm_reads();
-  void answer_read(const ReadQueue::Read& read);
+  void respond_to_read(const ReadQueue::Read& read);
   void drop_reads();
   [[nodiscard]] bool has_committed_in_term() const;
   [[nodiscard]] HardState hard_state() const { return {term, vote, commit}; }

@@ -5,19 +5,20 @@
 #include <utility>
 
 #include "server/mvcc/held_rows.h"
-#include "server/replica/machine.h"
-#include "server/replica/pending.h"
+#include "server/replica/apply/state_machine.h"
+#include "server/replica/propose/pending.h"
 
 namespace quorate::replica {
 
 struct CommandInProgress {
   CommandInProgress(PendingCommands::Entry entry, Index index)
       : pending{std::move(entry)},
-        work{pending.command, index, Machine::Work::Waiting{static_cast<bool>(pending.done)}} {}
+        work{pending.command, index, StateMachine::Work::Waiting{static_cast<bool>(pending.done)}} {
+  }
 
   PendingCommands::Entry pending;
-  Machine::Work work;   // points into `pending`, so neither is moved
-  mvcc::HeldRows held;  // the rows that were fetched for it
+  StateMachine::Work work;  // points into `pending`, so neither is moved
+  mvcc::HeldRows held;      // the rows that were fetched for it
 };
 
 }  // namespace quorate::replica

@@ -39,10 +39,10 @@ struct Config {
   bool marks_entries = false;            // for the archive: see EntryMark
   bool checks_history_at_start = false;  // see HistoryCheck
   // Between comparisons with the other members; 0: none.
-  std::uint32_t comparison_ticks = 600;      // of what was compacted
-  std::uint32_t whole_comparison_ticks = 0;  // of everything
-  std::uint64_t catchup_entries = 5000;      // kept in memory for followers that lag
-  std::uint64_t apply_backlog_max = 5000;    // committed, not applied; beyond: too many requests
+  std::uint32_t hash_check_ticks = 600;    // of what was compacted
+  std::uint32_t corrupt_check_ticks = 0;   // of everything
+  std::uint64_t catchup_entries = 5000;    // kept in memory for followers that lag
+  std::uint64_t apply_backlog_max = 5000;  // committed, not applied; beyond: too many requests
   // Rows not yet in the file; likewise. From three quarters of it on, writes wait. The entries that
   // are kept for followers take at most a quarter of it.
   std::size_t unflushed_bytes_max = 256 << 20;
@@ -58,7 +58,7 @@ struct Config {
 
 struct Ports {
   LogPort& log;
-  TablePort& table;
+  BackendPort& backend;
   PeerPort& peers;
   TaskPort& tasks;
   auth::TokenProvider& tokens;

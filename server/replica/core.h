@@ -7,34 +7,34 @@
 #include <utility>
 
 #include "common/clock.h"
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/raft/node.h"
+#include "server/replica/apply/state_machine.h"
 #include "server/replica/config.h"
-#include "server/replica/machine.h"
-#include "server/replica/pending.h"
-#include "server/replica/read_index.h"
-#include "server/replica/request_ids.h"
+#include "server/replica/propose/pending.h"
+#include "server/replica/propose/request_ids.h"
+#include "server/replica/read/read_index.h"
 
 namespace quorate::replica {
 
 // Time in heartbeat intervals since the start.
 class Ticks {
  public:
-  explicit Ticks(std::uint32_t patience) : patience_{patience} {}
+  explicit Ticks(std::uint32_t timeout) : timeout_{timeout} {}
   void pass_one() { ++now_; }
   [[nodiscard]] std::uint64_t now() const { return now_; }
   // When a request that comes now is given up.
-  [[nodiscard]] std::uint64_t deadline() const { return now_ + patience_; }
+  [[nodiscard]] std::uint64_t deadline() const { return now_ + timeout_; }
 
  private:
-  std::uint32_t patience_;
+  std::uint32_t timeout_;
   std::uint64_t now_ = 0;
 };
 
 // Calls back with what came of a request of version 2; its node is valid in the call.
-using KeyspaceDone = Callback<void(Result<KeyspaceOutcome>)>;
+using V2Done = Callback<void(Result<V2Outcome>)>;
 
-// Home: state thread.
+// Thread: main.
 class Consensus {
  public:
   virtual ~Consensus() = default;
@@ -43,7 +43,7 @@ class Consensus {
   // `wire`: the bytes `request` was parsed from; they go into the log as they are.
   virtual void propose(auth::Identity who, Request request, std::string_view wire,
                        CommandDone done) = 0;
-  virtual void propose(keyspace::Command request, KeyspaceDone done) = 0;
+  virtual void propose(v2store::Command request, V2Done done) = 0;
   template <class Message>
   void propose_own(auth::Identity who, Message request, CommandDone done) {
     const std::string wire = request.SerializeAsString();
@@ -51,7 +51,7 @@ class Consensus {
   }
   // Something that the cluster keeps about itself in version 2: see cluster_keys.h. It always has
   // room.
-  virtual void publish(keyspace::Command node, CommandDone done) = 0;
+  virtual void publish(v2store::Command node, CommandDone done) = 0;
   // The same for a change of the members: a raftpb.ConfChange.
   virtual void propose_change(RequestId id, std::string change) = 0;
   // True when what is proposed now leaves with this turn.
@@ -74,7 +74,7 @@ struct Core {
   const Log& log;
   const Ticks& ticks;
   RequestIds& ids;
-  Machine& machine;
+  StateMachine& machine;
   Consensus& consensus;
 };
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 #include "server/raft/describe.h"
 
 namespace quorate::replica {

@@ -4,12 +4,12 @@
 
 #include <string_view>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/raft/node.h"
 
 namespace quorate::replica {
 
-// Home: state thread.
+// Thread: main.
 class ElectionLog {
  public:
   // `node` outlives it.

@@ -55,7 +55,7 @@ using auth::too_many_requests;
 [[nodiscard]] inline Error no_space() {
   return {Code::resource_exhausted, "etcdserver: mvcc: database space exceeded"};
 }
-[[nodiscard]] inline Error no_disk_room() {
+[[nodiscard]] inline Error no_disk_space() {
   return {Code::resource_exhausted, "etcdserver: no room on the disk of the data directory"};
 }
 [[nodiscard]] inline Error corrupt() {

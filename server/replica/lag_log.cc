@@ -1,6 +1,6 @@
 #include "server/replica/lag_log.h"
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 #include "server/raft/describe.h"
 
 namespace quorate::replica {

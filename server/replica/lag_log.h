@@ -4,12 +4,12 @@
 #include <cstdint>
 #include <set>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "server/raft/node.h"
 
 namespace quorate::replica {
 
-// Home: state thread.
+// Thread: main.
 class LagLog {
  public:
   // `node` outlives it.

@@ -11,18 +11,18 @@
 namespace quorate::replica {
 
 // A copy of everything the file holds, of one moment, as etcd's snapshot file. Dropping it gives up
-// what is under way. Home: state thread.
+// what is under way. Thread: main.
 class SnapshotStream {
  public:
-  struct Piece {
+  struct Chunk {
     std::string bytes;            // empty: there are no more
     std::uint64_t remaining = 0;  // of the image, behind this piece
   };
 
   virtual ~SnapshotStream() = default;
-  // The pieces of the image, then its SHA-256 as a piece of its own. Called back on the state home.
-  // Requires: the piece before has come.
-  virtual void next(Callback<void(Result<Piece>)> done) = 0;
+  // The pieces of the image, then its SHA-256 as a piece of its own. Called back on the main
+  // thread. Requires: the piece before has come.
+  virtual void next(Callback<void(Result<Chunk>)> done) = 0;
 };
 
 class MaintenancePort {

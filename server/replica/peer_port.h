@@ -27,13 +27,13 @@ using LeaseFound = Callback<void(Result<LeaseView>)>;
 using MembersChanged = Callback<void(Result<std::vector<membership::Member>>)>;
 
 // HashKV: the checksum of a member's history. Members with the same history have the same.
-struct HistorySum {
+struct KvHash {
   Revision at;         // up to here
   Revision compacted;  // until then
   Revision newest;     // of the whole store
   std::uint32_t value = 0;
 };
-using HistorySummed = Callback<void(Result<HistorySum>)>;
+using KvHashed = Callback<void(Result<KvHash>)>;
 
 // How far a member has come. Members with the same history have the same revisions at the same
 // applied index.
@@ -64,7 +64,7 @@ class PeerPort {
   virtual void promote_member(MemberId /*leader*/, MemberId /*id*/, MembersChanged /*done*/) {}
   // Asks for the checksum of its history up to `at`; 0 is its newest revision. Calls back likewise.
   // The error `unimplemented` says that its version makes no checksum comparable to ours.
-  virtual void ask_sum(MemberId /*member*/, Revision /*at*/, HistorySummed /*done*/) {}
+  virtual void ask_hash(MemberId /*member*/, Revision /*at*/, KvHashed /*done*/) {}
   // Asks for its position. Calls back likewise.
   virtual void probe(MemberId /*member*/, Probed /*done*/) {}
 };
@@ -83,7 +83,7 @@ class PeerListener {
   virtual void renew_lease(LeaseId id, LeaseRenewed done) = 0;
   virtual void look_up_lease(LeaseId id, LeaseFound done) = 0;
   virtual void promote_member(MemberId id, MembersChanged done) = 0;
-  virtual void sum_history(Revision at, HistorySummed done) = 0;
+  virtual void hash_kv(Revision at, KvHashed done) = 0;
   // Nothing until the member has started.
   [[nodiscard]] virtual std::optional<Position> position() const { return {}; }
   // Another member says that this one was removed: nobody will speak with it any more.

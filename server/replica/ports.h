@@ -1,5 +1,5 @@
 // What the replica needs done: the disk, the table's file, the peers. Edges implement these; so do
-// simulations. Everything is called on the state home, and every callback comes back there.
+// simulations. Everything is called on the main thread, and every callback comes back there.
 #pragma once
 
 #include <chrono>
@@ -11,11 +11,11 @@
 #include "common/callback.h"
 #include "common/result.h"
 #include "common/stop_process.h"
-#include "server/keyspace/changes.h"
 #include "server/mvcc/row.h"
 #include "server/mvcc/row_set.h"
 #include "server/raft/node.h"
 #include "server/replica/peer_port.h"
+#include "server/v2/store/changes.h"
 
 namespace quorate::replica {
 
@@ -29,7 +29,7 @@ class LogPort {
 };
 
 // Which small table a change belongs to.
-enum class Area : std::uint8_t {
+enum class Bucket : std::uint8_t {
   meta,             // counters: names as in etcd's snapshot files
   members,          // hex id -> JSON
   members_removed,  // hex id -> "removed"
@@ -42,8 +42,8 @@ enum class Area : std::uint8_t {
 };
 
 // Puts a value, or takes the key away.
-struct AreaChange {
-  Area area = Area::meta;
+struct BucketChange {
+  Bucket bucket = Bucket::meta;
   std::string key;
   std::optional<std::string> value;
 };
@@ -54,30 +54,30 @@ struct AreaChange {
 struct EntryMark {
   Index entry;
   Revision revision;
-  keyspace::EventIndex v2_index;
+  v2store::EventIndex v2_index;
   std::size_t changes = 0;
   std::size_t nodes = 0;
 };
 
 // Written as one transaction: after a crash either all of it is there or nothing.
-struct TableBatch {
+struct BackendBatch {
   std::vector<const mvcc::Row*> rows;  // appended; they exist until `written` is called
-  std::vector<AreaChange> changes;
-  keyspace::Changes keyspace;  // of version 2
-  Index applied;               // the log up to here is in
-  Term term;                   // of that entry
-  std::size_t log_bytes = 0;   // of the entries since the batch before
+  std::vector<BucketChange> changes;
+  v2store::Changes v2_store;  // of version 2
+  Index applied;              // the log up to here is in
+  Term term;                  // of that entry
+  std::size_t log_bytes = 0;  // of the entries since the batch before
   // For the archive. The backend does not read these fields.
-  Index after;        // the batch holds the entries behind this one
-  Revision revision;  // at the end of the batch
-  std::vector<EntryMark> marks;
+  Index after{};        // the batch holds the entries behind this one
+  Revision revision{};  // at the end of the batch
+  std::vector<EntryMark> marks{};
 
   [[nodiscard]] bool is_empty() const {
-    return rows.empty() && changes.empty() && keyspace.is_empty();
+    return rows.empty() && changes.empty() && v2_store.is_empty();
   }
 };
 
-struct TableSize {
+struct BackendSize {
   std::int64_t allocated_bytes = 0;
   std::int64_t used_bytes = 0;
   // Two parts of used_bytes: the nodes and the last events of version 2.
@@ -86,10 +86,10 @@ struct TableSize {
 };
 
 // What became of a batch.
-struct TableWritten {
+struct BackendWritten {
   RowNumber last_row;  // readers see everything up to here
   Index durable;       // the log up to here is not needed to rebuild the table
-  TableSize size;
+  BackendSize size;
   std::chrono::nanoseconds commit_time{};  // of the transaction the batch was part of
 };
 
@@ -103,14 +103,14 @@ struct HistoryPart {
 };
 
 // The table's file. A write that fails stops the process.
-class TablePort {
+class BackendPort {
  public:
-  virtual ~TablePort() = default;
-  virtual void write(TableBatch batch, Callback<void(const TableWritten&)> written) = 0;
+  virtual ~BackendPort() = default;
+  virtual void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) = 0;
   // Deletes rows, the oldest first, in slices between batches; `done` when all are gone. After a
   // crash some of them may be there again, but never one without those after it.
   // Requires: they were given to write() before.
-  virtual void drop(mvcc::RowSet rows, Callback<void(const TableWritten&)> done) = 0;
+  virtual void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) = 0;
   // Rows in the order asked for. Requires: they were written and not dropped.
   using RowsRead = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void read(std::vector<RowNumber> rows, RowsRead done) = 0;

@@ -30,20 +30,20 @@ raft::Restored with_founding(raft::Restored log) {
 Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, const Clock& clock,
                  Log log)
     : config_{std::move(config)},
-      gate_{ports.table, ports.tasks},
+      gate_{ports.backend, ports.tasks},
       ports_{ports.log,      gate_,        ports.peers,
              ports.tasks,    ports.tokens, std::move(ports.hash_password),
              ports.snapshots},
       clock_{clock},
       log_{std::move(log)},
       machine_{
-          Machine::Options{
+          StateMachine::Options{
               .memory = {config_.cache_bytes_max, config_.current_bytes_max},
               .lease_ttl_min = config_.lease_ttl_min,
               .lease_checkpoint_interval = config_.lease_checkpoint_interval,
               .learners_max = config_.learners_max,
               .marks_entries = config_.marks_entries,
-              .compacted = [this](Revision at, Revision before) { feeder_.compact(at, before); },
+              .compacted = [this](Revision at, Revision before) { flusher_.compact(at, before); },
               .hash_password = std::move(ports_.hash_password)},
           ports_.tokens, clock_, log_},
       rng_{rng},
@@ -52,57 +52,57 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       ticks_{config_.request_timeout_ticks},
       core_{config_, clock_, log_, ticks_, ids_, machine_, *this},
       reads_{config_.read_retry_ticks, config_.request_timeout_ticks},
-      reader_{table(), ports_, pins_, config_.looked_up_min},
-      compaction_hashes_{table(),
-                         [this](HistoryTaker& taker) { return make_history_read({}, taker); }},
-      sums_{table(), compaction_hashes_,
-            [this](HistoryTaker& taker) { return make_history_read({}, taker); }},
+      reader_{store(), ports_, pins_, config_.looked_up_min},
+      compaction_hashes_{
+          store(), [this](HistoryConsumer& consumer) { return make_history_read({}, consumer); }},
+      hasher_{store(), compaction_hashes_,
+              [this](HistoryConsumer& consumer) { return make_history_read({}, consumer); }},
       watch_history_{reader_.context(0), reader_.rows(), [this] { return node_.term(); }},
-      watches_{watch_config(config_), watch_history_, clock_, rng_.fork(), table().revision()},
-      feeder_{core_, ports_, pins_, compaction_hashes_},
-      quota_{core_, feeder_},
+      watches_{watch_config(config_), watch_history_, clock_, rng_.fork(), store().revision()},
+      flusher_{core_, ports_, pins_, compaction_hashes_},
+      quota_{core_, flusher_},
       leases_{core_, ports_.peers},
-      keyspace_expiry_{core_},
+      v2_store_expiry_{core_},
       changes_{core_, ports_.peers},
       transfers_{core_},
       publication_{core_},
-      comparison_{core_, compaction_hashes_, sums_, ports_.peers},
-      history_check_{core_, sums_, ports_.peers},
+      corruption_checker_{core_, compaction_hashes_, hasher_, ports_.peers},
+      history_check_{core_, hasher_, ports_.peers},
       start_guard_{core_, ports_.peers},
-      installer_{core_, ports_.snapshots, gate_, feeder_,
-                 [this](const Restored& state) { return adopt_snapshot(state); }},
+      installer_{core_, ports_.snapshots, gate_, flusher_,
+                 [this](const Restored& state) { return restore_snapshot(state); }},
       applied_{node_.applied_index()} {
   machine_.batch().after = machine_.batch().applied = applied_;
 }
 
 // ---- The owner's side
 
-Status Replica::adopt(const Restored& restored) {
-  home_.check();
+Status Replica::restore_state(const Restored& restored) {
+  thread_checker_.check();
   ENSURE(restored.applied >= applied_);
   ENSURE(!in_progress_);
-  ENSURE(!feeder_.is_compacting());
-  const auto unfinished_compaction = machine_.adopt(restored);
+  ENSURE(!flusher_.is_compacting());
+  const auto unfinished_compaction = machine_.restore_state(restored);
   if (!unfinished_compaction) return unfinished_compaction.error();
-  feeder_.set_size(restored.size);
+  flusher_.set_size(restored.size);
   pins_.make_void();
-  if (*unfinished_compaction) feeder_.resume_compaction(**unfinished_compaction);
+  if (*unfinished_compaction) flusher_.resume_compaction(**unfinished_compaction);
   return {};
 }
 
 // Reads under way fail. Watchers get what they have missed out of the new history.
-Status Replica::adopt_snapshot(const Restored& restored) {
+Status Replica::restore_snapshot(const Restored& restored) {
   ENSURE(to_apply_.empty());
-  const Revision before = table().revision();
-  if (Status adopted = adopt(restored); !adopted) return adopted;
-  if (table().revision() < before) {
-    halt("the leader's snapshot ends at revision " + std::to_string(table().revision().value()) +
+  const Revision before = store().revision();
+  if (Status loaded_state = restore_state(restored); !loaded_state) return loaded_state;
+  if (store().revision() < before) {
+    halt("the leader's snapshot ends at revision " + std::to_string(store().revision().value()) +
          ", but this member had revision " + std::to_string(before.value()) +
          ": their histories differed. This member now holds the leader's data. Start it again to "
          "keep that data, or stop all members and restore all from the same snapshot");
     return {};
   }
-  watches_.on_restored(table().revision());
+  watches_.on_restored(store().revision());
   applied_ = restored.applied;
   ports_.peers.set_members(members());
   step(raft::Applied{applied_});
@@ -111,8 +111,8 @@ Status Replica::adopt_snapshot(const Restored& restored) {
 }
 
 void Replica::start(std::function<void()> ready) {
-  home_.check();
-  watches_.on_restored(table().revision());
+  thread_checker_.check();
+  watches_.on_restored(store().revision());
   publication_.start([this, ready = std::move(ready)] {
     history_check_.start([this, ready] {
       is_serving_ = true;
@@ -134,7 +134,7 @@ void Replica::campaign_alone() {
 }
 
 void Replica::tick() {
-  home_.check();
+  thread_checker_.check();
   if (is_halted_) return;
   ticks_.pass_one();
   start_guard_.tick();
@@ -146,18 +146,18 @@ void Replica::tick() {
   reads_.tick(timed_out());
   reader_.tick();
   leases_.tick();
-  keyspace_expiry_.tick();
-  comparison_.tick();
+  v2_store_expiry_.tick();
+  corruption_checker_.tick();
 }
 
 bool Replica::is_at_rest() const {
   return node_.role() == raft::Role::leader && members().size() == 1 && pending_.size() == 0 &&
-         !machine_.has_changes() && machine_.leases().book().size() == 0 &&
-         !machine_.keyspace().next_expiry();
+         !machine_.has_changes() && machine_.leases().lease_table().size() == 0 &&
+         !machine_.v2_store().next_expiry();
 }
 
 void Replica::receive(raft::Message message) {
-  home_.check();
+  thread_checker_.check();
   if (is_halted_) return;
   if (message.type == raft::MessageType::propose) return take_forwarded(std::move(message));
   // The leader sends these entries again, as it does after a lost message.
@@ -173,11 +173,11 @@ void Replica::receive(raft::Message message) {
 bool Replica::is_backend_behind() const {
   const std::size_t most = config_.unflushed_bytes_max;
   const bool cannot_apply = node_.commit_index() > applied_ && node_.log_bytes() > 2 * most;
-  return cannot_apply || feeder_.unflushed_bytes() > most || feeder_.unwritten_log_bytes() > most;
+  return cannot_apply || flusher_.unflushed_bytes() > most || flusher_.unwritten_log_bytes() > most;
 }
 
 void Replica::flush() {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_ || is_halted_) return;
   campaign_alone();
   propose_held();
@@ -188,19 +188,19 @@ void Replica::flush() {
   publication_.end_turn();
   history_check_.end_turn();
   tell_watchers();
-  if (!installer_.is_busy()) feeder_.end_turn();
+  if (!installer_.is_busy()) flusher_.end_turn();
   if (to_apply_.empty()) installer_.end_turn();
   // Whoever was answered above may have asked for more: that gets a turn of its own, now.
   if (proposals_.size() > 0 && may_propose() && batching_.is_due()) later([] {});
 }
 
-void Replica::table_advanced(const TableWritten& written) {
-  home_.check();
-  if (!installer_.is_busy()) feeder_.advanced(written);
+void Replica::backend_advanced(const BackendWritten& written) {
+  thread_checker_.check();
+  if (!installer_.is_busy()) flusher_.advanced(written);
 }
 
 void Replica::stop() {
-  home_.check();
+  thread_checker_.check();
   is_stopped_ = true;
   if (in_progress_ && in_progress_->pending.done) {
     std::exchange(in_progress_->pending.done, nullptr)(in_progress_->pending.command, stopped());
@@ -257,7 +257,7 @@ void Replica::persist(raft::Persist batch) {
 
 void Replica::leader_changed(const raft::SoftState& state) {
   elections_.changed();
-  if (state.role != raft::Role::leader) leases_.lead_lost();
+  if (state.role != raft::Role::leader) leases_.leadership_lost();
   if (state.leader == MemberId{}) return;
   ++machine_.counters().leader_changes;
   machine_.counters().leader_since = clock_.wall().time_since_epoch();
@@ -267,8 +267,8 @@ void Replica::leader_changed(const raft::SoftState& state) {
 Position Replica::position() const {
   const Term leads = node_.role() == raft::Role::leader ? node_.term() : Term{};
   return {applied_,
-          table().revision(),
-          table().compacted(),
+          store().revision(),
+          store().compacted(),
           node_.first_index() == Index{1},
           is_serving_,
           leads,

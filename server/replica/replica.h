@@ -3,12 +3,12 @@
 //
 //   propose() --> turn's batch --> raft::Node --> LogPort --> committed --> apply --> CommandDone
 //                                                                            |
-//                                                             TableBatch --> TablePort
+//                                                             BackendBatch --> BackendPort
 //
 // What else a member does are parts with files of their own. They propose as everybody else does:
 //
-//   LeaseKeeper    ends leases, renews them        MemberChanges  checks and proposes them
-//   TableFeeder    the table's file, compaction    LeadTransfers  waits for the next leader
+//   LeaseCoordinator    ends leases, renews them        MemberChanges  checks and proposes them
+//   BackendFlusher    the table's file, compaction    LeaderTransfer  waits for the next leader
 //   Quota          turns away what has no room     Publication    says that this member is there
 //   Comparison     finds members that differ       HistoryCheck   the same at the start
 //   StartGuard     holds a foreign log back        SnapshotInstaller
@@ -23,36 +23,36 @@
 #include <string_view>
 #include <vector>
 
-#include "common/home.h"
-#include "server/replica/backend_gate.h"
-#include "server/replica/batching.h"
+#include "common/thread_checker.h"
 #include "server/replica/command_in_progress.h"
-#include "server/replica/compaction_hashes.h"
-#include "server/replica/comparison.h"
 #include "server/replica/core.h"
+#include "server/replica/corrupt/compaction_hashes.h"
+#include "server/replica/corrupt/corruption_checker.h"
+#include "server/replica/corrupt/history_check.h"
+#include "server/replica/corrupt/kv_hasher.h"
 #include "server/replica/election_log.h"
-#include "server/replica/held_proposals.h"
-#include "server/replica/history_check.h"
-#include "server/replica/history_sums.h"
-#include "server/replica/keyspace_expiry.h"
 #include "server/replica/lag_log.h"
-#include "server/replica/lead_transfers.h"
-#include "server/replica/lease_keeper.h"
-#include "server/replica/member_changes.h"
-#include "server/replica/proposal_queue.h"
-#include "server/replica/publication.h"
-#include "server/replica/quota.h"
-#include "server/replica/read_index.h"
-#include "server/replica/snapshot_installer.h"
-#include "server/replica/start_guard.h"
-#include "server/replica/state_reader.h"
-#include "server/replica/table_feeder.h"
-#include "server/replica/watch_history.h"
+#include "server/replica/lease_coordinator.h"
+#include "server/replica/members/leader_transfer.h"
+#include "server/replica/members/member_changes.h"
+#include "server/replica/members/publication.h"
+#include "server/replica/members/start_guard.h"
+#include "server/replica/propose/batching.h"
+#include "server/replica/propose/held_proposals.h"
+#include "server/replica/propose/proposal_queue.h"
+#include "server/replica/propose/quota.h"
+#include "server/replica/read/read_index.h"
+#include "server/replica/read/state_reader.h"
+#include "server/replica/read/watch_history.h"
+#include "server/replica/storage/backend_flusher.h"
+#include "server/replica/storage/backend_gate.h"
+#include "server/replica/storage/snapshot_installer.h"
+#include "server/replica/v2_expiry.h"
 #include "server/watch/hub.h"
 
 namespace quorate::replica {
 
-// Home: state thread.
+// Thread: main.
 class Replica final : private Consensus {
  public:
   // The ports and the clock outlive the replica. What the disk holds beside the log goes to adopt()
@@ -63,7 +63,7 @@ class Replica final : private Consensus {
   // ---- The owner's side
 
   // Takes the state that the backend holds: keys, leases, members, users, roles, alarms.
-  [[nodiscard]] Status adopt(const Restored& restored);
+  [[nodiscard]] Status restore_state(const Restored& restored);
   // `ready` is called once: this member has caught up, published itself and checked its history.
   void start(std::function<void()> ready);
   void tick();  // once per heartbeat interval
@@ -76,7 +76,7 @@ class Replica final : private Consensus {
     step(raft::SnapshotReported{peer, arrived});
   }
   void flush();  // the turn ends: propose and write what came together
-  void table_advanced(const TableWritten& written);  // more of the file is durable
+  void backend_advanced(const BackendWritten& written);  // more of the file is durable
   // Answers everybody who waits with "server stopped".
   void stop();
 
@@ -92,16 +92,17 @@ class Replica final : private Consensus {
   void propose(auth::Identity who, Request request, std::string_view wire,
                CommandDone done) override;
   // It gets its id and time here.
-  void propose(keyspace::Command request, KeyspaceDone done) override;
+  void propose(v2store::Command request, V2Done done) override;
   // The id of the latest propose().
   [[nodiscard]] RequestId last_proposed() const { return last_proposed_; }
   // The caller has gone. If the proposal is still here, it never leaves, and its callback is called
   // with an error. Otherwise nothing happens.
   void withdraw(RequestId id);
   void confirm_read(ReadWaiter waiter) override;
-  [[nodiscard]] std::shared_ptr<RangeRead> make_range_read(RangeQuery query, RangeTaker& taker);
+  [[nodiscard]] std::shared_ptr<RangeRead> make_range_read(RangeQuery query,
+                                                           RangeConsumer& consumer);
   [[nodiscard]] std::shared_ptr<HistoryRead> make_history_read(RowNumber after,
-                                                               HistoryTaker& taker);
+                                                               HistoryConsumer& consumer);
   // A transaction without writes, on the state as it is once its rows are at hand. `op` lives until
   // then.
   void read_txn(const mvcc::TxnOp& op, StateReader::TxnRead done);
@@ -112,7 +113,7 @@ class Replica final : private Consensus {
   void look_up_lease(LeaseId id, LeaseFound done);
   [[nodiscard]] LeaseId unused_lease_id();
   // As PeerListener says.
-  void sum_history(Revision at, HistorySummed done);
+  void hash_kv(Revision at, KvHashed done);
   // Changes of the members. Answered with all members once they are applied.
   void add_member(const std::vector<Url>& peer_urls, membership::MemberKind kind,
                   MembersChanged done);
@@ -129,14 +130,14 @@ class Replica final : private Consensus {
   // Calls back when the file has everything applied so far.
   void when_written(Callback<void()> done);
   // Hands the lead to this member; calls back when it leads.
-  void move_leader(MemberId to, LeadTransfers::Done done);
+  void move_leader(MemberId to, LeaderTransfer::Done done);
 
   // ---- State
 
-  [[nodiscard]] Machine& machine() { return machine_; }
-  [[nodiscard]] const Machine& machine() const { return machine_; }
-  [[nodiscard]] mvcc::Table& table() { return machine_.table(); }
-  [[nodiscard]] const mvcc::Table& table() const { return machine_.table(); }
+  [[nodiscard]] StateMachine& machine() { return machine_; }
+  [[nodiscard]] const StateMachine& machine() const { return machine_; }
+  [[nodiscard]] mvcc::Store& store() { return machine_.store(); }
+  [[nodiscard]] const mvcc::Store& store() const { return machine_.store(); }
   [[nodiscard]] const Access& access() const { return machine_.access(); }
   [[nodiscard]] const membership::Members& members() const { return machine_.members(); }
   [[nodiscard]] const std::string& cluster_version() const { return machine_.cluster_version(); }
@@ -151,14 +152,14 @@ class Replica final : private Consensus {
   [[nodiscard]] std::size_t log_bytes() const { return node_.log_bytes(); }  // in memory
   [[nodiscard]] std::size_t proposals_pending() const { return pending_.size(); }
   [[nodiscard]] CompactionHashes& compaction_hashes() { return compaction_hashes_; }
-  [[nodiscard]] TableSize table_size() const { return feeder_.size(); }
-  void set_table_size(TableSize size) { feeder_.set_size(size); }
-  void set_disk_room(std::uint64_t bytes) { quota_.set_disk_room(bytes); }
+  [[nodiscard]] BackendSize backend_size() const { return flusher_.size(); }
+  void set_backend_size(BackendSize size) { flusher_.set_size(size); }
+  void set_disk_space(std::uint64_t bytes) { quota_.set_disk_space(bytes); }
   void dump(std::ostream& out) const;
 
  private:
   // ---- Consensus
-  void publish(keyspace::Command node, CommandDone done) override;
+  void publish(v2store::Command node, CommandDone done) override;
   void propose_change(RequestId id, std::string change) override;
   [[nodiscard]] bool may_propose() const override;
   void step(const raft::Event& event) override { carry_out(node_.step(event)); }
@@ -166,14 +167,14 @@ class Replica final : private Consensus {
 
   // ---- replica_propose.cc
   void admit(CommandHeader header, Request request, std::string_view wire, CommandDone done);
-  void admit(keyspace::Command request, KeyspaceDone done);
-  [[nodiscard]] Status admit_stranger(const auth::Identity& who, const Request& request) const;
-  [[nodiscard]] Status has_room() const;
+  void admit(v2store::Command request, V2Done done);
+  [[nodiscard]] Status check_anonymous(const auth::Identity& who, const Request& request) const;
+  [[nodiscard]] Status has_capacity() const;
   [[nodiscard]] bool has_steady_leader() const;
   [[nodiscard]] bool may_take_forwarded() const;
   [[nodiscard]] ProposalQueue::Deadline proposal_deadline() const;
   void enqueue(Command command, CommandDone done);
-  void employ_log();
+  void propose_if_full();
   void propose_batch();
   void take_forwarded(raft::Message message);
   void propose_held();
@@ -184,7 +185,7 @@ class Replica final : private Consensus {
   void persist(raft::Persist batch);
   void campaign_alone();
   [[nodiscard]] bool is_backend_behind() const;
-  [[nodiscard]] Status adopt_snapshot(const Restored& restored);
+  [[nodiscard]] Status restore_snapshot(const Restored& restored);
   void ask_read_index();
   void leader_changed(const raft::SoftState& state);
   void show_rows(std::size_t from);
@@ -198,13 +199,13 @@ class Replica final : private Consensus {
   void apply_conf_change(Index index, const raftpb::ConfChange& change);
   void halt_at(const raft::Entry& entry, const std::string& why);
 
-  Home home_;
+  ThreadChecker thread_checker_;
   Config config_;
   BackendGate gate_;
   Ports ports_;  // its backend is the gate
   const Clock& clock_;
   Log log_;
-  Machine machine_;
+  StateMachine machine_;
   Rng rng_;  // for ids
   raft::Node node_;
   ElectionLog elections_{node_, log_};
@@ -223,18 +224,18 @@ class Replica final : private Consensus {
   ReadPins pins_;
   StateReader reader_;
   CompactionHashes compaction_hashes_;
-  HistorySums sums_;
+  KvHasher hasher_;
   WatchHistory watch_history_;
   watch::Hub watches_;
 
-  TableFeeder feeder_;
+  BackendFlusher flusher_;
   Quota quota_;
-  LeaseKeeper leases_;
-  KeyspaceExpiry keyspace_expiry_;
+  LeaseCoordinator leases_;
+  V2Expiry v2_store_expiry_;
   MemberChanges changes_;
-  LeadTransfers transfers_;
+  LeaderTransfer transfers_;
   Publication publication_;
-  Comparison comparison_;
+  CorruptionChecker corruption_checker_;
   HistoryCheck history_check_;
   StartGuard start_guard_;
   SnapshotInstaller installer_;

@@ -4,7 +4,7 @@
 #include "common/ensure.h"
 #include "proto/raft.pb.h"
 #include "server/raft/entry_log.h"
-#include "server/replica/conf_state_json.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "server/replica/errors.h"
 #include "server/replica/replica.h"
 
@@ -75,7 +75,7 @@ bool Replica::apply(const raft::Entry& entry) {
 void Replica::finish_command() {
   const std::size_t rows_before = machine_.batch().rows.size();
   Result<Applied> result = [this] {
-    const mvcc::Table::Loan loan{table(), in_progress_->held};
+    const mvcc::Store::Loan loan{store(), in_progress_->held};
     return machine_.apply(in_progress_->work);
   }();
   show_rows(rows_before);
@@ -110,7 +110,7 @@ void Replica::halt_at(const raft::Entry& entry, const std::string& why) {
 // True when the command must wait for rows that are only in the file; then nothing is applied until
 // they are there.
 bool Replica::fetch_needed_rows() {
-  const mvcc::Table::Loan loan{table(), in_progress_->held};
+  const mvcc::Store::Loan loan{store(), in_progress_->held};
   const auto needed = machine_.needed_rows(in_progress_->work);
   if (needed.empty()) return false;
   is_stalled_ = true;
@@ -136,9 +136,9 @@ void Replica::apply_conf_change(Index index, const raftpb::ConfChange& change) {
     for_raft.changes[0].member = MemberId{};
   }
   step(raft::ConfApplied{index, std::move(for_raft)});
-  machine_.change_area(Area::meta, "confState", to_json(node_.conf_state()));
+  machine_.change_bucket(Bucket::meta, "confState", to_json(node_.conf_state()));
   ports_.peers.set_members(members());
-  changes_.answer(RequestId{change.id()}, status);
+  changes_.respond(RequestId{change.id()}, status);
 }
 
 }  // namespace quorate::replica

@@ -1,11 +1,11 @@
 // Requests become proposals, and proposals go to Raft in batches.
 #include <utility>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 #include "proto/raft.pb.h"
+#include "server/replica/apply/space.h"
 #include "server/replica/errors.h"
 #include "server/replica/replica.h"
-#include "server/replica/space.h"
 
 namespace quorate::replica {
 namespace {
@@ -22,7 +22,7 @@ bool can_decode(const raft::Entry& entry) {
 
 void Replica::propose(auth::Identity who, Request request, std::string_view wire,
                       CommandDone done) {
-  home_.check();
+  thread_checker_.check();
   const RequestId id = ids_.next();
   // The shortest TTL depends on this member's flags, so the entry has to carry it.
   std::string raised;
@@ -38,41 +38,41 @@ void Replica::propose(auth::Identity who, Request request, std::string_view wire
 void Replica::admit(CommandHeader header, Request request, std::string_view wire,
                     CommandDone done) {
   const std::uint64_t cost = space_cost(request);
-  Status admitted = is_stopped_ ? Status{stopped()} : admit_stranger(header.who, request);
-  if (admitted && !quota_.take_disk_room(cost)) admitted = no_disk_room();
+  Status admitted = is_stopped_ ? Status{stopped()} : check_anonymous(header.who, request);
+  if (admitted && !quota_.take_disk_space(cost)) admitted = no_disk_space();
   if (admitted && !quota_.has_space_for(cost)) {
     return quota_.refuse(std::move(request), std::move(done));
   }
   const std::size_t entry_bytes = encoded_size(header, request, wire.size());
   if (admitted && entry_bytes > config_.request_bytes_max) admitted = too_large();
-  if (admitted) admitted = has_room();
+  if (admitted) admitted = has_capacity();
   if (admitted && quota_.is_held_back(request)) admitted = no_space();
   if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
   enqueue(make_command(std::move(header), std::move(request), wire), std::move(done));
-  employ_log();
+  propose_if_full();
 }
 
-void Replica::propose(keyspace::Command request, KeyspaceDone done) {
-  home_.check();
+void Replica::propose(v2store::Command request, V2Done done) {
+  thread_checker_.check();
   const RequestId id = request.id = ids_.next();
   admit(std::move(request), std::move(done));
   last_proposed_ = id;
 }
 
-void Replica::admit(keyspace::Command request, KeyspaceDone done) {
-  Status admitted = is_stopped_ ? Status{stopped()} : has_room();
+void Replica::admit(v2store::Command request, V2Done done) {
+  Status admitted = is_stopped_ ? Status{stopped()} : has_capacity();
   if (admitted) admitted = quota_.admit(request);
   if (!admitted) return done(admitted.error());
-  if (request.operation != keyspace::Operation::expire) request.time = clock_.wall();
+  if (request.operation != v2store::Operation::expire) request.time = clock_.wall();
   enqueue(make_command(std::move(request)),
           [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
             if (!result) return done(result.error());
-            done(std::get<KeyspaceOutcome>(std::move(result->outcome)));
+            done(std::get<V2Outcome>(std::move(result->outcome)));
           });
-  employ_log();
+  propose_if_full();
 }
 
-void Replica::publish(keyspace::Command node, CommandDone done) {
+void Replica::publish(v2store::Command node, CommandDone done) {
   node.id = ids_.next();
   enqueue(make_command(std::move(node)), std::move(done));
 }
@@ -91,7 +91,7 @@ ProposalQueue::Deadline Replica::proposal_deadline() const {
 }
 
 void Replica::withdraw(RequestId id) {
-  home_.check();
+  thread_checker_.check();
   const RequestId proposal = changes_.withdraw(id);
   if (proposals_.remove(proposal)) fail_proposal(proposal, withdrawn());
 }
@@ -107,17 +107,17 @@ void Replica::expire_proposals() {
 void Replica::fail_proposal(RequestId id, const Error& error) {
   ++machine_.counters().proposals_failed;
   if (auto entry = pending_.take(id)) entry->done(entry->command, error);
-  changes_.answer(id, error);
+  changes_.respond(id, error);
 }
 
 // Would be refused when it is applied; strangers shall not fill the log until then.
-Status Replica::admit_stranger(const auth::Identity& who, const Request& request) const {
+Status Replica::check_anonymous(const auth::Identity& who, const Request& request) const {
   return who.is_nobody() ? access().permits(who, request) : Status{};
 }
 
-Status Replica::has_room() const {
+Status Replica::has_capacity() const {
   const auto backlog = node_.commit_index().value() - applied_.value();
-  const auto unwritten = proposals_.bytes() + feeder_.unflushed_bytes();
+  const auto unwritten = proposals_.bytes() + flusher_.unflushed_bytes();
   // Beside what is kept for followers, the log holds entries that wait for their disk.
   const bool is_stuck = node_.log_bytes() > 2 * config_.unflushed_bytes_max;
   if (is_stuck || backlog > config_.apply_backlog_max || unwritten > config_.unflushed_bytes_max) {
@@ -134,7 +134,7 @@ bool Replica::has_steady_leader() const {
 // While the backend is far behind, proposals wait too. That slows down the clients that wait for
 // their responses, and refuses none of them.
 bool Replica::may_propose() const {
-  return has_steady_leader() && feeder_.unflushed_bytes() <= config_.unflushed_bytes_max / 4 * 3;
+  return has_steady_leader() && flusher_.unflushed_bytes() <= config_.unflushed_bytes_max / 4 * 3;
 }
 
 bool Replica::may_take_forwarded() const {
@@ -142,7 +142,7 @@ bool Replica::may_take_forwarded() const {
 }
 
 // The disk writes these while the turn reads more requests.
-void Replica::employ_log() {
+void Replica::propose_if_full() {
   if (batching_.is_full(proposals_.size())) propose_batch();
 }
 

@@ -1,79 +1,81 @@
 // What else clients ask for: reads, and what the parts of the replica do.
 #include <utility>
 
-#include "server/replica/cluster_keys.h"
+#include "server/replica/apply/cluster_keys.h"
 #include "server/replica/errors.h"
 #include "server/replica/replica.h"
 
 namespace quorate::replica {
 
 void Replica::confirm_read(ReadWaiter waiter) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return waiter(stopped());
   reads_.add(std::move(waiter));
 }
 
-std::shared_ptr<RangeRead> Replica::make_range_read(RangeQuery query, RangeTaker& taker) {
-  home_.check();
+std::shared_ptr<RangeRead> Replica::make_range_read(RangeQuery query, RangeConsumer& consumer) {
+  thread_checker_.check();
   ++machine_.counters().ranges;
-  return std::make_shared<RangeRead>(reader_.context(feeder_.size().used_bytes), std::move(query),
-                                     taker);
+  return std::make_shared<RangeRead>(reader_.context(flusher_.size().used_bytes), std::move(query),
+                                     consumer);
 }
 
-std::shared_ptr<HistoryRead> Replica::make_history_read(RowNumber after, HistoryTaker& taker) {
-  home_.check();
-  return std::make_shared<HistoryRead>(reader_.context(feeder_.size().used_bytes), after, taker);
+std::shared_ptr<HistoryRead> Replica::make_history_read(RowNumber after,
+                                                        HistoryConsumer& consumer) {
+  thread_checker_.check();
+  return std::make_shared<HistoryRead>(reader_.context(flusher_.size().used_bytes), after,
+                                       consumer);
 }
 
 void Replica::read_txn(const mvcc::TxnOp& op, StateReader::TxnRead done) {
-  home_.check();
+  thread_checker_.check();
   reader_.read_txn(op, std::move(done));
 }
 
 void Replica::fetch_rows(const std::vector<RowNumber>& rows, Rows::Done done) {
-  home_.check();
+  thread_checker_.check();
   reader_.fetch_rows(rows, std::move(done));
 }
 
-void Replica::sum_history(Revision at, HistorySummed done) {
-  home_.check();
+void Replica::hash_kv(Revision at, KvHashed done) {
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
-  sums_.find(at, std::move(done));
+  hasher_.find(at, std::move(done));
 }
 
 void Replica::when_compacted(Callback<void()> done) {
-  home_.check();
-  feeder_.when_compacted(std::move(done));
+  thread_checker_.check();
+  flusher_.when_compacted(std::move(done));
 }
 
 void Replica::when_written(Callback<void()> done) {
-  home_.check();
+  thread_checker_.check();
   installer_.when_written(std::move(done));
 }
 
 // ---- Leases
 
 void Replica::renew_lease(LeaseId id, LeaseRenewed done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   leases_.renew(id, std::move(done));
 }
 
 void Replica::look_up_lease(LeaseId id, LeaseFound done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   leases_.look_up(id, std::move(done));
 }
 
 LeaseId Replica::unused_lease_id() {
-  return machine_.leases().book().unused_id(rng_);
+  return machine_.leases().lease_table().unused_id(rng_);
 }
 
 // ---- The cluster
 
 void Replica::add_member(const std::vector<Url>& peer_urls, membership::MemberKind kind,
                          MembersChanged done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   const RequestId call = ids_.next();
   changes_.add(call, peer_urls, kind, std::move(done));
@@ -81,7 +83,7 @@ void Replica::add_member(const std::vector<Url>& peer_urls, membership::MemberKi
 }
 
 void Replica::remove_member(MemberId id, MembersChanged done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   const RequestId call = ids_.next();
   changes_.remove(call, id, std::move(done));
@@ -89,7 +91,7 @@ void Replica::remove_member(MemberId id, MembersChanged done) {
 }
 
 void Replica::update_member(MemberId id, std::vector<std::string> peer_urls, MembersChanged done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   const RequestId call = ids_.next();
   changes_.update(call, id, std::move(peer_urls), std::move(done));
@@ -97,7 +99,7 @@ void Replica::update_member(MemberId id, std::vector<std::string> peer_urls, Mem
 }
 
 void Replica::promote_member(MemberId id, MembersChanged done) {
-  home_.check();
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   const RequestId call = ids_.next();
   changes_.promote(call, id, std::move(done));
@@ -105,12 +107,12 @@ void Replica::promote_member(MemberId id, MembersChanged done) {
 }
 
 void Replica::set_cluster_version(std::string_view version) {
-  home_.check();
+  thread_checker_.check();
   if (!is_stopped_) publish(version_key(version), [](const Command&, const Result<Applied>&) {});
 }
 
-void Replica::move_leader(MemberId to, LeadTransfers::Done done) {
-  home_.check();
+void Replica::move_leader(MemberId to, LeaderTransfer::Done done) {
+  thread_checker_.check();
   if (is_stopped_) return done(stopped());
   transfers_.move_to(to, std::move(done));
 }

@@ -6,9 +6,9 @@
 namespace quorate::replica {
 
 std::unique_ptr<watch::WatchStream> Replica::open_watch(watch::StreamPort& port) {
-  home_.check();
+  thread_checker_.check();
   // While nobody watches the hub is told nothing.
-  if (!watches_.has_streams()) watches_.on_restored(table().revision());
+  if (!watches_.has_streams()) watches_.on_restored(store().revision());
   return watches_.open(port);
 }
 
@@ -19,7 +19,7 @@ void Replica::show_rows(std::size_t from) {
   boost::container::small_vector<mvcc::RowPtr, 4> shown;
   shown.reserve(rows.size() - from);
   for (std::size_t i = from; i < rows.size(); ++i) {
-    shown.push_back(*table().cache().find(rows[i]->number()));
+    shown.push_back(*store().cache().find(rows[i]->number()));
   }
   watches_.on_applied(shown);
 }

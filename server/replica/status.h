@@ -23,13 +23,13 @@ struct RaftStatus {
 // How many granted leases were to live no longer than 1, 2, 4, ... seconds, and the rest.
 struct TtlCounts {
   std::array<std::uint64_t, 25> counts{};
-  std::uint64_t sum = 0;  // seconds
+  std::uint64_t total = 0;  // seconds
 
   // Requires: seconds > 0.
   void add(std::int64_t seconds) {
     const auto bucket = static_cast<std::size_t>(std::bit_width(std::uint64_t(seconds) - 1));
     ++counts[bucket < counts.size() ? bucket : counts.size() - 1];
-    sum += static_cast<std::uint64_t>(seconds);
+    total += static_cast<std::uint64_t>(seconds);
   }
 };
 

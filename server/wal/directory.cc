@@ -53,7 +53,7 @@ Result<Directory> read_directory(Disk& disk, const std::filesystem::path& dir) {
     if (sequence) {
       found.segments.push_back({*sequence, item.bytes});
     } else if (slot) {
-      found.spares.push_back({*slot, item.bytes});
+      found.preallocator.push_back({*slot, item.bytes});
     } else if (item.name != lock_path(dir).filename()) {
       found.ignored.push_back(item.name);
     }

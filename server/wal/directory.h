@@ -35,7 +35,7 @@ struct SpareFile {
 
 struct Directory {
   std::vector<SegmentFile> segments;  // by sequence
-  std::vector<SpareFile> spares;
+  std::vector<SpareFile> preallocator;
   std::vector<std::string> ignored;  // names
 };
 

@@ -24,7 +24,7 @@
 
 namespace quorate::wal {
 
-// An open file; closed by its destructor. Home: one thread at a time.
+// An open file; closed by its destructor. Thread: one thread at a time.
 class DiskFile {
  public:
   virtual ~DiskFile() = default;

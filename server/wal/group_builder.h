@@ -14,7 +14,7 @@ namespace quorate::wal {
 // is no longer in memory would have to be (measured: 188 us against 130 us a write).
 inline constexpr std::size_t kPageBytes = 4096;
 
-// Home: wal thread. The buffer is aligned to pages and kept from group to group.
+// Thread: wal thread. The buffer is aligned to pages and kept from group to group.
 class GroupBuilder final : public ByteSink {
  public:
   // Begins a group. `before` are the sectors already written on the page where it begins; they

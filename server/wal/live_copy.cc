@@ -8,7 +8,7 @@
 namespace quorate::wal {
 namespace {
 
-constexpr std::size_t kPieceBytes = std::size_t{1} << 20;
+constexpr std::size_t kChunkBytes = std::size_t{1} << 20;
 
 // Where the last whole group ends. What stands behind it may change at any moment, what is before
 // it never does, as long as the segment has its name.
@@ -23,14 +23,14 @@ Result<std::uint64_t> end_of(Disk& disk, const std::filesystem::path& dir, std::
 }
 
 Status copy_bytes(DiskFile& from, DiskFile& to, std::uint64_t bytes) {
-  std::vector<char> piece(kPieceBytes);
+  std::vector<char> chunk(kChunkBytes);
   for (std::uint64_t done = 0; done < bytes;) {
     const auto wanted =
-        static_cast<std::size_t>(std::min<std::uint64_t>(kPieceBytes, bytes - done));
-    const auto got = from.read(done, {piece.data(), wanted});
+        static_cast<std::size_t>(std::min<std::uint64_t>(kChunkBytes, bytes - done));
+    const auto got = from.read(done, {chunk.data(), wanted});
     if (!got) return got.error();
     if (*got != wanted) return Error{Code::data_loss, "a log segment became shorter"};
-    if (const Status written = to.write(done, {piece.data(), wanted}); !written) return written;
+    if (const Status written = to.write(done, {chunk.data(), wanted}); !written) return written;
     done += wanted;
   }
   return to.sync();

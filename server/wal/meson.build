@@ -11,7 +11,7 @@ wal_lib = static_library(
   'recover.cc',
   'replay.cc',
   'segment_reader.cc',
-  'spares.cc',
+  'segment_preallocator.cc',
   'tail.cc',
   'wal.cc',
   'writer.cc',

@@ -10,7 +10,7 @@ namespace {
 
 Status write_batch(Writer& writer, const raft::Persist& batch) {
   const std::array batches{&batch};
-  if (const Status room = writer.make_room(batches); !room) return room;
+  if (const Status space = writer.make_space(batches); !space) return space;
   const auto written = writer.write(batches);
   return written ? Status{} : written.error();
 }

@@ -5,7 +5,7 @@
 
 namespace quorate::wal {
 
-// Files are made with mode 0600, directories 0700, descriptors close on exec. Home: any thread.
+// Files are made with mode 0600, directories 0700, descriptors close on exec. Thread: any thread.
 class PosixDisk final : public Disk {
  public:
   Result<std::unique_ptr<DiskFile>> open(const std::filesystem::path& path, Access access) override;

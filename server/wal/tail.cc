@@ -30,11 +30,11 @@ Result<std::string> read_range(DiskFile& file, std::uint64_t from, std::uint64_t
 
 Status write_again(DiskFile& file, std::uint64_t from, std::uint64_t to) {
   while (from < to) {
-    const auto piece_end = std::min(to, from + kZerosPerWrite);
-    auto bytes = read_range(file, from, piece_end);
+    const auto chunk_end = std::min(to, from + kZerosPerWrite);
+    auto bytes = read_range(file, from, chunk_end);
     if (!bytes) return bytes.error();
     if (auto written = file.write(from, *bytes); !written) return written;
-    from = piece_end;
+    from = chunk_end;
   }
   return {};
 }

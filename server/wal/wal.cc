@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/thread_priority.h"
-#include "common/worker_thread.h"
+#include "common/sys/thread_priority.h"
+#include "common/sys/worker_thread.h"
 #include "server/wal/directory.h"
 #include "server/wal/recover.h"
 #include "server/wal/unsynced_disk.h"
@@ -47,7 +47,7 @@ std::size_t payload_bytes(const raft::Persist& batch) {
 
 }  // namespace
 
-// Home: whoever holds `writing`, except what says otherwise.
+// Thread: whoever holds `writing`, except what says otherwise.
 struct Wal::State : std::enable_shared_from_this<Wal::State> {
   State(const Surroundings& given, const Options& chosen)
       : around{given},
@@ -69,7 +69,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   bool recycle_is_posted = false;
   bool has_failed = false;
   bool is_closing = false;
-  bool is_out_of_room = false;      // on the disk: what waits is tried again with the next tick
+  bool is_out_of_space = false;     // on the disk: what waits is tried again with the next tick
   std::uint64_t bytes_written = 0;  // since the last tick
   int quiet_ticks = 0;
   bool expects_burst = false;
@@ -109,9 +109,9 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   // On the home, when nothing that was appended is under way. False: the wal thread shall write it.
   bool write_here(std::unique_ptr<Unit>& unit) {
     const std::unique_lock held{writing, std::try_to_lock};
-    if (!held || has_failed || is_out_of_room || around.clock.now() < cautious_until) return false;
+    if (!held || has_failed || is_out_of_space || around.clock.now() < cautious_until) return false;
     const raft::Persist* const batch = &unit->batch;
-    if (!writer->has_room({&batch, 1})) return false;
+    if (!writer->has_capacity({&batch, 1})) return false;
     waiting.push_back(std::move(unit));
     write_group();
     if (!has_failed) keep_a_spare();
@@ -127,7 +127,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   void flush() {
     flush_is_posted = false;
     write_group();
-    if (is_closing || has_failed || is_out_of_room) return;
+    if (is_closing || has_failed || is_out_of_space) return;
     if (!waiting.empty() && !std::exchange(flush_is_posted, true)) post<&State::flush>();
     keep_a_spare();
   }
@@ -151,11 +151,11 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     std::vector<const raft::Persist*> batches;
     batches.reserve(group.size());
     for (const auto& unit : group) batches.push_back(&unit->batch);
-    if (const auto room = writer->make_room(batches); !room) {
-      if (room.error().code != Code::resource_exhausted) return fail(room.error());
-      return put_back(std::move(group), room.error());
+    if (const auto space = writer->make_space(batches); !space) {
+      if (space.error().code != Code::resource_exhausted) return fail(space.error());
+      return put_back(std::move(group), space.error());
     }
-    if (std::exchange(is_out_of_room, false)) around.log.info("the log has room again");
+    if (std::exchange(is_out_of_space, false)) around.log.info("the log has room again");
     const auto stats = writer->write(batches);
     if (!stats) return fail(stats.error());
     if (stats->write_time + stats->sync_time > kQuickWriteMax) {
@@ -168,7 +168,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   }
 
   void put_back(std::vector<std::unique_ptr<Unit>> group, const Error& error) {
-    if (!std::exchange(is_out_of_room, true)) {
+    if (!std::exchange(is_out_of_space, true)) {
       around.log.error("the log has no room on its disk; writes wait until there is some",
                        {{"error", error.message}});
     }
@@ -180,20 +180,20 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     std::vector<Callback<void(const WriteStats&)>> durable;
     durable.reserve(group.size());
     for (const auto& unit : group) durable.push_back(std::move(unit->durable));
-    around.home.post([durable = std::move(durable), cost = WriteStats{stats}]() mutable {
+    around.executor.post([durable = std::move(durable), cost = WriteStats{stats}]() mutable {
       for (auto& tell : durable) tell(std::exchange(cost, {}));
     });
   }
 
   void tick() {
     if (is_closing || has_failed) return;
-    if (is_out_of_room && !std::exchange(flush_is_posted, true)) post<&State::flush>();
+    if (is_out_of_space && !std::exchange(flush_is_posted, true)) post<&State::flush>();
     const bool is_quiet = std::exchange(bytes_written, 0) < options.segment_bytes_first / 10;
     quiet_ticks = is_quiet ? quiet_ticks + 1 : 0;
     if (quiet_ticks >= kBurstPauseTicksMax) expects_burst = false;
-    if (quiet_ticks < kQuietTicks || expects_burst || !writer->has_room_to_give()) return;
+    if (quiet_ticks < kQuietTicks || expects_burst || !writer->has_space_to_give()) return;
     if (auto shrunk = writer->shrink(); !shrunk) return fail(shrunk.error());
-    expects_burst = !writer->has_room_to_give();
+    expects_burst = !writer->has_space_to_give();
     disk_bytes = writer->disk_bytes();
     recycle_what_is_useless();
   }
@@ -242,8 +242,8 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
 
   // Everything that waits, if there is room for it, and nothing is posted afterwards.
   void close() {
-    is_out_of_room = false;
-    while (!waiting.empty() && !has_failed && !is_out_of_room) write_group();
+    is_out_of_space = false;
+    while (!waiting.empty() && !has_failed && !is_out_of_space) write_group();
     is_closing = true;
   }
 };
@@ -262,7 +262,7 @@ Status prepare_directory(Disk& disk, const std::filesystem::path& dir) {
   if (!directory->segments.empty()) {
     return Error{Code::already_exists, "there is a log in " + dir.string()};
   }
-  for (const auto& spare : directory->spares) {
+  for (const auto& spare : directory->preallocator) {
     if (auto removed = disk.remove(dir / spare_name(spare.slot)); !removed) return removed;
   }
   return {};
@@ -327,7 +327,7 @@ Wal::~Wal() {
 }
 
 void Wal::append(raft::Persist batch, Callback<void(const WriteStats&)> durable, WrittenBy by) {
-  home_.check();
+  thread_checker_.check();
   const bool is_alone = state_->appends_asked++ == state_->appends_done;
   auto unit = std::make_unique<Unit>(Unit{std::move(batch), std::move(durable)});
   if (by == WrittenBy::caller && is_alone && state_->write_here(unit)) return;
@@ -335,22 +335,22 @@ void Wal::append(raft::Persist batch, Callback<void(const WriteStats&)> durable,
 }
 
 void Wal::release(Index index) {
-  home_.check();
+  thread_checker_.check();
   state_->post([index](State& state) { state.release(index); });
 }
 
 void Wal::tick() {
-  home_.check();
+  thread_checker_.check();
   state_->post([](State& state) { state.tick(); });
 }
 
 std::uint64_t Wal::disk_bytes() const {
-  home_.check();
+  thread_checker_.check();
   return state_->disk_bytes;
 }
 
 void Wal::dump(std::ostream& out) const {
-  home_.check();
+  thread_checker_.check();
   out << "wal dir=" << state_->options.dir.string() << " appends=" << state_->appends_asked
       << " done=" << state_->appends_done << " disk_bytes=" << state_->disk_bytes << "\n";
 }

@@ -1,6 +1,6 @@
 // The log on disk: what consensus must not forget, made durable in batches.
 //
-// Home: the public methods belong to the state thread; writing and syncing happen on a thread of
+// Thread: the public methods belong to the main thread; writing and syncing happen on a thread of
 // the log's own, which takes all that waits as one write and one fdatasync (group commit).
 //
 //   append -> wal thread: waits while a group is written -> encode, write, sync -> home: durable
@@ -21,10 +21,10 @@
 #include "common/callback.h"
 #include "common/clock.h"
 #include "common/executor.h"
-#include "common/home.h"
-#include "common/log.h"
+#include "common/log/log.h"
 #include "common/result.h"
 #include "common/stop_process.h"
+#include "common/thread_checker.h"
 #include "server/raft/node.h"
 #include "server/wal/contents.h"
 #include "server/wal/disk.h"
@@ -51,7 +51,7 @@ enum class WrittenBy : std::uint8_t {
 // What a log stands on. Everything outlives it.
 struct Surroundings {
   Disk& disk;
-  Executor& home;
+  Executor& executor;
   const Clock& clock;  // for WriteStats
   Log log = {};
   // Where writing happens; null = a thread of the log's own. For simulations, which run what was
@@ -112,7 +112,7 @@ class Wal {
   struct State;
   explicit Wal(std::shared_ptr<State> state);
 
-  mutable Home home_;
+  mutable ThreadChecker thread_checker_;
   std::shared_ptr<State> state_;  // shared with what was posted to the wal thread
 };
 

@@ -34,7 +34,7 @@ Writer::Writer(Disk& disk, const Clock& clock, const Options& options, Start sta
       end_{start.end},
       floor_{start.start_index},
       segments_{std::move(start.segments)},
-      spares_{disk, options.dir, std::move(start.spares)},
+      preallocator_{disk, options.dir, std::move(start.preallocator)},
       file_{std::move(start.file)},
       offset_{start.offset},
       chain_{start.chain},
@@ -59,10 +59,10 @@ std::uint64_t Writer::next_segment_bytes() const {
 Status Writer::begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed) {
   const std::uint32_t sequence = segments_.empty() ? 1 : segments_.back().sequence + 1;
   ENSURE(sequence != 0);
-  auto spare = spares_.take(bytes);
+  auto spare = preallocator_.take(bytes);
   // A disk that is nearly full may have room for a small segment.
   if (!spare && spare.error().code == Code::resource_exhausted && bytes_needed < bytes) {
-    spare = spares_.take(bytes_needed);
+    spare = preallocator_.take(bytes_needed);
   }
   if (!spare) return spare.error();
 
@@ -104,12 +104,12 @@ void Writer::follow(const raft::Persist& batch) {
 }
 
 // A segment that was cut off may end anywhere: only its whole pages are written again.
-bool Writer::has_room(Batches batches) const {
+bool Writer::has_capacity(Batches batches) const {
   return offset_ + group_bytes(batches) <= segments_.back().bytes / kPageBytes * kPageBytes;
 }
 
-Status Writer::make_room(Batches batches) {
-  if (has_room(batches)) return {};
+Status Writer::make_space(Batches batches) {
+  if (has_capacity(batches)) return {};
   const auto needed =
       std::max(first_segment_bytes(), round_up_to_page(kSectorBytes + group_bytes(batches)));
   return begin_segment(std::max(next_segment_bytes(), needed), needed);
@@ -154,21 +154,21 @@ Status Writer::recycle_oldest() {
   ENSURE(has_useless_segment());
   const auto oldest = segments_.front();
   segments_.pop_front();
-  return spares_.recycle(options_.dir / segment_name(oldest.sequence), oldest.bytes,
-                         next_segment_bytes());
+  return preallocator_.recycle(options_.dir / segment_name(oldest.sequence), oldest.bytes,
+                               next_segment_bytes());
 }
 
-bool Writer::has_room_to_give() const {
+bool Writer::has_space_to_give() const {
   const auto most = kQuietSegments * first_segment_bytes();
-  return segments_.back().bytes > most || spares_.has(most + 1);
+  return segments_.back().bytes > most || preallocator_.has(most + 1);
 }
 
 Status Writer::shrink() {
   const auto bytes = first_segment_bytes();
-  if (auto removed = spares_.remove_larger(kQuietSegments * bytes); !removed) return removed;
+  if (auto removed = preallocator_.remove_larger(kQuietSegments * bytes); !removed) return removed;
   if (segments_.back().bytes <= kQuietSegments * bytes) return {};
   for (bool is_ready = false; !is_ready;) {
-    const auto prepared = spares_.prepare(bytes);
+    const auto prepared = preallocator_.prepare(bytes);
     if (!prepared) return {};  // no room on the disk: nothing has changed, and the log goes on
     is_ready = *prepared;
   }
@@ -178,18 +178,18 @@ Status Writer::shrink() {
 bool Writer::wants_spare() const {
   const auto& newest = segments_.back();
   return 2 * offset_ > newest.bytes && newest.sequence != spare_failed_in_ &&
-         !spares_.has(next_segment_bytes());
+         !preallocator_.has(next_segment_bytes());
 }
 
 Status Writer::prepare_spare() {
-  auto prepared = spares_.prepare(next_segment_bytes());
+  auto prepared = preallocator_.prepare(next_segment_bytes());
   if (prepared) return {};
   spare_failed_in_ = segments_.back().sequence;
   return prepared.error();
 }
 
 std::uint64_t Writer::disk_bytes() const {
-  std::uint64_t total = spares_.disk_bytes();
+  std::uint64_t total = preallocator_.disk_bytes();
   for (const auto& segment : segments_) total += segment.bytes;
   return total;
 }

@@ -11,12 +11,12 @@
 
 #include "common/clock.h"
 #include "server/wal/group_builder.h"
-#include "server/wal/spares.h"
+#include "server/wal/segment_preallocator.h"
 #include "server/wal/wal.h"
 
 namespace quorate::wal {
 
-// Home: wal thread (until the log is open: the opener's). After an error from write() or
+// Thread: wal thread (until the log is open: the opener's). After an error from write() or
 // recycle_oldest() what the disk holds is unknown: the writer must not be used again.
 class Writer {
  public:
@@ -32,7 +32,7 @@ class Writer {
     LogEnd end;
     Index start_index;             // nothing up to here is ever rewritten
     std::deque<Segment> segments;  // oldest first
-    std::vector<SpareFile> spares;
+    std::vector<SpareFile> preallocator;
     // Where the newest segment goes on.
     std::unique_ptr<DiskFile> file;
     std::uint64_t offset = 0;
@@ -46,11 +46,11 @@ class Writer {
   Status begin_segment() { return begin_segment(next_segment_bytes(), next_segment_bytes()); }
   using Batches = std::span<const raft::Persist* const>;
   // The newest segment can take these as one group.
-  [[nodiscard]] bool has_room(Batches batches) const;
+  [[nodiscard]] bool has_capacity(Batches batches) const;
   // Begins the next segment if the newest has no room for these.
   // Code::resource_exhausted: the disk is full; nothing has changed, and it may be tried again.
-  Status make_room(Batches batches);
-  // Writes the batches as one group, durable when this returns. Requires: make_room(batches).
+  Status make_space(Batches batches);
+  // Writes the batches as one group, durable when this returns. Requires: make_space(batches).
   Result<WriteStats> write(Batches batches);
   // From now on segments without entries after `index` are of no more use.
   void release(Index index);
@@ -60,7 +60,7 @@ class Writer {
   Status recycle_oldest();
 
   // True when the log takes much more room than a quiet one needs.
-  [[nodiscard]] bool has_room_to_give() const;
+  [[nodiscard]] bool has_space_to_give() const;
   // Begins a small segment and removes large spares, durably. The large segments before it go once
   // they are released.
   Status shrink();
@@ -88,7 +88,7 @@ class Writer {
   Index released_;
   Index floor_;  // nothing up to here is ever rewritten: it was released, or is in the snapshot
   std::deque<Segment> segments_;
-  Spares spares_;
+  SegmentPreallocator preallocator_;
   std::unique_ptr<DiskFile> file_;  // the newest segment's
   std::uint64_t offset_;            // where its next group begins
   std::uint32_t chain_;

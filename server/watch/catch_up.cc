@@ -54,9 +54,9 @@ bool CatchUp::run() {
     if (scan.is_open) has_more |= step(scan);
   }
   // A scan that ended makes room for those who wait.
-  const bool has_room =
+  const bool has_capacity =
       std::any_of(scans_.begin(), scans_.end(), [](const Scan& scan) { return !scan.is_open; });
-  return has_more || (has_room && !waiting_.empty());
+  return has_more || (has_capacity && !waiting_.empty());
 }
 
 // ---- Who reads with whom

@@ -21,7 +21,7 @@ namespace quorate::watch {
 struct Context;
 struct HistorySlice;
 
-// Home: state thread.
+// Thread: main.
 class CatchUp {
  public:
   explicit CatchUp(Context& context);

@@ -1,4 +1,4 @@
-// What the parts of a hub share. Home: state thread.
+// What the parts of a hub share. Thread: main.
 #pragma once
 
 #include <cstdint>

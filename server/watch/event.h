@@ -11,7 +11,7 @@
 
 namespace quorate::watch {
 
-// Home: state thread.
+// Thread: main.
 class Event : public boost::intrusive_ref_counter<Event, boost::thread_unsafe_counter> {
  public:
   explicit Event(mvcc::RowPtr row) : row_{std::move(row)} {}

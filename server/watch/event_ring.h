@@ -17,7 +17,7 @@ struct SliceLimit {
   std::size_t bytes_max = 1 << 20;
 };
 
-// Home: state thread. Memory: at most `bytes_max` after trim(), counted when events are added; a
+// Thread: main. Memory: at most `bytes_max` after trim(), counted when events are added; a
 // late reader can make each event grow once more by its wire form.
 class EventRing {
  public:

@@ -18,7 +18,7 @@ Hub::~Hub() {
 }
 
 std::unique_ptr<WatchStream> Hub::open(StreamPort& port) {
-  home_.check();
+  thread_checker_.check();
   return std::make_unique<WatchStream>(*context_, port);
 }
 
@@ -27,7 +27,7 @@ bool Hub::has_streams() const {
 }
 
 void Hub::on_applied(std::span<const mvcc::RowPtr> rows) {
-  home_.check();
+  thread_checker_.check();
   ENSURE(!rows.empty());
   const Revision revision = rows.front()->mod_revision();
   ENSURE(revision == context_->revision.next());
@@ -61,7 +61,7 @@ void Hub::deliver(std::span<const EventPtr> events, Revision revision) {
 }
 
 void Hub::on_restored(Revision newest) {
-  home_.check();
+  thread_checker_.check();
   ENSURE(newest >= context_->revision);
   if (newest == context_->revision) return;
   const Revision first_missed = context_->revision.next();
@@ -71,7 +71,7 @@ void Hub::on_restored(Revision newest) {
 }
 
 void Hub::on_time() {
-  home_.check();
+  thread_checker_.check();
   while (WatchStream* stream = context_->progress.take_due()) stream->send_progress();
 }
 
@@ -80,7 +80,7 @@ std::optional<Clock::Steady> Hub::next_deadline() const {
 }
 
 bool Hub::flush() {
-  home_.check();
+  thread_checker_.check();
   bool has_more = context_->catch_up.run();
   if (context_->failure) {
     for (WatchStream& stream : context_->streams) stream.fail(*context_->failure);

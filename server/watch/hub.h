@@ -16,8 +16,8 @@
 #include <span>
 
 #include "common/clock.h"
-#include "common/home.h"
 #include "common/rng.h"
+#include "common/thread_checker.h"
 #include "server/mvcc/row.h"
 #include "server/watch/config.h"
 #include "server/watch/ports.h"
@@ -35,7 +35,7 @@ struct Stats {
   std::size_t watch_bytes = 0;
 };
 
-// Home: state thread. Outlives its streams; `history` and `clock` outlive it.
+// Thread: main. Outlives its streams; `history` and `clock` outlive it.
 class Hub {
  public:
   // The store is at `newest`.
@@ -68,7 +68,7 @@ class Hub {
  private:
   void deliver(std::span<const EventPtr> events, Revision revision);
 
-  Home home_;
+  ThreadChecker thread_checker_;
   std::unique_ptr<Context> context_;
 };
 

@@ -14,7 +14,7 @@
 
 namespace quorate::watch {
 
-// Home: state thread. Ranges are bounded or open, never single keys.
+// Thread: main. Ranges are bounded or open, never single keys.
 class IntervalTree {
  public:
   // The balance comes from `rng`: no order of insertion makes the tree deep.

@@ -12,7 +12,7 @@
 
 namespace quorate::watch {
 
-// Home: state thread. Used in turns: match, then visit or clear.
+// Thread: main. Used in turns: match, then visit or clear.
 class Matcher {
  public:
   explicit Matcher(const RangeIndex& index) : index_{index} {}

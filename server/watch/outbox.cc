@@ -8,14 +8,14 @@
 namespace quorate::watch {
 
 // For a copied part of a message, so that it is allocated once and not by each field.
-void Outbox::make_room(std::size_t bytes) {
+void Outbox::make_space(std::size_t bytes) {
   const std::size_t needed = tail_.size() + bytes;
   if (needed <= tail_.capacity()) return;
-  if (needed > kPieceBytes && !tail_.empty()) {
-    pieces_.emplace_back(std::exchange(tail_, {}));
-    tail_.reserve(std::max(bytes, kPieceBytes));
+  if (needed > kChunkBytes && !tail_.empty()) {
+    chunks_.emplace_back(std::exchange(tail_, {}));
+    tail_.reserve(std::max(bytes, kChunkBytes));
   } else {
-    tail_.reserve(std::max(needed, std::min(2 * tail_.capacity(), kPieceBytes)));
+    tail_.reserve(std::max(needed, std::min(2 * tail_.capacity(), kChunkBytes)));
   }
 }
 
@@ -29,15 +29,15 @@ void Outbox::add(std::string_view head, std::span<const SharedBytes* const> part
   ENSURE(size <= 0xffffffff);
   const char prefix[5] = {0, static_cast<char>(size >> 24), static_cast<char>(size >> 16),
                           static_cast<char>(size >> 8), static_cast<char>(size)};
-  make_room(sizeof prefix + head.size() + std::min(copied, kPieceBytes));
+  make_space(sizeof prefix + head.size() + std::min(copied, kChunkBytes));
   tail_.append(prefix, sizeof prefix).append(head);
   for (const SharedBytes* part : parts) {
     if (part->size() < kSharedBytesMin) {
       tail_.append(part->view());
       continue;
     }
-    if (!tail_.empty()) pieces_.emplace_back(std::exchange(tail_, {}));
-    pieces_.emplace_back(*part);
+    if (!tail_.empty()) chunks_.emplace_back(std::exchange(tail_, {}));
+    chunks_.emplace_back(*part);
   }
   bytes_ += sizeof prefix + size;
   ++messages_;
@@ -45,9 +45,9 @@ void Outbox::add(std::string_view head, std::span<const SharedBytes* const> part
 }
 
 Frames Outbox::take() {
-  if (!tail_.empty()) pieces_.emplace_back(std::exchange(tail_, {}));
+  if (!tail_.empty()) chunks_.emplace_back(std::exchange(tail_, {}));
   events_ = 0;
-  return {std::exchange(pieces_, {}), std::exchange(bytes_, 0), std::exchange(messages_, 0)};
+  return {std::exchange(chunks_, {}), std::exchange(bytes_, 0), std::exchange(messages_, 0)};
 }
 
 }  // namespace quorate::watch

@@ -13,15 +13,15 @@
 namespace quorate::watch {
 
 // Bytes in order. Large events are not copied for each stream but shared by all.
-using Piece = std::variant<std::string, SharedBytes>;
+using Chunk = std::variant<std::string, SharedBytes>;
 
 struct Frames {
-  std::vector<Piece> pieces;  // whole gRPC frames: prefix, WatchResponse, prefix, ...
+  std::vector<Chunk> chunks;  // whole gRPC frames: prefix, WatchResponse, prefix, ...
   std::size_t bytes = 0;
   std::size_t messages = 0;
 };
 
-// Home: state thread.
+// Thread: main.
 class Outbox {
  public:
   // Appends one message: the fields in `head`, then each of `parts`, an event.
@@ -35,10 +35,10 @@ class Outbox {
  private:
   static constexpr std::size_t kSharedBytesMin = 16 * 1024;  // smaller parts are copied
   // Below what the heap maps and unmaps for each block.
-  static constexpr std::size_t kPieceBytes = 64 * 1024;
-  void make_room(std::size_t bytes);
+  static constexpr std::size_t kChunkBytes = 64 * 1024;
+  void make_space(std::size_t bytes);
 
-  std::vector<Piece> pieces_;
+  std::vector<Chunk> chunks_;
   std::string tail_;  // behind the pieces
   std::size_t bytes_ = 0;
   std::size_t messages_ = 0;

@@ -1,5 +1,5 @@
 // What watching needs from outside: the store's history, and a client's stream to write to. The
-// owner implements both. Everything is called on the state home, and every callback comes back
+// owner implements both. Everything is called on the main thread, and every callback comes back
 // there, inside the call or in a later turn.
 #pragma once
 

@@ -10,7 +10,7 @@
 
 namespace quorate::watch {
 
-// Home: state thread.
+// Thread: main.
 class PreviousRows {
  public:
   // `failed` hears of reads that failed; their events may be asked for again.

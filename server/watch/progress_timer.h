@@ -13,7 +13,7 @@ namespace quorate::watch {
 
 class WatchStream;
 
-// Home: state thread.
+// Thread: main.
 class ProgressTimer {
  public:
   // Each stream's interval is up to a tenth longer, so that not all are due at once.

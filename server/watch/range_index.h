@@ -15,7 +15,7 @@
 
 namespace quorate::watch {
 
-// Home: state thread.
+// Thread: main.
 class RangeIndex {
  public:
   explicit RangeIndex(Rng rng) : ranges_{rng} {}

@@ -14,7 +14,7 @@
 namespace quorate::watch {
 
 // The header field, kept encoded: a thousand watchers of one key are sent the same.
-// Home: state thread.
+// Thread: main.
 class HeaderField {
  public:
   HeaderField(ClusterId cluster, MemberId member) : cluster_{cluster}, member_{member} {}

@@ -50,7 +50,7 @@ void WatchStream::create(const CreateRequest& request, const Status& permitted) 
     return refuse(kNoWatch, kTooMany);
   }
   const std::int64_t id = request.id == 0 ? free_id() : request.id;
-  answer(context_.revision, {.watch_id = id, .is_created = true});
+  respond(context_.revision, {.watch_id = id, .is_created = true});
   add(request, id, key);
 }
 
@@ -83,8 +83,8 @@ std::int64_t WatchStream::free_id() {
 }
 
 void WatchStream::refuse(std::int64_t id, std::string_view reason) {
-  answer(context_.revision,
-         {.watch_id = id, .is_created = true, .is_canceled = true, .cancel_reason = reason});
+  respond(context_.revision,
+          {.watch_id = id, .is_created = true, .is_canceled = true, .cancel_reason = reason});
 }
 
 void WatchStream::cancel(std::int64_t id) {
@@ -94,8 +94,8 @@ void WatchStream::cancel(std::int64_t id) {
   watchers_.erase(at);
   detach(watcher);
   context_.watchers.give_back(watcher);
-  answer(context_.revision, {.watch_id = id, .is_canceled = true});
-  answer_progress();
+  respond(context_.revision, {.watch_id = id, .is_canceled = true});
+  respond_with_progress();
 }
 
 void WatchStream::ask_progress() {
@@ -106,13 +106,13 @@ void WatchStream::ask_progress() {
   });
   if (!all_began) return;
   is_progress_asked_ = true;
-  answer_progress();
+  respond_with_progress();
 }
 
-void WatchStream::answer_progress() {
+void WatchStream::respond_with_progress() {
   if (!is_progress_asked_ || unsynced_count_ > 0) return;
   is_progress_asked_ = false;
-  answer(context_.revision, {.watch_id = kNoWatch});
+  respond(context_.revision, {.watch_id = kNoWatch});
 }
 
 void WatchStream::on_writable() {
@@ -121,11 +121,11 @@ void WatchStream::on_writable() {
 
 // ---- Responses
 
-void WatchStream::answer(Revision header, const ResponseFields& fields) {
+void WatchStream::respond(Revision header, const ResponseFields& fields) {
   if (has_failed_) return;
   add_response(context_.header_at(header), fields, {}, outbox_);
   mark_ready();
-  if (outbox_.bytes() > context_.config.stream_bytes_max + context_.config.answer_bytes_max &&
+  if (outbox_.bytes() > context_.config.stream_bytes_max + context_.config.response_bytes_max &&
       port_.is_backlogged()) {
     fail({Code::resource_exhausted, std::string{kTooMany}});
   }
@@ -166,7 +166,7 @@ void WatchStream::send_progress() {
   if (is_full()) return;
   std::sort(idle.begin(), idle.end(),
             [](const Watcher* a, const Watcher* b) { return a->id < b->id; });
-  for (const Watcher* watcher : idle) answer(context_.revision, {.watch_id = watcher->id});
+  for (const Watcher* watcher : idle) respond(context_.revision, {.watch_id = watcher->id});
 }
 
 bool WatchStream::is_full() const {
@@ -259,13 +259,13 @@ void WatchStream::synced(Watcher& watcher) {
   watcher.state = WatcherState::synced;
   --unsynced_count_;
   clear_late(watcher);
-  answer_progress();
+  respond_with_progress();
 }
 
 void WatchStream::end_compacted(Watcher& watcher, Revision compacted) {
   detach(watcher);
-  answer({}, {.watch_id = watcher.id, .is_canceled = true, .compact_revision = compacted});
-  answer_progress();
+  respond({}, {.watch_id = watcher.id, .is_canceled = true, .compact_revision = compacted});
+  respond_with_progress();
 }
 
 void WatchStream::leave_parked(Watcher& watcher) {

@@ -29,7 +29,7 @@ using InStreams = StreamHook<struct InStreamsTag>;
 using InReady = StreamHook<struct InReadyTag>;
 
 // Made by Hub::open(); destroying it ends all its watches. Whatever it is told, it answers when the
-// turn ends: Hub::flush(). Home: state thread.
+// turn ends: Hub::flush(). Thread: main.
 class WatchStream : public InStreams, public InReady {
  public:
   WatchStream(Context& context, StreamPort& port);
@@ -73,8 +73,8 @@ class WatchStream : public InStreams, public InReady {
  private:
   void refuse(std::int64_t id, std::string_view reason);
   [[nodiscard]] std::int64_t free_id();
-  void answer(Revision header, const ResponseFields& fields);
-  void answer_progress();
+  void respond(Revision header, const ResponseFields& fields);
+  void respond_with_progress();
   void mark_ready();
   void mark_late(Watcher& watcher);
   void clear_late(Watcher& watcher);

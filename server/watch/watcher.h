@@ -52,7 +52,7 @@ struct Watcher {
 void list(Watcher& watcher);
 void unlist(Watcher& watcher);
 
-// Watchers in blocks, without a heap block for each. Home: state thread.
+// Watchers in blocks, without a heap block for each. Thread: main.
 class WatcherPool {
  public:
   [[nodiscard]] Watcher& take();

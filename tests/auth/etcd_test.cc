@@ -47,26 +47,26 @@ class Etcd {
   explicit Etcd(std::vector<std::string> flags = {})
       : process_{options_with(std::move(flags))}, channel_{loop_, to(process_), Rng{1}} {}
 
-  template <class Answer, class Request>
-  Result<Answer> call(const std::string& method, const Request& request,
-                      const std::string& token = {}) {
+  template <class Response, class Request>
+  Result<Response> call(const std::string& method, const Request& request,
+                        const std::string& token = {}) {
     grpc::CallOptions options{.deadline = std::chrono::steady_clock::now() + 60s, .metadata = {}};
     if (!token.empty()) options.metadata.push_back({"token", token});
-    return grpc::call_unary<Answer>(channel_, "/etcdserverpb." + method, request, options);
+    return grpc::call_unary<Response>(channel_, "/etcdserverpb." + method, request, options);
   }
 
   [[nodiscard]] std::string token_of(const std::string& user) {
     pb::AuthenticateRequest request;
     request.set_name(user);
     request.set_password("pw");
-    const auto answer = call<pb::AuthenticateResponse>("Auth/Authenticate", request);
-    REQUIRE(answer.has_value());
-    return answer->token();
+    const auto response = call<pb::AuthenticateResponse>("Auth/Authenticate", request);
+    REQUIRE(response.has_value());
+    return response->token();
   }
 
-  template <class Answer, class Request>
+  template <class Response, class Request>
   void must(const std::string& method, const Request& request) {
-    REQUIRE(call<Answer>(method, request).has_value());
+    REQUIRE(call<Response>(method, request).has_value());
   }
 
   // As StoreWorld::set_up with one user, "u", and step for step the same.
@@ -98,7 +98,7 @@ class Etcd {
   }
 
   // What stands in the buckets of authentication. Requires: it is still off.
-  [[nodiscard]] std::map<std::pair<Area, std::string>, std::string> stored() const {
+  [[nodiscard]] std::map<std::pair<Bucket, std::string>, std::string> stored() const {
     const test::TempDir dir;
     const std::string path = dir.path() / "snapshot";
     const auto saved =
@@ -107,15 +107,16 @@ class Etcd {
     REQUIRE(saved.status == 0);
     const auto file = boltfile::File::open(path);
     REQUIRE(file.has_value());
-    std::map<std::pair<Area, std::string>, std::string> all;
-    constexpr std::pair<Area, const char*> kBuckets[] = {
-        {Area::auth, "auth"}, {Area::auth_users, "authUsers"}, {Area::auth_roles, "authRoles"}};
-    for (const auto& [area, name] : kBuckets) {
+    std::map<std::pair<Bucket, std::string>, std::string> all;
+    constexpr std::pair<Bucket, const char*> kBuckets[] = {{Bucket::auth, "auth"},
+                                                           {Bucket::auth_users, "authUsers"},
+                                                           {Bucket::auth_roles, "authRoles"}};
+    for (const auto& [bucket, name] : kBuckets) {
       boltfile::Cursor cursor = (*file->bucket(name))->cursor();
-      while (const auto pair = *cursor.next()) all[{area, std::string{pair->key}}] = pair->value;
+      while (const auto pair = *cursor.next()) all[{bucket, std::string{pair->key}}] = pair->value;
     }
     for (auto& [place, value] : all) {
-      if (place.first == Area::auth_users) value = without_hash(place.second, value);
+      if (place.first == Bucket::auth_users) value = without_hash(place.second, value);
     }
     return all;
   }
@@ -145,20 +146,20 @@ class Etcd {
 // The same request to both; both must say the same.
 class Pair {
  public:
-  template <class Answer, class Request>
+  template <class Response, class Request>
   void apply(const std::string& method, const Request& request) {
     INFO(method << ": " << request.ShortDebugString());
-    const auto theirs = etcd.call<Answer>("Auth/" + method, request);
+    const auto theirs = etcd.call<Response>("Auth/" + method, request);
     const Status ours = world.store.apply(request);
     REQUIRE(ours.has_value() == theirs.has_value());
     if (!ours) REQUIRE(ours.error() == theirs.error());
   }
 
-  template <class Answer, class Request>
+  template <class Response, class Request>
   void ask(const std::string& method, const Request& request) {
     INFO(method << ": " << request.ShortDebugString());
-    auto theirs = etcd.call<Answer>("Auth/" + method, request);
-    const Result<Answer> ours = world.store.answer(request);
+    auto theirs = etcd.call<Response>("Auth/" + method, request);
+    const Result<Response> ours = world.store.respond(request);
     REQUIRE(ours.has_value() == theirs.has_value());
     if (!ours) {
       REQUIRE(ours.error() == theirs.error());
@@ -232,11 +233,11 @@ class RequestSource {
     return std::string(1, static_cast<char>('d' + rng_.below(2)));
   }
 
-  template <class Request, class Answer>
+  template <class Request, class Response>
   void named(const std::string& method, const std::string& name) {
     Request request;
     request.set_name(name);
-    pair_.apply<Answer>(method, request);
+    pair_.apply<Response>(method, request);
   }
   void add_user() {
     pb::AuthUserAddRequest request;
@@ -289,11 +290,11 @@ class RequestSource {
 };
 
 // The rows that a store's changes leave behind.
-std::map<std::pair<Area, std::string>, std::string> rows_of(std::vector<Store::Change> changes) {
-  std::map<std::pair<Area, std::string>, std::string> rows;
+std::map<std::pair<Bucket, std::string>, std::string> rows_of(std::vector<Store::Change> changes) {
+  std::map<std::pair<Bucket, std::string>, std::string> rows;
   for (Store::Change& change : changes) {
-    rows.erase({change.area, change.key});
-    if (change.value) rows[{change.area, change.key}] = *std::move(change.value);
+    rows.erase({change.bucket, change.key});
+    if (change.value) rows[{change.bucket, change.key}] = *std::move(change.value);
   }
   return rows;
 }
@@ -370,7 +371,7 @@ TEST_CASE("etcd's password hashes fit here, beyond ASCII too") {
     REQUIRE(etcd.call<pb::AuthUserAddResponse>("Auth/UserAdd", request).has_value());
   }
   for (const auto& [place, value] : etcd.stored()) {
-    if (place.first != Area::auth_users) continue;
+    if (place.first != Bucket::auth_users) continue;
     const auto user = decode_user(place.second, value);
     REQUIRE(user.has_value());
     const std::string& password = passwords[static_cast<std::size_t>(std::stoi(place.second))];

@@ -6,7 +6,7 @@
 #include <doctest/doctest.h>
 
 #include "common/json/base64.h"
-#include "common/worker_thread.h"
+#include "common/sys/worker_thread.h"
 #include "server/auth/errors.h"
 #include "server/auth/password/bcrypt.h"
 #include "tests/auth/store_world.h"
@@ -37,19 +37,19 @@ class StepExecutor final : public Executor {
 struct CheckerWorld {
   SeededSecrets secrets{1};
   StepExecutor worker;
-  StepExecutor home;
+  StepExecutor executor;
   std::optional<PasswordChecker> checker;
   std::string stored = *hash_password("right", 4, {});
-  std::vector<bool> answers;
+  std::vector<bool> responses;
   std::vector<Error> errors;
 
   explicit CheckerWorld(std::size_t waiting_max = 10) {
-    checker.emplace(PasswordChecker::Options{4, waiting_max}, secrets, worker, home);
+    checker.emplace(PasswordChecker::Options{4, waiting_max}, secrets, worker, executor);
   }
   void check(const std::string& user, const std::string& password) {
     checker->check(user, stored, password, [this](Result<bool> fits) {
       if (fits) {
-        answers.push_back(*fits);
+        responses.push_back(*fits);
       } else {
         errors.push_back(fits.error());
       }
@@ -62,13 +62,13 @@ struct CheckerWorld {
 TEST_CASE("the first login costs a bcrypt on the worker, the next none") {
   CheckerWorld world;
   world.check("u", "right");
-  CHECK(world.answers.empty());
+  CHECK(world.responses.empty());
   CHECK(world.worker.run() == 1);
-  CHECK(world.answers.empty());
-  CHECK(world.home.run() == 1);
-  CHECK(world.answers == std::vector<bool>{true});
+  CHECK(world.responses.empty());
+  CHECK(world.executor.run() == 1);
+  CHECK(world.responses == std::vector<bool>{true});
   world.check("u", "right");
-  CHECK(world.answers == std::vector<bool>{true, true});
+  CHECK(world.responses == std::vector<bool>{true, true});
   CHECK(world.worker.run() == 0);
 }
 
@@ -77,33 +77,33 @@ TEST_CASE("a wrong password is never remembered, nor does it make another one fo
   world.check("u", "right");
   world.check("u", "wrong");
   CHECK(world.worker.run() == 2);
-  world.home.run();
-  CHECK(world.answers == std::vector<bool>{true, false});
+  world.executor.run();
+  CHECK(world.responses == std::vector<bool>{true, false});
   world.check("u", "wrong");
   CHECK(world.worker.run() == 1);
-  world.home.run();
+  world.executor.run();
   world.check("u", "right");
-  CHECK(world.answers == std::vector<bool>{true, false, false, true});
+  CHECK(world.responses == std::vector<bool>{true, false, false, true});
 }
 
 TEST_CASE("those who ask the same at once share one bcrypt") {
   CheckerWorld world;
   for (int i = 0; i < 5; ++i) world.check("u", "right");
   CHECK(world.worker.run() == 1);
-  world.home.run();
-  CHECK(world.answers == std::vector<bool>(5, true));
+  world.executor.run();
+  CHECK(world.responses == std::vector<bool>(5, true));
 }
 
 TEST_CASE("a changed hash is checked anew") {
   CheckerWorld world;
   world.check("u", "right");
   world.worker.run();
-  world.home.run();
+  world.executor.run();
   world.stored = *hash_password("other", 4, {});
   world.check("u", "right");
   CHECK(world.worker.run() == 1);
-  world.home.run();
-  CHECK(world.answers == std::vector<bool>{true, false});
+  world.executor.run();
+  CHECK(world.responses == std::vector<bool>{true, false});
 }
 
 TEST_CASE("beyond the limit: too many requests, until some are answered") {
@@ -116,7 +116,7 @@ TEST_CASE("beyond the limit: too many requests, until some are answered") {
   world.checker->hash("p", [&](Result<std::string> hash) { hashed = std::move(hash); });
   CHECK(hashed->error() == too_many_requests());
   world.worker.run();
-  world.home.run();
+  world.executor.run();
   world.check("c", "3");
   CHECK(world.errors.size() == 1);
 }
@@ -127,35 +127,35 @@ TEST_CASE("a new password's hash comes as requests carry it") {
   const auto take = [&](Result<std::string> hash) { hashed = std::move(hash); };
   world.checker->hash("new", take);
   world.worker.run();
-  world.home.run();
+  world.executor.run();
   REQUIRE(hashed->has_value());
   std::string hash;
   REQUIRE_FALSE(json::decode_base64(hashed->value(), hash).has_value());
   CHECK(fits_hash("new", hash));
   world.checker->hash(std::string(73, 'x'), take);  // and the place is free again
   world.worker.run();
-  world.home.run();
+  world.executor.run();
   CHECK(hashed->error() == password_too_long());
 }
 
 TEST_CASE("answers that come too late are dropped, and nothing is hashed for them") {
   CheckerWorld world;
   world.checker.emplace(PasswordChecker::Options{kBcryptCostMax, 10}, world.secrets, world.worker,
-                        world.home);  // a hash would take a day
+                        world.executor);  // a hash would take a day
   world.check("u", "right");
   world.checker->hash("p", [](Result<std::string>) { FAIL("nobody is there"); });
   world.checker.reset();
   world.worker.run();
-  world.home.run();
-  CHECK(world.answers.empty());
+  world.executor.run();
+  CHECK(world.responses.empty());
 }
 
 TEST_CASE("it works across real threads") {
   CheckerWorld world;
   WorkerThread thread{"bcrypt"};
-  world.checker.emplace(PasswordChecker::Options{4, 10}, world.secrets, thread, world.home);
+  world.checker.emplace(PasswordChecker::Options{4, 10}, world.secrets, thread, world.executor);
   for (const char* user : {"a", "b", "c"}) world.check(user, "right");
   thread.stop();
-  world.home.run();
-  CHECK(world.answers == std::vector<bool>(3, true));
+  world.executor.run();
+  CHECK(world.responses == std::vector<bool>(3, true));
 }

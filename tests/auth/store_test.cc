@@ -55,8 +55,8 @@ std::vector<std::string> permissions(const StoreWorld& world, const std::string&
   pb::AuthRoleGetRequest request;
   request.set_role(role);
   std::vector<std::string> lines;
-  const auto answer = world.store.answer(request);
-  for (const auto& perm : answer->perm()) {
+  const auto response = world.store.respond(request);
+  for (const auto& perm : response->perm()) {
     lines.push_back(std::to_string(perm.permtype()) + " " + perm.key() + "-" + perm.range_end());
   }
   return lines;
@@ -159,14 +159,14 @@ TEST_CASE("the role root is shown as what it is once it exists (3.6)") {
   StoreWorld world;
   pb::AuthRoleGetRequest request;
   request.set_role("root");
-  CHECK(world.store.answer(request).error() == role_not_found());
+  CHECK(world.store.respond(request).error() == role_not_found());
   REQUIRE(world.add_role("root").has_value());
   REQUIRE(world.grant("root", kRead, "a").has_value());
-  const auto answer = world.store.answer(request);
-  REQUIRE(answer->perm_size() == 1);
-  CHECK(answer->perm(0).permtype() == authpb::Permission::READWRITE);
-  CHECK(answer->perm(0).key().empty());
-  CHECK(answer->perm(0).range_end() == std::string(1, '\0'));
+  const auto response = world.store.respond(request);
+  REQUIRE(response->perm_size() == 1);
+  CHECK(response->perm(0).permtype() == authpb::Permission::READWRITE);
+  CHECK(response->perm(0).key().empty());
+  CHECK(response->perm(0).range_end() == std::string(1, '\0'));
 }
 
 TEST_CASE("while it is on, root stays root") {
@@ -267,16 +267,16 @@ TEST_CASE("lists are sorted") {
   }
   REQUIRE(world.grant_role("a", "b").has_value());
   REQUIRE(world.grant_role("a", "a").has_value());
-  CHECK(world.store.answer(pb::AuthUserListRequest{}).ShortDebugString() ==
+  CHECK(world.store.respond(pb::AuthUserListRequest{}).ShortDebugString() ==
         R"(users: "a" users: "b" users: "root")");
-  CHECK(world.store.answer(pb::AuthRoleListRequest{}).ShortDebugString() ==
+  CHECK(world.store.respond(pb::AuthRoleListRequest{}).ShortDebugString() ==
         R"(roles: "a" roles: "b" roles: "root")");
   pb::AuthUserGetRequest get;
   get.set_name("a");
-  CHECK(world.store.answer(get)->ShortDebugString() == R"(roles: "a" roles: "b")");
+  CHECK(world.store.respond(get)->ShortDebugString() == R"(roles: "a" roles: "b")");
   get.set_name("nobody");
-  CHECK(world.store.answer(get).error() == user_not_found());
-  CHECK(world.store.answer(pb::AuthStatusRequest{}).ShortDebugString() == "authRevision: 9");
+  CHECK(world.store.respond(get).error() == user_not_found());
+  CHECK(world.store.respond(pb::AuthStatusRequest{}).ShortDebugString() == "authRevision: 9");
 }
 
 TEST_CASE("restoring replaces everything, or nothing when a row is damaged") {
@@ -287,7 +287,7 @@ TEST_CASE("restoring replaces everything, or nothing when a row is damaged") {
   StoreWorld other;
   REQUIRE(other.add_user("old").has_value());
   std::vector<Store::Row> rows;
-  for (const auto& change : changes) rows.push_back({change.area, change.key, *change.value});
+  for (const auto& change : changes) rows.push_back({change.bucket, change.key, *change.value});
   REQUIRE(other.store.restore(rows).has_value());
   CHECK(other.store.is_enabled());
   CHECK(other.store.revision() == world.store.revision());
@@ -295,7 +295,7 @@ TEST_CASE("restoring replaces everything, or nothing when a row is damaged") {
   CHECK(other.authorizer.range(other.as("u"), "a", {}).has_value());
   CHECK(other.store.take_changes().empty());
 
-  rows.push_back({Area::auth_users, "x", "damaged"});
+  rows.push_back({Bucket::auth_users, "x", "damaged"});
   CHECK(other.store.restore(rows).error().code == Code::data_loss);
   CHECK(other.store.find_user("u") != nullptr);
 
@@ -326,7 +326,7 @@ TEST_CASE("a change of a role reaches its users, also those of a restored store"
   source.set_up({{"u", {{kRead, "a", ""}}}, {"v", {{kRead, "b", ""}}}});
   const auto changes = source.store.take_changes();
   std::vector<Store::Row> rows;
-  for (const auto& change : changes) rows.push_back({change.area, change.key, *change.value});
+  for (const auto& change : changes) rows.push_back({change.bucket, change.key, *change.value});
   StoreWorld world;
   REQUIRE(world.store.restore(rows).has_value());
   const auto may_read = [&](const char* user, const char* key) {

@@ -4,8 +4,8 @@
 #include "server/backup/archive_reader.h"
 #include "server/backup/archive_writer.h"
 #include "server/wal/little_endian.h"
+#include "tests/backend/sample_rows.h"
 #include "tests/sim/fake_disk.h"
-#include "tests/store/sample_rows.h"
 
 namespace quorate::backup {
 namespace {
@@ -19,7 +19,7 @@ EncodedBlock block_of(std::uint64_t after, std::uint64_t last) {
     rows.push_back(mvcc::RowPtr::make({RowNumber{n}, {Revision{n}, 0}, Revision{n}, 1, {}}, "key",
                                       std::string(300, 'v')));
   }
-  replica::TableBatch batch = store::testing::batch_of(rows, last);
+  replica::BackendBatch batch = backend::testing::batch_of(rows, last);
   batch.after = Index{after};
   batch.revision = Revision{static_cast<std::int64_t>(last)};
   return encode_block(batch, Clock::Wall{std::chrono::seconds{last}});
@@ -164,11 +164,12 @@ TEST_CASE("a segment of a later format is refused with its version") {
 }
 
 TEST_CASE("a payload with any changed byte is parsed or refused") {
-  replica::TableBatch batch;
+  replica::BackendBatch batch;
   batch.applied = Index{1};
   batch.marks.push_back({Index{1}, Revision{1}, {}, 0, 0});
-  batch.changes = {{replica::Area::lease, "id", "record"}, {replica::Area::members, "id", "json"}};
-  batch.keyspace.nodes = {{"/1/a", keyspace::NodeState{}}, {"/0/member", {}}, {"/1/b", {}}};
+  batch.changes = {{replica::Bucket::lease, "id", "record"},
+                   {replica::Bucket::members, "id", "json"}};
+  batch.v2_store.nodes = {{"/1/a", v2store::NodeState{}}, {"/0/member", {}}, {"/1/b", {}}};
   const std::string sound = encode_block(batch, {}).bytes.substr(kBlockHeadBytes);
   std::vector<ArchivedEntry> entries;
   const auto keep = [&](ArchivedEntry entry) { entries.push_back(std::move(entry)); };

@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "server/backup/open_history.h"
-#include "server/data/snapshot_file.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/wal/posix_disk.h"
 #include "tests/backup/sample_backups.h"
 
@@ -21,7 +21,7 @@ TEST_CASE("a backup is a sound snapshot, named by member and time, that says whe
   REQUIRE(made.has_value());
   CHECK(made->path.filename() == "a-20260102T000000Z.db");
   CHECK(made->bytes == fs::file_size(made->path));
-  CHECK(data::SnapshotFile::open(made->path, data::HashCheck::on).has_value());
+  CHECK(datadir::SnapshotFile::open(made->path, datadir::HashCheck::on).has_value());
   const SnapshotInfo read = list_snapshots(b.path).value().at(0);
   CHECK(read.origin.history == kHistory);
   CHECK(read.origin.member == MemberId{2});
@@ -73,8 +73,8 @@ TEST_CASE("a backup that fails leaves nothing") {
   CHECK(b.names().empty());
 
   b.is_cancelled = false;
-  std::ofstream{b.table, std::ios::binary} << std::string(8192, 'x');
-  CHECK_FALSE(b.folder.add(b.table, Occasion::schedule, FakeClock{}, b.is_cancelled).has_value());
+  std::ofstream{b.backend, std::ios::binary} << std::string(8192, 'x');
+  CHECK_FALSE(b.folder.add(b.backend, Occasion::schedule, FakeClock{}, b.is_cancelled).has_value());
   CHECK(b.names().empty());
 }
 

@@ -4,7 +4,7 @@ test(
     'backup_folder_test',
     'archive_test.cc',
     'backup_folder_test.cc',
-    '../store/sample_rows.cc',
-    dependencies : [test_dep, backup_dep, fake_disk_dep, store_dep],
+    '../backend/sample_rows.cc',
+    dependencies : [test_dep, backup_dep, fake_disk_dep, backend_dep],
   ),
 )

@@ -8,11 +8,11 @@
 
 #include <doctest/doctest.h>
 
+#include "server/backend/backend_writer.h"
 #include "server/backup/backup_folder.h"
-#include "server/store/table_writer.h"
+#include "tests/backend/sample_rows.h"
 #include "tests/common/fake_clock.h"
 #include "tests/common/temp_dir.h"
-#include "tests/store/sample_rows.h"
 
 namespace quorate::backup::testing {
 
@@ -34,10 +34,10 @@ struct SampleBackups {
                            Occasion occasion = Occasion::schedule,
                            const std::string& history = kHistory) {
     {
-      store::TableWriter writer{store::testing::options_for(table)};
-      store::testing::write_rows(writer, ++rows, 1, index);
+      backend::BackendWriter writer{backend::testing::options_for(backend)};
+      backend::testing::write_rows(writer, ++rows, 1, index);
     }
-    return BackupFolder{path, origin_of(history)}.add(table, occasion, FakeClock{time},
+    return BackupFolder{path, origin_of(history)}.add(backend, occasion, FakeClock{time},
                                                       is_cancelled);
   }
 
@@ -52,7 +52,7 @@ struct SampleBackups {
 
   TempDir dir;
   std::filesystem::path path = dir.path() / "missing" / "backups";
-  std::string table = dir.file("table.db");
+  std::string backend = dir.file("table.db");
   std::int64_t rows = 0;
   std::atomic<bool> is_cancelled{false};
   BackupFolder folder{path, origin_of(kHistory)};

@@ -14,16 +14,16 @@
 #include <unistd.h>
 #include <vector>
 
-#include "common/heap.h"
-#include "server/keyspace/document.h"
-#include "server/keyspace/event_json.h"
-#include "server/keyspace/keyspace.h"
-#include "server/keyspace/namespaces.h"
+#include "common/sys/heap.h"
+#include "server/v2/store/document/document.h"
+#include "server/v2/store/event_json.h"
+#include "server/v2/store/namespaces.h"
+#include "server/v2/store/store.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/http_client.h"
 
 using namespace quorate;
-using namespace quorate::keyspace;
+using namespace quorate::v2store;
 
 namespace {
 
@@ -79,59 +79,59 @@ struct Watcher final : WatchPort {
   void on_lost() override {}
 };
 
-void wake_watchers(Keyspace& keyspace, Stopwatch& watch) {
+void wake_watchers(Store& v2_store, Stopwatch& watch) {
   std::size_t bytes = 0;
   std::vector<Watcher> watchers(kWatchers);
   const std::string key = std::string{kKeys} + key_of(7);
   watch.restart();
   for (Watcher& each : watchers) {
     each.bytes = &bytes;
-    each.watch = std::move(keyspace.watch({.key = key}, each).value());
+    each.watch = std::move(v2_store.watch({.key = key}, each).value());
     each.watch->resume();
   }
   watch.lap("watch one key, 10,000 clients", kWatchers);
-  (void)keyspace.apply(command(Operation::set, key_of(7)));
+  (void)v2_store.apply(command(Operation::set, key_of(7)));
   watch.lap("wake them all by one set", kWatchers);
   if (bytes < kWatchers) std::abort();
 }
 
 void measure_ours(std::size_t files) {
-  Keyspace keyspace;
+  Store v2_store;
   const double before = resident_mb();
   Stopwatch watch;
   const auto each_file = [&](const char* what, Operation operation) {
     watch.restart();
     for (std::size_t n = 0; n < files; ++n) {
       // All of them, in no order that memory knows.
-      const auto answer = keyspace.apply(command(operation, key_of(n * 7919 % files)));
-      if (!answer) std::abort();
+      const auto response = v2_store.apply(command(operation, key_of(n * 7919 % files)));
+      if (!response) std::abort();
       // A store takes the changes all the time.
-      if (n % 1000 == 0) (void)keyspace.take_changes();
+      if (n % 1000 == 0) (void)v2_store.take_changes();
     }
     watch.lap(what, files);
-    (void)keyspace.take_changes();
+    (void)v2_store.take_changes();
   };
   each_file("set, new", Operation::set);
   release_free_heap();
   std::printf("%-40s %9.1f MB\n", "quorate: memory for that", resident_mb() - before);
   each_file("get", Operation::get);
   each_file("set, over", Operation::set);
-  wake_watchers(keyspace, watch);
+  wake_watchers(v2_store, watch);
 
   watch.restart();
   std::string listing;
-  append_get_event(**keyspace.get(kKeys), Listing::everything_below, {}, kKeys, listing);
+  append_get_event(**v2_store.get(kKeys), Listing::everything_below, {}, kKeys, listing);
   watch.lap("list everything", files);
   std::string document;
-  save_document(keyspace, [&](std::string_view piece) { document += piece; });
+  save_document(v2_store, [&](std::string_view chunk) { document += chunk; });
   watch.lap("save a document", files);
-  Keyspace loaded;
+  Store loaded;
   watch.restart();
   if (!load_document(document, loaded)) std::abort();
   watch.lap("load it", files);
   Command all = command(Operation::remove, "/services");
   all.is_recursive = true;
-  (void)keyspace.apply(all);
+  (void)v2_store.apply(all);
   watch.lap("remove everything", files);
 }
 

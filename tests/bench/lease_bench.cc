@@ -34,7 +34,7 @@ double now_ns() {
 class Bench {
  public:
   Bench(std::uint64_t leases, std::uint64_t keys) : leases_{leases}, keys_{keys} {
-    lessor_.timekeeper().promote(now_, milliseconds{0});
+    lessor_.expiry().promote(now_, milliseconds{0});
   }
 
   void run() {
@@ -87,7 +87,7 @@ class Bench {
   void renew() {
     measure("renew", leases_, [&](std::uint64_t n) {
       now_ += std::chrono::microseconds{3};
-      const Renewal renewal = lessor_.timekeeper().renew(id_of(shuffled(n)), now_);
+      const Renewal renewal = lessor_.expiry().renew(id_of(shuffled(n)), now_);
       if (renewal.state != Renewal::State::renewed) std::abort();
     });
   }
@@ -121,9 +121,9 @@ class Bench {
             [&](std::uint64_t n) { lessor_.attachments().detach(key_of(n + 1'000'000'000)); });
   }
   void promote() {
-    lessor_.timekeeper().demote();
+    lessor_.expiry().demote();
     const double begin = now_ns();
-    lessor_.timekeeper().promote(now_, milliseconds{1000});
+    lessor_.expiry().promote(now_, milliseconds{1000});
     std::printf("%-36s %8.1f ms\n", "promote", (now_ns() - begin) / 1e6);
   }
   void expire() {
@@ -131,9 +131,9 @@ class Bench {
     std::uint64_t revoked = 0;
     double longest = 0;
     const double begin = now_ns();
-    while (lessor_.book().size() > 0) {
+    while (lessor_.lease_table().size() > 0) {
       const double turn = now_ns();
-      const Due due = lessor_.timekeeper().poll(now_, 1000);
+      const Due due = lessor_.expiry().poll(now_, 1000);
       longest = std::max(longest, now_ns() - turn);
       for (const LeaseId id : due.revokes) {
         if (!lessor_.revoke(id)) std::abort();

@@ -19,7 +19,7 @@ executable(
 )
 executable(
   'keyspace_bench', 'keyspace_bench.cc',
-  dependencies : [heap_dep, http_client_dep, keyspace_dep, peers_dep],
+  dependencies : [heap_dep, http_client_dep, v2store_dep, peers_dep],
   include_directories : root_inc,
   build_by_default : false,
 )

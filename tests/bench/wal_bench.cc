@@ -130,12 +130,12 @@ void measure_log(const std::filesystem::path& dir, std::uint64_t appends, std::u
                  const SharedBytes& data) {
   PosixDisk disk;
   SystemClock clock;
-  Loop home;
+  Loop executor;
   Options options;
   options.dir = dir / "wal";
   options.segment_bytes_first = options.segment_bytes_max;
   {
-    auto wal = Wal::create({.disk = disk, .home = home, .clock = clock}, options,
+    auto wal = Wal::create({.disk = disk, .executor = executor, .clock = clock}, options,
                            {ClusterId{1}, MemberId{1}});
     Times times;
     std::uint64_t next = 1;
@@ -155,14 +155,14 @@ void measure_log(const std::filesystem::path& dir, std::uint64_t appends, std::u
       }
       caller += cpu_us(CLOCK_THREAD_CPUTIME_ID) - before;
       batches.clear();
-      while (waiting > 0) home.run_one();
+      while (waiting > 0) executor.run_one();
       times.end();
       (*wal)->release(Index{next > 300'000 ? next - 300'000 : 0});
     }
     times.print(std::to_string(appends) + " x " + std::to_string(count) + " entries, log",
                 cpu_us(CLOCK_PROCESS_CPUTIME_ID) - cpu, caller);
   }
-  if (appends * count == 1000) measure_open({disk, home, clock}, options);
+  if (appends * count == 1000) measure_open({disk, executor, clock}, options);
   std::filesystem::remove_all(options.dir);
 }
 

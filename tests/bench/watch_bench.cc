@@ -1,4 +1,4 @@
-// What watching costs the state thread: time per write and per event delivered, memory per idle
+// What watching costs the main thread: time per write and per event delivered, memory per idle
 // watch and per stream. Run by hand:  watch_bench [writes]
 #include <cstdint>
 #include <cstdio>

@@ -8,7 +8,7 @@
 
 #include "common/boltfile/cursor.h"
 #include "common/boltfile/file.h"
-#include "common/boltfile/image_writer.h"
+#include "common/boltfile/file_writer.h"
 #include "common/boltfile/trailer.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
@@ -16,7 +16,7 @@
 using namespace quorate;
 using boltfile::Cursor;
 using boltfile::File;
-using boltfile::ImageWriter;
+using boltfile::FileWriter;
 using boltfile::PairList;
 using test::EtcdProcess;
 using test::TempDir;
@@ -105,7 +105,7 @@ void compare_with_status(const Ctl& ctl, const std::string& path) {
   const auto status = ctl.snapshot_status(path);
   CHECK(digest->crc == status["hash"].get<std::uint32_t>());
   CHECK(digest->pairs == status["totalKey"].get<std::uint64_t>());
-  CHECK(file->image_bytes() == status["totalSize"].get<std::uint64_t>());
+  CHECK(file->database_bytes() == status["totalSize"].get<std::uint64_t>());
   CHECK(revision_of(*file) == status["revision"].get<std::int64_t>());
 }
 
@@ -122,7 +122,7 @@ void rewrite(const std::string& from, const std::string& to) {
   const auto file = File::open(from);
   REQUIRE(file.has_value());
   std::vector<PairList> lists(kBuckets.size());
-  std::vector<ImageWriter::BucketSource> sources;
+  std::vector<FileWriter::BucketSource> sources;
   for (std::size_t i = 0; i < kBuckets.size(); ++i) {
     const auto bucket = file->bucket(kBuckets[i]);
     REQUIRE(bucket.has_value());
@@ -133,7 +133,7 @@ void rewrite(const std::string& from, const std::string& to) {
     }
     sources.push_back({kBuckets[i], &lists[i]});
   }
-  auto writer = ImageWriter::plan(sources);
+  auto writer = FileWriter::plan(sources);
   REQUIRE(writer.has_value());
   std::ofstream out{to, std::ios::binary};
   boltfile::Sha256 hash;
@@ -143,7 +143,7 @@ void rewrite(const std::string& from, const std::string& to) {
     return {};
   });
   REQUIRE(written.has_value());
-  CHECK(static_cast<std::uint64_t>(out.tellp()) == writer->image_bytes());
+  CHECK(static_cast<std::uint64_t>(out.tellp()) == writer->database_bytes());
   const auto digest = hash.finish();
   out.write(reinterpret_cast<const char*>(digest.data()), digest.size());
 }

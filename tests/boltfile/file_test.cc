@@ -23,7 +23,7 @@ std::string number(int n) {
 std::string sample() {
   Pairs pairs;
   for (int n = 0; n < 4; ++n) pairs.emplace_back(number(n), std::string(3000, 'v'));
-  return write_image({{"a", {{"x", "1"}}}, {"b", pairs}});
+  return write_snapshot({{"a", {{"x", "1"}}}, {"b", pairs}});
 }
 
 // Makes both metas say this.
@@ -60,7 +60,7 @@ TEST_CASE("the sample is what its comment says") {
   const auto file = opener.open(sample());
   REQUIRE(file.has_value());
   CHECK(file->page_count() == 8);
-  CHECK(file->image_bytes() == 8 * kPage);
+  CHECK(file->database_bytes() == 8 * kPage);
   CHECK(file->check().has_value());
   const auto a = file->bucket("a");
   REQUIRE(a.value().has_value());

@@ -7,14 +7,14 @@
 
 namespace quorate::boltfile {
 
-std::string write_image(const Buckets& buckets, const ImageWriter::Options& options) {
+std::string write_snapshot(const Buckets& buckets, const FileWriter::Options& options) {
   std::vector<PairList> lists(buckets.size());
-  std::vector<ImageWriter::BucketSource> sources;
+  std::vector<FileWriter::BucketSource> sources;
   for (std::size_t i = 0; i < buckets.size(); ++i) {
     for (const auto& [key, value] : buckets[i].second) lists[i].add(key, value);
     sources.push_back({buckets[i].first, &lists[i]});
   }
-  auto writer = ImageWriter::plan(sources, options);
+  auto writer = FileWriter::plan(sources, options);
   ENSURE(writer.has_value());
   std::string image;
   const Status written = writer->write_to([&](std::string_view chunk) -> Status {
@@ -22,7 +22,7 @@ std::string write_image(const Buckets& buckets, const ImageWriter::Options& opti
     return {};
   });
   ENSURE(written.has_value());
-  ENSURE(image.size() == writer->image_bytes());
+  ENSURE(image.size() == writer->database_bytes());
   return image;
 }
 

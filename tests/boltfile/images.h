@@ -7,7 +7,7 @@
 
 #include "common/boltfile/cursor.h"
 #include "common/boltfile/file.h"
-#include "common/boltfile/image_writer.h"
+#include "common/boltfile/file_writer.h"
 #include "common/rng.h"
 #include "tests/common/temp_dir.h"
 
@@ -16,9 +16,9 @@ namespace quorate::boltfile {
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 using Buckets = std::vector<std::pair<std::string, Pairs>>;  // ascending by name
 
-// A whole file with these buckets, as ImageWriter makes it.
-[[nodiscard]] std::string write_image(const Buckets& buckets,
-                                      const ImageWriter::Options& options = {});
+// A whole file with these buckets, as FileWriter makes it.
+[[nodiscard]] std::string write_snapshot(const Buckets& buckets,
+                                         const FileWriter::Options& options = {});
 
 // All pairs of a bucket. Requires: it is sound.
 [[nodiscard]] Pairs read_pairs(const Bucket& bucket);

@@ -4,7 +4,7 @@ test(
     'boltfile_test',
     'etcd_test.cc',
     'file_test.cc',
-    'image_writer_test.cc',
+    'file_writer_test.cc',
     'images.cc',
     'meta_test.cc',
     'mutation_test.cc',

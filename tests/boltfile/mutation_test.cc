@@ -21,7 +21,7 @@ std::string good_image(Rng& rng) {
     const std::size_t count = rng.below(2) * (1 + rng.below(200));
     buckets.emplace_back(name, random_pairs(rng, count, 20, rng.chance(1, 4) ? 5000 : 60));
   }
-  return write_image(buckets, {kMutatedPage, 2});
+  return write_snapshot(buckets, {kMutatedPage, 2});
 }
 
 // Where numbers are: heads, elements, metas; and anywhere.

@@ -1,4 +1,4 @@
-#include "common/appender.h"
+#include "common/text/appender.h"
 
 #include <cstdint>
 #include <limits>
@@ -20,10 +20,10 @@ TEST_CASE("an appender loses nothing when its string grows") {
   {
     Appender out{text};
     for (std::size_t size = 1; size < 700; ++size) {
-      const std::string piece(size, static_cast<char>('a' + size % 26));
-      out << size << piece;
-      REQUIRE(out.back() == piece.back());
-      expected += std::to_string(size) + piece;
+      const std::string chunk(size, static_cast<char>('a' + size % 26));
+      out << size << chunk;
+      REQUIRE(out.back() == chunk.back());
+      expected += std::to_string(size) + chunk;
     }
   }
   CHECK(text == expected);

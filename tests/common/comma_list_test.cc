@@ -1,4 +1,4 @@
-#include "common/comma_list.h"
+#include "common/text/comma_list.h"
 
 #include <doctest/doctest.h>
 

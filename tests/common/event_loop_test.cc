@@ -1,11 +1,11 @@
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 
 #include <csignal>
 #include <vector>
 
 #include <doctest/doctest.h>
 
-#include "common/worker_thread.h"
+#include "common/sys/worker_thread.h"
 
 using namespace quorate;
 using namespace std::chrono_literals;

@@ -1,4 +1,4 @@
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 
 #include <cerrno>
 

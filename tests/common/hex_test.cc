@@ -1,4 +1,4 @@
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "common/journal_sink.h"
+#include "common/log/journal_sink.h"
 
 #include <array>
 #include <cstring>

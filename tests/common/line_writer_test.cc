@@ -1,4 +1,4 @@
-#include "common/line_writer.h"
+#include "common/log/line_writer.h"
 
 #include <array>
 #include <csignal>

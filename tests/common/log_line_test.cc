@@ -1,4 +1,4 @@
-#include "common/log_line.h"
+#include "common/log/log_line.h"
 
 #include <limits>
 

@@ -1,4 +1,4 @@
-#include "common/log_queue.h"
+#include "common/log/log_queue.h"
 
 #include <condition_variable>
 #include <mutex>

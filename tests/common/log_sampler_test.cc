@@ -1,4 +1,4 @@
-#include "common/log_sampler.h"
+#include "common/log/log_sampler.h"
 
 #include <memory>
 

@@ -1,4 +1,4 @@
-#include "common/log_sink.h"
+#include "common/log/log_sink.h"
 
 #include <fstream>
 #include <sstream>

@@ -1,4 +1,4 @@
-#include "common/printable.h"
+#include "common/text/printable.h"
 
 #include <initializer_list>
 

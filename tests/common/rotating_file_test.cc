@@ -1,4 +1,4 @@
-#include "common/rotating_file.h"
+#include "common/log/rotating_file.h"
 
 #include <algorithm>
 #include <fstream>

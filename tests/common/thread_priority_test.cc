@@ -1,4 +1,4 @@
-#include "common/thread_priority.h"
+#include "common/sys/thread_priority.h"
 
 #include <sys/resource.h>
 #include <thread>

@@ -1,4 +1,4 @@
-#include "common/worker_thread.h"
+#include "common/sys/worker_thread.h"
 
 #include <vector>
 

@@ -9,11 +9,11 @@ namespace {
 
 const Error kFailure{Code::unavailable, "etcdserver: request timed out"};
 
-Contest lock_with(LeaseId lease) {
-  return {Prize::lock, "l", lease, {}};
+LockCall lock_with(LeaseId lease) {
+  return {LockKind::lock, "l", lease, {}};
 }
-Contest candidacy(LeaseId lease) {
-  return {Prize::leadership, "l", lease, "me"};
+LockCall candidacy(LeaseId lease) {
+  return {LockKind::leadership, "l", lease, "me"};
 }
 
 // The step that is expected to come next.
@@ -34,8 +34,8 @@ Placed placed_at(std::int64_t created, std::int64_t revision) {
 }
 
 // Has its key, made at revision 5, and waits for l/9 to go.
-Contender waiting(Contest contest) {
-  Contender one{std::move(contest)};
+Contender waiting(LockCall lock_call) {
+  Contender one{std::move(lock_call)};
   as<TakePlace>(one.begin());
   as<LookAhead>(one.placed(placed_at(5, 5)));
   as<AwaitDeletion>(one.looked(somebody("l/9", 3, 5)));

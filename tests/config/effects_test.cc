@@ -8,7 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "server/config/derive.h"
-#include "server/config/environment.h"
+#include "server/config/flags/environment.h"
 #include "server/config/no_effect.h"
 #include "tests/config/try_load.h"
 

@@ -1,4 +1,4 @@
-#include "server/config/environment.h"
+#include "server/config/flags/environment.h"
 
 #include <algorithm>
 

@@ -5,10 +5,10 @@
 
 #include <doctest/doctest.h>
 
-#include "common/comma_list.h"
-#include "common/go_text.h"
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
 #include "server/config/derive.h"
-#include "server/config/flag_set.h"
+#include "server/config/flags/flag_set.h"
 #include "tests/common/child_process.h"
 #include "tests/common/temp_dir.h"
 #include "tests/config/refusals.h"

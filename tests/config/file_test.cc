@@ -1,4 +1,4 @@
-#include "server/config/file.h"
+#include "server/config/flags/file.h"
 
 #include <algorithm>
 #include <fstream>

@@ -1,11 +1,11 @@
-#include "server/config/help.h"
+#include "server/config/flags/help.h"
 
 #include <algorithm>
 #include <sstream>
 
 #include <doctest/doctest.h>
 
-#include "server/config/flag_set.h"
+#include "server/config/flags/flag_set.h"
 #include "tests/config/try_load.h"
 
 using namespace quorate;
@@ -73,9 +73,9 @@ TEST_CASE("started as etcd, it speaks of etcd") {
   CHECK(program_name("quorate") == "quorate");
   Config config;
   const FlagSet flags{config};
-  const ConfigError help = help_answer(flags, "etcd");
+  const ConfigError help = help_response(flags, "etcd");
   CHECK(help.err.find("  etcd --version\n") != std::string::npos);
   CHECK((help.out + help.err).find("quorate") == std::string::npos);
-  const std::string version = version_answer("etcd").out;
+  const std::string version = version_response("etcd").out;
   CHECK(std::count(version.begin(), version.end(), '\n') == 4);
 }

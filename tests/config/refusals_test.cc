@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/comma_list.h"
+#include "common/text/comma_list.h"
 #include "tests/config/try_load.h"
 
 using namespace quorate;

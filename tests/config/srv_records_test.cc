@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/log.h"
+#include "common/log/log.h"
 #include "tests/config/try_load.h"
 
 using namespace quorate;

@@ -33,7 +33,7 @@ test(
     'shell/typed_time_test.cc',
     'v2/encoding_test.cc',
     'v2/exec_words_test.cc',
-    'v2/key_answer_reader_test.cc',
+    'v2/key_response_reader_test.cc',
     'v2/options_test.cc',
     'v3/client_test.cc',
     'v3/error_text_test.cc',

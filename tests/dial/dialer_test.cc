@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-using Answer = std::optional<Result<Dialer::Connected>>;
+using Response = std::optional<Result<Dialer::Connected>>;
 
 // The port at the other end of the connection, and its address.
 std::string peer_of(int socket) {
@@ -25,12 +25,12 @@ std::string peer_of(int socket) {
   return ::inet_ntoa(in.sin_addr);
 }
 
-Answer dial_all(EventLoop& loop, const Addresses& addresses) {
-  Answer answer;
+Response dial_all(EventLoop& loop, const Addresses& addresses) {
+  Response response;
   const Dialer dialer{loop, addresses,
-                      [&](Result<Dialer::Connected> result) { answer = std::move(result); }};
-  loop.run_until([&] { return answer.has_value(); });
-  return answer;
+                      [&](Result<Dialer::Connected> result) { response = std::move(result); }};
+  loop.run_until([&] { return response.has_value(); });
+  return response;
 }
 
 std::string families(const Addresses& addresses) {
@@ -62,11 +62,11 @@ TEST_CASE("an address that drops packets does not keep the next one from being r
   const Listener good{"127.0.0.3"};
   const SilentListener silent{"127.0.0.2", good.port()};
   const auto began = std::chrono::steady_clock::now();
-  const Answer answer = dial_all(loop, {loopback_address("127.0.0.2", good.port()),
-                                        loopback_address("127.0.0.3", good.port())});
-  REQUIRE(answer->has_value());
-  CHECK((*answer)->family == AF_INET);
-  CHECK(peer_of((*answer)->descriptor) == "127.0.0.3");
+  const Response response = dial_all(loop, {loopback_address("127.0.0.2", good.port()),
+                                            loopback_address("127.0.0.3", good.port())});
+  REQUIRE(response->has_value());
+  CHECK((*response)->family == AF_INET);
+  CHECK(peer_of((*response)->descriptor) == "127.0.0.3");
   CHECK(std::chrono::steady_clock::now() - began >= 250ms);  // the head start of the first one
 }
 
@@ -76,10 +76,10 @@ TEST_CASE("an address that refuses is followed by the next one at once") {
   std::optional<Listener> closed{"127.0.0.2"};
   const auto refusing = loopback_address("127.0.0.2", closed->port());
   closed.reset();
-  const Answer answer = dial_all(loop, {refusing, loopback_address("127.0.0.3", good.port())});
-  REQUIRE(answer->has_value());
-  CHECK(peer_of((*answer)->descriptor) == "127.0.0.3");
-  const Answer none = dial_all(loop, {refusing, refusing});
+  const Response response = dial_all(loop, {refusing, loopback_address("127.0.0.3", good.port())});
+  REQUIRE(response->has_value());
+  CHECK(peer_of((*response)->descriptor) == "127.0.0.3");
+  const Response none = dial_all(loop, {refusing, refusing});
   CHECK(none->error() == Error{Code::unavailable, "connect: connection refused"});
 }
 
@@ -118,12 +118,13 @@ TEST_CASE("a call that blocks is left behind with its thread") {
 
 TEST_CASE("a name has the addresses that the system knows, and an address is one") {
   EventLoop loop;
-  std::optional<Result<Addresses>> answer;
-  const auto lookup = look_up(loop, "localhost", "2379",
-                              [&](Result<Addresses> addresses) { answer = std::move(addresses); });
-  loop.run_until([&] { return answer.has_value(); });
-  REQUIRE(answer->has_value());
-  CHECK(!(*answer)->empty());
+  std::optional<Result<Addresses>> response;
+  const auto lookup = look_up(loop, "localhost", "2379", [&](Result<Addresses> addresses) {
+    response = std::move(addresses);
+  });
+  loop.run_until([&] { return response.has_value(); });
+  REQUIRE(response->has_value());
+  CHECK(!(*response)->empty());
   CHECK(parse_address("127.0.0.1", "2379")->front().family() == AF_INET);
   CHECK(parse_address("::1", "2379")->front().family() == AF_INET6);
   CHECK(!parse_address("localhost", "2379").has_value());

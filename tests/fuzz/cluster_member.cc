@@ -4,14 +4,14 @@
 #include <string>
 #include <utility>
 
-#include "common/hex.h"
 #include "common/stop_process.h"
+#include "common/text/hex.h"
 #include "server/auth/simple_tokens.h"
-#include "server/http/text_page.h"
+#include "server/http/text_handler.h"
 #include "server/membership/member_json.h"
-#include "server/net/http1_session.h"
-#include "server/net/http2_session.h"
-#include "server/peer/raft_pages.h"
+#include "server/net/http1/http1_session.h"
+#include "server/net/http2/http2_session.h"
+#include "server/peer/handlers/raft_handlers.h"
 #include "server/replica/replica.h"
 #include "tests/common/fake_clock.h"
 #include "tests/fuzz/memory_ports.h"
@@ -29,10 +29,10 @@ struct LastSentence {
   std::string text;
 };
 
-class NoPages final : public net::Application {
+class NoHandlers final : public net::Application {
  public:
   net::ResponderPtr open(const net::RequestHead&, net::ExchangePtr exchange) override {
-    return http::open_text_page(std::move(exchange), 404, "404 page not found\n");
+    return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
   }
 };
 
@@ -59,7 +59,7 @@ replica::Restored state_at(const raft::SnapshotMeta& place) {
   for (const MemberId id : place.conf.voters) {
     membership::Member member;
     member.id = id;
-    out.areas.push_back({replica::Area::members, to_hex(id), membership::to_json(member)});
+    out.buckets.push_back({replica::Bucket::members, to_hex(id), membership::to_json(member)});
   }
   return out;
 }
@@ -69,7 +69,8 @@ class SnapshotPorts final : public Ports, public replica::SnapshotPort {
   using Ports::Ports;
 
   // No row counts as written, so all rows stay in memory.
-  void write(replica::TableBatch, Callback<void(const replica::TableWritten&)> written) override {
+  void write(replica::BackendBatch,
+             Callback<void(const replica::BackendWritten&)> written) override {
     later([written = std::move(written)]() mutable { written({}); });
   }
   void load(const raft::SnapshotMeta& snapshot,
@@ -86,7 +87,7 @@ class SnapshotPorts final : public Ports, public replica::SnapshotPort {
 
 struct ClusterMember::Parts final : replica::PeerListener {
   void start() {
-    ENSURE(replica.adopt(state_at({.conf = cluster_log().conf})));
+    ENSURE(replica.restore_state(state_at({.conf = cluster_log().conf})));
     replica.start([] {});
     transport.set_members(replica.members());
     hear({.type = MessageType::append,
@@ -132,8 +133,8 @@ struct ClusterMember::Parts final : replica::PeerListener {
   void promote_member(MemberId id, replica::MembersChanged done) override {
     leads() ? replica.promote_member(id, std::move(done)) : done(not_leader());
   }
-  void sum_history(Revision at, replica::HistorySummed done) override {
-    replica.sum_history(at, std::move(done));
+  void hash_kv(Revision at, replica::KvHashed done) override {
+    replica.hash_kv(at, std::move(done));
   }
   std::optional<replica::Position> position() const override { return replica.position(); }
   void removed() override {}
@@ -162,8 +163,8 @@ struct ClusterMember::Parts final : replica::PeerListener {
   peer::Transport transport{
       network, clock, Log{},     {kFuzzedMember, kFuzzedCluster, "3.5.30", "3.0.0", {}},
       {},      *this, snapshots, network_metrics};
-  NoPages other_pages;
-  peer::RaftPages pages{transport, other_pages};
+  NoHandlers other_handlers;
+  peer::RaftHandlers pages{transport, other_handlers};
 };
 
 ClusterMember::ClusterMember(Scene scene) : parts_{std::make_unique<Parts>()} {
@@ -182,7 +183,7 @@ void ClusterMember::receive(raft::Message message) {
 }
 
 void ClusterMember::serve(Protocol protocol, Reading reading, std::string_view bytes,
-                          std::size_t piece_bytes) {
+                          std::size_t chunk_bytes) {
   Parts& p = *parts_;
   Owner owner;
   Transport transport{reading};
@@ -197,8 +198,8 @@ void ClusterMember::serve(Protocol protocol, Reading reading, std::string_view b
     } while (owner.is_dirty);
   };
   while (!bytes.empty() && !owner.is_over && !transport.is_paused) {
-    session->on_bytes(bytes.substr(0, piece_bytes));
-    bytes.remove_prefix(std::min(piece_bytes, bytes.size()));
+    session->on_bytes(bytes.substr(0, chunk_bytes));
+    bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
     settle();
   }
   if (!owner.is_over) session->on_input_end();
@@ -206,7 +207,7 @@ void ClusterMember::serve(Protocol protocol, Reading reading, std::string_view b
   if (!owner.is_over) session->on_closed("gone");
 }
 
-void ClusterMember::adopt(const replica::Restored& state) {
+void ClusterMember::restore_state(const replica::Restored& state) {
   parts_->ports.uploaded = state;
   parts_->receive({.type = MessageType::snapshot,
                    .to = kFuzzedMember,

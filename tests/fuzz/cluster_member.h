@@ -7,7 +7,7 @@
 
 #include "common/function_ref.h"
 #include "server/raft/types.h"
-#include "server/replica/restored.h"
+#include "server/replica/apply/restored.h"
 #include "tests/fuzz/lone_member.h"
 
 namespace quorate::fuzz {
@@ -31,9 +31,9 @@ class ClusterMember {
   // As from a stream. The member then does all that follows from the message.
   void receive(raft::Message message);
   // One connection to the peer port brings these bytes in such pieces, and then closes.
-  void serve(Protocol protocol, Reading reading, std::string_view bytes, std::size_t piece_bytes);
+  void serve(Protocol protocol, Reading reading, std::string_view bytes, std::size_t chunk_bytes);
   // Takes over a state, unless it is refused.
-  void adopt(const replica::Restored& state);
+  void restore_state(const replica::Restored& state);
   // Lets heartbeats and elections happen.
   void pass_time();
 

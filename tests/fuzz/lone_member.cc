@@ -3,16 +3,16 @@
 #include <vector>
 
 #include "common/ensure.h"
-#include "server/api/application.h"
-#include "server/api/rpc/services.h"
 #include "server/auth/password/password_checker.h"
 #include "server/auth/simple_tokens.h"
 #include "server/membership/member_json.h"
 #include "server/metrics/metrics.h"
-#include "server/net/http1_session.h"
-#include "server/net/http2_session.h"
+#include "server/net/http1/http1_session.h"
+#include "server/net/http2/http2_session.h"
 #include "server/replica/replica.h"
-#include "server/v2/pages.h"
+#include "server/v2/http/handlers.h"
+#include "server/v3/application.h"
+#include "server/v3/rpc/services.h"
 #include "tests/common/fake_clock.h"
 #include "tests/fuzz/memory_ports.h"
 
@@ -39,7 +39,7 @@ replica::Restored state() {
   replica::Restored out;
   membership::Member self;
   self.id = MemberId{1};
-  out.areas.push_back({replica::Area::members, "1", membership::to_json(self)});
+  out.buckets.push_back({replica::Bucket::members, "1", membership::to_json(self)});
   return out;
 }
 
@@ -47,16 +47,16 @@ replica::Restored state() {
 
 struct LoneMember::Parts {
   Parts() {
-    ENSURE(replica.adopt(state()));
+    ENSURE(replica.restore_state(state()));
     replica.start([this] { is_ready = true; });
     while (!is_ready) turn();
   }
 
-  api::PageSources pages() {
+  v3::HandlerSources pages() {
     return {[](std::function<void(std::string)> done) { done("metrics"); }, metrics.server,
             [] { return "{}"; },
             [this](const net::RequestHead& head, net::ExchangePtr exchange) {
-              return v2::open_page(v2_context, head, std::move(exchange));
+              return v2::open_handler(v2_context, head, std::move(exchange));
             }};
   }
 
@@ -79,17 +79,17 @@ struct LoneMember::Parts {
       config(), {ports, ports, ports, ports, tokens, {}}, restored(), Rng{1}, clock, Log{}};
   auth::PasswordChecker passwords{{.bcrypt_cost = 4}, secrets, loop, loop};
   metrics::Metrics metrics{metrics::Detail::basic};
-  api::MethodTable methods{metrics.grpc};
+  v3::MethodTable methods{metrics.grpc};
   net::Limits limits;
   net::TimerWheel timers;
-  http::AnswerRoom room{4 << 20, limits.answer_timeout, timers};
-  http::RequestRoom request_room{room.bytes_max()};
-  api::Services services{replica, ports, passwords, room, request_room, {}, "3.5.0"};
+  http::ResponseBudget space{4 << 20, limits.response_timeout, timers};
+  http::RequestBudget request_budget{space.bytes_max()};
+  v3::Services services{replica, ports, passwords, space, request_budget, {}, "3.5.0"};
   peer::Traffic traffic;
-  v2::Context v2_context{replica, passwords, room, request_room, clock, traffic};
+  v2::Context v2_context{replica, passwords, space, request_budget, clock, traffic};
   net::Peer peer;
-  api::Application application{
-      api::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
+  v3::Application application{
+      v3::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
       pages()};
 };
 
@@ -97,7 +97,7 @@ LoneMember::LoneMember() : parts_{std::make_unique<Parts>()} {}
 LoneMember::~LoneMember() = default;
 
 std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_view bytes,
-                              std::size_t piece_bytes) {
+                              std::size_t chunk_bytes) {
   Parts& p = *parts_;
   Owner owner;
   Transport transport{reading};
@@ -111,8 +111,8 @@ std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_vi
     } while (owner.is_dirty);
   };
   while (!bytes.empty() && !owner.is_over && !transport.is_paused) {
-    session->on_bytes(bytes.substr(0, piece_bytes));
-    bytes.remove_prefix(std::min(piece_bytes, bytes.size()));
+    session->on_bytes(bytes.substr(0, chunk_bytes));
+    bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
     settle();
   }
   // Long enough for every deadline but those of silence.
@@ -126,8 +126,8 @@ std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_vi
 
 bool LoneMember::is_quiet() const {
   const net::Load& load = parts_->application.load();
-  return load.unsent_bytes == 0 && load.streams == 0 && parts_->request_room.bytes() == 0 &&
-         parts_->room.free_bytes() == parts_->room.bytes_max();
+  return load.unsent_bytes == 0 && load.streams == 0 && parts_->request_budget.bytes() == 0 &&
+         parts_->space.free_bytes() == parts_->space.bytes_max();
 }
 
 }  // namespace quorate::fuzz

@@ -17,7 +17,7 @@ class LoneMember {
 
   // All that the server sends to a client that sends these bytes in such pieces and then closes.
   std::string serve(Protocol protocol, Reading reading, std::string_view bytes,
-                    std::size_t piece_bytes);
+                    std::size_t chunk_bytes);
   // Whether nothing is held for clients.
   [[nodiscard]] bool is_quiet() const;
 

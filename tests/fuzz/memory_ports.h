@@ -16,7 +16,7 @@ namespace quorate::fuzz {
 
 // Takes everything at once and keeps nothing but what memory holds anyway.
 class Ports : public replica::LogPort,
-              public replica::TablePort,
+              public replica::BackendPort,
               public replica::PeerPort,
               public replica::TaskPort,
               public replica::MaintenancePort {
@@ -26,8 +26,8 @@ class Ports : public replica::LogPort,
   void append(raft::Persist, Callback<void()> durable) override { loop_.post(std::move(durable)); }
   void release(Index) override {}
   // Never written: so all rows stay in memory, and no other is ever asked for.
-  void write(replica::TableBatch, Callback<void(const replica::TableWritten&)>) override {}
-  void drop(mvcc::RowSet, Callback<void(const replica::TableWritten&)>) override {}
+  void write(replica::BackendBatch, Callback<void(const replica::BackendWritten&)>) override {}
+  void drop(mvcc::RowSet, Callback<void(const replica::BackendWritten&)>) override {}
   void read(std::vector<RowNumber>, RowsRead done) override {
     done(Error{Code::internal, "there is no file"});
   }

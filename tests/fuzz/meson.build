@@ -16,7 +16,7 @@ test(
   timeout : 300,
 )
 hostile_sources = ['hostile_input.cc', 'lone_member.cc', 'message_fuzz.cc', 'server_fuzz.cc']
-hostile_deps = [api_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep, v2_dep]
+hostile_deps = [v3_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep, v2_dep]
 test(
   'hostile_fuzz',
   executable(
@@ -34,9 +34,9 @@ peer_fuzz_sources = [
   'peer_port_fuzz.cc',
   'peer_response_fuzz.cc',
   'random_messages.cc',
-  '../store/sample_rows.cc',
+  '../backend/sample_rows.cc',
 ]
-peer_fuzz_deps = [data_dep, http_server_dep, peer_dep, proto_dep, replica_dep, store_dep]
+peer_fuzz_deps = [datadir_dep, http_server_dep, peer_dep, proto_dep, replica_dep, backend_dep]
 test(
   'peer_fuzz',
   executable(

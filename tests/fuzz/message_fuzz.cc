@@ -9,8 +9,8 @@
 #include "common/json/message_json.h"
 #include "common/parse_message.h"
 #include "proto/rpc.pb.h"
-#include "server/api/rpc/method.h"
-#include "server/replica/command.h"
+#include "server/replica/apply/command.h"
+#include "server/v3/rpc/method.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -24,13 +24,13 @@ struct Taken {
   friend bool operator==(const Taken&, const Taken&) = default;
 };
 
-Taken split(std::string_view bytes, std::size_t piece_bytes) {
+Taken split(std::string_view bytes, std::size_t chunk_bytes) {
   grpc::FrameSplitter splitter{kMessageBytesMax};
   Taken taken;
   while (!bytes.empty() && !taken.error) {
-    const auto piece = bytes.substr(0, piece_bytes);
-    bytes.remove_prefix(piece.size());
-    const Status status = splitter.feed(piece, [&](const grpc::Frame& frame) {
+    const auto chunk = bytes.substr(0, chunk_bytes);
+    bytes.remove_prefix(chunk.size());
+    const Status status = splitter.feed(chunk, [&](const grpc::Frame& frame) {
       taken.messages.push_back((frame.is_compressed ? "1" : "0") + std::string{frame.message});
     });
     if (!status) taken.error = status.error().message;
@@ -72,14 +72,14 @@ etcdserverpb::TxnRequest some_txn() {
 
 bool feed_frames(std::string_view bytes) {
   if (bytes.empty()) return true;
-  const std::size_t piece = 1 + static_cast<unsigned char>(bytes[0]) % 64;
+  const std::size_t chunk = 1 + static_cast<unsigned char>(bytes[0]) % 64;
   bytes.remove_prefix(1);
-  return split(bytes, piece) == split(bytes, bytes.size() + 1);
+  return split(bytes, chunk) == split(bytes, bytes.size() + 1);
 }
 
 bool feed_json(std::string_view bytes) {
   if (bytes.empty()) return true;
-  const auto all = api::methods();
+  const auto all = v3::methods();
   const auto& method = all[static_cast<unsigned char>(bytes[0]) % all.size()];
   std::unique_ptr<google::protobuf::Message> message{method.request().New()};
   if (const Status parsed = parse_json(bytes.substr(1), *message); !parsed) {
@@ -113,17 +113,17 @@ bool feed_command(std::string_view bytes) {
 
 std::vector<std::string> frame_corpus() {
   std::vector<std::string> corpus;
-  for (const std::string_view piece : {"\x01", "\x05", "\x3f"}) {
-    corpus.push_back(std::string{piece} + framed("one") + framed("") + framed("three"));
-    corpus.push_back(std::string{piece} + framed(std::string(kMessageBytesMax, 'x')));
-    corpus.push_back(std::string{piece} + framed(std::string(kMessageBytesMax + 1, 'x')));
+  for (const std::string_view chunk : {"\x01", "\x05", "\x3f"}) {
+    corpus.push_back(std::string{chunk} + framed("one") + framed("") + framed("three"));
+    corpus.push_back(std::string{chunk} + framed(std::string(kMessageBytesMax, 'x')));
+    corpus.push_back(std::string{chunk} + framed(std::string(kMessageBytesMax + 1, 'x')));
   }
   return corpus;
 }
 
 std::vector<std::string> json_corpus() {
   std::vector<std::string> corpus;
-  const auto all = api::methods();
+  const auto all = v3::methods();
   for (std::size_t i = 0; i < all.size(); ++i) {
     const std::string method(1, static_cast<char>(i));
     corpus.push_back(method + "{}");

@@ -4,40 +4,40 @@
 
 #include "common/crc32c.h"
 #include "common/rng.h"
-#include "server/data/data_dir.h"
-#include "server/data/state_receiver.h"
-#include "server/replica/conf_state_json.h"
-#include "server/store/etcd_image.h"
-#include "server/store/table_image.h"
+#include "server/backend/snapshot/etcd_snapshot.h"
+#include "server/backend/snapshot/sqlite_snapshot.h"
+#include "server/datadir/data_dir.h"
+#include "server/datadir/snapshot/snapshot_receiver.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
-#include "tests/store/sample_rows.h"
 
 namespace quorate::fuzz {
 namespace {
 
-using replica::Area;
-using replica::StateForm;
+using replica::Bucket;
+using replica::SnapshotFormat;
 
 raft::SnapshotMeta image_place() {
   return {Index{9}, Term{1}, {{MemberId{1}, MemberId{2}, MemberId{3}}}};
 }
 
-void write_good_table(const std::string& path) {
-  using namespace store::testing;
+void write_good_backend(const std::string& path) {
+  using namespace backend::testing;
   std::vector<mvcc::RowPtr> rows;
   for (std::int64_t i = 1; i <= 6; ++i) rows.push_back(put_row(i, i % 2 == 0 ? "a" : "b", "v"));
   rows.push_back(tombstone_row(7, "a"));
-  std::vector<replica::TableBatch> batches;
+  std::vector<replica::BackendBatch> batches;
   batches.push_back(batch_of(rows, image_place().index.value()));
-  batches[0].changes = {{Area::meta, "confState", replica::to_json(image_place().conf)},
-                        {Area::members, "1", R"({"id":1})"},
-                        {Area::members, "2", R"({"id":2})"},
-                        {Area::cluster, "clusterVersion", "3.5.0"},
-                        {Area::lease, {"\0\0\0\0\0\0\0\5", 8}, "\x08\x05\x10\x09"},
-                        {Area::alarm, "\x08\x05\x10\x01", ""}};
-  store::TableWriter writer{options_for(path)};
+  batches[0].changes = {{Bucket::meta, "confState", replica::to_json(image_place().conf)},
+                        {Bucket::members, "1", R"({"id":1})"},
+                        {Bucket::members, "2", R"({"id":2})"},
+                        {Bucket::cluster, "clusterVersion", "3.5.0"},
+                        {Bucket::lease, {"\0\0\0\0\0\0\0\5", 8}, "\x08\x05\x10\x09"},
+                        {Bucket::alarm, "\x08\x05\x10\x01", ""}};
+  backend::BackendWriter writer{options_for(path)};
   static_cast<void>(writer.write(batches));
 }
 
@@ -45,18 +45,18 @@ struct GoodImages {
   GoodImages() {
     const TempDir dir;
     const std::string path = dir.file("table.db");
-    write_good_table(path);
-    store::TableImage copy{path};
-    for (auto piece = copy.next(); !piece.empty(); piece = copy.next()) table += piece;
-    table.resize(table.size() - store::kTableSumBytes);
+    write_good_backend(path);
+    backend::SqliteSnapshot copy{path};
+    for (auto chunk = copy.next(); !chunk.empty(); chunk = copy.next()) backend += chunk;
+    backend.resize(backend.size() - backend::kBackendHashBytes);
     const std::atomic<bool> is_cancelled = false;
-    store::EtcdImage image{path, is_cancelled};
+    backend::EtcdSnapshot image{path, is_cancelled};
     document = image.document().value();
     auto writer = image.plan();
-    while (etcd.size() < writer.value().image_bytes()) etcd += writer->next(1 << 16).value();
+    while (etcd.size() < writer.value().database_bytes()) etcd += writer->next(1 << 16).value();
   }
 
-  std::string table;  // without its checksum
+  std::string backend;  // without its checksum
   std::string etcd;
   std::string document;
 };
@@ -76,27 +76,28 @@ std::string patched(std::string image, std::string_view changes) {
 }
 
 std::string with_checksum(std::string image) {
-  const std::uint32_t sum = crc32c(0, image);
-  for (int shift = 0; shift < 32; shift += 8) image += static_cast<char>(sum >> shift);
+  const std::uint32_t hash = crc32c(0, image);
+  for (int shift = 0; shift < 32; shift += 8) image += static_cast<char>(hash >> shift);
   return image;
 }
 
 // False if the image is refused.
-bool receive_and_adopt(StateForm form, const std::string& image, const std::string& document) {
+bool receive_and_restore(SnapshotFormat form, const std::string& image,
+                         const std::string& document) {
   const TempDir dir;
-  const data::Layout layout{dir.path(), {}};
+  const datadir::Layout layout{dir.path(), {}};
   const std::atomic<bool> is_cancelled = false;
   const raft::SnapshotMeta place = image_place();
-  data::StateReceiver receiver{layout, place, form, document, is_cancelled};
+  datadir::SnapshotReceiver receiver{layout, place, form, document, is_cancelled};
   if (!receiver.append(image) || !receiver.finish()) return false;
   try {
-    EventLoop home;
-    store::TableFile table{
-        {.path = data::received_table(layout, place.index, place.term), .syncs = false},
-        home,
+    EventLoop executor;
+    backend::Backend backend{
+        {.path = datadir::received_backend(layout, place.index, place.term), .syncs = false},
+        executor,
         Log{}};
     ClusterMember member{Scene::follower};
-    member.adopt(data::restored_of(table.load(), table));
+    member.restore_state(datadir::restored_of(backend.load(), backend));
     member.pass_time();
     return true;
   } catch (const std::runtime_error&) {
@@ -114,14 +115,16 @@ bool feed_peer_image(std::string_view bytes) {
   const bool are_kept = keeps_invariants([&] {
     switch (static_cast<unsigned char>(bytes[0]) % 3) {
       case 0:
-        is_taken =
-            receive_and_adopt(StateForm::table, with_checksum(patched(good.table, changes)), {});
+        is_taken = receive_and_restore(SnapshotFormat::sqlite,
+                                       with_checksum(patched(good.backend, changes)), {});
         break;
       case 1:
-        is_taken = receive_and_adopt(StateForm::etcd, patched(good.etcd, changes), good.document);
+        is_taken =
+            receive_and_restore(SnapshotFormat::etcd, patched(good.etcd, changes), good.document);
         break;
       default:
-        is_taken = receive_and_adopt(StateForm::etcd, good.etcd, patched(good.document, changes));
+        is_taken =
+            receive_and_restore(SnapshotFormat::etcd, good.etcd, patched(good.document, changes));
     }
   });
   return are_kept && (is_taken || !changes.empty());

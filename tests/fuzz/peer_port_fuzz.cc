@@ -2,10 +2,10 @@
 #include <sstream>
 
 #include "common/http/response_parser.h"
-#include "server/peer/big_endian.h"
-#include "server/peer/frames.h"
-#include "server/peer/leader_wire.h"
-#include "server/peer/message_codec.h"
+#include "server/peer/wire/big_endian.h"
+#include "server/peer/wire/frames.h"
+#include "server/peer/wire/leader_wire.h"
+#include "server/peer/wire/message_codec.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
 #include "tests/fuzz/random_messages.h"
@@ -20,14 +20,14 @@ constexpr unsigned kSceneBits = 0x03;
 constexpr unsigned kOfAppends = 0x04;  // streams
 constexpr unsigned kInHttp = 0x08;
 constexpr unsigned kUnread = 0x04;  // the peer port
-constexpr unsigned kInPieces = 0x10;
+constexpr unsigned kInChunks = 0x10;
 
 Scene scene_of(unsigned choice) {
   return static_cast<Scene>((choice & kSceneBits) % kScenes);
 }
 
-std::size_t piece_bytes_of(unsigned choice) {
-  return (choice & kInPieces) != 0 ? 7 : 100'000;
+std::size_t chunk_bytes_of(unsigned choice) {
+  return (choice & kInChunks) != 0 ? 7 : 100'000;
 }
 
 // As peer::StreamReceiver joins the parser, the frames and the replica.
@@ -39,11 +39,11 @@ class StreamEnd final : http::ResponseEvents {
   void read(std::string_view bytes, unsigned choice) {
     http::ResponseParser parser{*this, http::ResponseParser::Body::as_said};
     while (!bytes.empty() && is_sound_) {
-      const std::string_view piece = bytes.substr(0, piece_bytes_of(choice));
-      bytes.remove_prefix(piece.size());
+      const std::string_view chunk = bytes.substr(0, chunk_bytes_of(choice));
+      bytes.remove_prefix(chunk.size());
       if ((choice & kInHttp) == 0) {
-        on_body(piece);
-      } else if (!parser.put(piece)) {
+        on_body(chunk);
+      } else if (!parser.put(chunk)) {
         return;
       }
     }
@@ -51,9 +51,9 @@ class StreamEnd final : http::ResponseEvents {
 
  private:
   void on_head(const http::ResponseHead& head) override { is_sound_ = head.status == 200; }
-  void on_body(std::string_view piece) override {
+  void on_body(std::string_view chunk) override {
     const auto take = [this](raft::Message message) { member_.receive(std::move(message)); };
-    is_sound_ = is_sound_ && frames_.read(piece, take).has_value();
+    is_sound_ = is_sound_ && frames_.read(chunk, take).has_value();
   }
   void on_end() override {}
 
@@ -143,7 +143,7 @@ bool feed_peer_port(std::string_view bytes) {
     ClusterMember member{scene_of(choice)};
     member.serve(bytes.starts_with("PRI") ? Protocol::http2 : Protocol::http1,
                  (choice & kUnread) != 0 ? Reading::off : Reading::on, bytes,
-                 piece_bytes_of(choice));
+                 chunk_bytes_of(choice));
     member.pass_time();
   });
 }

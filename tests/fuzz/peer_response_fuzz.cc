@@ -3,10 +3,10 @@
 #include <atomic>
 #include <thread>
 
-#include "server/peer/leader_wire.h"
-#include "server/peer/member_lists.h"
+#include "server/peer/clients/member_lists.h"
 #include "server/peer/peer.h"
 #include "server/peer/position.h"
+#include "server/peer/wire/leader_wire.h"
 #include "tests/dial/listeners.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
@@ -56,7 +56,7 @@ struct Deaf final : replica::PeerListener, peer::Reports {
   void renew_lease(LeaseId, replica::LeaseRenewed) override {}
   void look_up_lease(LeaseId, replica::LeaseFound) override {}
   void promote_member(MemberId, replica::MembersChanged) override {}
-  void sum_history(Revision, replica::HistorySummed) override {}
+  void hash_kv(Revision, replica::KvHashed) override {}
   void lost(MemberId) override {}
   void removed() override {}
 };
@@ -80,16 +80,16 @@ void ask_as_running_member(const std::string& url) {
   peer::Addresses addresses{context, {url}};
   peer::PeerStatus status{context, MemberId{2}};
   peer::PostSender posts{context, MemberId{2}, addresses, status};
-  peer::LeaderAsker leader{context, addresses};
-  peer::SumAsker sums{context, MemberId{2}, addresses, status};
+  peer::LeaderClient leader{context, addresses};
+  peer::HashClient hasher{context, MemberId{2}, addresses, status};
   int awaited = 5;
   const auto count = [&](const auto&) { --awaited; };
   posts.send({.type = raft::MessageType::heartbeat});
   leader.renew(LeaseId{7}, count);
   leader.look_up(LeaseId{7}, count);
   leader.promote(MemberId{3}, count);
-  sums.ask(Revision{8}, count);
-  sums.probe(count);
+  hasher.ask(Revision{8}, count);
+  hasher.probe(count);
   loop.run_until([&] { return awaited == 0; });
   // The prober reports nothing if the response is malformed, so the wait has a limit.
   const peer::Prober prober{context, MemberId{2}, addresses};
@@ -122,8 +122,8 @@ bool feed_peer_response(std::string_view bytes) {
 std::vector<std::string> peer_response_corpus() {
   const std::string nested = std::string(50'000, '[') + std::string(50'000, ']');
   const std::vector<std::string> bodies{
-      peer::renewed_answer(LeaseId{7}, 60),
-      peer::lease_answer({LeaseId{7}, true}, {.remaining = 5, .granted = 60, .keys = {"a"}}),
+      peer::renewed_response(LeaseId{7}, 60),
+      peer::lease_response({LeaseId{7}, true}, {.remaining = 5, .granted = 60, .keys = {"a"}}),
       R"([{"id":2,"peerURLs":["http://a:1"],"isLearner":true,"name":"b","clientURLs":[]}])",
       R"({"header":{"revision":9},"hash":2841596862,"compact_revision":3,"hash_revision":8})",
       peer::position_json({MemberId{2}, kFuzzedCluster, {}, {}, {}},

@@ -6,7 +6,7 @@
 
 #include "proto/raft.pb.h"
 #include "proto/raft_internal.pb.h"
-#include "server/replica/command.h"
+#include "server/replica/apply/command.h"
 #include "tests/fuzz/cluster_member.h"
 
 namespace quorate::fuzz {

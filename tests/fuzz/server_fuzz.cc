@@ -24,9 +24,9 @@ std::string post(std::string_view path, std::string_view json) {
 }
 
 bool is_alive(LoneMember& member) {
-  const std::string answer = member.serve(
+  const std::string response = member.serve(
       Protocol::http1, Reading::on, post("/v3/kv/put", R"({"key":"YQ==","value":"YQ=="})"), 100);
-  return answer.starts_with("HTTP/1.1 200 OK\r\n");
+  return response.starts_with("HTTP/1.1 200 OK\r\n");
 }
 
 bool feed(Protocol protocol, std::string_view bytes) {
@@ -36,8 +36,8 @@ bool feed(Protocol protocol, std::string_view bytes) {
   if (inputs++ % kInputsPerMember == 0) member = std::make_unique<LoneMember>();
   const auto choice = static_cast<unsigned char>(bytes[0]);
   const auto reading = choice % 2 == 0 ? Reading::on : Reading::off;
-  const std::size_t piece_bytes = choice < 128 ? 1 + choice : 100'000;
-  member->serve(protocol, reading, bytes.substr(1), piece_bytes);
+  const std::size_t chunk_bytes = choice < 128 ? 1 + choice : 100'000;
+  member->serve(protocol, reading, bytes.substr(1), chunk_bytes);
   return member->is_quiet() && is_alive(*member) && member->is_quiet();
 }
 
@@ -160,14 +160,14 @@ std::vector<std::string> http1_corpus() {
   const std::string range = post("/v3/kv/range", R"({"key":"AA==","rangeEnd":"AA=="})");
   std::vector<std::string> corpus;
   for (const std::string_view first : kChoices) {
-    const std::string piece{first};
-    corpus.push_back(piece + "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: " +
+    const std::string chunk{first};
+    corpus.push_back(chunk + "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: " +
                      "chunked\r\n\r\n0\r\n\r\n" + chunked);
-    corpus.push_back(piece + with_length + chunked + pages);
-    corpus.push_back(piece + chunked + range);
-    corpus.push_back(piece + pages + range + with_length);
-    corpus.push_back(piece + with_length + websocket());
-    corpus.push_back(piece + "OPTIONS * HTTP/1.1\r\nHost: x\r\nOrigin: y\r\n\r\n" + range);
+    corpus.push_back(chunk + with_length + chunked + pages);
+    corpus.push_back(chunk + chunked + range);
+    corpus.push_back(chunk + pages + range + with_length);
+    corpus.push_back(chunk + with_length + websocket());
+    corpus.push_back(chunk + "OPTIONS * HTTP/1.1\r\nHost: x\r\nOrigin: y\r\n\r\n" + range);
   }
   return corpus;
 }
@@ -218,12 +218,12 @@ std::vector<std::string> http2_corpus() {
   const std::string shut = frame(4, 0, 0, {"\0\4\0\0\0\0", 6});    // windows of no bytes
   std::vector<std::string> corpus;
   for (const std::string_view first : kChoices) {
-    const std::string piece{first};
-    corpus.push_back(piece + opening() + calls);
-    corpus.push_back(piece + opening() + calls + control + unknown);
-    corpus.push_back(piece + opening() + shut + calls + cut);
-    corpus.push_back(piece + opening() + streams + broken);
-    corpus.push_back(piece + opening() + cut + frame(7, 0, 0, std::string(8, '\0')));
+    const std::string chunk{first};
+    corpus.push_back(chunk + opening() + calls);
+    corpus.push_back(chunk + opening() + calls + control + unknown);
+    corpus.push_back(chunk + opening() + shut + calls + cut);
+    corpus.push_back(chunk + opening() + streams + broken);
+    corpus.push_back(chunk + opening() + cut + frame(7, 0, 0, std::string(8, '\0')));
   }
   return corpus;
 }

@@ -16,7 +16,7 @@ namespace quorate::wal {
 namespace {
 
 const std::string kFuzzDir = "/wal";
-constexpr std::size_t kPiecesMax = 8;
+constexpr std::size_t kChunksMax = 8;
 
 std::string_view take(std::string_view& from, std::size_t count) {
   const auto taken = from.substr(0, count);
@@ -24,13 +24,13 @@ std::string_view take(std::string_view& from, std::size_t count) {
   return taken;
 }
 
-std::vector<std::string> pieces_of(std::string_view input) {
-  std::vector<std::string> pieces;
-  while (input.size() >= 4 && pieces.size() < kPiecesMax) {
+std::vector<std::string> chunks_of(std::string_view input) {
+  std::vector<std::string> chunks;
+  while (input.size() >= 4 && chunks.size() < kChunksMax) {
     const auto size = get_little_endian<std::uint32_t>(take(input, 4).data());
-    pieces.emplace_back(take(input, size));
+    chunks.emplace_back(take(input, size));
   }
-  return pieces;
+  return chunks;
 }
 
 std::string path_of(std::size_t sequence) {
@@ -40,13 +40,13 @@ std::string path_of(std::size_t sequence) {
 }
 
 // One segment: a head, and each piece as a group's records.
-std::string craft(const std::vector<std::string>& pieces) {
+std::string craft(const std::vector<std::string>& chunks) {
   GroupBuilder builder;
   builder.begin({});
   encode(Head{}, builder);
   auto chain = builder.seal(1, 0);
   std::string bytes{builder.pages().substr(0, builder.sectors() * kSectorBytes)};
-  for (const auto& records : pieces) {
+  for (const auto& records : chunks) {
     const auto page = bytes.size() / kPageBytes * kPageBytes;
     builder.begin(std::string_view{bytes}.substr(page));
     builder.append(records);
@@ -69,11 +69,11 @@ class FuzzedLog {
     ENSURE(disk_.make_dir(kFuzzDir).has_value());
     if (input.empty()) return;
     const auto kind = static_cast<FuzzInput>(input[0] & 1);
-    const auto pieces = pieces_of(input.substr(1));
+    const auto chunks = chunks_of(input.substr(1));
     if (kind == FuzzInput::crafted) {
-      disk_.put(path_of(1), craft(pieces));
+      disk_.put(path_of(1), craft(chunks));
     } else {
-      for (std::size_t i = 0; i < pieces.size(); ++i) disk_.put(path_of(i + 1), pieces[i]);
+      for (std::size_t i = 0; i < chunks.size(); ++i) disk_.put(path_of(i + 1), chunks[i]);
     }
   }
 
@@ -108,7 +108,8 @@ class FuzzedLog {
 
   Result<Wal::Opened> open() {
     disk_.end_process();
-    return Wal::open({.disk = disk_, .home = home_, .clock = clock_, .worker = &worker_}, options_);
+    return Wal::open({.disk = disk_, .executor = executor_, .clock = clock_, .worker = &worker_},
+                     options_);
   }
 
   void append_to(Wal& wal, const Contents& contents) {
@@ -119,12 +120,12 @@ class FuzzedLog {
     bool is_durable = false;
     wal.append(std::move(batch), [&](const WriteStats&) { is_durable = true; });
     worker_.run();
-    home_.run();
+    executor_.run();
     ENSURE(is_durable);
   }
 
   sim::FakeDisk disk_;
-  sim::ManualExecutor home_;
+  sim::ManualExecutor executor_;
   sim::ManualExecutor worker_;
   SystemClock clock_;
   Options options_;
@@ -132,13 +133,13 @@ class FuzzedLog {
 
 }  // namespace
 
-std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& pieces) {
+std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks) {
   std::string input(1, static_cast<char>(kind));
-  for (const auto& piece : pieces) {
+  for (const auto& chunk : chunks) {
     char size[4];
-    put_little_endian(static_cast<std::uint32_t>(piece.size()), size);
+    put_little_endian(static_cast<std::uint32_t>(chunk.size()), size);
     input.append(size, sizeof size);
-    input += piece;
+    input += chunk;
   }
   return input;
 }

@@ -12,7 +12,7 @@ namespace quorate::wal {
 enum class FuzzInput : unsigned char { raw = 0, crafted = 1 };
 
 // The pieces: files if raw; if crafted, the records of one group after the other.
-std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& pieces);
+std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 
 // Aborts when a property does not hold: a log that opens does so again with the same contents, can
 // be dumped, and keeps what is appended; one that is refused is left as it was.

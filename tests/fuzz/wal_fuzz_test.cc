@@ -35,15 +35,15 @@ std::vector<std::string> real_files(Rng rng) {
 
 std::vector<std::string> real_records(Rng rng) {
   Workload workload{rng};
-  std::vector<std::string> pieces;
-  while (pieces.size() < 5) {
+  std::vector<std::string> chunks;
+  while (chunks.size() < 5) {
     const auto step = workload.next();
     if (!step.batch) continue;
     Text text;
     encode(*step.batch, text);
-    pieces.push_back(text.text);
+    chunks.push_back(text.text);
   }
-  return pieces;
+  return chunks;
 }
 
 void mutate(std::string& bytes, Rng& rng) {
@@ -87,9 +87,9 @@ TEST_CASE("no bytes in a log's files do more than have it refused") {
   for (int i = 0; i < rounds; ++i) {
     CAPTURE(i);
     const auto kind = rng.chance(1, 2) ? FuzzInput::raw : FuzzInput::crafted;
-    auto pieces = kind == FuzzInput::raw ? logs[rng.below(logs.size())] : real_records(rng.fork());
+    auto chunks = kind == FuzzInput::raw ? logs[rng.below(logs.size())] : real_records(rng.fork());
     const auto mutations = rng.below(4);
-    for (std::uint64_t m = 0; m < mutations; ++m) mutate(pieces[rng.below(pieces.size())], rng);
-    check_fuzz_input(fuzz_input(kind, pieces));
+    for (std::uint64_t m = 0; m < mutations; ++m) mutate(chunks[rng.below(chunks.size())], rng);
+    check_fuzz_input(fuzz_input(kind, chunks));
   }
 }

@@ -135,7 +135,7 @@ TEST_CASE("a lease is kept alive over a stream, which ends well after a half clo
   const auto lease = grpc::call_unary<pb::LeaseGrantResponse>(
       client.channel, "/etcdserverpb.Lease/LeaseGrant", grant, patient());
   REQUIRE(lease.has_value());
-  int answers = 0;
+  int responses = 0;
   std::optional<grpc::Finished> finished;
   Call call = client.channel.start(
       "/etcdserverpb.Lease/LeaseKeepAlive", {},
@@ -143,14 +143,14 @@ TEST_CASE("a lease is kept alive over a stream, which ends well after a half clo
        .message =
            [&](const std::string& bytes) {
              CHECK(grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes)->ttl() == 100);
-             ++answers;
+             ++responses;
            },
        .finished = [&](grpc::Finished f) { finished = std::move(f); }});
   pb::LeaseKeepAliveRequest keep_alive;
   keep_alive.set_id(lease->id());
   for (int i = 1; i <= 3; ++i) {
     grpc::send(call, keep_alive);
-    client.wait([&] { return answers == i; });
+    client.wait([&] { return responses == i; });
   }
   call.end_sending();
   client.wait([&] { return finished.has_value(); });

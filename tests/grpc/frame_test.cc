@@ -19,12 +19,12 @@ struct Split {
 };
 
 // Feeds `bytes` in pieces of `piece` bytes.
-Split split(FrameSplitter& splitter, std::string_view bytes, std::size_t piece) {
+Split split(FrameSplitter& splitter, std::string_view bytes, std::size_t chunk) {
   Split result;
   const auto take = [&](const Frame& frame) { result.messages.emplace_back(frame.message); };
   while (!bytes.empty() && result.status) {
-    result.status = splitter.feed(bytes.substr(0, piece), take);
-    bytes.remove_prefix(std::min(piece, bytes.size()));
+    result.status = splitter.feed(bytes.substr(0, chunk), take);
+    bytes.remove_prefix(std::min(chunk, bytes.size()));
   }
   return result;
 }
@@ -47,9 +47,9 @@ TEST_CASE("messages come out whole and in order, however the bytes are cut") {
   const std::vector<std::string> messages{"first", "", std::string(70'000, 'x'), "last"};
   std::string bytes;
   for (const std::string& message : messages) append_frame(bytes, message);
-  for (const std::size_t piece : {1UL, 2UL, 4UL, 5UL, 6UL, 7UL, 1000UL, bytes.size()}) {
+  for (const std::size_t chunk : {1UL, 2UL, 4UL, 5UL, 6UL, 7UL, 1000UL, bytes.size()}) {
     FrameSplitter splitter{1 << 20};
-    const Split result = split(splitter, bytes, piece);
+    const Split result = split(splitter, bytes, chunk);
     CHECK(result.status.has_value());
     CHECK(result.messages == messages);
     CHECK(splitter.finish().has_value());
@@ -72,12 +72,12 @@ TEST_CASE("random messages in random pieces survive") {
     std::vector<std::string> seen;
     std::string_view rest = bytes;
     while (!rest.empty()) {
-      const std::size_t piece = 1 + rng.below(rest.size());
+      const std::size_t chunk = 1 + rng.below(rest.size());
       REQUIRE(
           splitter
-              .feed(rest.substr(0, piece), [&](const Frame& f) { seen.emplace_back(f.message); })
+              .feed(rest.substr(0, chunk), [&](const Frame& f) { seen.emplace_back(f.message); })
               .has_value());
-      rest.remove_prefix(piece);
+      rest.remove_prefix(chunk);
     }
     CHECK(seen == messages);
   }

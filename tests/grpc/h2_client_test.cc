@@ -65,7 +65,7 @@ std::string frame_header(std::size_t size, int type, int flags, int stream) {
 
 TEST_CASE("a call goes out and its answer comes back") {
   Pair pair;
-  pair.server.on_end = [&](std::int32_t stream) { pair.server.answer(stream, "pong"); };
+  pair.server.on_end = [&](std::int32_t stream) { pair.server.respond(stream, "pong"); };
   const auto stream = pair.call("ping");
   REQUIRE(pair.talk().has_value());
   CHECK(pair.client.is_ready());
@@ -157,7 +157,7 @@ TEST_CASE("a message larger than the window arrives, for its parts are acknowled
   Pair pair{{.stream_window_bytes = 65'535}};
   const auto stream = pair.call("big");
   REQUIRE(pair.talk().has_value());
-  pair.server.answer(stream, std::string(5'000'000, 'b'));
+  pair.server.respond(stream, std::string(5'000'000, 'b'));
   REQUIRE(pair.talk().has_value());
   REQUIRE(pair.client.reader(stream)->messages().size() == 1);
   CHECK(pair.client.reader(stream)->messages().front().size() == 5'000'000);
@@ -171,7 +171,7 @@ TEST_CASE("calls beyond the server's limit of streams wait their turn") {
   REQUIRE(pair.talk().has_value());
   CHECK(pair.server.requests().size() == 2);
   for (const auto stream : streams) {
-    pair.server.answer(stream, "y");
+    pair.server.respond(stream, "y");
     REQUIRE(pair.talk().has_value());
     CHECK(pair.client.reader(stream)->finished()->is_ok());
     pair.client.drop(stream);
@@ -209,7 +209,7 @@ TEST_CASE("GOAWAY refuses the streams above its number and lets the others finis
   CHECK(pair.client.go_away()->text == "bye");
   CHECK(pair.client.was_refused(second));
   CHECK(!pair.client.reader(first)->finished());
-  pair.server.answer(first, "done");
+  pair.server.respond(first, "done");
   REQUIRE(pair.talk().has_value());
   CHECK(pair.client.reader(first)->finished()->is_ok());
 }
@@ -222,7 +222,7 @@ TEST_CASE("GOAWAY refuses the calls that still waited for a free stream") {
   REQUIRE(pair.talk().has_value());
   pair.server.go_away(first, 0, "");
   REQUIRE(pair.talk().has_value());
-  pair.server.answer(first, "done");
+  pair.server.respond(first, "done");
   REQUIRE(pair.talk().has_value());
   CHECK(pair.client.was_refused(waiting));
 }
@@ -234,7 +234,7 @@ TEST_CASE("pings are answered and counted") {
   pair.client.ping();
   REQUIRE(pair.talk().has_value());
   CHECK(pair.server.pings() == 2);
-  CHECK(pair.client.pings_answered() == 2);
+  CHECK(pair.client.pings_acknowledged() == 2);
 }
 
 TEST_CASE("a peer that is not HTTP/2 is recognised") {

@@ -185,7 +185,7 @@ void H2Server::end_data(std::int32_t stream) {
   nghttp2_session_resume_data(state_->session, stream);
 }
 
-void H2Server::answer(std::int32_t stream, std::string_view message) {
+void H2Server::respond(std::int32_t stream, std::string_view message) {
   send_headers(stream);
   send_message(stream, message);
   send_trailers(stream, {{"grpc-status", "0"}});

@@ -52,7 +52,7 @@ class H2Server {
   void send_trailers(std::int32_t stream, const grpc::Metadata& trailers);
   void send_only(std::int32_t stream, const grpc::Metadata& fields);  // one block, nothing added
   void end_data(std::int32_t stream);                                 // END_STREAM without trailers
-  void answer(std::int32_t stream, std::string_view message);         // all of it, status 0
+  void respond(std::int32_t stream, std::string_view message);        // all of it, status 0
   void reset(std::int32_t stream, std::uint32_t http2_error);
   void go_away(std::int32_t last_stream, std::uint32_t http2_error, std::string_view text);
 

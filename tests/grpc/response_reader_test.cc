@@ -81,7 +81,7 @@ TEST_CASE("an informational answer is skipped") {
   ResponseReader reader{1000};
   headers(reader, {{":status", "103"}}, EndStream::no);
   CHECK(!reader.headers());
-  CHECK(!reader.has_answer());
+  CHECK(!reader.has_response());
   headers(reader, kOk, EndStream::no);
   CHECK(reader.headers());
 }

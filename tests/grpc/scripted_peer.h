@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/event_loop.h"
+#include "common/sys/event_loop.h"
 #include "tests/grpc/h2_server.h"
 
 namespace quorate::test {

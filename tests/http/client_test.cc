@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "server/net/tls_context.h"
+#include "server/net/tls/tls_context.h"
 #include "tests/dial/listeners.h"
 #include "tests/http/local_port.h"
 #include "tests/peers/certificates.h"
@@ -22,13 +22,14 @@ class Echo final : public net::Application {
  public:
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override {
     clients.push_back(head.peer->address);
-    return new Answer{std::string{head.method} + " " + std::string{head.path}, std::move(exchange)};
+    return new Echoing{std::string{head.method} + " " + std::string{head.path},
+                       std::move(exchange)};
   }
   std::vector<std::string> clients;
 
  private:
-  struct Answer final : net::Responder {
-    Answer(std::string a, net::ExchangePtr e) : asked{std::move(a)}, exchange{std::move(e)} {}
+  struct Echoing final : net::Responder {
+    Echoing(std::string a, net::ExchangePtr e) : asked{std::move(a)}, exchange{std::move(e)} {}
     void on_body(std::string_view bytes) override { body += bytes; }
     void on_end() override {
       if (asked.ends_with("/never")) return;
@@ -52,25 +53,25 @@ Url url_of(const std::string& text) {
 
 std::string fetched(LocalLoop& loop, Client& client, Request request,
                     const Fetch::Limits& limits = {}) {
-  std::optional<std::string> answer;
+  std::optional<std::string> reply;
   const Fetch fetch{
       loop.events(), client, std::move(request), limits, [&](const Result<Response>& response) {
-        answer = response ? std::to_string(response->head.status) + " " + response->body
-                          : response.error().message;
+        reply = response ? std::to_string(response->head.status) + " " + response->body
+                         : response.error().message;
       }};
-  REQUIRE(loop.run_until([&] { return answer.has_value(); }));
-  return *answer;
+  REQUIRE(loop.run_until([&] { return reply.has_value(); }));
+  return *reply;
 }
 
 // A server of few words: answers what the script says, then closes; one connection after the other.
 void serve_script(const Listener& listener, const std::vector<std::vector<std::string>>& script) {
   for (const auto& connection : script) {
     const int socket = listener.accept();
-    for (const std::string& answer : connection) {
+    for (const std::string& response : connection) {
       std::string asked;
       char byte = 0;
       while (!asked.ends_with("\r\n\r\n") && ::recv(socket, &byte, 1, 0) == 1) asked += byte;
-      ::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL);
+      ::send(socket, response.data(), response.size(), MSG_NOSIGNAL);
     }
     ::close(socket);
   }
@@ -97,14 +98,14 @@ TEST_CASE("requests at the same time have a connection each") {
   Echo echo;
   const LocalPort port{loop, echo};
   Client client{loop.events(), url_of("http://" + port.address())};
-  int answers = 0;
+  int responses = 0;
   const auto count = [&](const Result<Response>& response) {
     CHECK(response.has_value());
-    ++answers;
+    ++responses;
   };
   const Fetch first{loop.events(), client, {.target = "/1"}, {}, count};
   const Fetch second{loop.events(), client, {.target = "/2"}, {}, count};
-  REQUIRE(loop.run_until([&] { return answers == 2; }));
+  REQUIRE(loop.run_until([&] { return responses == 2; }));
   CHECK(echo.clients[0] != echo.clients[1]);
 }
 
@@ -113,13 +114,13 @@ TEST_CASE("a long body is sent in pieces") {
   Echo echo;
   const LocalPort port{loop, echo};
   Client client{loop.events(), url_of("http://" + port.address())};
-  std::string answer;
+  std::string response;
   int left = 3;
   bool is_over = false;
   std::optional<Call> call;
   call.emplace(client.start({.method = "PUT", .target = "/", .body = "first", .body_bytes = 5 + 9},
                             {.head = {},
-                             .body = [&](std::string_view piece) { answer += piece; },
+                             .body = [&](std::string_view chunk) { response += chunk; },
                              .ended = [&] { is_over = true; },
                              .failed = {},
                              .written =
@@ -127,13 +128,13 @@ TEST_CASE("a long body is sent in pieces") {
                                    if (left-- > 0) call->write(" +1");
                                  }}));
   REQUIRE(loop.run_until([&] { return is_over; }));
-  CHECK(answer == "PUT /first +1 +1 +1");
+  CHECK(response == "PUT /first +1 +1 +1");
 }
 
 TEST_CASE("a request is sent again if its kept connection turns out to be closed") {
   const Listener listener{"127.0.0.1"};
-  const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
-  std::thread server{[&] { serve_script(listener, {{answer + "1", ""}, {answer + "2", ""}}); }};
+  const std::string response = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
+  std::thread server{[&] { serve_script(listener, {{response + "1", ""}, {response + "2", ""}}); }};
   LocalLoop loop;
   {
     Client client{loop.events(), url_of("http://127.0.0.1:" + std::to_string(listener.port()))};
@@ -145,9 +146,9 @@ TEST_CASE("a request is sent again if its kept connection turns out to be closed
 
 TEST_CASE("a POST is not sent again when its kept connection breaks, unless it is idempotent") {
   const Listener listener{"127.0.0.1"};
-  const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
+  const std::string response = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\n";
   std::thread server{[&] {
-    serve_script(listener, {{answer + "1", ""}, {answer + "2", ""}, {answer + "3"}});
+    serve_script(listener, {{response + "1", ""}, {response + "2", ""}, {response + "3"}});
   }};
   LocalLoop loop;
   {
@@ -214,7 +215,7 @@ TEST_CASE("over TLS both sides show certificates, and the server's names its hos
   settings.trusted_ca_file = authority.cert();
   const auto tls = net::make_server_tls(settings);
   const LocalPort port{loop, echo, {false, tls}};
-  const auto answer = [&](const dial::TlsSettings& shown) {
+  const auto fetch_with = [&](const dial::TlsSettings& shown) {
     http::ClientOptions options;
     options.tls = [shown] { return dial::make_tls_context(shown); };
     Client client{loop.events(), url_of("https://" + port.address()), options};
@@ -224,14 +225,14 @@ TEST_CASE("over TLS both sides show certificates, and the server's names its hos
   good.cert_file = member.cert;
   good.key_file = member.key;
   good.ca_file = authority.cert();
-  CHECK(answer(good) == "200 GET /a");
+  CHECK(fetch_with(good) == "200 GET /a");
   dial::TlsSettings distrustful = good;
   distrustful.ca_file = stranger.cert();
-  CHECK(answer(distrustful).starts_with("TLS handshake: "));
+  CHECK(fetch_with(distrustful).starts_with("TLS handshake: "));
   dial::TlsSettings nameless = good;
   nameless.cert_file = nameless.key_file = "";
-  CHECK(!answer(nameless).starts_with("200"));
+  CHECK(!fetch_with(nameless).starts_with("200"));
   dial::TlsSettings missing = good;
   missing.ca_file = dir.path() / "none";
-  CHECK(answer(missing) == "open " + missing.ca_file + ": no such file or directory");
+  CHECK(fetch_with(missing) == "open " + missing.ca_file + ": no such file or directory");
 }

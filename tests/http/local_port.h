@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/event_loop.h"
-#include "server/net/loop.h"
+#include "common/sys/event_loop.h"
+#include "server/net/loop/loop.h"
 #include "server/net/port.h"
 
 namespace quorate::test {
@@ -26,8 +26,8 @@ class LocalLoop {
 
   // False when that does not come about within some time.
   [[nodiscard]] bool run_until(std::function<bool()> done,
-                               std::chrono::seconds patience = std::chrono::seconds{60}) {
-    const auto end = std::chrono::steady_clock::now() + patience;
+                               std::chrono::seconds timeout = std::chrono::seconds{60}) {
+    const auto end = std::chrono::steady_clock::now() + timeout;
     bool is_done = false;
     done_ = [&] {
       is_done = done();

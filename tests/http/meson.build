@@ -2,7 +2,7 @@ test(
   'http',
   executable(
     'http_test',
-    'answer_room_test.cc',
+    'response_budget_test.cc',
     'clean_path_test.cc',
     'client_test.cc',
     'policy_test.cc',

@@ -16,7 +16,7 @@ struct Found final : ResponseEvents {
     for (const Header& header : head.headers) text += " " + header.name + "=" + header.value;
     text += "; ";
   }
-  void on_body(std::string_view piece) override { text += piece; }
+  void on_body(std::string_view chunk) override { text += chunk; }
   void on_end() override { text += "| end"; }
 };
 

@@ -28,7 +28,7 @@ const std::vector<std::string> kSeeds{
     R"("sort_order":"ASCEND"}}]} tail)",
     "null", "{}"};
 
-const std::vector<std::string> kPieces{
+const std::vector<std::string> kChunks{
     "{",     "}",        "[",    "]",     ",",          ":",   "\"",   "\\",
     "\\u00", "null",     "true", "1e5",   "-0",         "1.5", "\xff", "\xed",
     "\"1\"", "\"key\":", "\n",   "\\ud8", "9999999999", "=",   " "};
@@ -42,7 +42,7 @@ std::string damaged(Rng& rng) {
         text.erase(at, rng.below(4));
         break;
       case 1:
-        text.insert(at, kPieces[rng.below(kPieces.size())]);
+        text.insert(at, kChunks[rng.below(kChunks.size())]);
         break;
       case 2:
         if (at < text.size()) text[at] = static_cast<char>(rng.next());
@@ -57,13 +57,13 @@ std::string damaged(Rng& rng) {
 void check_scanner_is_incremental(const std::string& text, Rng& rng) {
   Scanner whole;
   const auto state = whole.finish(text);
-  Scanner pieces;
+  Scanner chunks;
   for (std::size_t size = 0; size < text.size(); size += 1 + rng.below(7)) {
-    (void)pieces.scan(std::string_view{text}.substr(0, size));
+    (void)chunks.scan(std::string_view{text}.substr(0, size));
   }
-  REQUIRE(pieces.finish(text) == state);
-  REQUIRE(pieces.error() == whole.error());
-  if (state == Scanner::State::done) REQUIRE(pieces.end() == whole.end());
+  REQUIRE(chunks.finish(text) == state);
+  REQUIRE(chunks.error() == whole.error());
+  if (state == Scanner::State::done) REQUIRE(chunks.end() == whole.end());
 }
 
 // True if the text was accepted.

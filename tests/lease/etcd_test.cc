@@ -7,14 +7,14 @@
 
 #include "common/boltfile/cursor.h"
 #include "common/boltfile/file.h"
-#include "common/hex.h"
-#include "server/lease/book.h"
+#include "common/text/hex.h"
+#include "server/lease/lease_table.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
 
 using namespace quorate;
 using namespace std::chrono_literals;
-using lease::Book;
+using lease::LeaseTable;
 using lease::Record;
 using test::EtcdProcess;
 
@@ -60,11 +60,11 @@ TEST_CASE("etcd raises and refuses the TTLs we do, and stores the same records")
   if (!has_etcd()) return;
   const EtcdProcess etcd;
   const Ctl ctl{etcd.endpoint()};
-  Book book{lease::shortest_ttl(1000ms, 100ms)};  // etcd's defaults
+  LeaseTable lease_table{lease::shortest_ttl(1000ms, 100ms)};  // etcd's defaults
   std::map<std::string, std::string> expected;
   for (const std::string ttl : {"0", "1", "-5", "2", "3", "100", "9000000000"}) {
     const Record theirs = ctl.grant(ttl);
-    const auto ours = book.grant(theirs.id, std::stoll(ttl));
+    const auto ours = lease_table.grant(theirs.id, std::stoll(ttl));
     INFO("TTL ", ttl);
     REQUIRE(ours.has_value());
     CHECK(ours->ttl == theirs.ttl);
@@ -74,7 +74,7 @@ TEST_CASE("etcd raises and refuses the TTLs we do, and stores the same records")
   }
   const auto too_large = ctl.run({"lease", "grant", "9000000001"});
   CHECK(too_large.status != 0);
-  const auto refused = book.grant(LeaseId{1}, 9'000'000'001);
+  const auto refused = lease_table.grant(LeaseId{1}, 9'000'000'001);
   REQUIRE(!refused.has_value());
   CHECK(too_large.err.find(refused.error().message) != std::string::npos);
 
@@ -102,28 +102,28 @@ TEST_CASE("etcd moves a key to the lease it was put with last and deletes the ke
   if (!has_etcd()) return;
   const EtcdProcess etcd;
   const Ctl ctl{etcd.endpoint()};
-  Book book{2};
+  LeaseTable lease_table{2};
   const Record first = ctl.grant("1000");
   const Record second = ctl.grant("1000");
   for (const Record& record : {first, second}) {
-    REQUIRE(book.grant(record.id, record.ttl).has_value());
+    REQUIRE(lease_table.grant(record.id, record.ttl).has_value());
   }
   const auto put = [&](const std::string& key, const Record& record) {
     (void)ctl({"put", key, "v", "--lease=" + hex(record.id)});
-    book.attach(record.id, key);
+    lease_table.attach(record.id, key);
   };
   for (const char* key : {"c", "a", "b", "moved"}) put(key, first);
   put("moved", second);
   (void)ctl({"put", "b", "without"});
-  book.detach("b");
+  lease_table.detach("b");
   (void)ctl({"lease", "revoke", hex(first.id)});
-  const auto deleted = book.revoke(first.id);
+  const auto deleted = lease_table.revoke(first.id);
   REQUIRE(deleted.has_value());
   CHECK(*deleted == std::vector<std::string>{"a", "c"});
   CHECK(ctl({"get", "", "--from-key", "--keys-only"}) == "b\n\nmoved\n\n");
   const auto unknown = ctl.run({"lease", "revoke", hex(first.id)});
   CHECK(unknown.status != 0);
-  const auto refused = book.revoke(first.id);
+  const auto refused = lease_table.revoke(first.id);
   REQUIRE(!refused.has_value());
   CHECK(unknown.err.find(refused.error().message) != std::string::npos);
 }

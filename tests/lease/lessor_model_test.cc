@@ -21,14 +21,14 @@ using quorate::LeaseId;
 using quorate::Rng;
 using quorate::lease::Checkpoint;
 using quorate::lease::Due;
+using quorate::lease::ExpiryOptions;
+using quorate::lease::ExpiryTracker;
 using quorate::lease::kTtlMax;
 using quorate::lease::Lessor;
 using quorate::lease::parse_record;
 using quorate::lease::Record;
 using quorate::lease::RecordChange;
 using quorate::lease::Renewal;
-using quorate::lease::Timekeeper;
-using quorate::lease::TimekeeperOptions;
 
 namespace {
 
@@ -97,13 +97,13 @@ class Duel {
 
  private:
   void start() {
-    const TimekeeperOptions options{.checkpoint_interval = kInterval,
-                                    .revokes_in_flight_max = kInFlightMax};
+    const ExpiryOptions options{.checkpoint_interval = kInterval,
+                                .revokes_in_flight_max = kInFlightMax};
     leader_ = std::make_unique<Lessor>(kTtlMin, options);
     follower_ = std::make_unique<Lessor>(kTtlMin, options);
   }
   LeaseId any_id() { return LeaseId{rng_.between(-6, 6)}; }
-  Timekeeper& timekeeper() { return leader_->timekeeper(); }
+  ExpiryTracker& expiry() { return leader_->expiry(); }
 
   // ---- Entries
 
@@ -148,7 +148,7 @@ class Duel {
   void change_keys() {
     const LeaseId id = any_id();
     const std::string key = "key" + std::to_string(rng_.below(25));
-    const bool attaches = leader_->book().exists(id);
+    const bool attaches = leader_->lease_table().exists(id);
     REQUIRE(attaches == model_.contains(id));
     for (auto& [other, lease] : model_) lease.keys.erase(key);
     for (Lessor* member : {leader_.get(), follower_.get()}) {
@@ -173,11 +173,11 @@ class Duel {
 
   void lead_or_follow() {
     if (rng_.chance(1, 2)) {
-      timekeeper().demote();
+      expiry().demote();
       return;
     }
     const milliseconds extension{rng_.below(2000)};
-    timekeeper().promote(clock_.now(), extension);
+    expiry().promote(clock_.now(), extension);
     for (auto& [id, lease] : model_) {
       lease.end = clock_.now() + lease.known() + extension;
       lease.asked_to_revoke.reset();
@@ -186,9 +186,9 @@ class Duel {
     }
   }
   void renew() {
-    if (!timekeeper().is_primary()) return;
+    if (!expiry().is_primary()) return;
     const LeaseId id = any_id();
-    const Renewal renewal = timekeeper().renew(id, clock_.now());
+    const Renewal renewal = expiry().renew(id, clock_.now());
     const auto known = model_.find(id);
     if (known == model_.end()) {
       REQUIRE(renewal.state == Renewal::State::unknown);
@@ -218,8 +218,8 @@ class Duel {
   }
   void poll() {
     const std::size_t timers_max = rng_.chance(1, 4) ? rng_.below(3) : 1000;
-    const Due due = timekeeper().poll(clock_.now(), timers_max);
-    if (!timekeeper().is_primary()) {
+    const Due due = expiry().poll(clock_.now(), timers_max);
+    if (!expiry().is_primary()) {
       REQUIRE(due.revokes.empty());
       REQUIRE(due.checkpoints.empty());
       return;
@@ -233,7 +233,7 @@ class Duel {
     ModelLease& lease = model_[id];
     REQUIRE(lease.end <= clock_.now());
     if (lease.asked_to_revoke) {
-      REQUIRE(clock_.now() - *lease.asked_to_revoke >= Timekeeper::kRetryAfter);
+      REQUIRE(clock_.now() - *lease.asked_to_revoke >= ExpiryTracker::kRetryAfter);
     }
     lease.asked_to_revoke = clock_.now();
     revokes_.push_back(id);
@@ -244,7 +244,7 @@ class Duel {
     REQUIRE(lease.is_checkpoint_due(clock_.now()));
     REQUIRE(checkpoint.remaining == std::chrono::ceil<seconds>(lease.end - clock_.now()).count());
     if (lease.asked_checkpoint) {
-      REQUIRE(clock_.now() - *lease.asked_checkpoint >= Timekeeper::kRetryAfter);
+      REQUIRE(clock_.now() - *lease.asked_checkpoint >= ExpiryTracker::kRetryAfter);
     }
     lease.asked_checkpoint = clock_.now();
     ++lease.checkpoints_under_way;
@@ -257,12 +257,12 @@ class Duel {
     for (const auto& [id, lease] : model_) {
       if (lease.asked_to_revoke) {
         ++in_flight;
-        REQUIRE(now - *lease.asked_to_revoke < Timekeeper::kRetryAfter + kTick);
+        REQUIRE(now - *lease.asked_to_revoke < ExpiryTracker::kRetryAfter + kTick);
       } else if (lease.end + kTick <= now) {
         is_any_waiting = true;
       } else if (lease.is_checkpoint_due(now - kTick) && lease.end > now) {
         REQUIRE(lease.asked_checkpoint.has_value());
-        REQUIRE(now - *lease.asked_checkpoint < Timekeeper::kRetryAfter + kTick);
+        REQUIRE(now - *lease.asked_checkpoint < ExpiryTracker::kRetryAfter + kTick);
       }
     }
     REQUIRE(in_flight <= kInFlightMax);
@@ -276,9 +276,9 @@ class Duel {
       if (rng_.chance(1, 2)) {
         apply_revoke(id);
       } else if (rng_.chance(1, 2)) {
-        timekeeper().revoke_failed(id);
+        expiry().revoke_failed(id);
         const auto known = model_.find(id);
-        if (known != model_.end() && timekeeper().is_primary()) {
+        if (known != model_.end() && expiry().is_primary()) {
           known->second.asked_to_revoke.reset();
         }
       }
@@ -295,19 +295,19 @@ class Duel {
   void compare(LeaseId id) {
     const auto known = model_.find(id);
     for (const Lessor* member : {leader_.get(), follower_.get()}) {
-      REQUIRE(member->book().size() == model_.size());
-      const auto record = member->book().find(id);
+      REQUIRE(member->lease_table().size() == model_.size());
+      const auto record = member->lease_table().find(id);
       REQUIRE(record.has_value() == (known != model_.end()));
       if (!record) continue;
       REQUIRE(*record == Record{id, known->second.ttl, known->second.remaining});
       std::set<std::string> keys;
-      member->book().visit_keys(id, [&](std::string_view key) { keys.emplace(key); });
+      member->lease_table().visit_keys(id, [&](std::string_view key) { keys.emplace(key); });
       REQUIRE(keys == known->second.keys);
     }
-    if (timekeeper().is_primary()) compare_times(id);
+    if (expiry().is_primary()) compare_times(id);
   }
   void compare_times(LeaseId id) {
-    const auto remaining = timekeeper().remaining(id, clock_.now());
+    const auto remaining = expiry().remaining(id, clock_.now());
     const auto known = model_.find(id);
     REQUIRE(remaining.has_value() == (known != model_.end()));
     if (remaining) {

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/hex.h"
+#include "common/text/hex.h"
 
 using namespace quorate;
 using namespace std::chrono_literals;

@@ -87,15 +87,15 @@ std::string get(int port, const std::string& path) {
   const std::string request = "GET " + path + " HTTP/1.0\r\n\r\n";
   ENSURE(::write(connection, request.data(), request.size()) ==
          static_cast<ssize_t>(request.size()));
-  std::string answer;
+  std::string response;
   std::array<char, 4096> buffer;
   while (true) {
     const ssize_t got = ::read(connection, buffer.data(), buffer.size());
     if (got <= 0) break;
-    answer.append(buffer.data(), static_cast<std::size_t>(got));
+    response.append(buffer.data(), static_cast<std::size_t>(got));
   }
   ::close(connection);
-  return answer.substr(answer.find("\r\n\r\n") + 4);
+  return response.substr(response.find("\r\n\r\n") + 4);
 }
 
 Lines etcd_page(const std::string& program) {
@@ -126,8 +126,8 @@ Lines our_page() {
   metrics.server.go_version.with({"x"}).set(1);
   metrics.server.id.with({"x"}).set(1);
   metrics.server.cluster_version.with({"x"}).set(1);
-  metrics.keyspace.reads.with({"getRecursive"}).add();
-  metrics.keyspace.writes.with({"set"}).add();
+  metrics.v2_store.reads.with({"getRecursive"}).add();
+  metrics.v2_store.writes.with({"set"}).add();
   std::istringstream page{metrics.registry.scrape()};
   return reduced_page(page);
 }

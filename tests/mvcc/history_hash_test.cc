@@ -3,14 +3,14 @@
 
 #include <doctest/doctest.h>
 
-#include "server/mvcc/table.h"
+#include "server/mvcc/store.h"
 
 using namespace quorate;
 using namespace quorate::mvcc;
 
 namespace {
 
-class NoLeases final : public LeaseBook {
+class NoLeases final : public LeaseLookup {
  public:
   [[nodiscard]] bool exists(LeaseId /*lease*/) const override { return false; }
   void attach(LeaseId /*lease*/, std::string_view /*key*/) override {}
@@ -20,18 +20,18 @@ class NoLeases final : public LeaseBook {
 
 struct HashFixture {
   NoLeases leases;
-  Table table{{.cache_bytes_max = std::size_t{1} << 20}, leases};
+  Store store{{.cache_bytes_max = std::size_t{1} << 20}, leases};
   std::vector<const Row*> rows;  // all that ever were
 
   void put(std::string_view key, std::string_view value) {
     PutOp op;
     op.key = key;
     op.value = value;
-    REQUIRE(table.put(op, rows).has_value());
+    REQUIRE(store.put(op, rows).has_value());
   }
-  void remove(std::string_view key) { (void)table.remove({KeyRange::single(key), false}, rows); }
+  void remove(std::string_view key) { (void)store.remove({KeyRange::single(key), false}, rows); }
   [[nodiscard]] std::uint32_t hash() const {
-    HistoryHash hash{table, table.revision()};
+    HistoryHash hash{store, store.revision()};
     for (const Row* row : rows) (void)hash.add(*row);
     return hash.value();
   }
@@ -44,7 +44,7 @@ TEST_CASE("HashKV: what a compaction dropped does not count, wherever it still l
   f.put("o", "1");
   f.remove("o");
   f.put("a", "1");
-  REQUIRE(f.table.compact(Revision{4}).has_value());
+  REQUIRE(f.store.compact(Revision{4}).has_value());
   CHECK(f.hash() == 2377487113);
 }
 
@@ -53,7 +53,7 @@ TEST_CASE("HashKV: with no key left, what the compaction kept counts as well") {
   f.put("o", "1");
   f.remove("o");
   f.put("a", "1");
-  REQUIRE(f.table.compact(Revision{4}).has_value());
+  REQUIRE(f.store.compact(Revision{4}).has_value());
   f.remove("a");
   CHECK(f.hash() == 3047722453);
 }

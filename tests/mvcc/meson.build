@@ -17,7 +17,7 @@ test(
     'row_cache_test.cc',
     'row_set_test.cc',
     'stored_form_test.cc',
-    'table_test.cc',
+    'store_test.cc',
     dependencies : [test_dep, mvcc_dep],
   ),
 )

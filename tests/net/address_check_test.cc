@@ -1,4 +1,4 @@
-#include "server/net/address_check.h"
+#include "server/net/tls/address_check.h"
 
 #include <map>
 

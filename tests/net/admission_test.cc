@@ -10,7 +10,7 @@ TEST_CASE("clients leave room for monitors, and both leave room for members") {
     Admission admission{most, timers, {}};
     const auto fill = [&](Audience audience) {
       std::size_t count = 0;
-      for (; admission.has_room_for(audience); ++count) admission.entered();
+      for (; admission.has_capacity_for(audience); ++count) admission.entered();
       return count;
     };
     const std::size_t clients = fill(Audience::clients);

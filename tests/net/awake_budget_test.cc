@@ -1,4 +1,4 @@
-#include "server/net/awake_budget.h"
+#include "server/net/loop/awake_budget.h"
 
 #include <doctest/doctest.h>
 

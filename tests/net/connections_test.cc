@@ -5,19 +5,19 @@
 
 #include <doctest/doctest.h>
 
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
 
 namespace quorate::net {
 namespace {
 
-struct AnsweredSession final : Session {
+struct RespondedSession final : Session {
   void on_bytes(std::string_view /*bytes*/) override {}
   void on_input_end() override {}
   void on_writable() override {}
   void on_closed(const std::string& /*why*/) override {}
   void flush() override {}
   void drain(std::chrono::milliseconds /*grace*/) override {}
-  void send_answer() override { ++sends; }
+  void send_response() override { ++sends; }
 
   int sends = 0;
 };
@@ -27,10 +27,10 @@ TEST_CASE("answers leave in groups of 16, and the rest before the next event") {
   TimerWheel timers;
   const Limits limits;
   Connections connections{{loop, timers, limits, nullptr, {}}, [] {}};
-  std::array<AnsweredSession, 20> sessions;
-  const auto sent_once = [&] { return std::ranges::count(sessions, 1, &AnsweredSession::sends); };
+  std::array<RespondedSession, 20> sessions;
+  const auto sent_once = [&] { return std::ranges::count(sessions, 1, &RespondedSession::sends); };
   loop.post([&] {
-    for (auto& session : sessions) connections.has_answer(session);
+    for (auto& session : sessions) connections.has_response(session);
     CHECK(sent_once() == 16);
     loop.post([&] {
       CHECK(sent_once() == 20);

@@ -1,4 +1,4 @@
-#include "server/net/http1_head.h"
+#include "server/net/http1/http1_head.h"
 
 #include <doctest/doctest.h>
 

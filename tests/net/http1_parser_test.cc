@@ -1,4 +1,4 @@
-#include "server/net/http1_parser.h"
+#include "server/net/http1/http1_parser.h"
 
 #include <doctest/doctest.h>
 
@@ -12,7 +12,7 @@ struct Listener final : Http1Events {
     said += parser.method();
     said.append(" ").append(parser.target()).append("|");
   }
-  void on_body(std::string_view piece) override { body += piece; }
+  void on_body(std::string_view chunk) override { body += chunk; }
   void on_request_end() override { said += body + "|end"; }
 
   std::string said;

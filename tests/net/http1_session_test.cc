@@ -1,4 +1,4 @@
-#include "server/net/http1_session.h"
+#include "server/net/http1/http1_session.h"
 
 #include <doctest/doctest.h>
 
@@ -63,15 +63,15 @@ TEST_CASE("requests in any pieces give the same answers") {
                                "PUT /d HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: "
                                "chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n" +
                                get("http://other/e");
-  const std::string answers =
+  const std::string responses =
       ok("GET h/a?b ") + ok("POST h/c? GET /") + ok("PUT h/d? abcde") + ok("GET other/e? ");
-  for (std::size_t piece = 1; piece <= requests.size(); ++piece) {
-    CAPTURE(piece);
+  for (std::size_t chunk = 1; chunk <= requests.size(); ++chunk) {
+    CAPTURE(chunk);
     Fixture f;
-    for (std::size_t at = 0; at < requests.size(); at += piece) {
-      f.hear(std::string_view{requests}.substr(at, piece));
+    for (std::size_t at = 0; at < requests.size(); at += chunk) {
+      f.hear(std::string_view{requests}.substr(at, chunk));
     }
-    CHECK(f.sent() == answers);
+    CHECK(f.sent() == responses);
     CHECK_FALSE(f.is_closed());
   }
 }
@@ -81,7 +81,7 @@ TEST_CASE("answers keep the order of the questions, one at a time") {
   f.hear(get("/later") + get("/b"));
   CHECK(f.sent().empty());
   REQUIRE(f.echo.requests.size() == 1);
-  f.echo.requests[0]->answer();
+  f.echo.requests[0]->respond();
   f.flush();
   CHECK(f.sent() == ok("GET h/later? ") + ok("GET h/b? "));
 }
@@ -94,7 +94,7 @@ TEST_CASE("a client that asks far ahead waits until its answers are taken") {
   for (; ahead.size() < 70'000; ++count) ahead += get("/x");
   f.hear(ahead);
   CHECK(f.transport.is_paused);
-  f.echo.requests[0]->answer();
+  f.echo.requests[0]->respond();
   f.flush();
   CHECK_FALSE(f.transport.is_paused);
   CHECK(f.echo.requests.size() == count + 1);
@@ -124,7 +124,7 @@ TEST_CASE("a request cut down while it is served is cancelled") {
   CHECK(f.echo.cancelled == 1);
   CHECK(f.sent() == kBad);
   CHECK(f.is_closed());
-  f.echo.requests[0]->answer();  // harmless
+  f.echo.requests[0]->respond();  // harmless
 }
 
 TEST_CASE("HTTP/1.0 ends with its answer unless it asks to go on") {
@@ -177,7 +177,7 @@ TEST_CASE("an answer to HEAD has the length of the body it leaves out") {
 
 TEST_CASE("a client that is slow to take is sent the rest when it can, and the writer is told") {
   Fixture f;
-  f.transport.room = 1000;
+  f.transport.capacity = 1000;
   f.hear(get("/later"));
   const auto exchange = f.echo.requests[0]->exchange;
   exchange->begin(200, {});
@@ -186,7 +186,7 @@ TEST_CASE("a client that is slow to take is sent the rest when it can, and the w
   CHECK(f.transport.sent.size() == 1000);
   CHECK(exchange->unsent_bytes() >= Exchange::kBacklogBytes - 1000);
   CHECK(f.echo.writable == 1);  // below the mark with what was taken
-  f.transport.room = std::string::npos;
+  f.transport.capacity = std::string::npos;
   f.session->on_writable();
   f.flush();
   CHECK(exchange->unsent_bytes() == 0);
@@ -214,7 +214,7 @@ TEST_CASE("a server that stops finishes what is asked and closes") {
   f.session->drain(500ms);
   f.flush();
   CHECK_FALSE(f.is_closed());
-  f.echo.requests[0]->answer();
+  f.echo.requests[0]->respond();
   f.flush();
   CHECK(f.sent().find("Connection: close\r\n") != std::string::npos);
   CHECK(f.is_closed());
@@ -226,7 +226,7 @@ TEST_CASE("a client that has nothing more to say is answered, unless that may ta
   one.session->on_input_end();
   one.flush();
   CHECK(one.echo.cancelled == 0);
-  one.echo.requests.front()->answer();
+  one.echo.requests.front()->respond();
   one.flush();
   CHECK(one.sent().find("HTTP/1.1 200 OK") == 0);
   CHECK(one.is_closed());
@@ -245,7 +245,7 @@ TEST_CASE("a client that is gone cancels what it asked") {
   f.session->on_closed("reset");
   CHECK(f.echo.cancelled == 1);
   CHECK_FALSE(f.echo.requests[0]->exchange->is_open());
-  f.echo.requests[0]->answer();
+  f.echo.requests[0]->respond();
   CHECK(f.transport.sent.empty());
 }
 
@@ -277,7 +277,7 @@ TEST_CASE("the application hears of a client that has closed its side and gets n
   CHECK(f.echo.abandoned == 0);
   f.wait(200ms);
   CHECK(f.echo.abandoned == 1);
-  f.echo.requests.front()->answer();
+  f.echo.requests.front()->respond();
   f.flush();
   CHECK(f.sent().starts_with("HTTP/1.1 200 OK"));
 }

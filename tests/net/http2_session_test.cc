@@ -1,4 +1,4 @@
-#include "server/net/http2_session.h"
+#include "server/net/http2/http2_session.h"
 
 #include <map>
 #include <vector>
@@ -18,19 +18,19 @@ std::string_view text_of(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-enum class Pings : std::uint8_t { answered, ignored };
+enum class Pings : std::uint8_t { responded, ignored };
 
 // nghttp2 on the other side.
 class Client {
  public:
-  struct Answer {
+  struct Response {
     std::map<std::string, std::string> fields;
     std::string body;
     bool is_over = false;
     std::uint32_t error = 0;
   };
 
-  explicit Client(Pings answers_pings) {
+  explicit Client(Pings acknowledges_pings) {
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_session_callbacks_set_on_frame_recv_callback(
@@ -42,25 +42,25 @@ class Client {
         callbacks, [](nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name,
                       std::size_t name_size, const std::uint8_t* value, std::size_t value_size,
                       std::uint8_t, void* user) {
-          self(user).answers[frame->hd.stream_id].fields[std::string{text_of(name, name_size)}] =
+          self(user).responses[frame->hd.stream_id].fields[std::string{text_of(name, name_size)}] =
               text_of(value, value_size);
           return 0;
         });
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(
         callbacks, [](nghttp2_session*, std::uint8_t, std::int32_t id, const std::uint8_t* data,
                       std::size_t size, void* user) {
-          self(user).answers[id].body += text_of(data, size);
+          self(user).responses[id].body += text_of(data, size);
           return 0;
         });
     nghttp2_session_callbacks_set_on_stream_close_callback(
         callbacks, [](nghttp2_session*, std::int32_t id, std::uint32_t error, void* user) {
-          self(user).answers[id].is_over = true;
-          self(user).answers[id].error = error;
+          self(user).responses[id].is_over = true;
+          self(user).responses[id].error = error;
           return 0;
         });
     nghttp2_option* options = nullptr;
     nghttp2_option_new(&options);
-    nghttp2_option_set_no_auto_ping_ack(options, answers_pings == Pings::ignored ? 1 : 0);
+    nghttp2_option_set_no_auto_ping_ack(options, acknowledges_pings == Pings::ignored ? 1 : 0);
     nghttp2_option_set_max_send_header_block_length(options, 16 << 20);
     nghttp2_session_client_new2(&session_, callbacks, this, options);
     nghttp2_option_del(options);
@@ -100,7 +100,7 @@ class Client {
             static_cast<ssize_t>(bytes.size()));
   }
 
-  std::map<std::int32_t, Answer> answers;
+  std::map<std::int32_t, Response> responses;
   int pings = 0;
   std::vector<std::int32_t> last_streams;  // of each GOAWAY
   std::string goodbye;                     // the reason in GOAWAY
@@ -119,7 +119,7 @@ class Client {
 };
 
 struct Http2World {
-  explicit Http2World(Limits l = {}, Pings pings = Pings::answered, bool is_tls = false)
+  explicit Http2World(Limits l = {}, Pings pings = Pings::responded, bool is_tls = false)
       : limits{l}, peer{"client", is_tls, {}}, client{pings} {
     talk();
   }
@@ -192,7 +192,7 @@ TEST_CASE("a client that answers no ping is gone, and only silence since the pin
 
 TEST_CASE("who pings too often is cut off in the clear, and not over TLS (as etcd)") {
   for (const bool is_tls : {false, true}) {
-    Http2World world{{}, Pings::answered, is_tls};
+    Http2World world{{}, Pings::responded, is_tls};
     world.client.ask("GET", "/later");
     for (int i = 0; i < 10 && !world.is_closed(); ++i) {
       world.client.ping();
@@ -214,12 +214,12 @@ TEST_CASE("an answer to HEAD leaves its body out") {
   exchange->write("body");
   exchange->finish({});
   world.talk();
-  auto& answers = world.client.answers;
-  CHECK(answers[get].body == "GET h/a? ");
+  auto& responses = world.client.responses;
+  CHECK(responses[get].body == "GET h/a? ");
   for (const auto id : {head, piecemeal}) {
-    CHECK(answers[id].fields[":status"] == "200");
-    CHECK(answers[id].body.empty());
-    CHECK(answers[id].is_over);
+    CHECK(responses[id].fields[":status"] == "200");
+    CHECK(responses[id].body.empty());
+    CHECK(responses[id].is_over);
   }
 }
 
@@ -230,12 +230,13 @@ TEST_CASE("a long answer comes whole, however little the socket takes at a time"
   std::string body;
   for (int i = 0; i < 200'000; ++i) body += std::to_string(i);
   world.echo.requests[0]->exchange->respond(200, {}, body);
-  for (std::size_t room = 1; !world.client.answers[id].is_over; room = room * 3 % 100'003) {
-    world.transport.room = room;
+  for (std::size_t capacity = 1; !world.client.responses[id].is_over;
+       capacity = capacity * 3 % 100'003) {
+    world.transport.capacity = capacity;
     world.session->on_writable();
     world.talk();
   }
-  CHECK(world.client.answers[id].body == body);
+  CHECK(world.client.responses[id].body == body);
 }
 
 TEST_CASE("a head that is too long fails its own request, and none beside it") {
@@ -248,14 +249,14 @@ TEST_CASE("a head that is too long fails its own request, and none beside it") {
         const auto id = world.client.ask("GET", "/a", std::string(bytes, letter));
         const auto next = world.client.ask("GET", "/a", std::string(50'000, letter));
         world.talk();
-        CHECK(world.client.answers[id].error == NGHTTP2_ENHANCE_YOUR_CALM);
-        CHECK(world.client.answers[next].fields[":status"] == "200");
+        CHECK(world.client.responses[id].error == NGHTTP2_ENHANCE_YOUR_CALM);
+        CHECK(world.client.responses[next].fields[":status"] == "200");
       }
     }
   }
-  world.echo.requests.front()->answer();
+  world.echo.requests.front()->respond();
   world.talk();
-  CHECK(world.client.answers[other].fields[":status"] == "200");
+  CHECK(world.client.responses[other].fields[":status"] == "200");
 }
 
 TEST_CASE("a head without end ends the connection") {
@@ -292,12 +293,12 @@ TEST_CASE("a field that is cut leaves the table of recent fields as the client e
   std::string bytes;
   std::uint8_t type = NGHTTP2_HEADERS;
   for (std::string_view rest{block}; !rest.empty(); type = NGHTTP2_CONTINUATION) {
-    const std::string_view piece = rest.substr(0, 10'000);
-    rest.remove_prefix(piece.size());
+    const std::string_view chunk = rest.substr(0, 10'000);
+    rest.remove_prefix(chunk.size());
     const int end = type == NGHTTP2_HEADERS ? NGHTTP2_FLAG_END_STREAM : 0;
     bytes +=
         frame(type, static_cast<std::uint8_t>(end | (rest.empty() ? NGHTTP2_FLAG_END_HEADERS : 0)),
-              1, piece);
+              1, chunk);
   }
   Http2World world;
   world.session->on_bytes(bytes);
@@ -321,9 +322,9 @@ TEST_CASE("a request that crosses the first GOAWAY is served (RFC 9113 §6.8)") 
   world.talk();
   CHECK(world.client.last_streams == std::vector<std::int32_t>{0x7fffffff, id});
   CHECK_FALSE(world.is_closed());
-  world.echo.requests.front()->answer();
+  world.echo.requests.front()->respond();
   world.talk();
-  CHECK(world.client.answers[id].fields[":status"] == "200");
+  CHECK(world.client.responses[id].fields[":status"] == "200");
   CHECK(world.is_closed());
 }
 
@@ -339,10 +340,10 @@ TEST_CASE("a stop waits for a client that ignores pings only as long as the grac
 TEST_CASE("a starting server greets a client once it is ready, or once the client asks") {
   for (const bool asks : {false, true}) {
     Http2World world;
-    Client client{Pings::answered};
+    Client client{Pings::responded};
     world.session = make_http2_session(world.owner, world.transport, world.peer, world.echo,
                                        world.limits, world.timers);
-    world.session->delay_greeting();
+    world.session->delay_preface();
     world.session->on_bytes(client.output());
     world.session->flush();
     CHECK(world.transport.sent.empty());
@@ -350,11 +351,11 @@ TEST_CASE("a starting server greets a client once it is ready, or once the clien
       client.ask("GET", "/livez");
       world.session->on_bytes(client.output());
     } else {
-      world.session->greet();
+      world.session->send_preface();
     }
     world.session->flush();
     client.hear(world.transport.sent);
     CHECK_FALSE(world.transport.sent.empty());
-    CHECK(client.answers[1].is_over == asks);
+    CHECK(client.responses[1].is_over == asks);
   }
 }

@@ -1,4 +1,4 @@
-#include "server/net/loop.h"
+#include "server/net/loop/loop.h"
 
 #include <string>
 

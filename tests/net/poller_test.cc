@@ -1,4 +1,4 @@
-#include "server/net/poller.h"
+#include "server/net/loop/poller.h"
 
 #include <deque>
 #include <functional>

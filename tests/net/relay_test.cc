@@ -6,9 +6,9 @@
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
-#include "server/net/loop.h"
-#include "server/net/relay_back.h"
-#include "server/net/relay_front.h"
+#include "server/net/loop/loop.h"
+#include "server/net/threads/relay_back.h"
+#include "server/net/threads/relay_front.h"
 #include "tests/common/test_seed.h"
 
 using namespace quorate::net;
@@ -25,9 +25,9 @@ struct Socket final : Exchange {
     said += std::to_string(status);
     add(headers);
   }
-  void write(std::string piece) override {
-    unsent += piece.size();
-    said += piece;
+  void write(std::string chunk) override {
+    unsent += chunk.size();
+    said += chunk;
   }
   void finish(const HeaderLines& trailers) override {
     add(trailers);
@@ -38,7 +38,7 @@ struct Socket final : Exchange {
   }
   void take_over() override { said += "taken over"; }
   void limit_body_time() override { said += "soon "; }
-  void answer_may_last() override { said += "late "; }
+  void response_may_last() override { said += "late "; }
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent; }
   [[nodiscard]] bool is_open() const override { return true; }
   [[nodiscard]] TimerWheel& timers() override { return wheel; }
@@ -55,8 +55,8 @@ struct Socket final : Exchange {
 using SocketPtr = boost::intrusive_ptr<Socket>;
 
 // Answers when the test says so.
-struct Answerer final : Responder {
-  Answerer(const RequestHead& head, ExchangePtr x) : exchange{std::move(x)} {
+struct Responding final : Responder {
+  Responding(const RequestHead& head, ExchangePtr x) : exchange{std::move(x)} {
     heard.append(head.method).append(" ").append(head.authority).append(head.path);
     heard.append("?").append(head.query).append(" ").append(head.headers->find("token"));
     heard.append(head.peer->common_name).append(head.peer->is_tls ? " tls" : " plain");
@@ -71,11 +71,11 @@ struct Answerer final : Responder {
   int writable = 0;
   int cancelled = 0;
 };
-using AnswererPtr = boost::intrusive_ptr<Answerer>;
+using AnswererPtr = boost::intrusive_ptr<Responding>;
 
 struct Desk final : Application {
   ResponderPtr open(const RequestHead& head, ExchangePtr exchange) override {
-    last = new Answerer{head, std::move(exchange)};
+    last = new Responding{head, std::move(exchange)};
     answerers[std::string{head.path}] = last;
     return last;
   }
@@ -101,7 +101,7 @@ struct Relayed {
   // What the connections have said reaches the application.
   void let_application_hear() {
     to_application.flush();
-    home.context().poll();
+    executor.context().poll();
     back.end_turn();
   }
   void let_connections_hear() {
@@ -110,12 +110,12 @@ struct Relayed {
   }
 
   Peer peer{"1.2.3.4:5", true, "cn"};
-  Loop home;
+  Loop executor;
   Loop connections;
   TimerWheel timers;
   Desk desk;
-  ParcelPost to_connections{connections, [this](Parcel& parcel) { front.take(parcel); }};
-  ParcelPost to_application{home, [this](Parcel& parcel) { back.take(parcel); }};
+  Channel to_connections{connections, [this](MessageBatch& batch) { front.take(batch); }};
+  Channel to_application{executor, [this](MessageBatch& batch) { back.take(batch); }};
   RelayBack back{desk, timers, to_connections};
   RelayFront front{desk.load(), to_application};
 };
@@ -189,7 +189,7 @@ TEST_CASE("a writer sees that a client reads on, though the backlog is still the
 namespace {
 
 // Bodies say whose they are.
-void check_heard(const Answerer& answerer, const std::string& path) {
+void check_heard(const Responding& answerer, const std::string& path) {
   std::istringstream words{answerer.heard};
   for (std::string word; words >> word;) {
     if (word.front() == '/') CHECK(word == path);

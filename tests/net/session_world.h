@@ -14,8 +14,8 @@ struct FakeTransport final : net::Transport {
   void start(net::TransportUser& /*user*/) override {}
   void set_user(net::TransportUser& /*user*/) override {}
   std::size_t write(std::string_view bytes) override {
-    const std::size_t taken = std::min(bytes.size(), room);
-    room -= taken;
+    const std::size_t taken = std::min(bytes.size(), capacity);
+    capacity -= taken;
     sent += bytes.substr(0, taken);
     return taken;
   }
@@ -23,7 +23,7 @@ struct FakeTransport final : net::Transport {
   void resume_reading() override { is_paused = false; }
   void shutdown(net::ClientInput /*input*/) override { is_shut_down = true; }
 
-  std::size_t room = std::string::npos;
+  std::size_t capacity = std::string::npos;
   std::string sent;
   bool is_paused = false;
   bool is_shut_down = false;
@@ -43,18 +43,18 @@ struct Echo final : net::Application {
     Request(Echo& e, const net::RequestHead& head, net::ExchangePtr x)
         : echo{e}, exchange{std::move(x)}, path{head.path}, said{std::string{head.method} + " "} {
       said.append(head.authority).append(head.path).append("?").append(head.query).append(" ");
-      if (may_last()) exchange->answer_may_last();
+      if (may_last()) exchange->response_may_last();
     }
     void on_body(std::string_view bytes) override { said += bytes; }
     void on_end() override {
       if (path == "/later" || may_last()) return;
-      answer();
+      respond();
     }
     [[nodiscard]] bool may_last() const { return path == "/who-knows-when"; }
     void on_writable() override { ++echo.writable; }
     void on_abandoned() override { ++echo.abandoned; }
     void on_cancelled() override { ++echo.cancelled; }
-    void answer() { exchange->respond(200, {}, said); }
+    void respond() { exchange->respond(200, {}, said); }
 
     Echo& echo;
     net::ExchangePtr exchange;

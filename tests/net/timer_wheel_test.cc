@@ -1,4 +1,4 @@
-#include "server/net/timer_wheel.h"
+#include "server/net/loop/timer_wheel.h"
 
 #include <map>
 #include <memory>

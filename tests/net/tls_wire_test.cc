@@ -1,4 +1,4 @@
-#include "server/net/tls_wire.h"
+#include "server/net/tls/tls_wire.h"
 
 #include <array>
 #include <sys/socket.h>
@@ -8,7 +8,7 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
-#include "server/net/tls_context.h"
+#include "server/net/tls/tls_context.h"
 #include "tests/common/temp_dir.h"
 #include "tests/peers/certificates.h"
 
@@ -61,15 +61,15 @@ class TlsClient {
   // What it has to say after what it has heard; what it understood is added to `text`.
   std::string talk() {
     SSL_do_handshake(tls_.get());
-    std::array<char, 16384> piece;
+    std::array<char, 16384> chunk;
     for (int got = 1; got > 0;) {
-      got = SSL_read(tls_.get(), piece.data(), static_cast<int>(piece.size()));
-      if (got > 0) text.append(piece.data(), static_cast<std::size_t>(got));
+      got = SSL_read(tls_.get(), chunk.data(), static_cast<int>(chunk.size()));
+      if (got > 0) text.append(chunk.data(), static_cast<std::size_t>(got));
     }
     std::string out;
     for (int got = 1; got > 0;) {
-      got = BIO_read(SSL_get_wbio(tls_.get()), piece.data(), static_cast<int>(piece.size()));
-      if (got > 0) out.append(piece.data(), static_cast<std::size_t>(got));
+      got = BIO_read(SSL_get_wbio(tls_.get()), chunk.data(), static_cast<int>(chunk.size()));
+      if (got > 0) out.append(chunk.data(), static_cast<std::size_t>(got));
     }
     return out;
   }
@@ -101,16 +101,16 @@ struct Line {
   }
 
   void carry_to_client() {
-    std::array<char, 65536> piece;
+    std::array<char, 65536> chunk;
     for (ssize_t got = 1; got > 0;) {
-      got = ::recv(ends[1], piece.data(), piece.size(), 0);
-      if (got > 0) client.hear({piece.data(), static_cast<std::size_t>(got)});
+      got = ::recv(ends[1], chunk.data(), chunk.size(), 0);
+      if (got > 0) client.hear({chunk.data(), static_cast<std::size_t>(got)});
     }
   }
   // Byte by byte, the server trying after each.
   Wire::Outcome open() {
     Wire::Outcome found = wire->open();
-    while (found.stop == Stop::no_input || found.stop == Stop::no_room) {
+    while (found.stop == Stop::no_input || found.stop == Stop::no_capacity) {
       carry_to_client();
       const std::string words = client.talk();
       if (words.empty()) found = wire->open();
@@ -159,7 +159,7 @@ TEST_CASE("what is written comes out whole and in order over a socket that takes
     line.client.talk();
   }
   CHECK_FALSE(line.client.heard_goodbye());
-  while (line.wire->say_goodbye().stop == Stop::no_room) line.carry_to_client();
+  while (line.wire->say_goodbye().stop == Stop::no_capacity) line.carry_to_client();
   line.carry_to_client();
   line.client.talk();
   CHECK(line.client.heard_goodbye());
@@ -174,9 +174,9 @@ TEST_CASE("all that has arrived is read, however small the room") {
   const std::string records = line.client.talk();
   REQUIRE(::send(line.ends[1], records.data(), records.size(), 0) ==
           static_cast<ssize_t>(records.size()));
-  std::array<char, 3> room;
-  for (auto got = line.wire->read(room);; got = line.wire->read(room)) {
-    found.append(room.data(), got.bytes);
+  std::array<char, 3> capacity;
+  for (auto got = line.wire->read(capacity);; got = line.wire->read(capacity)) {
+    found.append(capacity.data(), got.bytes);
     if (got.stop == Stop::no_input) break;
     REQUIRE(got.stop == Stop::nothing);
   }

@@ -1,4 +1,4 @@
-#include "server/net/websocket_frames.h"
+#include "server/net/websocket/websocket_frames.h"
 
 #include <algorithm>
 #include <string>
@@ -14,7 +14,7 @@ namespace {
 
 class Recorder final : public WebsocketEvents {
  public:
-  void on_piece(std::string_view piece) override { message_ += piece; }
+  void on_chunk(std::string_view chunk) override { message_ += chunk; }
   void on_message_end() override { seen.push_back("message " + std::exchange(message_, {})); }
   void on_ping(std::string_view payload) override {
     seen.push_back("ping " + std::string{payload});
@@ -47,15 +47,15 @@ std::string masked(unsigned first, std::string_view payload) {
   return out;
 }
 
-std::vector<std::string> seen_of(std::string_view bytes, std::size_t piece_bytes) {
+std::vector<std::string> seen_of(std::string_view bytes, std::size_t chunk_bytes) {
   Recorder recorder;
   WebsocketFrames frames{recorder};
   while (!bytes.empty()) {
-    if (!frames.put(bytes.substr(0, piece_bytes))) {
+    if (!frames.put(bytes.substr(0, chunk_bytes))) {
       recorder.seen.emplace_back("broken");
       break;
     }
-    bytes.remove_prefix(std::min(piece_bytes, bytes.size()));
+    bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
   }
   return recorder.seen;
 }
@@ -96,9 +96,9 @@ TEST_CASE("messages of every size, in frames and in pieces of every size") {
   const Seen expected{"message ",         "message " + middle,
                       "ping ping",        "message in three frames",
                       "message " + large, "close 5"};
-  for (const std::size_t piece : {1, 2, 3, 7, 13, 4096, 5000, 1'000'000}) {
-    INFO("pieces of ", piece);
-    CHECK(seen_of(all, piece) == expected);
+  for (const std::size_t chunk : {1, 2, 3, 7, 13, 4096, 5000, 1'000'000}) {
+    INFO("pieces of ", chunk);
+    CHECK(seen_of(all, chunk) == expected);
   }
 }
 
@@ -114,8 +114,8 @@ TEST_CASE("what the RFC forbids is seen before its payload comes") {
            unfinished + "\x81\x80",                // one within another
            "\x81\xff\x80\0\0\0\0\0\0\0\0\0\0\0"s,  // longer than there is
        }) {
-    for (const std::size_t piece : {1, 100}) {
-      const Seen seen = seen_of(bytes, piece);
+    for (const std::size_t chunk : {1, 100}) {
+      const Seen seen = seen_of(bytes, chunk);
       REQUIRE(!seen.empty());
       CHECK(seen.back() == "broken");
     }

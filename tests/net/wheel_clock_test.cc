@@ -1,4 +1,4 @@
-#include "server/net/wheel_clock.h"
+#include "server/net/loop/wheel_clock.h"
 
 #include <chrono>
 

@@ -3,7 +3,7 @@
 
 #include "common/http/client.h"
 #include "server/membership/ids.h"
-#include "server/peer/message_codec.h"
+#include "server/peer/wire/message_codec.h"
 #include "tests/peer/peer_host.h"
 #include "tests/peers/etcd_process.h"
 
@@ -12,7 +12,7 @@ using namespace quorate::test;
 
 namespace {
 
-std::string answer_of(LocalLoop& loop, const std::string& url, const http::Request& request) {
+std::string response_of(LocalLoop& loop, const std::string& url, const http::Request& request) {
   http::Client client{loop.events(), *Url::parse(url)};
   std::optional<std::string> out;
   const http::Fetch fetch{
@@ -51,12 +51,12 @@ TEST_CASE("refusals are etcd's") {
   PeerHost host{loop, town, id, {}, {}, "3.4.23"};
   const std::string our_url = "http://127.0.0.1:" + town.ports.at(id);
 
-  const peer::Identity asker{MemberId{0x77}, town.cluster, "3.4.23", "3.0.0", {}};
-  peer::Identity stranger = asker;
+  const peer::Identity requester{MemberId{0x77}, town.cluster, "3.4.23", "3.0.0", {}};
+  peer::Identity stranger = requester;
   stranger.cluster = ClusterId{1};
-  peer::Identity old = asker;
+  peer::Identity old = requester;
   old.version = "2.3.8";
-  const http::Headers good = peer::greeting_of(asker);
+  const http::Headers good = peer::peer_headers_of(requester);
 
   std::string heartbeat;
   peer::append_message({.type = raft::MessageType::heartbeat, .to = id, .from = MemberId{0x77}},
@@ -70,8 +70,8 @@ TEST_CASE("refusals are etcd's") {
       {.target = "/raft/snapshot"},
       {.method = "POST", .target = "/raft/stream/message/77"},
       {.method = "POST", .target = "/raft"},
-      {.method = "POST", .target = "/raft", .headers = peer::greeting_of(stranger)},
-      {.method = "POST", .target = "/raft", .headers = peer::greeting_of(old)},
+      {.method = "POST", .target = "/raft", .headers = peer::peer_headers_of(stranger)},
+      {.method = "POST", .target = "/raft", .headers = peer::peer_headers_of(old)},
       {.method = "POST", .target = "/raft", .headers = good, .body = "garbage"},
       {.method = "POST", .target = "/raft", .headers = good, .body = heartbeat},
       {.method = "POST", .target = "/raft/snapshot", .headers = good, .body = framed},
@@ -80,7 +80,7 @@ TEST_CASE("refusals are etcd's") {
       {.method = "POST", .target = "/leases", .body = "garbage"},
       {.method = "POST", .target = "/leases", .body = std::string{"\x08\x00", 2}},
       {.target = "/raft/stream/message/77"},
-      {.target = "/raft/stream/message/77", .headers = peer::greeting_of(stranger)},
+      {.target = "/raft/stream/message/77", .headers = peer::peer_headers_of(stranger)},
       {.target = "/raft/stream/message/77", .headers = good},
       {.target = "/raft/stream/msgapp/77", .headers = good},
       {.target = "/raft/stream/msgappv2/77", .headers = good},
@@ -93,6 +93,6 @@ TEST_CASE("refusals are etcd's") {
     CAPTURE(request.method);
     CAPTURE(request.target);
     CAPTURE(request.body);
-    CHECK(answer_of(loop, our_url, request) == answer_of(loop, etcd_url, request));
+    CHECK(response_of(loop, our_url, request) == response_of(loop, etcd_url, request));
   }
 }

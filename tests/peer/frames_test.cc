@@ -1,9 +1,9 @@
-#include "server/peer/frames.h"
+#include "server/peer/wire/frames.h"
 
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
-#include "server/peer/big_endian.h"
+#include "server/peer/wire/big_endian.h"
 #include "tests/peer/from_hex.h"
 
 using namespace quorate;

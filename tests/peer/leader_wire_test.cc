@@ -1,4 +1,4 @@
-#include "server/peer/leader_wire.h"
+#include "server/peer/wire/leader_wire.h"
 
 #include <doctest/doctest.h>
 
@@ -11,7 +11,7 @@ using namespace quorate::test;
 
 TEST_CASE("the bodies are those of etcd's members") {
   // Seen of etcd 3.5.30, for a lease of 300 seconds.
-  CHECK(renewed_answer(LeaseId{5}, 300) == from_hex("100518ac02"));
+  CHECK(renewed_response(LeaseId{5}, 300) == from_hex("100518ac02"));
   CHECK(parse_renewed(from_hex("100518ac02")).value() == 300);
   CHECK(lease_question(LeaseId{5}) == from_hex("0a020805"));
   const auto asked = parse_lease_question(from_hex("0a0408051001"));

@@ -1,4 +1,4 @@
-#include "server/peer/member_lists.h"
+#include "server/peer/clients/member_lists.h"
 
 #include <doctest/doctest.h>
 

@@ -6,18 +6,18 @@
 #include <utility>
 
 #include "common/clock.h"
-#include "common/hex.h"
-#include "common/rfc3339.h"
+#include "common/text/hex.h"
+#include "common/text/rfc3339.h"
 #include "server/membership/member_json.h"
 #include "server/net/http.h"
-#include "server/peer/greeting.h"
+#include "server/peer/wire/peer_headers.h"
 
 namespace quorate::test {
 
 // What the server answers on the peer port beside Raft's pages.
-class MemberPages final : public net::Application {
+class MemberHandlers final : public net::Application {
  public:
-  MemberPages(const membership::Members& members, const peer::Identity& me)
+  MemberHandlers(const membership::Members& members, const peer::Identity& me)
       : members_{members}, me_{me} {}
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override {

@@ -20,10 +20,10 @@ class MemorySnapshots final : public peer::SnapshotStore {
   std::optional<raft::SnapshotMeta> place;
   std::string document;
   std::string image;
-  std::optional<replica::StateForm> form;  // in which it was asked for
+  std::optional<replica::SnapshotFormat> form;  // in which it was asked for
   // Taken in. `is_held`: the disk takes nothing until release().
   raft::SnapshotMeta received_place;
-  replica::StateForm received_form = replica::StateForm::etcd;
+  replica::SnapshotFormat received_form = replica::SnapshotFormat::etcd;
   std::string received_document;
   std::string received;
   bool is_held = false;
@@ -31,13 +31,13 @@ class MemorySnapshots final : public peer::SnapshotStore {
   std::size_t unwritten = 0;
   std::size_t dropped = 0;  // before they were complete
 
-  void open(replica::StateForm asked, Opened done) override {
+  void open(replica::SnapshotFormat asked, Opened done) override {
     form = asked;
     if (!place) return done(Error{Code::unavailable, "there is no snapshot"});
     done(std::unique_ptr<peer::OutgoingSnapshot>{std::make_unique<Outgoing>(*this)});
   }
   std::unique_ptr<peer::IncomingSnapshot> receive(const raft::SnapshotMeta& from,
-                                                  replica::StateForm as,
+                                                  replica::SnapshotFormat as,
                                                   std::string with) override {
     received_form = as;
     received_place = from;
@@ -58,9 +58,9 @@ class MemorySnapshots final : public peer::SnapshotStore {
     std::string document() const override { return store_.document; }
     std::uint64_t bytes() const override { return store_.image.size(); }
     void next(Callback<void(Result<std::string>)> done) override {
-      const std::string piece = store_.image.substr(given_, 100'000);
-      given_ += piece.size();
-      done(piece);
+      const std::string chunk = store_.image.substr(given_, 100'000);
+      given_ += chunk.size();
+      done(chunk);
     }
 
    private:
@@ -74,13 +74,13 @@ class MemorySnapshots final : public peer::SnapshotStore {
     ~Incoming() override {
       if (!is_complete_) ++store_.dropped;
     }
-    void write(std::string piece, Callback<void(Status)> done) override {
-      store_.unwritten += piece.size();
-      Callback<void()> work = [&store = store_, piece = std::move(piece),
+    void write(std::string chunk, Callback<void(Status)> done) override {
+      store_.unwritten += chunk.size();
+      Callback<void()> work = [&store = store_, chunk = std::move(chunk),
                                done = std::move(done)]() mutable {
-        store.unwritten -= piece.size();
+        store.unwritten -= chunk.size();
         if (store.is_full) return done(Error{Code::resource_exhausted, "no space left on device"});
-        store.received += piece;
+        store.received += chunk;
         done({});
       };
       if (store_.is_held) return store_.held_.push_back(std::move(work));

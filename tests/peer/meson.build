@@ -3,7 +3,7 @@ test(
   executable(
     'peer_test',
     'frames_test.cc',
-    'greeting_test.cc',
+    'peer_headers_test.cc',
     'leader_wire_test.cc',
     'message_codec_test.cc',
     'send_queue_test.cc',

@@ -1,4 +1,4 @@
-#include "server/peer/message_codec.h"
+#include "server/peer/wire/message_codec.h"
 
 #include <doctest/doctest.h>
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "common/clock.h"
-#include "common/hex.h"
-#include "server/peer/raft_pages.h"
+#include "common/text/hex.h"
+#include "server/peer/handlers/raft_handlers.h"
 #include "server/peer/transport.h"
 #include "tests/http/local_port.h"
 #include "tests/peer/member_pages.h"
@@ -37,18 +37,19 @@ struct Town {
 class PeerHost final : public replica::PeerListener {
  public:
   PeerHost(LocalLoop& loop, const Town& town, MemberId id, const peer::Options& options = {},
-           net::Accepts accepts = {}, std::string version = "3.5.30", std::string table_format = {})
+           net::Accepts accepts = {}, std::string version = "3.5.30",
+           std::string backend_format = {})
       : town_{town},
         me_{id,
             town.cluster,
             std::move(version),
             "3.0.0",
             town.members.find(id)->peer_urls,
-            std::move(table_format)},
+            std::move(backend_format)},
         snapshots{loop.events()},
         transport{loop.events(), clock_, Log{}, me_, options, *this, snapshots, network_metrics},
-        member_pages_{town_.members, me_},
-        pages_{transport, member_pages_},
+        member_handlers_{town_.members, me_},
+        pages_{transport, member_handlers_},
         port_{loop, pages_, std::move(accepts), town.ports.at(id)} {
     transport.set_members(town.members);
   }
@@ -75,7 +76,7 @@ class PeerHost final : public replica::PeerListener {
     if (member == nullptr) return done(Error{Code::not_found, "etcdserver: member not found"});
     done(Error{Code::failed_precondition, "etcdserver: can only promote a learner member"});
   }
-  void sum_history(Revision, replica::HistorySummed done) override { done(replica::HistorySum{}); }
+  void hash_kv(Revision, replica::KvHashed done) override { done(replica::KvHash{}); }
   void removed() override { was_removed = true; }
 
   void send(raft::Message message) {
@@ -110,8 +111,8 @@ class PeerHost final : public replica::PeerListener {
   peer::Transport transport;
 
  private:
-  MemberPages member_pages_;
-  peer::RaftPages pages_;
+  MemberHandlers member_handlers_;
+  peer::RaftHandlers pages_;
   LocalPort port_;
 };
 

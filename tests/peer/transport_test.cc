@@ -6,8 +6,8 @@
 #include <doctest/doctest.h>
 
 #include "common/dial/stream.h"
-#include "common/worker_thread.h"
-#include "server/net/tls_context.h"
+#include "common/sys/worker_thread.h"
+#include "server/net/tls/tls_context.h"
 #include "tests/dial/listeners.h"
 #include "tests/peer/peer_host.h"
 #include "tests/peers/certificates.h"
@@ -244,10 +244,10 @@ TEST_CASE("members whose tables have the same format send them, all others etcd'
     CHECK(a.snapshots.form == b.snapshots.received_form);
     return b.snapshots.received_form;
   };
-  CHECK(form_between("3", "3") == replica::StateForm::table);
-  CHECK(form_between("3", "") == replica::StateForm::etcd);  // older, or a member of etcd
-  CHECK(form_between("", "3") == replica::StateForm::etcd);
-  CHECK(form_between("4", "3") == replica::StateForm::etcd);
+  CHECK(form_between("3", "3") == replica::SnapshotFormat::sqlite);
+  CHECK(form_between("3", "") == replica::SnapshotFormat::etcd);  // older, or a member of etcd
+  CHECK(form_between("", "3") == replica::SnapshotFormat::etcd);
+  CHECK(form_between("4", "3") == replica::SnapshotFormat::etcd);
 }
 
 TEST_CASE("a snapshot that does not arrive is reported, and nothing is left of it") {

@@ -52,8 +52,8 @@ HttpClient::HttpClient(std::string endpoint) : state_{std::make_unique<State>()}
 HttpClient::~HttpClient() = default;
 HttpClient::HttpClient(HttpClient&&) noexcept = default;
 
-HttpAnswer HttpClient::ask(std::string_view method, std::string_view target,
-                           std::string_view form) {
+HttpResponse HttpClient::ask(std::string_view method, std::string_view target,
+                             std::string_view form) {
   state_->send(method, target, form);
   http::response_parser<http::string_body> parser;
   parser.body_limit(boost::none);
@@ -83,12 +83,12 @@ std::string HttpClient::next_line() {
   std::size_t end = 0;
   while ((end = lines.find('\n')) == std::string::npos) {
     if (parser.is_done()) return {};
-    std::array<char, 4096> piece;
-    parser.get().body() = {piece.data(), piece.size(), true};
+    std::array<char, 4096> chunk;
+    parser.get().body() = {chunk.data(), chunk.size(), true};
     beast::error_code error;
     http::read_some(state_->socket, state_->buffer, parser, error);
     ENSURE(!error || error == http::error::need_buffer);
-    lines.append(piece.data(), piece.size() - parser.get().body().size);
+    lines.append(chunk.data(), chunk.size() - parser.get().body().size);
   }
   const std::string line = lines.substr(0, end);
   lines.erase(0, end + 1);

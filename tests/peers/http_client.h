@@ -7,7 +7,7 @@
 
 namespace quorate::test {
 
-struct HttpAnswer {
+struct HttpResponse {
   int status = 0;
   std::string body{};
   std::string etcd_index{};  // X-Etcd-Index, if there is one
@@ -21,7 +21,7 @@ class HttpClient {
 
   // `form` is sent as application/x-www-form-urlencoded; without one there is no body.
   // Requires: the server answers.
-  HttpAnswer ask(std::string_view method, std::string_view target, std::string_view form = {});
+  HttpResponse ask(std::string_view method, std::string_view target, std::string_view form = {});
 
   void log_in(std::string_view name, std::string_view password);  // Basic, from now on
 

@@ -36,10 +36,10 @@ struct World : AuthServer {
     pb::RangeRequest request;
     request.set_key(kToEnd);
     request.set_range_end(kToEnd);
-    auto answer = call<pb::RangeResponse>("KV/Range", request, root);
-    REQUIRE(answer.has_value());
-    answer->clear_header();
-    return answer->SerializeAsString();
+    auto response = call<pb::RangeResponse>("KV/Range", request, root);
+    REQUIRE(response.has_value());
+    response->clear_header();
+    return response->SerializeAsString();
   }
 
   std::string root;

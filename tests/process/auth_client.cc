@@ -82,8 +82,8 @@ std::string AuthServer::login(const std::string& name, const std::string& passwo
   pb::AuthenticateRequest request;
   request.set_name(name);
   request.set_password(password);
-  const auto answer = call<pb::AuthenticateResponse>("Auth/Authenticate", request);
-  return answer ? answer->token() : text_of(answer.error());
+  const auto response = call<pb::AuthenticateResponse>("Auth/Authenticate", request);
+  return response ? response->token() : text_of(response.error());
 }
 
 void AuthServer::restart() {
@@ -130,10 +130,10 @@ std::string AuthWatch::create(const std::string& key, const std::string& range_e
   request.mutable_create_request()->set_range_end(range_end);
   grpc::send(call_, request);
   wait_for(responses.size() + 1);
-  const pb::WatchResponse& answer = responses.back();
-  CHECK(answer.created());
-  CHECK(answer.canceled() == (answer.watch_id() == -1));
-  return answer.canceled() ? answer.cancel_reason() : "created";
+  const pb::WatchResponse& response = responses.back();
+  CHECK(response.created());
+  CHECK(response.canceled() == (response.watch_id() == -1));
+  return response.canceled() ? response.cancel_reason() : "created";
 }
 
 void AuthWatch::wait_for(std::size_t count) {

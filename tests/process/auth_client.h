@@ -21,22 +21,22 @@ class AuthServer {
   // With cheap passwords.
   explicit AuthServer(std::vector<std::string> flags = {});
 
-  template <class Answer, class Request>
-  Result<Answer> call(const std::string& method, const Request& request,
-                      const std::string& token = {}) {
-    return grpc::call_unary<Answer>(channel, "/etcdserverpb." + method, request, options(token));
+  template <class Response, class Request>
+  Result<Response> call(const std::string& method, const Request& request,
+                        const std::string& token = {}) {
+    return grpc::call_unary<Response>(channel, "/etcdserverpb." + method, request, options(token));
   }
   // "" or the error as "CODE text".
-  template <class Answer, class Request>
+  template <class Response, class Request>
   std::string error(const std::string& method, const Request& request,
                     const std::string& token = {}) {
-    return error_of<Answer>("/etcdserverpb." + method, request, token);
+    return error_of<Response>("/etcdserverpb." + method, request, token);
   }
   // Of another package's service.
-  template <class Answer, class Request>
+  template <class Response, class Request>
   std::string error_of(const std::string& path, const Request& request, const std::string& token) {
-    const auto answer = grpc::call_unary<Answer>(channel, path, request, options(token));
-    return answer ? std::string{} : text_of(answer.error());
+    const auto response = grpc::call_unary<Response>(channel, path, request, options(token));
+    return response ? std::string{} : text_of(response.error());
   }
   [[nodiscard]] static std::string text_of(const Error& error);
   [[nodiscard]] static grpc::CallOptions options(const std::string& token);

@@ -49,9 +49,9 @@ std::vector<std::string> roles_of(AuthServer& server, const std::string& user,
                                   const std::string& token) {
   pb::AuthUserGetRequest request;
   request.set_name(user);
-  const auto answer = server.call<pb::AuthUserGetResponse>("Auth/UserGet", request, token);
-  REQUIRE(answer.has_value());
-  return {answer->roles().begin(), answer->roles().end()};
+  const auto response = server.call<pb::AuthUserGetResponse>("Auth/UserGet", request, token);
+  REQUIRE(response.has_value());
+  return {response->roles().begin(), response->roles().end()};
 }
 
 }  // namespace
@@ -156,20 +156,20 @@ TEST_CASE("logins while users change are checked anew; wrong passwords are not r
   pb::AuthenticateRequest request;
   request.set_name("u");
   request.set_password("u");
-  int answers = 0;
+  int responses = 0;
   std::vector<grpc::Call> calls;
   for (int i = 0; i < 50; ++i) {
     calls.push_back(grpc::start_unary<pb::AuthenticateResponse>(
         server.channel, "/etcdserverpb.Auth/Authenticate", request, AuthServer::options({}),
-        [&](Result<pb::AuthenticateResponse> answer) {
+        [&](Result<pb::AuthenticateResponse> response) {
           // Before or after the change, never in between.
-          if (!answer) CHECK(AuthServer::text_of(answer.error()) == kWrong);
-          ++answers;
+          if (!response) CHECK(AuthServer::text_of(response.error()) == kWrong);
+          ++responses;
         }));
   }
   REQUIRE(change_password(server, "u", "new", root).empty());
-  REQUIRE(
-      server.loop.run_until([&] { return answers == 50; }, std::chrono::steady_clock::now() + 60s));
+  REQUIRE(server.loop.run_until([&] { return responses == 50; },
+                                std::chrono::steady_clock::now() + 60s));
   for (int i = 0; i < 3; ++i) {
     CHECK(server.login("u", "u") == kWrong);
     CHECK(server.put(server.login("u", "new"), "mine").empty());

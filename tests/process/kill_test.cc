@@ -63,10 +63,10 @@ class Round {
     request.set_key("x");
     grpc::CallOptions call;
     call.deadline = std::chrono::steady_clock::now() + 30s;
-    const auto answer =
+    const auto response =
         grpc::call_unary<RangeResponse>(channel_, "/etcdserverpb.KV/Range", request, call);
-    if (!answer) fail("the server did not come back: " + answer.error().message);
-    return answer->header().revision();
+    if (!response) fail("the server did not come back: " + response.error().message);
+    return response->header().revision();
   }
 
   // Writes until `end`, then stops listening: what is under way stays without an answer.
@@ -115,9 +115,9 @@ class Round {
     calls_[writer] = grpc::start_unary<TxnResponse>(
         channel_, "/etcdserverpb.KV/Txn", request, {},
         Callback<void(Result<TxnResponse>)>{
-            [this, writer, number](const Result<TxnResponse>& answer) {
-              if (!answer) return;  // killed under way
-              writes_[number] = answer->header().revision();
+            [this, writer, number](const Result<TxnResponse>& response) {
+              if (!response) return;  // killed under way
+              writes_[number] = response->header().revision();
               write(writer);
             }});
   }
@@ -127,11 +127,11 @@ class Round {
     RangeRequest request;
     request.set_key(key(name, round, 0));
     request.set_range_end(key(name, round + 1, 0));
-    const auto answer =
+    const auto response =
         grpc::call_unary<RangeResponse>(channel_, "/etcdserverpb.KV/Range", request, {});
-    if (!answer) fail("range: " + answer.error().message);
+    if (!response) fail("range: " + response.error().message);
     std::map<std::uint64_t, std::int64_t> found;
-    for (const auto& kv : answer->kvs()) found[std::stoull(kv.value())] = kv.mod_revision();
+    for (const auto& kv : response->kvs()) found[std::stoull(kv.value())] = kv.mod_revision();
     return found;
   }
 
@@ -151,9 +151,9 @@ void compact(const std::string& endpoint, std::int64_t revision) {
   grpc::Channel channel{loop, options, Rng{1}};
   etcdserverpb::CompactionRequest request;
   request.set_revision(revision);
-  const auto answer = grpc::call_unary<etcdserverpb::CompactionResponse>(
+  const auto response = grpc::call_unary<etcdserverpb::CompactionResponse>(
       channel, "/etcdserverpb.KV/Compact", request, {});
-  if (!answer) fail("compact: " + answer.error().message);
+  if (!response) fail("compact: " + response.error().message);
 }
 
 }  // namespace

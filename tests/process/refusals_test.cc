@@ -9,7 +9,7 @@
 #include <sqlite3.h>
 
 #include "common/clock.h"
-#include "common/worker_thread.h"
+#include "common/sys/worker_thread.h"
 #include "server/wal/posix_disk.h"
 #include "server/wal/wal.h"
 #include "tests/peers/certificates.h"
@@ -197,9 +197,9 @@ TEST_CASE("a data directory that was begun for another member, and holds nothing
   fs::create_directories(data / "member");
   {
     wal::PosixDisk disk;
-    WorkerThread home{"home"};
+    WorkerThread executor{"home"};
     const SystemClock clock;
-    const auto log = wal::Wal::create({disk, home, clock}, {.dir = data / "member" / "wal"},
+    const auto log = wal::Wal::create({disk, executor, clock}, {.dir = data / "member" / "wal"},
                                       {ClusterId{1}, MemberId{2}});
     REQUIRE(log.has_value());
   }
@@ -238,7 +238,7 @@ TEST_CASE("files that are damaged, missing or of another kind") {
   const TempDir dir;
   const fs::path data = dir.path() / "data";
   fill(data);
-  const fs::path table = data / "member" / "table.db";
+  const fs::path backend = data / "member" / "table.db";
   const auto sentence = [&] { return untouched_refusal({data}, data); };
 
   SUBCASE("a byte in the middle of the log") {
@@ -250,40 +250,40 @@ TEST_CASE("files that are damaged, missing or of another kind") {
     check_says(sentence(), first_segment(data).string());
   }
   SUBCASE("the table's header") {
-    flip(table, 3);
-    check_says(sentence(), table.string() + ": file is not a database");
+    flip(backend, 3);
+    check_says(sentence(), backend.string() + ": file is not a database");
   }
   SUBCASE("the table's first page") {
-    flip(table, 100);
-    check_says(sentence(), table.string() + ": database disk image is malformed");
+    flip(backend, 100);
+    check_says(sentence(), backend.string() + ": database disk image is malformed");
   }
   SUBCASE("a table of another program") {
-    put_content(table, "");
-    for (const char* suffix : {"-wal", "-shm"}) fs::remove(table.string() + suffix);
+    put_content(backend, "");
+    for (const char* suffix : {"-wal", "-shm"}) fs::remove(backend.string() + suffix);
     REQUIRE(
-        run_command({"/usr/bin/sqlite3", table.string(), "CREATE TABLE songs (title)"}).status ==
+        run_command({"/usr/bin/sqlite3", backend.string(), "CREATE TABLE songs (title)"}).status ==
         0);
-    check_says(sentence(), table.string() + " is an SQLite file of another program");
+    check_says(sentence(), backend.string() + " is an SQLite file of another program");
   }
   SUBCASE("a user in the table") {
-    sqlite(table, "INSERT INTO authUsers VALUES ('u', x'00')");
+    sqlite(backend, "INSERT INTO authUsers VALUES ('u', x'00')");
     check_says(sentence(), "cannot be used: auth: damaged user");
   }
   SUBCASE("the log of the table") {
     fs::remove_all(data / "member" / "wal");
-    check_says(sentence(), "the log of " + table.string() + " is missing: ");
+    check_says(sentence(), "the log of " + backend.string() + " is missing: ");
   }
 }
 
 TEST_CASE("a table that is gone, or older than the log beside it") {
   const TempDir dir;
   const fs::path data = dir.path() / "data";
-  const fs::path table = data / "member" / "table.db";
+  const fs::path backend = data / "member" / "table.db";
   {
     // Enough for several small segments, the first of which are not needed any more.
     Server server{data, {"--wal-segment-bytes=1000000"}};
     server.put("k", "v");
-    fs::copy_file(table, dir.path() / "old.db");
+    fs::copy_file(backend, dir.path() / "old.db");
     for (int i = 0; i < 20; ++i) server.put("k" + std::to_string(i), std::string(1'000'000, 'v'));
     // Once a checkpoint has made the first rows durable, which may take its time.
     const auto deadline = std::chrono::steady_clock::now() + 60s;
@@ -292,9 +292,9 @@ TEST_CASE("a table that is gone, or older than the log beside it") {
       server.put("k", "v");
     }
   }
-  for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(table.string() + suffix);
+  for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(backend.string() + suffix);
   check_says(untouched_refusal({data}, data), "begins behind entry");
-  fs::copy_file(dir.path() / "old.db", table);
+  fs::copy_file(dir.path() / "old.db", backend);
   check_says(untouched_refusal({data}, data), "begins behind entry");
 }
 

@@ -125,7 +125,7 @@ class Test {
       restarts += client->restarts();
     }
     std::printf("%llu writes, %lld revisions, %zu events, %zu streams lost: all as it was\n",
-                static_cast<unsigned long long>(writers_.answered()),
+                static_cast<unsigned long long>(writers_.responded()),
                 static_cast<long long>(history_.known_until()), events, restarts);
     if (events == 0) fail("nobody was told anything: nothing was tested");
   }

@@ -62,7 +62,7 @@ void Cluster::restart(MemberId id, std::size_t surviving_writes) {
   }
   member.writes.clear();
   member.to_apply.clear();
-  member.to_adopt.reset();
+  member.to_restore.reset();
   trace(raft::to_text(id) + " restarts");
   start(id, member);
 }
@@ -142,7 +142,7 @@ void Cluster::write(MemberId id, std::size_t count) {
     const Persist persist = std::move(member.writes.front());
     member.writes.pop_front();
     member.disk.write(persist);
-    if (persist.snapshot) member.to_adopt = persist.snapshot;
+    if (persist.snapshot) member.to_restore = persist.snapshot;
     done = persist.id;
   }
   if (done) step(id, Persisted{*done});
@@ -150,8 +150,8 @@ void Cluster::write(MemberId id, std::size_t count) {
 
 void Cluster::apply(MemberId id) {
   Member& member = members_.at(id);
-  if (member.to_adopt) {
-    const SnapshotMeta snapshot = *std::exchange(member.to_adopt, std::nullopt);
+  if (member.to_restore) {
+    const SnapshotMeta snapshot = *std::exchange(member.to_restore, std::nullopt);
     member.applied_index = snapshot.index;
     member.conf = snapshot.conf;
     step(id, Applied{snapshot.index});

@@ -85,7 +85,7 @@ class Cluster {
     DurableLog disk;
     std::deque<Persist> writes;
     std::deque<Entry> to_apply;
-    std::optional<SnapshotMeta> to_adopt;  // once its write is done
+    std::optional<SnapshotMeta> to_restore;  // once its write is done
     bool holds_apply = false;
     std::vector<Entry> applied;
     ConfState conf;  // what the state machine would find after a restart

@@ -94,7 +94,7 @@ TEST_CASE("a candidate whose election comes to nothing begins another (Raft §5.
 TEST_CASE("a majority of votes elects, a majority against ends it (Raft §5.2)") {
   struct Case {
     std::vector<MemberId> voters;
-    std::vector<bool> answers;  // of n2, n3, ...: true = granted
+    std::vector<bool> responses;  // of n2, n3, ...: true = granted
     Role role;
   };
   const std::vector<Case> cases{
@@ -112,8 +112,8 @@ TEST_CASE("a majority of votes elects, a majority against ends it (Raft §5.2)")
   for (const Case& one : cases) {
     Cluster cluster{paper(one.voters)};
     cluster.campaign(n1);
-    for (std::size_t i = 0; i < one.answers.size(); ++i) {
-      cluster.step(n1, granted(MemberId{i + 2}, 1, !one.answers[i]));
+    for (std::size_t i = 0; i < one.responses.size(); ++i) {
+      cluster.step(n1, granted(MemberId{i + 2}, 1, !one.responses[i]));
     }
     CHECK(cluster.node(n1).role() == one.role);
     CHECK(cluster.node(n1).term() == Term{1});
@@ -133,10 +133,10 @@ TEST_CASE("first come, first served: one vote a term, the same one again if aske
   const auto rejects = [&](const Message& request) {
     cluster.step(n1, Received{request});
     const std::vector<Message> sent = cluster.take_network();
-    const Message* answer = only(sent, MessageType::vote_response);
-    REQUIRE(answer != nullptr);
-    CHECK(answer->to == request.from);
-    return answer->reject;
+    const Message* response = only(sent, MessageType::vote_response);
+    REQUIRE(response != nullptr);
+    CHECK(response->to == request.from);
+    return response->reject;
   };
   CHECK_FALSE(rejects(vote_request(n2, 1, 0, 0)));
   CHECK(rejects(vote_request(n3, 1, 0, 0)));

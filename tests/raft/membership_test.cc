@@ -412,13 +412,13 @@ TEST_CASE("a member that was never told of the cluster learns of it from the log
   REQUIRE(probe != nullptr);
   CHECK(probe->index > Index{0});
   cluster.step(n2, Received{*probe});
-  const std::vector<Message> answers = cluster.take_network();
-  const Message* answer = only(answers, MessageType::append_response);
-  REQUIRE(answer != nullptr);
-  CHECK(answer->reject);
-  CHECK(answer->reject_hint == Index{0});
-  CHECK(answer->log_term == Term{0});
-  cluster.step(n1, Received{*answer});
+  const std::vector<Message> responses = cluster.take_network();
+  const Message* response = only(responses, MessageType::append_response);
+  REQUIRE(response != nullptr);
+  CHECK(response->reject);
+  CHECK(response->reject_hint == Index{0});
+  CHECK(response->log_term == Term{0});
+  cluster.step(n1, Received{*response});
   cluster.stabilize();
   CHECK(conf(cluster, n2) == "(n1 n2)");
 }

@@ -77,11 +77,11 @@ TEST_CASE("a pre-vote for an older term is refused with the newer one, as etcd d
   cluster.take_network();
   cluster.step(n2,
                Received{{.type = MessageType::pre_vote, .to = n2, .from = n3, .term = Term{5}}});
-  const Message answer = cluster.take_network().at(0);
-  CHECK(answer.reject);
-  CHECK(answer.term == Term{6});
+  const Message response = cluster.take_network().at(0);
+  CHECK(response.reject);
+  CHECK(response.term == Term{6});
   cluster.campaign(n3);
-  cluster.step(n3, Received{answer});
+  cluster.step(n3, Received{response});
   CHECK(cluster.node(n3).role() == Role::follower);
   CHECK(cluster.node(n3).term() == Term{6});
 }

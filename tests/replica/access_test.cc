@@ -1,6 +1,6 @@
 // Users and roles as part of the replicated state: what is asked when an entry is applied, in whose
 // name, and what a restart finds.
-#include "server/replica/access.h"
+#include "server/replica/apply/access.h"
 
 #include <algorithm>
 
@@ -49,11 +49,12 @@ struct Guarded : HandMember {
   // "ok" or the error.
   template <class Message>
   std::string ask(const auth::Identity& who, const Message& request) {
-    const auto answer = propose(who, request);
+    const auto response = propose(who, request);
     run();
-    return answer->error();
+    return response->error();
   }
-  AnswerPtr propose_put(const auth::Identity& who, const std::string& key, std::int64_t lease = 0) {
+  ResponsePtr propose_put(const auth::Identity& who, const std::string& key,
+                          std::int64_t lease = 0) {
     pb::PutRequest request;
     request.set_key(key);
     request.set_value("v");
@@ -61,9 +62,9 @@ struct Guarded : HandMember {
     return HandMember::put(request, who);
   }
   std::string put(const auth::Identity& who, const std::string& key, std::int64_t lease = 0) {
-    const auto answer = propose_put(who, key, lease);
+    const auto response = propose_put(who, key, lease);
     run();
-    return answer->error();
+    return response->error();
   }
 
  private:
@@ -154,10 +155,10 @@ TEST_CASE("a token is known by the entry that made it, and forgotten with its us
   pb::InternalAuthenticateRequest login;
   login.set_name("u");
   login.set_simple_token("letters");
-  const auto answer = member.propose({}, login);
+  const auto response = member.propose({}, login);
   member.run();
-  REQUIRE(answer->error() == "ok");
-  const std::string token = std::get<Token>((*answer->result)->outcome).text;
+  REQUIRE(response->error() == "ok");
+  const std::string token = std::get<Token>((*response->result)->outcome).text;
   const auto entry = member.replica->raft_status().commit.value();
   CHECK(token == "letters." + std::to_string(entry - 1));
   CHECK(member.tokens.check(token, {})->username == "u");
@@ -180,12 +181,12 @@ TEST_CASE("users, roles and whether they are asked for survive a restart") {
     CHECK(member.put({}, "mine") == auth::user_empty().message);
   };
   // Out of the table, in which everything is by now.
-  REQUIRE(member.table.applied == member.replica->applied());
+  REQUIRE(member.backend.applied == member.replica->applied());
   member.restart();
   member.run();
   check();
   // Out of the log.
-  member.table = HandTable{};
+  member.backend = HandBackend{};
   member.restart();
   member.run();
   check();
@@ -195,8 +196,8 @@ TEST_CASE("a damaged user in the table is an error") {
   Guarded member;
   Restored damaged;
   damaged.applied = member.replica->applied();
-  damaged.areas = {{Area::auth_users, "u", "no user"}};
-  CHECK_FALSE(member.replica->adopt(damaged).has_value());
+  damaged.buckets = {{Bucket::auth_users, "u", "no user"}};
+  CHECK_FALSE(member.replica->restore_state(damaged).has_value());
   CHECK(member.put(member.as("u"), "mine") == "ok");
 }
 
@@ -212,8 +213,8 @@ TEST_CASE("many grants to one role reach the table as one row") {
   for (member.flush(); !member.log.waiting.empty(); member.flush()) member.log.sync_one();
   member.replica->when_written([] {});
   std::ptrdiff_t rows = 0;
-  for (const auto& write : member.table.writes) {
-    rows += std::ranges::count(write.batch.changes, Area::auth_roles, &AreaChange::area);
+  for (const auto& write : member.backend.writes) {
+    rows += std::ranges::count(write.batch.changes, Bucket::auth_roles, &BucketChange::bucket);
   }
   CHECK(rows == 1);
   member.run();

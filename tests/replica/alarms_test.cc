@@ -1,7 +1,7 @@
 // Alarms and the quota, on one member worked by hand.
 #include <doctest/doctest.h>
 
-#include "server/replica/space.h"
+#include "server/replica/apply/space.h"
 #include "tests/replica/hand_member.h"
 
 using namespace quorate;
@@ -14,9 +14,9 @@ namespace {
 const std::string kNoSpace = "etcdserver: mvcc: database space exceeded";
 const std::string kCorrupt = "etcdserver: corrupt cluster";
 
-std::vector<Alarm> alarms_of(const AnswerPtr& answer) {
-  REQUIRE(answer->is_there());
-  return std::get<std::vector<Alarm>>((*answer->result)->outcome);
+std::vector<Alarm> alarms_of(const ResponsePtr& response) {
+  REQUIRE(response->is_there());
+  return std::get<std::vector<Alarm>>((*response->result)->outcome);
 }
 
 etcdserverpb::TxnRequest put_in_txn(int depth) {
@@ -131,9 +131,9 @@ TEST_CASE("what is over the quota is refused once everybody can see the alarm") 
   member.run();
   CHECK(member.put("fits", "1")->error() == "none yet");
   member.run();
-  member.replica->set_table_size({5000, 700});  // what is in use counts, not the file's length
-  auto last = member.put("k", "v");             // 700 + 258
-  member.replica->set_table_size({5000, 800});
+  member.replica->set_backend_size({5000, 700});  // what is in use counts, not the file's length
+  auto last = member.put("k", "v");               // 700 + 258
+  member.replica->set_backend_size({5000, 800});
   auto first = member.put("k", "v");
   auto second = member.grant_lease(5);
   auto txn = member.txn(put_in_txn(1));
@@ -152,14 +152,14 @@ TEST_CASE("rows on their way to the file count; a negative quota is none") {
   HandMember member = with_quota(1000);
   member.run();
   member.put("a", std::string(500, 'a'));
-  member.run_without_table();
+  member.run_without_backend();
   auto over = member.put("b", std::string(200, 'b'));
-  member.run_without_table();
+  member.run_without_backend();
   CHECK(over->error() == kNoSpace);
 
   HandMember unlimited = with_quota(-1);
   unlimited.run();
-  unlimited.replica->set_table_size({std::int64_t{1} << 40, std::int64_t{1} << 40});
+  unlimited.replica->set_backend_size({std::int64_t{1} << 40, std::int64_t{1} << 40});
   auto put = unlimited.put("a", "1");
   unlimited.run();
   CHECK(put->error() == "ok");

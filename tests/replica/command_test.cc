@@ -1,4 +1,4 @@
-#include "server/replica/command.h"
+#include "server/replica/apply/command.h"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
-#include "server/replica/compaction.h"
+#include "server/replica/storage/compaction.h"
 
 #include <doctest/doctest.h>
 
-#include "server/replica/conf_state_json.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "tests/replica/hand_member.h"
 
 using namespace quorate;
@@ -18,14 +18,14 @@ HandMember::Options without_cache() {
 }
 
 std::int64_t finished(const HandMember& member) {
-  const auto found = member.table.areas.find({Area::meta, "finishedCompactRev"});
-  return found == member.table.areas.end() ? -1 : decode_revision(found->second)->value();
+  const auto found = member.backend.buckets.find({Bucket::meta, "finishedCompactRev"});
+  return found == member.backend.buckets.end() ? -1 : decode_revision(found->second)->value();
 }
 
 // What HashKV says of a revision.
 std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
-  struct Hasher final : HistoryTaker {
-    explicit Hasher(const mvcc::Table& table, Revision at) : hash{table, at} {}
+  struct Hasher final : HistoryConsumer {
+    explicit Hasher(const mvcc::Store& store, Revision at) : hash{store, at} {}
     Wants on_rows(std::span<const mvcc::RowPtr> rows) override {
       for (const auto& row : rows) (void)hash.add(*row);
       return Wants::more;
@@ -35,7 +35,7 @@ std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
     mvcc::HistoryHash hash;
     bool is_done = false;
   };
-  Hasher hasher{member.replica->table(), Revision{revision}};
+  Hasher hasher{member.replica->store(), Revision{revision}};
   member.replica->make_history_read({}, hasher)->start();
   member.run();
   REQUIRE(hasher.is_done);
@@ -63,13 +63,13 @@ TEST_CASE("a compaction drops what nobody can read any more, and says when the f
   bool is_gone = false;
   (void)member.compact(8);
   member.replica->when_compacted([&] { is_gone = true; });
-  member.run_without_table();
-  CHECK(member.table.rows.size() == 10);
+  member.run_without_backend();
+  CHECK(member.backend.rows.size() == 10);
   CHECK_FALSE(is_gone);
   member.run();
   CHECK(is_gone);
-  CHECK(member.table.rows.size() == 4);  // revisions 8 to 11
-  CHECK(member.table.rows.begin()->second->mod_revision() == Revision{8});
+  CHECK(member.backend.rows.size() == 4);  // revisions 8 to 11
+  CHECK(member.backend.rows.begin()->second->mod_revision() == Revision{8});
   CHECK(finished(member) == 8);
   CHECK(member.replica->counters().rows_compacted == 6);
 }
@@ -80,24 +80,24 @@ TEST_CASE("rows stay in the file for as long as a read that began before may wan
   put_versions(member, "a", 1500);
   for (int i = 0; i < 1500; ++i) (void)member.put("b" + std::to_string(i), "v");
   member.run();
-  Taker taker;
-  taker.is_greedy = false;
+  Consumer consumer;
+  consumer.is_greedy = false;
   RangeQuery query = everything();
   query.op.at = Revision{1000};
-  const auto read = member.replica->make_range_read(std::move(query), taker);
+  const auto read = member.replica->make_range_read(std::move(query), consumer);
   RangeQuery newest = everything();
-  Taker slow;
+  Consumer slow;
   slow.is_greedy = false;
   const auto slow_read = member.replica->make_range_read(std::move(newest), slow);
   read->start();
   slow_read->start();
   (void)member.compact(2500);
   member.run();
-  CHECK(taker.values == std::vector<std::string>{"a=998@1000"});
-  CHECK(member.table.rows.size() == 3000);  // the slow read has not ended
+  CHECK(consumer.values == std::vector<std::string>{"a=998@1000"});
+  CHECK(member.backend.rows.size() == 3000);  // the slow read has not ended
   CHECK(finished(member) == -1);
 
-  Taker late;
+  Consumer late;
   RangeQuery old = everything();
   old.op.at = Revision{1000};
   member.replica->make_range_read(std::move(old), late)->start();
@@ -110,7 +110,7 @@ TEST_CASE("rows stay in the file for as long as a read that began before may wan
   read->resume();
   member.run();
   CHECK(slow.keys.size() == 1501);
-  CHECK(member.table.rows.size() == 1501);
+  CHECK(member.backend.rows.size() == 1501);
   CHECK(finished(member) == 2500);
 }
 
@@ -118,19 +118,19 @@ TEST_CASE("a read that ends early lets go of what it held") {
   HandMember member{without_cache()};
   member.run();
   put_versions(member, "k", 5);
-  Taker taker;
+  Consumer consumer;
   {
-    const auto read = member.replica->make_range_read(everything(), taker);
+    const auto read = member.replica->make_range_read(everything(), consumer);
     read->start();
     (void)member.compact(6);
-    member.run_without_table();
+    member.run_without_backend();
     CHECK(finished(member) == -1);
     read->cancel();
-    while (!member.table.reads.empty()) member.table.read_one();
+    while (!member.backend.reads.empty()) member.backend.read_one();
   }
   member.run();
   CHECK(finished(member) == 6);
-  CHECK(member.table.rows.size() == 1);
+  CHECK(member.backend.rows.size() == 1);
 }
 
 TEST_CASE("compactions that come meanwhile are walked as one, and all who wait are told") {
@@ -147,7 +147,7 @@ TEST_CASE("compactions that come meanwhile are walked as one, and all who wait a
   member.run();
   CHECK(told == 3);
   CHECK(finished(member) == 15);
-  CHECK(member.table.rows.size() == 7);
+  CHECK(member.backend.rows.size() == 7);
 }
 
 TEST_CASE("a compaction that a crash cut off goes on after the start") {
@@ -158,13 +158,13 @@ TEST_CASE("a compaction that a crash cut off goes on after the start") {
   member.flush();
   member.log.sync_one();
   member.tick();  // that it was asked for gets into the file
-  while (!member.table.writes.empty()) member.table.write_one();
-  REQUIRE(member.table.rows.size() == 10);
+  while (!member.backend.writes.empty()) member.backend.write_one();
+  REQUIRE(member.backend.rows.size() == 10);
   REQUIRE(finished(member) == -1);
   member.restart();
-  CHECK(member.replica->table().compacted() == Revision{8});
+  CHECK(member.replica->store().compacted() == Revision{8});
   member.run();
-  CHECK(member.table.rows.size() == 4);
+  CHECK(member.backend.rows.size() == 4);
   CHECK(finished(member) == 8);
   CHECK(member.read_all() == "k=9@11");
 }

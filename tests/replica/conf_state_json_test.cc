@@ -1,4 +1,4 @@
-#include "server/replica/conf_state_json.h"
+#include "server/replica/apply/conf_state_json.h"
 
 #include <doctest/doctest.h>
 

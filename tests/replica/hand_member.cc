@@ -1,11 +1,11 @@
 #include "tests/replica/hand_member.h"
 
-#include "server/replica/conf_state_json.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "tests/replica/founding.h"
 
 namespace quorate::replica::testing {
 
-std::string Answer::error() const {
+std::string Response::error() const {
   if (!result) return "none yet";
   return result->has_value() ? "ok" : result->error().message;
 }
@@ -38,20 +38,20 @@ void HandMember::write_bootstrap() {
 
 raft::Restored HandMember::restored() const {
   raft::ConfState conf;
-  const auto stored = table.areas.find({Area::meta, "confState"});
-  if (stored != table.areas.end()) conf = *parse_conf_state(stored->second);
-  if (table.applied == Index{}) {
+  const auto stored = backend.buckets.find({Bucket::meta, "confState"});
+  if (stored != backend.buckets.end()) conf = *parse_conf_state(stored->second);
+  if (backend.applied == Index{}) {
     for (const std::uint64_t id : options.voters) conf.voters.emplace_back(id);
   }
-  return log.disk.restored(table.applied, conf);
+  return log.disk.restored(backend.applied, conf);
 }
 
 void HandMember::start() {
   clock.advance(std::chrono::seconds{1});
-  const Ports ports{log, table, peers, tasks, tokens, auth::StoreWorld::hash_of, &table};
+  const Ports ports{log, backend, peers, tasks, tokens, auth::StoreWorld::hash_of, &backend};
   replica =
       std::make_unique<Replica>(options.config, ports, restored(), Rng{++starts_}, clock, Log{});
-  ENSURE(replica->adopt(table.state()));
+  ENSURE(replica->restore_state(backend.state()));
   is_ready = false;
   replica->start([this] { is_ready = true; });
   tick();  // hands out what is known as committed
@@ -59,7 +59,7 @@ void HandMember::start() {
 
 void HandMember::restart() {
   log.crash();
-  table.crash();
+  backend.crash();
   tasks.waiting.clear();
   peers.probes.clear();
   replica.reset();
@@ -68,16 +68,16 @@ void HandMember::restart() {
 
 void HandMember::run() {
   do {
-    run_without_table();
+    run_without_backend();
     tick();  // rows are handed to the file by the tick
-    while (!table.writes.empty()) table.write_one();
-    while (!table.reads.empty()) table.read_one();
+    while (!backend.writes.empty()) backend.write_one();
+    while (!backend.reads.empty()) backend.read_one();
     flush();
-  } while (!log.waiting.empty() || !tasks.waiting.empty() || !table.writes.empty() ||
-           !table.reads.empty());
+  } while (!log.waiting.empty() || !tasks.waiting.empty() || !backend.writes.empty() ||
+           !backend.reads.empty());
 }
 
-void HandMember::run_without_table() {
+void HandMember::run_without_backend() {
   do {
     flush();
     while (!log.waiting.empty()) log.sync_one();
@@ -93,54 +93,55 @@ void HandMember::tick(int times) {
   }
 }
 
-AnswerPtr HandMember::propose(const auth::Identity& who, Request request, std::string_view wire) {
-  auto answer = std::make_shared<Answer>();
-  replica->propose(who, std::move(request), wire, [answer](const Command&, Result<Applied> result) {
-    ++answer->times;
-    answer->result.emplace(std::move(result));
-  });
-  return answer;
+ResponsePtr HandMember::propose(const auth::Identity& who, Request request, std::string_view wire) {
+  auto response = std::make_shared<Response>();
+  replica->propose(who, std::move(request), wire,
+                   [response](const Command&, Result<Applied> result) {
+                     ++response->times;
+                     response->result.emplace(std::move(result));
+                   });
+  return response;
 }
 
-AnswerPtr HandMember::put(const etcdserverpb::PutRequest& request, const auth::Identity& who) {
+ResponsePtr HandMember::put(const etcdserverpb::PutRequest& request, const auth::Identity& who) {
   const std::string wire = request.SerializeAsString();
   PutView view;
   ENSURE(parse_put(wire, view));
   return propose(who, Request{view}, wire);
 }
 
-AnswerPtr HandMember::put(std::string_view key, std::string_view value) {
+ResponsePtr HandMember::put(std::string_view key, std::string_view value) {
   etcdserverpb::PutRequest request;
   request.set_key(std::string{key});
   request.set_value(std::string{value});
   return put(request);
 }
 
-AnswerPtr HandMember::txn(const etcdserverpb::TxnRequest& request) {
+ResponsePtr HandMember::txn(const etcdserverpb::TxnRequest& request) {
   return propose({}, request);
 }
 
-AnswerPtr HandMember::compact(std::int64_t revision) {
+ResponsePtr HandMember::compact(std::int64_t revision) {
   etcdserverpb::CompactionRequest request;
   request.set_revision(revision);
   return propose({}, request);
 }
 
-AnswerPtr HandMember::remove(std::string_view key) {
+ResponsePtr HandMember::remove(std::string_view key) {
   etcdserverpb::DeleteRangeRequest request;
   request.set_key(std::string{key});
   return propose({}, request);
 }
 
-AnswerPtr HandMember::grant_lease(std::int64_t id, std::int64_t ttl) {
+ResponsePtr HandMember::grant_lease(std::int64_t id, std::int64_t ttl) {
   etcdserverpb::LeaseGrantRequest request;
   request.set_id(id);
   request.set_ttl(ttl);
   return propose({}, request);
 }
 
-AnswerPtr HandMember::alarm(etcdserverpb::AlarmRequest::AlarmAction action,
-                            etcdserverpb::AlarmType type, MemberId member) {
+ResponsePtr HandMember::alarm(etcdserverpb::AlarmRequest::AlarmAction action,
+                              etcdserverpb::AlarmType type, MemberId member) {
   etcdserverpb::AlarmRequest request;
   request.set_action(action);
   request.set_alarm(type);
@@ -148,33 +149,33 @@ AnswerPtr HandMember::alarm(etcdserverpb::AlarmRequest::AlarmAction action,
   return propose({}, request);
 }
 
-ReadAnswerPtr HandMember::confirm_read() {
-  auto answer = std::make_shared<ReadAnswer>();
-  replica->confirm_read([answer](const Status& status) {
-    ++answer->times;
-    answer->error = status ? "ok" : status.error().message;
+ReadResponderPtr HandMember::confirm_read() {
+  auto response = std::make_shared<ReadResponder>();
+  replica->confirm_read([response](const Status& status) {
+    ++response->times;
+    response->error = status ? "ok" : status.error().message;
   });
-  return answer;
+  return response;
 }
 
 std::string HandMember::read_all() {
-  Taker taker;
-  const auto read = replica->make_range_read(everything(), taker);
+  Consumer consumer;
+  const auto read = replica->make_range_read(everything(), consumer);
   read->start();
-  while (taker.end.empty()) {
-    while (!table.reads.empty()) table.read_one();
+  while (consumer.end.empty()) {
+    while (!backend.reads.empty()) backend.read_one();
     if (!tasks.waiting.empty()) tasks.run_one();
   }
   std::string all;
-  for (const auto& value : taker.values) all.append(all.empty() ? "" : " ").append(value);
+  for (const auto& value : consumer.values) all.append(all.empty() ? "" : " ").append(value);
   return all;
 }
 
-void Taker::on_begin(Revision newest, Revision at) {
+void Consumer::on_begin(Revision newest, Revision at) {
   begun = std::to_string(at.value()) + "/" + std::to_string(newest.value());
 }
 
-bool Taker::on_rows(std::span<const mvcc::RowPtr> rows) {
+bool Consumer::on_rows(std::span<const mvcc::RowPtr> rows) {
   for (const auto& row : rows) {
     keys.emplace_back(row->key());
     values.push_back(std::string{row->key()} + "=" + std::string{row->value()} + "@" +
@@ -183,11 +184,11 @@ bool Taker::on_rows(std::span<const mvcc::RowPtr> rows) {
   return is_greedy;
 }
 
-void Taker::on_done(std::int64_t count, bool has_more) {
+void Consumer::on_done(std::int64_t count, bool has_more) {
   end = std::to_string(count) + (has_more ? " more" : "");
 }
 
-void Taker::on_failed(const Error& error) {
+void Consumer::on_failed(const Error& error) {
   end = error.message;
 }
 

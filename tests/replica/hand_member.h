@@ -16,7 +16,7 @@
 namespace quorate::replica::testing {
 
 // What came of a command; shared with the callback the replica holds.
-struct Answer {
+struct Response {
   int times = 0;  // answered so often
   std::optional<Result<Applied>> result;
 
@@ -24,13 +24,13 @@ struct Answer {
   [[nodiscard]] std::string error() const;  // "none yet", "ok" or the error's text
   [[nodiscard]] std::int64_t revision() const { return (*result)->revision.value(); }
 };
-using AnswerPtr = std::shared_ptr<Answer>;
+using ResponsePtr = std::shared_ptr<Response>;
 
-struct ReadAnswer {
+struct ReadResponder {
   int times = 0;
   std::string error = "none yet";  // "ok" once it may be read
 };
-using ReadAnswerPtr = std::shared_ptr<ReadAnswer>;
+using ReadResponderPtr = std::shared_ptr<ReadResponder>;
 
 class HandMember {
  public:
@@ -49,30 +49,30 @@ class HandMember {
   // Runs until nothing is left to do.
   void run();
   // The same, but the table's file stands still.
-  void run_without_table();
+  void run_without_backend();
   void flush() { replica->flush(); }
   void tick(int times = 1);
 
-  AnswerPtr put(std::string_view key, std::string_view value);
-  AnswerPtr put(const etcdserverpb::PutRequest& request, const auth::Identity& who = {});
-  AnswerPtr txn(const etcdserverpb::TxnRequest& request);
-  AnswerPtr compact(std::int64_t revision);
-  AnswerPtr remove(std::string_view key);
-  AnswerPtr grant_lease(std::int64_t id, std::int64_t ttl = 100);
-  AnswerPtr alarm(etcdserverpb::AlarmRequest::AlarmAction action, etcdserverpb::AlarmType type,
-                  MemberId member = MemberId{1});
+  ResponsePtr put(std::string_view key, std::string_view value);
+  ResponsePtr put(const etcdserverpb::PutRequest& request, const auth::Identity& who = {});
+  ResponsePtr txn(const etcdserverpb::TxnRequest& request);
+  ResponsePtr compact(std::int64_t revision);
+  ResponsePtr remove(std::string_view key);
+  ResponsePtr grant_lease(std::int64_t id, std::int64_t ttl = 100);
+  ResponsePtr alarm(etcdserverpb::AlarmRequest::AlarmAction action, etcdserverpb::AlarmType type,
+                    MemberId member = MemberId{1});
   template <class Message>
-  AnswerPtr propose(const auth::Identity& who, const Message& request) {
+  ResponsePtr propose(const auth::Identity& who, const Message& request) {
     return propose(who, request_of(request), request.SerializeAsString());
   }
-  ReadAnswerPtr confirm_read();
+  ReadResponderPtr confirm_read();
 
   // "key=value@mod" of every key that exists, in order, as clients would read it.
   std::string read_all();
 
   Options options;
   HandLog log;
-  HandTable table;
+  HandBackend backend;
   HandPeers peers;
   HandTasks tasks;
   FakeClock clock;
@@ -82,7 +82,7 @@ class HandMember {
   std::unique_ptr<Replica> replica;
 
  private:
-  AnswerPtr propose(const auth::Identity& who, Request request, std::string_view wire);
+  ResponsePtr propose(const auth::Identity& who, Request request, std::string_view wire);
   void write_bootstrap();
   [[nodiscard]] raft::Restored restored() const;
 
@@ -90,10 +90,10 @@ class HandMember {
 };
 
 // What a range read gives, in the order in which it comes.
-class Taker final : public RangeTaker {
+class Consumer final : public RangeConsumer {
  public:
   void on_begin(Revision newest, Revision at) override;
-  [[nodiscard]] bool has_room() override { return true; }
+  [[nodiscard]] bool has_capacity() override { return true; }
   bool on_rows(std::span<const mvcc::RowPtr> rows) override;
   void on_done(std::int64_t count, bool has_more) override;
   void on_failed(const Error& error) override;

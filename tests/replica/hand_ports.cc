@@ -21,30 +21,30 @@ void HandLog::sync_one() {
   write.durable();
 }
 
-void HandTable::write_one() {
+void HandBackend::write_one() {
   Write write = take_front(writes);
   if (write.dropped.empty()) {
-    TableImage::write(std::move(write.batch));
+    SqliteSnapshot::write(std::move(write.batch));
   } else {
-    TableImage::drop(write.dropped);
+    SqliteSnapshot::drop(write.dropped);
   }
   write.written({last_row(), applied, {}, {}});
 }
 
-void HandTable::scan(const HistoryPart& part, RowsRead done) {
+void HandBackend::scan(const HistoryPart& part, RowsRead done) {
   done(part_of(part));
 }
 
-void HandTable::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
-  done(place_of(main));
+void HandBackend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
+  done(meta_of(main));
 }
 
-void HandTable::read_one() {
+void HandBackend::read_one() {
   Read read = take_front(reads);
-  read.done(TableImage::read(read.numbers));
+  read.done(SqliteSnapshot::read(read.numbers));
 }
 
-void HandTable::crash() {
+void HandBackend::crash() {
   writes.clear();
   reads.clear();
 }

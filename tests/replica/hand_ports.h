@@ -30,12 +30,12 @@ class HandLog final : public LogPort {
   Index released;
 };
 
-class HandTable final : public TablePort, public SnapshotPort, public TableImage {
+class HandBackend final : public BackendPort, public SnapshotPort, public SqliteSnapshot {
  public:
-  void write(TableBatch batch, Callback<void(const TableWritten&)> written) override {
+  void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override {
     writes.push_back({std::move(batch), std::move(written)});
   }
-  void drop(mvcc::RowSet numbers, Callback<void(const TableWritten&)> done) override {
+  void drop(mvcc::RowSet numbers, Callback<void(const BackendWritten&)> done) override {
     writes.push_back({{}, std::move(done), numbers.take_first(numbers.size())});
   }
   void read(std::vector<RowNumber> numbers, RowsRead done) override {
@@ -48,7 +48,7 @@ class HandTable final : public TablePort, public SnapshotPort, public TableImage
   // The file is `received` at once; the test calls `loaded`.
   void load(const raft::SnapshotMeta& /*snapshot*/,
             Callback<void(Result<Restored>)> done) override {
-    static_cast<TableImage&>(*this) = received;
+    static_cast<SqliteSnapshot&>(*this) = received;
     loaded = std::move(done);
   }
   void write_one();  // the oldest batch gets into the file
@@ -56,8 +56,8 @@ class HandTable final : public TablePort, public SnapshotPort, public TableImage
   void crash();
 
   struct Write {
-    TableBatch batch;
-    Callback<void(const TableWritten&)> written;
+    BackendBatch batch;
+    Callback<void(const BackendWritten&)> written;
     std::vector<RowNumber> dropped = {};  // instead of a batch
   };
   struct Read {
@@ -66,7 +66,7 @@ class HandTable final : public TablePort, public SnapshotPort, public TableImage
   };
   std::deque<Write> writes;
   std::deque<Read> reads;
-  TableImage received;
+  SqliteSnapshot received;
   Callback<void(Result<Restored>)> loaded;
 };
 
@@ -77,15 +77,15 @@ class HandPeers final : public PeerPort {
   }
   std::vector<raft::Message> sent;
 
-  void ask_sum(MemberId member, Revision at, HistorySummed done) override {
-    sums.push_back({member, at, std::move(done)});
+  void ask_hash(MemberId member, Revision at, KvHashed done) override {
+    hasher.push_back({member, at, std::move(done)});
   }
-  struct SumAsked {
+  struct HashAsked {
     MemberId member;
     Revision at;
-    HistorySummed done;
+    KvHashed done;
   };
-  std::vector<SumAsked> sums;
+  std::vector<HashAsked> hasher;
 
   void probe(MemberId member, Probed done) override { probes[member].push_back(std::move(done)); }
   // Responds to all probes of this member.

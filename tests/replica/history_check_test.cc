@@ -22,7 +22,7 @@ struct Starting {
     member.run();
     send_entries(member, take_forwarded(member));
     position = member.replica->position();
-    member.replica->sum_history({}, [&](const Result<HistorySum>& sum) { own = sum.value(); });
+    member.replica->hash_kv({}, [&](const Result<KvHash>& hash) { own = hash.value(); });
     member.run();
     REQUIRE_FALSE(member.is_ready);
   }
@@ -31,13 +31,13 @@ struct Starting {
     member.peers.respond(voter, with);
     member.run();
   }
-  void hashes(std::uint64_t voter, const Result<HistorySum>& to) {
-    REQUIRE(member.peers.sums.size() == 1);
-    REQUIRE(member.peers.sums[0].member == MemberId{voter});
-    std::exchange(member.peers.sums, {})[0].done(to);
+  void hashes(std::uint64_t voter, const Result<KvHash>& to) {
+    REQUIRE(member.peers.hasher.size() == 1);
+    REQUIRE(member.peers.hasher[0].member == MemberId{voter});
+    std::exchange(member.peers.hasher, {})[0].done(to);
     member.run();
   }
-  [[nodiscard]] HistorySum other_sum() const {
+  [[nodiscard]] KvHash other_hash() const {
     return {own.at, own.compacted, own.newest, own.value + 1};
   }
   [[nodiscard]] bool has_halted() const {
@@ -46,7 +46,7 @@ struct Starting {
 
   HandMember member{one_of_three()};
   std::optional<Position> position;
-  HistorySum own;
+  KvHash own;
 };
 
 }  // namespace
@@ -56,20 +56,20 @@ TEST_CASE_FIXTURE(Starting, "one voter with the same history makes a majority of
   responds(3, position);
   hashes(2, own);
   CHECK(member.is_ready);
-  CHECK(member.peers.sums.empty());
+  CHECK(member.peers.hasher.empty());
 }
 
 TEST_CASE_FIXTURE(Starting, "when one voter differs, the third decides") {
   responds(2, position);
   responds(3, position);
-  hashes(2, other_sum());
+  hashes(2, other_hash());
   CHECK_FALSE(member.is_ready);
   SUBCASE("for this member") {
     hashes(3, own);
     CHECK(member.is_ready);
   }
   SUBCASE("against it") {
-    hashes(3, other_sum());
+    hashes(3, other_hash());
     CHECK_FALSE(member.is_ready);
     CHECK(has_halted());
   }
@@ -78,7 +78,7 @@ TEST_CASE_FIXTURE(Starting, "when one voter differs, the third decides") {
 TEST_CASE_FIXTURE(Starting, "with one voter that differs and one that is down, the member waits") {
   responds(2, position);
   responds(3, Error{Code::unavailable, "connection refused"});
-  hashes(2, other_sum());
+  hashes(2, other_hash());
   member.tick(5);
   CHECK_FALSE(member.is_ready);
   CHECK_FALSE(has_halted());
@@ -143,8 +143,8 @@ TEST_CASE("an empty founder takes the snapshot of a restored leader, at its own 
   follow(source);
   send_entries(source, {foreign_put(RequestId{1}, "restored", "yes")});
   source.run();
-  member.table.received = source.table.renumbered();
-  member.table.received.applied = Index{3};
+  member.backend.received = source.backend.renumbered();
+  member.backend.received.applied = Index{3};
   raft::Message snapshot = from_leader(MessageType::snapshot);
   snapshot.snapshot = {Index{3}, Term{1}, member.replica->node().conf_state()};
   member.replica->receive(snapshot);
@@ -152,7 +152,7 @@ TEST_CASE("an empty founder takes the snapshot of a restored leader, at its own 
   append.commit = Index{4};
   member.replica->receive(append);
   member.run();
-  member.table.loaded(member.table.state());
+  member.backend.loaded(member.backend.state());
   CHECK(member.read_all() == "restored=yes@2 then=more@3");
 }
 

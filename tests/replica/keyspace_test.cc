@@ -1,46 +1,46 @@
 // Requests of version 2 on their way through the log, and the cluster's own entries among them.
 #include <doctest/doctest.h>
 
-#include "server/keyspace/event_json.h"
-#include "server/replica/cluster_keys.h"
+#include "server/replica/apply/cluster_keys.h"
 #include "server/replica/errors.h"
+#include "server/v2/store/event_json.h"
 #include "tests/replica/hand_member.h"
 
 using namespace quorate;
 using namespace quorate::replica;
 using namespace quorate::replica::testing;
-using keyspace::EventIndex;
-using keyspace::Operation;
+using v2store::EventIndex;
+using v2store::Operation;
 
 namespace {
 
 using namespace std::chrono_literals;
 
 // "set /1/a@4", or why not.
-std::string answer_to(HandMember& member, keyspace::Command command) {
-  std::string answer = "none yet";
-  member.replica->propose(std::move(command), [&](const Result<KeyspaceOutcome>& result) {
+std::string response_to(HandMember& member, v2store::Command command) {
+  std::string response = "none yet";
+  member.replica->propose(std::move(command), [&](const Result<V2Outcome>& result) {
     if (!result) {
-      answer = result.error().message;
+      response = result.error().message;
     } else if (!*result) {
-      answer = message_of(result->error().code);
+      response = message_of(result->error().code);
     } else if (const auto& event = (*result)->event) {
-      answer = std::string{name_of(event->action)} + " " + event->key + "@" +
-               std::to_string(event->index().value());
+      response = std::string{name_of(event->action)} + " " + event->key + "@" +
+                 std::to_string(event->index().value());
     } else {
-      answer = (*result)->node == nullptr ? "nothing" : (*result)->node->value.view();
+      response = (*result)->node == nullptr ? "nothing" : (*result)->node->value.view();
     }
   });
   member.run();
-  return answer;
+  return response;
 }
 
-keyspace::Command set(std::string key, std::string_view value, Clock::Wall expires = {}) {
+v2store::Command set(std::string key, std::string_view value, Clock::Wall expires = {}) {
   return {.key = std::move(key), .value = SharedBytes{value}, .expires = expires};
 }
 
-const keyspace::Tree& tree(const HandMember& member) {
-  return member.replica->machine().keyspace().tree();
+const v2store::Tree& tree(const HandMember& member) {
+  return member.replica->machine().v2_store().tree();
 }
 
 }  // namespace
@@ -52,9 +52,9 @@ TEST_CASE("the first key of a new cluster of one has index 4, as in etcd") {
   CHECK(tree(member).find("/0/members/1/raftAttributes")->value.view() ==
         R"({"peerURLs":["http://peer-1:2380"]})");
   CHECK(tree(member).find("/0/version")->value.view() == "3.5.0");
-  CHECK(answer_to(member, set("/1/a", "x")) == "set /1/a@4");
-  CHECK(answer_to(member, {.operation = Operation::get, .key = "/1/a"}) == "x");
-  CHECK(answer_to(member, {.operation = Operation::get, .key = "/1/b"}) == "Key not found");
+  CHECK(response_to(member, set("/1/a", "x")) == "set /1/a@4");
+  CHECK(response_to(member, {.operation = Operation::get, .key = "/1/a"}) == "x");
+  CHECK(response_to(member, {.operation = Operation::get, .key = "/1/b"}) == "Key not found");
 }
 
 TEST_CASE("what has a TTL ends by a command in the log") {
@@ -62,8 +62,8 @@ TEST_CASE("what has a TTL ends by a command in the log") {
   member.clock.advance(std::chrono::years{40});  // the keyspace takes no end before 2000
   member.run();
   const auto now = member.clock.wall();
-  CHECK(answer_to(member, set("/1/short", "x", now + 2s)) == "set /1/short@4");
-  CHECK(answer_to(member, set("/1/long", "x", now + 20s)) == "set /1/long@5");
+  CHECK(response_to(member, set("/1/short", "x", now + 2s)) == "set /1/short@4");
+  CHECK(response_to(member, set("/1/long", "x", now + 20s)) == "set /1/long@5");
   member.clock.advance(1s);
   member.run();
   CHECK(tree(member).find("/1/short") != nullptr);
@@ -73,7 +73,7 @@ TEST_CASE("what has a TTL ends by a command in the log") {
   member.run();
   CHECK(tree(member).find("/1/short") == nullptr);
   CHECK(tree(member).find("/1/long") != nullptr);
-  CHECK(member.replica->machine().keyspace().index() == EventIndex{6});
+  CHECK(member.replica->machine().v2_store().index() == EventIndex{6});
   const Index applied = member.replica->applied();
   member.clock.advance(1s);
   member.run();
@@ -83,14 +83,14 @@ TEST_CASE("what has a TTL ends by a command in the log") {
 TEST_CASE("after a crash every answered write is there, however far the file had got") {
   HandMember member;
   member.run();
-  CHECK(answer_to(member, set("/1/a", "x")) == "set /1/a@4");
+  CHECK(response_to(member, set("/1/a", "x")) == "set /1/a@4");
   member.replica->propose(set("/1/a", "y"), [](const auto& /*result*/) {});
   member.replica->propose(set("/1/b", "z"), [](const auto& /*result*/) {});
   SUBCASE("it has the last writes") {
     member.run();
   }
   SUBCASE("only the log has them") {
-    member.run_without_table();
+    member.run_without_backend();
   }
   for (std::uint64_t starts = 1; starts <= 3; ++starts) {
     member.restart();
@@ -98,7 +98,7 @@ TEST_CASE("after a crash every answered write is there, however far the file had
     CHECK(tree(member).find("/1/a")->value.view() == "y");
     CHECK(tree(member).find("/1/b")->value.view() == "z");
     // Each start publishes the member once.
-    CHECK(member.replica->machine().keyspace().index() == EventIndex{6 + starts});
+    CHECK(member.replica->machine().v2_store().index() == EventIndex{6 + starts});
   }
 }
 
@@ -107,10 +107,10 @@ TEST_CASE("a few changes go to the file with the next tick, and a flood of them 
   member.run();
   const auto ticks_until_written = [&](int sets) {
     member.replica->when_written([] {});
-    const std::size_t writes = member.table.writes.size();
+    const std::size_t writes = member.backend.writes.size();
     for (int i = 0; i < sets; ++i) member.replica->propose(set("/1/a", "x"), [](const auto&) {});
     int ticks = 0;
-    for (; member.table.writes.size() == writes && ticks < 100; ++ticks) {
+    for (; member.backend.writes.size() == writes && ticks < 100; ++ticks) {
       for (member.flush(); !member.log.waiting.empty(); member.flush()) member.log.sync_one();
       member.tick();
       member.flush();
@@ -126,14 +126,15 @@ TEST_CASE("a full table takes no new nodes, but removals and new TTLs") {
   options.config.quota_bytes = 2000;
   HandMember member{options};
   member.run();
-  CHECK(answer_to(member, set("/1/lock", "me")) == "set /1/lock@4");
-  CHECK(answer_to(member, set("/1/large", std::string(2000, 'x'))) ==
+  CHECK(response_to(member, set("/1/lock", "me")) == "set /1/lock@4");
+  CHECK(response_to(member, set("/1/large", std::string(2000, 'x'))) ==
         "etcdserver: mvcc: database space exceeded");
-  member.replica->set_table_size({2000, 2000});
-  CHECK(answer_to(member, set("/1/lock", "longer")) == "etcdserver: mvcc: database space exceeded");
-  CHECK(answer_to(member, set("/1/new", "x")) == "etcdserver: mvcc: database space exceeded");
-  CHECK(answer_to(member, set("/1/lock", "me")) == "set /1/lock@5");
-  CHECK(answer_to(member, {.operation = Operation::remove, .key = "/1/lock"}) ==
+  member.replica->set_backend_size({2000, 2000});
+  CHECK(response_to(member, set("/1/lock", "longer")) ==
+        "etcdserver: mvcc: database space exceeded");
+  CHECK(response_to(member, set("/1/new", "x")) == "etcdserver: mvcc: database space exceeded");
+  CHECK(response_to(member, set("/1/lock", "me")) == "set /1/lock@5");
+  CHECK(response_to(member, {.operation = Operation::remove, .key = "/1/lock"}) ==
         "delete /1/lock@6");
 }
 
@@ -174,7 +175,7 @@ TEST_CASE("whoever joins, changes or leaves is seen in the keyspace") {
   member.replica->remove_member(id, [](const auto& /*members*/) {});
   member.run();
   CHECK(tree(member).find(key) == nullptr);
-  CHECK(member.replica->machine().keyspace().index() == EventIndex{6});
+  CHECK(member.replica->machine().v2_store().index() == EventIndex{6});
 }
 
 TEST_CASE("with authentication on, version 2 leaves as much of the disk as it takes") {
@@ -187,15 +188,15 @@ TEST_CASE("with authentication on, version 2 leaves as much of the disk as it ta
   grant.set_role("root");
   (void)member.propose({}, root);
   (void)member.propose({}, grant);
-  const auto answer_with_room = [&](const char* key, std::uint64_t room) {
-    member.replica->set_table_size({100'000, 100'000, 60'000, 40'000});
-    member.replica->set_disk_room(room);
-    return answer_to(member, set(key, "x"));
+  const auto response_with_capacity = [&](const char* key, std::uint64_t space) {
+    member.replica->set_backend_size({100'000, 100'000, 60'000, 40'000});
+    member.replica->set_disk_space(space);
+    return response_to(member, set(key, "x"));
   };
-  CHECK(answer_with_room("/1/a", 90'000) == "set /1/a@4");
+  CHECK(response_with_capacity("/1/a", 90'000) == "set /1/a@4");
   (void)member.propose({}, etcdserverpb::AuthEnableRequest{});
   member.run();
-  CHECK(answer_with_room("/1/b", 90'000) == no_disk_room().message);
-  CHECK(answer_with_room("/1/a", 90'000) == "set /1/a@5");  // it does not grow
-  CHECK(answer_with_room("/1/b", 110'000) == "set /1/b@6");
+  CHECK(response_with_capacity("/1/b", 90'000) == no_disk_space().message);
+  CHECK(response_with_capacity("/1/a", 90'000) == "set /1/a@5");  // it does not grow
+  CHECK(response_with_capacity("/1/b", 110'000) == "set /1/b@6");
 }

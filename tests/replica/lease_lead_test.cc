@@ -21,10 +21,10 @@ std::shared_ptr<std::int64_t> renew(HandMember& member, std::int64_t id) {
 
 TEST_CASE("a lease that is granted is renewed, though the leader has yet to apply that") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   const auto granted = member.grant_lease(7, 10);
   member.flush();
-  answer(member);
+  respond(member);
   REQUIRE(member.replica->raft_status().commit > member.replica->applied());
 
   // Its holder was told by another member.
@@ -33,8 +33,8 @@ TEST_CASE("a lease that is granted is renewed, though the leader has yet to appl
   member.tick();
   CHECK(*ttl == -1);
   for (int i = 0; i < 5; ++i) {
-    member.run_without_table();
-    answer(member);
+    member.run_without_backend();
+    respond(member);
     member.tick();
   }
   CHECK(*ttl == 10);
@@ -44,11 +44,11 @@ TEST_CASE("a lease that is granted is renewed, though the leader has yet to appl
 
 TEST_CASE("a leader that stood still asks the others before it renews a lease") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   const auto granted = member.grant_lease(7, 10);
   for (int i = 0; i < 5; ++i) {
-    member.run_without_table();
-    answer(member);
+    member.run_without_backend();
+    respond(member);
   }
   REQUIRE(granted->error() == "ok");
   member.tick();
@@ -58,15 +58,15 @@ TEST_CASE("a leader that stood still asks the others before it renews a lease") 
   const auto ttl = renew(member, 7);
   CHECK(*ttl == -1);
   for (int i = 0; i < 5; ++i) {
-    member.run_without_table();
-    answer(member);
+    member.run_without_backend();
+    respond(member);
   }
   CHECK(*ttl == 10);
 }
 
 TEST_CASE("a leader that was replaced without knowing says nothing of a lease that is new to it") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   const auto ttl = renew(member, 7);  // granted by the next leader
   for (int i = 0; i < 5; ++i) member.tick();
   CHECK(*ttl == -1);

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr int kLeases = 5000;
-constexpr std::size_t kInFlightMax = lease::TimekeeperOptions{}.revokes_in_flight_max;
+constexpr std::size_t kInFlightMax = lease::ExpiryOptions{}.revokes_in_flight_max;
 
 std::string key_of(int lease) {
   return "k" + std::to_string(lease);
@@ -40,9 +40,9 @@ class Storm {
   }
 
   [[nodiscard]] std::size_t leases() const {
-    return member.replica->machine().leases().book().size();
+    return member.replica->machine().leases().lease_table().size();
   }
-  [[nodiscard]] std::size_t keys() const { return member.replica->table().index().live_keys(); }
+  [[nodiscard]] std::size_t keys() const { return member.replica->store().index().live_keys(); }
   [[nodiscard]] const Counters& counters() const { return member.replica->counters(); }
   [[nodiscard]] std::size_t entries_unsynced() const {
     std::size_t entries = 0;
@@ -72,7 +72,7 @@ TEST_CASE("leases that end together are gone at once, each with its key, and are
   CHECK(storm.counters().leases_revoked == kLeases);
   CHECK(storm.counters().leases_expired == kLeases);
   CHECK(storm.counters().lease_ttls.counts[4] == kLeases);  // 8 < 10 <= 16
-  CHECK(storm.counters().lease_ttls.sum == 10 * kLeases);
+  CHECK(storm.counters().lease_ttls.hash == 10 * kLeases);
 }
 
 TEST_CASE("while the disk stands still no more is asked for than may be under way") {

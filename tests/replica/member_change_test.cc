@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "server/replica/cluster_keys.h"
+#include "server/replica/apply/cluster_keys.h"
 #include "server/replica/replica.h"
 #include "tests/replica/three_members.h"
 
@@ -16,43 +16,43 @@ using namespace quorate::replica::testing;
 namespace {
 
 // What came of a change; shared with the callback the replica holds.
-struct ChangeAnswer {
+struct ChangeResponder {
   int times = 0;
   std::string error = "none yet";
   std::vector<membership::Member> members;
 };
-using ChangeAnswerPtr = std::shared_ptr<ChangeAnswer>;
+using ChangeResponderPtr = std::shared_ptr<ChangeResponder>;
 
-MembersChanged into(const ChangeAnswerPtr& answer) {
-  return [answer](Result<std::vector<membership::Member>> members) {
-    ++answer->times;
-    answer->error = members ? "ok" : members.error().message;
-    if (members) answer->members = *members;
+MembersChanged into(const ChangeResponderPtr& response) {
+  return [response](Result<std::vector<membership::Member>> members) {
+    ++response->times;
+    response->error = members ? "ok" : members.error().message;
+    if (members) response->members = *members;
   };
 }
 
-ChangeAnswerPtr add(HandMember& member, const char* url, membership::MemberKind kind) {
-  auto answer = std::make_shared<ChangeAnswer>();
-  member.replica->add_member({*Url::parse(url)}, kind, into(answer));
-  return answer;
+ChangeResponderPtr add(HandMember& member, const char* url, membership::MemberKind kind) {
+  auto response = std::make_shared<ChangeResponder>();
+  member.replica->add_member({*Url::parse(url)}, kind, into(response));
+  return response;
 }
-ChangeAnswerPtr add_learner(HandMember& member, const char* url = "http://b:1") {
+ChangeResponderPtr add_learner(HandMember& member, const char* url = "http://b:1") {
   return add(member, url, membership::MemberKind::learner);
 }
-ChangeAnswerPtr remove(HandMember& member, MemberId id) {
-  auto answer = std::make_shared<ChangeAnswer>();
-  member.replica->remove_member(id, into(answer));
-  return answer;
+ChangeResponderPtr remove(HandMember& member, MemberId id) {
+  auto response = std::make_shared<ChangeResponder>();
+  member.replica->remove_member(id, into(response));
+  return response;
 }
-ChangeAnswerPtr promote(HandMember& member, MemberId id) {
-  auto answer = std::make_shared<ChangeAnswer>();
-  member.replica->promote_member(id, into(answer));
-  return answer;
+ChangeResponderPtr promote(HandMember& member, MemberId id) {
+  auto response = std::make_shared<ChangeResponder>();
+  member.replica->promote_member(id, into(response));
+  return response;
 }
-ChangeAnswerPtr update(HandMember& member, MemberId id, std::vector<std::string> urls) {
-  auto answer = std::make_shared<ChangeAnswer>();
-  member.replica->update_member(id, std::move(urls), into(answer));
-  return answer;
+ChangeResponderPtr update(HandMember& member, MemberId id, std::vector<std::string> urls) {
+  auto response = std::make_shared<ChangeResponder>();
+  member.replica->update_member(id, std::move(urls), into(response));
+  return response;
 }
 
 // The one that was added.
@@ -74,9 +74,9 @@ raft::Message publication_of(const HandMember& leader, MemberId id) {
 
 void settle(HandMember& leader) {
   leader.run();
-  answer(leader);
-  leader.run_without_table();
-  answer(leader);
+  respond(leader);
+  leader.run_without_backend();
+  respond(leader);
 }
 
 }  // namespace
@@ -182,12 +182,12 @@ TEST_CASE("a change that does not get through is answered in time, and at the en
 
 TEST_CASE("with one of three dead, only the changes that cannot cost the quorum are made") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   for (const std::uint64_t id : {2, 3}) {
     member.replica->receive(publication_of(member, MemberId{id}));
   }
   settle(member);
-  const auto outcome = [&](const ChangeAnswerPtr& change) {
+  const auto outcome = [&](const ChangeResponderPtr& change) {
     if (member.peers.probes.contains(MemberId{2})) {
       member.peers.respond(2, std::optional{member.replica->position()});
     }
@@ -206,7 +206,7 @@ TEST_CASE("with one of three dead, only the changes that cannot cost the quorum 
 
 TEST_CASE("a change whose caller goes during the roll call is not made") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   for (const std::uint64_t id : {2, 3}) {
     member.replica->receive(publication_of(member, MemberId{id}));
   }

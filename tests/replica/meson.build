@@ -20,7 +20,7 @@ test(
     'auto_compaction_test.cc',
     'command_test.cc',
     'compaction_test.cc',
-    'comparison_test.cc',
+    'corruption_checker_test.cc',
     'conf_state_json_test.cc',
     'election_log_test.cc',
     'hand_member.cc',

@@ -1,4 +1,4 @@
-#include "server/replica/pending.h"
+#include "server/replica/propose/pending.h"
 
 #include <doctest/doctest.h>
 
@@ -13,9 +13,10 @@ struct PendingFixture {
     command.header.id = RequestId{id};
     pending.add(
         std::move(command),
-        [this](const Command& answered, const Result<Applied>& result) {
+        [this](const Command& responded, const Result<Applied>& result) {
           CHECK_FALSE(result.has_value());
-          said.push_back(std::to_string(answered.header.id.value()) + " " + result.error().message);
+          said.push_back(std::to_string(responded.header.id.value()) + " " +
+                         result.error().message);
         },
         deadline);
   }

@@ -104,7 +104,7 @@ TEST_CASE("another member's entry with the id of a pending request is applied as
 
 TEST_CASE("a transfer of the leadership loses no proposal") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   member.replica->move_leader(MemberId{2}, [](const Status&) {});
   const auto own = member.put("own", "v");
   member.replica->receive(forwarded_put("forwarded"));
@@ -121,7 +121,7 @@ TEST_CASE("a transfer of the leadership loses no proposal") {
 
 TEST_CASE("a leader does not take a proposal that nobody could apply") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   const Index before = member.replica->node().last_index();
   raft::Message message = forwarded_put("k");
   message.entries.push_back({.data = SharedBytes{"\xff\xff"}});
@@ -142,7 +142,7 @@ TEST_CASE("members with different election timeouts grant the same lease") {
   const auto entries = take_forwarded(proposer);
   for (HandMember* member : {&proposer, &other}) {
     send_entries(*member, entries);
-    CHECK(member->replica->machine().leases().book().find(LeaseId{5})->ttl == 2);
+    CHECK(member->replica->machine().leases().lease_table().find(LeaseId{5})->ttl == 2);
   }
 }
 
@@ -155,8 +155,8 @@ TEST_CASE("a follower whose backend stands still takes no more entries, until it
     send_entries(member, {foreign_put(RequestId{1}, "k", std::string(4'000, 'v'))});
   };
   for (int i = 0; i < 100; ++i) send();
-  CHECK(member.replica->table().revision() == Revision{4});  // the third put passed the limit
+  CHECK(member.replica->store().revision() == Revision{4});  // the third put passed the limit
   member.run();
   send();
-  CHECK(member.replica->table().revision() == Revision{5});
+  CHECK(member.replica->store().revision() == Revision{5});
 }

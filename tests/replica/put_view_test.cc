@@ -1,4 +1,4 @@
-#include "server/replica/put_view.h"
+#include "server/replica/apply/put_view.h"
 
 #include <limits>
 

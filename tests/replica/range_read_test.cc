@@ -1,4 +1,4 @@
-#include "server/replica/range_read.h"
+#include "server/replica/read/range_read.h"
 
 #include <algorithm>
 
@@ -28,8 +28,8 @@ struct RangeFixture {
     const std::string digits = std::to_string(number);
     return std::string(5 - digits.size(), '0') + digits;
   }
-  std::shared_ptr<RangeRead> begin(RangeQuery query, Taker& taker) {
-    auto read = member.replica->make_range_read(std::move(query), taker);
+  std::shared_ptr<RangeRead> begin(RangeQuery query, Consumer& consumer) {
+    auto read = member.replica->make_range_read(std::move(query), consumer);
     read->start();
     return read;
   }
@@ -37,117 +37,117 @@ struct RangeFixture {
   HandMember member;
 };
 
-void check_ascending(const Taker& taker, std::size_t count) {
-  REQUIRE(taker.keys.size() == count);
+void check_ascending(const Consumer& consumer, std::size_t count) {
+  REQUIRE(consumer.keys.size() == count);
   for (std::size_t i = 0; i < count; ++i)
-    CHECK(taker.keys[i] == RangeFixture::key(static_cast<int>(i)));
+    CHECK(consumer.keys[i] == RangeFixture::key(static_cast<int>(i)));
 }
 
 }  // namespace
 
 TEST_CASE("a long range comes in slices, one a turn, a few of them ahead") {
   RangeFixture f{3500};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
-  CHECK(taker.begun == "3501/3501");
-  CHECK(f.member.table.reads.size() == 1);
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
+  CHECK(consumer.begun == "3501/3501");
+  CHECK(f.member.backend.reads.size() == 1);
   // Its rows may be of any size.
-  CHECK(f.member.table.reads[0].numbers.size() == 16);
+  CHECK(f.member.backend.reads[0].numbers.size() == 16);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  CHECK(f.member.table.reads.size() == 1);
-  f.member.table.read_one();
-  CHECK(taker.keys.size() == 16);
+  CHECK(f.member.backend.reads.size() == 1);
+  f.member.backend.read_one();
+  CHECK(consumer.keys.size() == 16);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  CHECK(f.member.table.reads.size() == 4);
-  CHECK(f.member.table.reads[0].numbers.size() == 250);
-  CHECK(taker.keys.size() == 16);
+  CHECK(f.member.backend.reads.size() == 4);
+  CHECK(f.member.backend.reads[0].numbers.size() == 250);
+  CHECK(consumer.keys.size() == 16);
   f.member.run();
-  check_ascending(taker, 3500);
-  CHECK(taker.end == "3500");
+  check_ascending(consumer, 3500);
+  CHECK(consumer.end == "3500");
 }
 
 TEST_CASE("slices that arrive in another order are delivered in their own") {
   RangeFixture f{700};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
-  f.member.table.read_one();
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
+  f.member.backend.read_one();
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  REQUIRE(f.member.table.reads.size() == 3);
-  std::swap(f.member.table.reads[0], f.member.table.reads[2]);
-  f.member.table.read_one();
-  CHECK(taker.keys.size() == 16);
+  REQUIRE(f.member.backend.reads.size() == 3);
+  std::swap(f.member.backend.reads[0], f.member.backend.reads[2]);
+  f.member.backend.read_one();
+  CHECK(consumer.keys.size() == 16);
   f.member.run();
-  check_ascending(taker, 700);
+  check_ascending(consumer, 700);
 }
 
 TEST_CASE("a taker that wants no more now gets no more, until it says so") {
   RangeFixture f{700};
-  Taker taker;
-  taker.is_greedy = false;
-  const auto read = f.begin(everything(), taker);
+  Consumer consumer;
+  consumer.is_greedy = false;
+  const auto read = f.begin(everything(), consumer);
   for (const std::size_t keys : {16, 266, 516}) {
     f.member.run();
-    CHECK(taker.keys.size() == keys);
-    CHECK(taker.end.empty());
+    CHECK(consumer.keys.size() == keys);
+    CHECK(consumer.end.empty());
     read->resume();
   }
   f.member.run();
-  check_ascending(taker, 700);
+  check_ascending(consumer, 700);
   read->resume();
   f.member.run();
-  CHECK(taker.end == "700");
+  CHECK(consumer.end == "700");
 }
 
 TEST_CASE("a read sees its revision, whatever is written meanwhile") {
   RangeFixture f{1500};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
   (void)f.member.put(RangeFixture::key(1400), "changed");
   (void)f.member.put("99999", "new");
   f.member.run();
-  check_ascending(taker, 1500);
-  for (const auto& value : taker.values) CHECK(value.find("=v@") != std::string::npos);
+  check_ascending(consumer, 1500);
+  for (const auto& value : consumer.values) CHECK(value.find("=v@") != std::string::npos);
 }
 
 TEST_CASE("a limit cuts the answer, says that there is more, and counts all") {
   RangeFixture f{2500};
   for (const std::int64_t limit : {1, 999, 1000, 1001, 2499, 2500, 2501}) {
     CAPTURE(limit);
-    Taker taker;
+    Consumer consumer;
     RangeQuery query = everything();
     query.op.limit = limit;
-    const auto read = f.begin(std::move(query), taker);
+    const auto read = f.begin(std::move(query), consumer);
     f.member.run();
-    check_ascending(taker, static_cast<std::size_t>(std::min<std::int64_t>(limit, 2500)));
-    CHECK(taker.end == (limit < 2500 ? "2500 more" : "2500"));
+    check_ascending(consumer, static_cast<std::size_t>(std::min<std::int64_t>(limit, 2500)));
+    CHECK(consumer.end == (limit < 2500 ? "2500 more" : "2500"));
   }
 }
 
 TEST_CASE("an order other than the keys' is arranged whole") {
   RangeFixture f{1200};
-  Taker taker;
+  Consumer consumer;
   RangeQuery query = everything();
   query.op.target = mvcc::SortTarget::mod;
   query.op.order = mvcc::SortOrder::descend;
   query.op.limit = 3;
-  const auto read = f.begin(std::move(query), taker);
+  const auto read = f.begin(std::move(query), consumer);
   f.member.run();
-  CHECK(taker.keys == std::vector<std::string>{"01199", "01198", "01197"});
-  CHECK(taker.end == "1200 more");
+  CHECK(consumer.keys == std::vector<std::string>{"01199", "01198", "01197"});
+  CHECK(consumer.end == "1200 more");
 }
 
 TEST_CASE("keys without their values are read from memory, as far as they are the newest") {
   RangeFixture f{2500};
   RangeQuery query = everything();
   query.op.is_keys_only = true;
-  Taker taker;
-  const auto read = f.begin(query, taker);
+  Consumer consumer;
+  const auto read = f.begin(query, consumer);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  check_ascending(taker, 2500);
-  CHECK(taker.end == "2500");
-  CHECK(f.member.table.reads.empty());
+  check_ascending(consumer, 2500);
+  CHECK(consumer.end == "2500");
+  CHECK(f.member.backend.reads.empty());
 
-  Taker older;
+  Consumer older;
   const auto old_read = f.begin(query, older);
   (void)f.member.put(RangeFixture::key(1400), "changed");
   f.member.run();
@@ -156,27 +156,27 @@ TEST_CASE("keys without their values are read from memory, as far as they are th
 
 TEST_CASE("nothing comes after a cancel, not even what is under way") {
   RangeFixture f{2500};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
   read->cancel();
   f.member.run();
-  CHECK(taker.keys.empty());
-  CHECK(taker.end.empty());
+  CHECK(consumer.keys.empty());
+  CHECK(consumer.end.empty());
 }
 
 TEST_CASE("a file that cannot be read fails the range once") {
   RangeFixture f{2500};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  while (!f.member.table.reads.empty()) {
-    auto owed = std::move(f.member.table.reads.front());
-    f.member.table.reads.pop_front();
+  while (!f.member.backend.reads.empty()) {
+    auto owed = std::move(f.member.backend.reads.front());
+    f.member.backend.reads.pop_front();
     owed.done(Error{Code::data_loss, "no such page"});
-    CHECK(taker.end == "no such page");
-    taker.end = "no such page";
+    CHECK(consumer.end == "no such page");
+    consumer.end = "no such page";
   }
-  CHECK(taker.keys.empty());
+  CHECK(consumer.keys.empty());
 }
 
 TEST_CASE("revisions that cannot be read are refused before anything is fetched") {
@@ -184,12 +184,12 @@ TEST_CASE("revisions that cannot be read are refused before anything is fetched"
   (void)f.member.compact(5);
   f.member.run();
   const auto ask = [&](std::int64_t revision) {
-    Taker taker;
+    Consumer consumer;
     RangeQuery query = everything();
     query.op.at = Revision{revision};
-    const auto read = f.begin(std::move(query), taker);
+    const auto read = f.begin(std::move(query), consumer);
     f.member.run();
-    return taker.end;
+    return consumer.end;
   };
   CHECK(ask(4) == "etcdserver: mvcc: required revision has been compacted");
   CHECK(ask(5) == "4");
@@ -199,15 +199,15 @@ TEST_CASE("revisions that cannot be read are refused before anything is fetched"
 
 TEST_CASE("so many reads of cold rows are under way; the others wait for their turn") {
   RangeFixture f{40};
-  std::vector<Taker> takers(20);
+  std::vector<Consumer> consumers(20);
   std::vector<std::shared_ptr<RangeRead>> reads;
-  for (Taker& taker : takers) reads.push_back(f.begin(everything(), taker));
-  CHECK(f.member.table.reads.size() == 16);
-  f.member.table.read_one();
+  for (Consumer& consumer : consumers) reads.push_back(f.begin(everything(), consumer));
+  CHECK(f.member.backend.reads.size() == 16);
+  f.member.backend.read_one();
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  CHECK(f.member.table.reads.size() == 16);
+  CHECK(f.member.backend.reads.size() == 16);
   f.member.run();
-  for (const Taker& taker : takers) check_ascending(taker, 40);
+  for (const Consumer& consumer : consumers) check_ascending(consumer, 40);
 }
 
 TEST_CASE("many large reads of rows in memory leave turns to others") {
@@ -218,54 +218,54 @@ TEST_CASE("many large reads of rows in memory leave turns to others") {
     (void)member.put(RangeFixture::key(static_cast<int>(i)), std::string(100'000, 'v'));
   }
   member.run();
-  std::vector<Taker> takers(40);
+  std::vector<Consumer> consumers(40);
   std::vector<std::shared_ptr<RangeRead>> reads;
-  const auto answered = [&] {
-    return std::count_if(takers.begin(), takers.end(),
-                         [](const Taker& taker) { return !taker.end.empty(); });
+  const auto responded = [&] {
+    return std::count_if(consumers.begin(), consumers.end(),
+                         [](const Consumer& consumer) { return !consumer.end.empty(); });
   };
-  for (Taker& taker : takers) {
-    reads.push_back(member.replica->make_range_read(everything(), taker));
+  for (Consumer& consumer : consumers) {
+    reads.push_back(member.replica->make_range_read(everything(), consumer));
     reads.back()->start();
   }
-  CHECK(answered() == 16);
+  CHECK(responded() == 16);
   member.tasks.run_one();
-  CHECK(answered() == 17);
+  CHECK(responded() == 17);
   member.run();
-  for (const Taker& taker : takers) check_ascending(taker, kKeys);
+  for (const Consumer& consumer : consumers) check_ascending(consumer, kKeys);
 }
 
 TEST_CASE("a read that waits for its turn and is cancelled takes no turn") {
   RangeFixture f{40};
-  std::vector<Taker> takers(18);
+  std::vector<Consumer> consumers(18);
   std::vector<std::shared_ptr<RangeRead>> reads;
-  for (Taker& taker : takers) reads.push_back(f.begin(everything(), taker));
+  for (Consumer& consumer : consumers) reads.push_back(f.begin(everything(), consumer));
   reads[16]->cancel();
   f.member.run();
-  CHECK(takers[16].keys.empty());
-  check_ascending(takers[17], 40);
+  CHECK(consumers[16].keys.empty());
+  check_ascending(consumers[17], 40);
 }
 
 namespace {
 
 // Reads all keys until all their rows are in memory.
 void warm(RangeFixture& f) {
-  for (int i = 0; i < 3 && !f.member.replica->table().current().is_whole(); ++i) {
-    Taker taker;
-    const auto read = f.begin(everything(), taker);
+  for (int i = 0; i < 3 && !f.member.replica->store().current().is_whole(); ++i) {
+    Consumer consumer;
+    const auto read = f.begin(everything(), consumer);
     f.member.run();
   }
-  REQUIRE(f.member.replica->table().current().is_whole());
+  REQUIRE(f.member.replica->store().current().is_whole());
 }
 
 // Of all keys, as "key=value@revision".
 std::vector<std::string> read_without_file(RangeFixture& f) {
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  CHECK(f.member.table.reads.empty());
-  CHECK(!taker.end.empty());
-  return taker.values;
+  CHECK(f.member.backend.reads.empty());
+  CHECK(!consumer.end.empty());
+  return consumer.values;
 }
 
 }  // namespace
@@ -288,11 +288,11 @@ TEST_CASE("once lists have looked up many rows, all are in memory, and stay up t
 
 TEST_CASE("keys that change while all rows are brought into memory are not brought as they were") {
   RangeFixture f{3000};
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
-  const mvcc::CurrentRows& current = f.member.replica->table().current();
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
+  const mvcc::CurrentRows& current = f.member.replica->store().current();
   while (current.is_off())
-    f.member.table.reads.empty() ? f.member.tasks.run_one() : f.member.table.read_one();
+    f.member.backend.reads.empty() ? f.member.tasks.run_one() : f.member.backend.read_one();
   // Those in front were visited, those behind were not.
   for (const int key : {1, 2999}) (void)f.member.put(RangeFixture::key(key), "changed");
   for (const int key : {2, 2998}) (void)f.member.remove(RangeFixture::key(key));
@@ -308,7 +308,7 @@ TEST_CASE("keys that change while all rows are brought into memory are not broug
 TEST_CASE("rows that no list reads for ten minutes leave the memory, some at a time") {
   RangeFixture f{30'000};
   warm(f);
-  const mvcc::CurrentRows& current = f.member.replica->table().current();
+  const mvcc::CurrentRows& current = f.member.replica->store().current();
   f.member.tick(5000);
   CHECK(read_without_file(f).size() == 30'000);  // and the ten minutes begin anew
   f.member.tick(5999);
@@ -328,10 +328,10 @@ TEST_CASE("rows that take more memory than they may are looked up in the file") 
   warm(f);
   for (int i = 0; i < 100; ++i) (void)f.member.put(RangeFixture::key(i), std::string(5000, 'v'));
   f.member.run();
-  CHECK(f.member.replica->table().current().is_off());
-  Taker taker;
-  const auto read = f.begin(everything(), taker);
-  CHECK(!f.member.table.reads.empty());
+  CHECK(f.member.replica->store().current().is_off());
+  Consumer consumer;
+  const auto read = f.begin(everything(), consumer);
+  CHECK(!f.member.backend.reads.empty());
   f.member.run();
-  check_ascending(taker, 2000);
+  check_ascending(consumer, 2000);
 }

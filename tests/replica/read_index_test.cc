@@ -1,4 +1,4 @@
-#include "server/replica/read_index.h"
+#include "server/replica/read/read_index.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "server/replica/read_pins.h"
+#include "server/replica/read/read_pins.h"
 
 #include <optional>
 

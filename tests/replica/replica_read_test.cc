@@ -1,7 +1,7 @@
 // Reads that wait to be linearizable.
 #include <doctest/doctest.h>
 
-#include "server/replica/translate.h"
+#include "server/replica/apply/translate.h"
 #include "tests/replica/hand_member.h"
 
 using namespace quorate;
@@ -68,12 +68,12 @@ TEST_CASE("a lone member's read goes ahead at the end of the turn") {
 TEST_CASE("what a reader proposes when it is answered waits for no tick") {
   HandMember member;
   member.run();
-  AnswerPtr put;
+  ResponsePtr put;
   member.replica->confirm_read([&](const Status& /*status*/) { put = member.put("k", "v"); });
   member.flush();
   REQUIRE(put != nullptr);
   CHECK(!member.tasks.waiting.empty());  // another turn, at once
-  member.run_without_table();
+  member.run_without_backend();
   CHECK(put->error() == "ok");
 }
 
@@ -88,7 +88,7 @@ TEST_CASE("a read waits until everything committed before it is applied") {
   const auto read = member.confirm_read();
   member.flush();
   CHECK(read->error == "none yet");
-  member.table.read_one();
+  member.backend.read_one();
   CHECK(txn->error() == "ok");
   CHECK(read->error == "ok");
 }
@@ -191,9 +191,9 @@ TEST_CASE("a transaction compares more rows than memory may hold") {
   SUBCASE("and writes") {
     auto* put = txn.add_success()->mutable_request_put();
     put->set_key("done");
-    const auto answer = member.txn(txn);
+    const auto response = member.txn(txn);
     member.run();
-    REQUIRE(answer->is_there());
+    REQUIRE(response->is_there());
     CHECK(member.read_all().find("done=") != std::string::npos);
   }
   SUBCASE("and only reads") {

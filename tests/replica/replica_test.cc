@@ -65,7 +65,7 @@ TEST_CASE("a lone member rests unless something waits for a time") {
 
 TEST_CASE("a leader with followers never rests: they wait for its heartbeats") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   member.run();
   member.tick();
   CHECK_FALSE(member.replica->is_at_rest());
@@ -74,36 +74,36 @@ TEST_CASE("a leader with followers never rests: they wait for its heartbeats") {
 TEST_CASE("a command is answered once its entry is durable, and written to the file afterwards") {
   HandMember member;
   member.run();
-  const auto answer = member.put("k", "v");
+  const auto response = member.put("k", "v");
   CHECK(member.log.waiting.empty());  // a turn's commands go together
   member.flush();
   REQUIRE(member.log.waiting.size() == 1);
-  CHECK_FALSE(answer->is_there());
-  CHECK(member.replica->table().revision() == Revision{1});
+  CHECK_FALSE(response->is_there());
+  CHECK(member.replica->store().revision() == Revision{1});
   member.log.sync_one();
-  CHECK(answer->error() == "ok");
-  CHECK(answer->revision() == 2);
+  CHECK(response->error() == "ok");
+  CHECK(response->revision() == 2);
   member.flush();
-  CHECK(member.table.writes.empty());  // until the tick
+  CHECK(member.backend.writes.empty());  // until the tick
   member.tick();
-  REQUIRE(member.table.writes.size() == 1);
-  member.table.write_one();
-  CHECK(member.table.rows.size() == 1);
-  CHECK(answer->times == 1);
+  REQUIRE(member.backend.writes.size() == 1);
+  member.backend.write_one();
+  CHECK(member.backend.rows.size() == 1);
+  CHECK(response->times == 1);
 }
 
 TEST_CASE("what comes in one turn is one write of the log; answers come in its order") {
   HandMember member;
   member.run();
-  std::vector<AnswerPtr> answers;
-  for (int i = 0; i < 10; ++i) answers.push_back(member.put("k", std::to_string(i)));
+  std::vector<ResponsePtr> responses;
+  for (int i = 0; i < 10; ++i) responses.push_back(member.put("k", std::to_string(i)));
   CHECK(member.log.waiting.empty());
   member.flush();
   CHECK(member.log.waiting.size() == 1);
   member.log.sync_one();
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    REQUIRE(answers[i]->is_there());
-    CHECK(answers[i]->revision() == static_cast<std::int64_t>(i) + 2);
+  for (std::size_t i = 0; i < responses.size(); ++i) {
+    REQUIRE(responses[i]->is_there());
+    CHECK(responses[i]->revision() == static_cast<std::int64_t>(i) + 2);
   }
   CHECK(member.read_all() == "k=9@11");
 }
@@ -111,9 +111,9 @@ TEST_CASE("what comes in one turn is one write of the log; answers come in its o
 TEST_CASE("a log with nothing to do gets 16 commands at once, and the rest at the turn's end") {
   HandMember member;
   member.run();
-  std::vector<AnswerPtr> answers;
+  std::vector<ResponsePtr> responses;
   const auto put = [&](int count) {
-    for (int i = 0; i < count; ++i) answers.push_back(member.put("k", "v"));
+    for (int i = 0; i < count; ++i) responses.push_back(member.put("k", "v"));
   };
   put(15);
   CHECK(member.log.waiting.empty());
@@ -124,10 +124,10 @@ TEST_CASE("a log with nothing to do gets 16 commands at once, and the rest at th
   member.flush();
   CHECK(member.log.waiting.size() == 2);
   member.log.sync_one();
-  CHECK(answers[15]->is_there());
-  CHECK_FALSE(answers[16]->is_there());
+  CHECK(responses[15]->is_there());
+  CHECK_FALSE(responses[16]->is_there());
   member.log.sync_one();
-  CHECK(answers[45]->revision() == 47);
+  CHECK(responses[45]->revision() == 47);
 }
 
 TEST_CASE("many writers are served in halves, and a smaller batch waits only for a busy log") {
@@ -142,7 +142,7 @@ TEST_CASE("many writers are served in halves, and a smaller batch waits only for
   CHECK(member.log.waiting.empty());
   put(1);
   CHECK(member.log.waiting.size() == 1);
-  const AnswerPtr late = member.put("k", "v");
+  const ResponsePtr late = member.put("k", "v");
   member.flush();
   CHECK(member.log.waiting.size() == 1);
   CHECK(member.tasks.waiting.empty());  // the loop may sleep
@@ -166,15 +166,15 @@ TEST_CASE("a command whose time is up is answered once; it may still be applied"
   member.options.config.request_timeout_ticks = 3;
   member.restart();
   member.run();
-  const auto answer = member.put("k", "v");
+  const auto response = member.put("k", "v");
   member.flush();
   member.tick(2);
-  CHECK(answer->error() == "none yet");
+  CHECK(response->error() == "none yet");
   member.tick();
-  CHECK(answer->error() == "etcdserver: request timed out");
+  CHECK(response->error() == "etcdserver: request timed out");
   CHECK(member.replica->proposals_pending() == 0);
   member.run();
-  CHECK(answer->times == 1);
+  CHECK(response->times == 1);
   CHECK(member.read_all() == "k=v@2");
 }
 
@@ -184,11 +184,11 @@ TEST_CASE("without a leader commands wait for one, and time out") {
   HandMember member{options};
   member.run();
   CHECK(member.replica->raft_status().leader == MemberId{});
-  const auto answer = member.put("k", "v");
+  const auto response = member.put("k", "v");
   member.flush();
   CHECK(member.log.waiting.empty());
   member.tick(70);
-  CHECK(answer->error() == "etcdserver: request timed out");
+  CHECK(response->error() == "etcdserver: request timed out");
 }
 
 TEST_CASE("a request is too large when its entry is") {
@@ -199,11 +199,11 @@ TEST_CASE("a request is too large when its entry is") {
   // The largest that fits, found from below.
   std::size_t largest = 0;
   for (std::size_t size = 900; size < 1000; ++size) {
-    const auto answer = member.put("k", std::string(size, 'v'));
+    const auto response = member.put("k", std::string(size, 'v'));
     member.run();
-    if (answer->error() != "ok") {
-      CHECK(answer->error() == "etcdserver: request is too large");
-      CHECK(answer->result->error().code == Code::invalid_argument);
+    if (response->error() != "ok") {
+      CHECK(response->error() == "etcdserver: request is too large");
+      CHECK(response->result->error().code == Code::invalid_argument);
       break;
     }
     largest = size;
@@ -218,21 +218,21 @@ TEST_CASE("rows that the file has not taken are bounded: writes wait for it, the
   options.config.unflushed_bytes_max = 10'000;
   HandMember member{options};
   member.run();
-  std::vector<AnswerPtr> answers;
+  std::vector<ResponsePtr> responses;
   std::map<std::string, int> errors;
   for (int i = 0; i < 20; ++i) {
-    answers.push_back(member.put("k", std::string(1'000, 'v')));
-    member.run_without_table();
-    ++errors[answers.back()->error()];
+    responses.push_back(member.put("k", std::string(1'000, 'v')));
+    member.run_without_backend();
+    ++errors[responses.back()->error()];
   }
   CHECK(errors["ok"] >= 6);
   CHECK(errors["none yet"] >= 2);
   CHECK(errors["etcdserver: too many requests"] >= 9);
-  CHECK(member.replica->table().cache().unflushed_bytes() > 7'500);
-  CHECK(member.replica->table().cache().unflushed_bytes() < 9'000);
+  CHECK(member.replica->store().cache().unflushed_bytes() > 7'500);
+  CHECK(member.replica->store().cache().unflushed_bytes() < 9'000);
   member.run();
   errors.clear();
-  for (const auto& answer : answers) ++errors[answer->error()];
+  for (const auto& response : responses) ++errors[response->error()];
   CHECK(errors["none yet"] == 0);
   CHECK(errors["ok"] >= 8);
   const auto after = member.put("k", "v");
@@ -245,10 +245,10 @@ TEST_CASE("what was proposed and not yet written counts against the same bound")
   options.config.unflushed_bytes_max = 10'000;
   HandMember member{options};
   member.run();
-  std::vector<AnswerPtr> answers;
-  for (int i = 0; i < 20; ++i) answers.push_back(member.put("k", std::string(1'000, 'v')));
-  CHECK(answers.front()->error() == "none yet");
-  CHECK(answers.back()->error() == "etcdserver: too many requests");
+  std::vector<ResponsePtr> responses;
+  for (int i = 0; i < 20; ++i) responses.push_back(member.put("k", std::string(1'000, 'v')));
+  CHECK(responses.front()->error() == "none yet");
+  CHECK(responses.back()->error() == "etcdserver: too many requests");
 }
 
 TEST_CASE(
@@ -263,8 +263,8 @@ TEST_CASE(
   member.log.sync_one();
   CHECK(txn->error() == "none yet");
   CHECK(after->error() == "none yet");
-  REQUIRE(member.table.reads.size() == 1);
-  member.table.read_one();
+  REQUIRE(member.backend.reads.size() == 1);
+  member.backend.read_one();
   REQUIRE(txn->is_there());
   CHECK(std::get<mvcc::TxnOutcome>((*txn->result)->outcome).succeeded);
   CHECK(txn->revision() == 3);
@@ -290,7 +290,7 @@ TEST_CASE("while applying waits for rows a backlog builds up, and is bounded") {
   }
   CHECK(taken == 5);
   CHECK(member.put("other", "v")->error() == "etcdserver: too many requests");
-  member.table.read_one();
+  member.backend.read_one();
   CHECK(txn->error() == "ok");
   CHECK(member.put("other", "v")->error() == "none yet");
 }
@@ -303,12 +303,12 @@ TEST_CASE("a put that keeps its value waits for the row that holds it") {
   etcdserverpb::PutRequest request;
   request.set_key("k");
   request.set_ignore_value(true);
-  const auto answer = member.put(request);
+  const auto response = member.put(request);
   member.flush();
   member.log.sync_one();
-  CHECK(answer->error() == "none yet");
+  CHECK(response->error() == "none yet");
   member.run();
-  CHECK(answer->error() == "ok");
+  CHECK(response->error() == "ok");
   CHECK(member.read_all() == "k=kept@3");
 }
 
@@ -323,8 +323,8 @@ TEST_CASE("a command that fails when applied is answered with why, and changes n
   member.run();
   CHECK(put->error() == "etcdserver: key not found");
   CHECK(compaction->error() == "etcdserver: mvcc: required revision is a future revision");
-  CHECK(member.replica->table().revision() == Revision{1});
-  CHECK(member.table.rows.empty());
+  CHECK(member.replica->store().revision() == Revision{1});
+  CHECK(member.backend.rows.empty());
 }
 
 TEST_CASE("stopping answers everybody who waits, and everybody who comes") {
@@ -337,8 +337,8 @@ TEST_CASE("stopping answers everybody who waits, and everybody who comes") {
   member.replica->stop();
   const auto late = member.put("c", "3");
   const auto late_read = member.confirm_read();
-  for (const auto& answer : {under_way, collected, late}) {
-    CHECK(answer->error() == "etcdserver: server stopped");
+  for (const auto& response : {under_way, collected, late}) {
+    CHECK(response->error() == "etcdserver: server stopped");
   }
   CHECK(read->error == "etcdserver: server stopped");
   CHECK(late_read->error == "etcdserver: server stopped");
@@ -360,7 +360,7 @@ TEST_CASE("stopping while applying waits for rows answers whom it holds up") {
   member.replica->stop();
   CHECK(txn->error() == "etcdserver: server stopped");
   CHECK(read->error == "etcdserver: server stopped");
-  member.table.read_one();
+  member.backend.read_one();
   CHECK(txn->times == 1);
   CHECK(read->times == 1);
 }
@@ -401,13 +401,13 @@ TEST_CASE("on a full disk puts are refused; what takes no room goes on") {
   member.run();
   (void)member.put("k", "v");
   member.run();
-  member.replica->set_disk_room(0);
+  member.replica->set_disk_space(0);
   const auto put = member.put("k", "w");
   const auto remove = member.remove("k");
   member.run();
   CHECK(put->error() == "etcdserver: no room on the disk of the data directory");
   CHECK(remove->error() == "ok");
-  member.replica->set_disk_room(1'000'000);
+  member.replica->set_disk_space(1'000'000);
   const auto again = member.put("k", "w");
   member.run();
   CHECK(again->error() == "ok");
@@ -416,7 +416,7 @@ TEST_CASE("on a full disk puts are refused; what takes no room goes on") {
 TEST_CASE("what is put between two looks at the disk counts against its room") {
   HandMember member;
   member.run();
-  member.replica->set_disk_room(10'000);
+  member.replica->set_disk_space(10'000);
   const std::string value(2'000, 'v');
   const auto first = member.put("a", value);
   const auto second = member.put("b", value);

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "server/replica/command.h"
+#include "server/replica/apply/command.h"
 
 namespace quorate::replica {
 

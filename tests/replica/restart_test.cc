@@ -17,15 +17,15 @@ TEST_CASE("what the file holds is not applied again, what only the log holds is"
   member.run();
   (void)member.put("a", "3");
   (void)member.put("c", "4");
-  member.run_without_table();
-  REQUIRE(member.table.rows.size() == 2);
+  member.run_without_backend();
+  REQUIRE(member.backend.rows.size() == 2);
   const auto state = member.read_all();
   member.restart();
   member.run();
   CHECK(member.read_all() == state);
   CHECK(member.read_all() == "a=3@4 b=2@3 c=4@5");
-  CHECK(member.table.rows.size() == 4);
-  CHECK(member.table.rows.at(RowNumber{3})->version() == 2);
+  CHECK(member.backend.rows.size() == 4);
+  CHECK(member.backend.rows.at(RowNumber{3})->version() == 2);
 }
 
 TEST_CASE("a batch asked for while a command is answered says that it holds the command") {
@@ -37,17 +37,17 @@ TEST_CASE("a batch asked for while a command is answered says that it holds the 
   const std::string wire = request.SerializeAsString();
   PutView view;
   REQUIRE(parse_put(wire, view));
-  bool is_answered = false;
+  bool has_responded = false;
   member.replica->propose({}, Request{view}, wire, [&](const Command&, const Result<Applied>&) {
-    is_answered = true;
+    has_responded = true;
     member.replica->when_written([] {});
   });
   member.run();
-  REQUIRE(is_answered);
+  REQUIRE(has_responded);
   member.restart();
   member.run();
   CHECK(member.read_all() == "k=v@2");
-  CHECK(member.table.rows.size() == 1);
+  CHECK(member.backend.rows.size() == 1);
 }
 
 TEST_CASE("a start with nothing but the log, and one with everything in the file") {
@@ -56,32 +56,32 @@ TEST_CASE("a start with nothing but the log, and one with everything in the file
   for (int i = 0; i < 10; ++i) (void)member.put("k", std::to_string(i));
   member.run();
   SUBCASE("nothing") {
-    member.table.rows.clear();
-    member.table.areas.clear();
-    member.table.applied = {};
+    member.backend.rows.clear();
+    member.backend.buckets.clear();
+    member.backend.applied = {};
   }
   SUBCASE("everything") {}
   SUBCASE("everything, and the log cut") {
-    member.log.disk.release(member.table.applied);
+    member.log.disk.release(member.backend.applied);
   }
   for (int times = 0; times < 3; ++times) {
     member.restart();
     member.run();
     CHECK(member.is_ready);
     CHECK(member.read_all() == "k=9@11");
-    CHECK(member.table.rows.size() == 10);
+    CHECK(member.backend.rows.size() == 10);
   }
 }
 
 TEST_CASE("a command that was not durable is gone after a crash, and was never answered") {
   HandMember member;
   member.run();
-  const auto answer = member.put("k", "v");
+  const auto response = member.put("k", "v");
   member.flush();
   REQUIRE(member.log.waiting.size() == 1);
   member.restart();
   member.run();
-  CHECK(answer->times == 0);
+  CHECK(response->times == 0);
   CHECK(member.read_all().empty());
 }
 
@@ -93,7 +93,7 @@ TEST_CASE("random crashes: what was answered is there, at the revision it was gi
     options.config.cache_bytes_max = rng.chance(1, 2) ? 0 : 1 << 20;
     HandMember member{options};
     member.run();
-    std::vector<std::pair<std::string, AnswerPtr>> puts;
+    std::vector<std::pair<std::string, ResponsePtr>> puts;
     for (int step = 0; step < 400; ++step) {
       switch (rng.below(8)) {
         case 0:
@@ -110,7 +110,7 @@ TEST_CASE("random crashes: what was answered is there, at the revision it was gi
           if (!member.log.waiting.empty()) member.log.sync_one();
           break;
         case 5:
-          if (!member.table.writes.empty()) member.table.write_one();
+          if (!member.backend.writes.empty()) member.backend.write_one();
           break;
         case 6:
           if (!member.tasks.waiting.empty()) member.tasks.run_one();
@@ -124,13 +124,13 @@ TEST_CASE("random crashes: what was answered is there, at the revision it was gi
     }
     member.run();
     const std::string state = " " + member.read_all() + " ";
-    std::size_t answered = 0;
-    for (const auto& [key, answer] : puts) {
-      if (!answer->is_there() || !answer->result->has_value()) continue;
-      ++answered;
-      CHECK(state.find(" " + key + "=" + key + "@" + std::to_string(answer->revision()) + " ") !=
+    std::size_t responded = 0;
+    for (const auto& [key, response] : puts) {
+      if (!response->is_there() || !response->result->has_value()) continue;
+      ++responded;
+      CHECK(state.find(" " + key + "=" + key + "@" + std::to_string(response->revision()) + " ") !=
             std::string::npos);
     }
-    CHECK(answered > 10);
+    CHECK(responded > 10);
   }
 }

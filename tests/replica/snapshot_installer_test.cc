@@ -15,16 +15,16 @@ struct Installing {
     for (HandMember* each : {&source, &member}) follow(*each);
     send_entries(source, {foreign_put(RequestId{1}, "config", "fixed")});
     source.run();
-    member.table.received = source.table.renumbered();
+    member.backend.received = source.backend.renumbered();
     raft::Message message = from_leader(MessageType::snapshot);
-    message.snapshot = {source.table.applied, Term{2}, source.replica->node().conf_state()};
+    message.snapshot = {source.backend.applied, Term{2}, source.replica->node().conf_state()};
     member.replica->receive(message);
     member.run();
-    REQUIRE(member.table.loaded);
+    REQUIRE(member.backend.loaded);
   }
 
   void finish() {
-    std::exchange(member.table.loaded, nullptr)(member.table.state());
+    std::exchange(member.backend.loaded, nullptr)(member.backend.state());
     member.run();
   }
 
@@ -41,7 +41,7 @@ TEST_CASE_FIXTURE(Installing, "a backup waits for the end of an installation") {
   CHECK_FALSE(is_written);
   finish();
   CHECK(is_written);
-  CHECK(member.table.applied == source.table.applied);
+  CHECK(member.backend.applied == source.backend.applied);
 }
 
 TEST_CASE_FIXTURE(Installing, "an entry that waited behind a snapshot can compare its values") {
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(Installing, "an entry that waited behind a snapshot can compar
 }
 
 TEST_CASE_FIXTURE(Installing, "a snapshot that cannot be read halts the member with advice") {
-  member.table.loaded(Error{Code::data_loss, "row 7 is damaged"});
+  member.backend.loaded(Error{Code::data_loss, "row 7 is damaged"});
   CHECK(member.tasks.halted.find("row 7 is damaged") != std::string::npos);
   CHECK(member.tasks.halted.find("member remove") != std::string::npos);
 }

@@ -12,29 +12,29 @@ mvcc::RowPtr copy_of(const mvcc::Row& row) {
 
 }  // namespace
 
-void TableImage::write(TableBatch batch) {
+void SqliteSnapshot::write(BackendBatch batch) {
   for (const mvcc::Row* row : batch.rows) {
     const bool is_new = rows.emplace(row->number(), copy_of(*row)).second;
     ENSURE(is_new);
   }
   for (auto& change : batch.changes) {
     if (change.value) {
-      areas[{change.area, change.key}] = *change.value;
+      buckets[{change.bucket, change.key}] = *change.value;
     } else {
-      areas.erase({change.area, change.key});
+      buckets.erase({change.bucket, change.key});
     }
   }
-  if (!batch.keyspace.is_empty()) keyspace.write(batch.keyspace);
+  if (!batch.v2_store.is_empty()) v2_store.write(batch.v2_store);
   ENSURE(batch.applied >= applied);
   applied = batch.applied;
   term = batch.term;
 }
 
-void TableImage::drop(const std::vector<RowNumber>& numbers) {
+void SqliteSnapshot::drop(const std::vector<RowNumber>& numbers) {
   for (const RowNumber number : numbers) ENSURE(rows.erase(number) == 1);
 }
 
-std::vector<mvcc::RowPtr> TableImage::read(const std::vector<RowNumber>& numbers) const {
+std::vector<mvcc::RowPtr> SqliteSnapshot::read(const std::vector<RowNumber>& numbers) const {
   std::vector<mvcc::RowPtr> found;
   for (const RowNumber number : numbers) {
     const auto row = rows.find(number);
@@ -44,7 +44,7 @@ std::vector<mvcc::RowPtr> TableImage::read(const std::vector<RowNumber>& numbers
   return found;
 }
 
-std::vector<mvcc::RowPtr> TableImage::part_of(const HistoryPart& part) const {
+std::vector<mvcc::RowPtr> SqliteSnapshot::part_of(const HistoryPart& part) const {
   std::vector<mvcc::RowPtr> found;
   for (auto row = rows.upper_bound(part.after);
        row != rows.end() && row->first <= part.last && found.size() < part.rows_max; ++row) {
@@ -53,19 +53,19 @@ std::vector<mvcc::RowPtr> TableImage::part_of(const HistoryPart& part) const {
   return found;
 }
 
-RowNumber TableImage::place_of(Revision main) const {
+RowNumber SqliteSnapshot::meta_of(Revision main) const {
   for (const auto& [number, row] : rows) {
     if (row->mod_revision() >= main) return number;
   }
   return last_row().next();
 }
 
-RowNumber TableImage::last_row() const {
+RowNumber SqliteSnapshot::last_row() const {
   return rows.empty() ? RowNumber{} : rows.rbegin()->first;
 }
 
-TableImage TableImage::renumbered() const {
-  TableImage copy{*this};
+SqliteSnapshot SqliteSnapshot::renumbered() const {
+  SqliteSnapshot copy{*this};
   copy.rows.clear();
   for (const auto& [number, row] : rows) {
     mvcc::Row::Fields fields = row->fields();
@@ -75,18 +75,18 @@ TableImage TableImage::renumbered() const {
   return copy;
 }
 
-Restored TableImage::state() const {
+Restored SqliteSnapshot::state() const {
   Restored out;
   out.applied = applied;
   out.term = term;
-  for (const auto& [place, value] : areas) {
-    out.areas.push_back({place.first, place.second, value});
+  for (const auto& [place, value] : buckets) {
+    out.buckets.push_back({place.first, place.second, value});
   }
   out.rows = [this](const Restored::TakeRow& take) {
     for (const auto& [number, row] : rows) take(*row);
   };
-  out.keyspace = [this](keyspace::Keyspace& into) {
-    keyspace.restore(into);
+  out.v2_store = [this](v2store::Store& into) {
+    v2_store.restore(into);
     return Status{};
   };
   return out;

@@ -17,7 +17,7 @@ HandMember::Options one_of_three() {
   return options;
 }
 
-void answer(HandMember& member) {
+void respond(HandMember& member) {
   for (const auto& message : std::exchange(member.peers.sent, {})) {
     raft::Message reply{.to = MemberId{1}, .from = message.to, .term = message.term};
     switch (message.type) {
@@ -65,7 +65,7 @@ void send_entries(HandMember& member, const std::vector<SharedBytes>& commands) 
     append.entries.push_back({Term{2}, append.commit, raft::EntryType::normal, data});
   }
   member.replica->receive(append);
-  member.run_without_table();
+  member.run_without_backend();
 }
 
 std::vector<SharedBytes> take_forwarded(HandMember& member) {
@@ -85,17 +85,17 @@ SharedBytes foreign_put(RequestId id, std::string_view key, std::string_view val
   return SharedBytes{request.SerializeAsString()};
 }
 
-void lead_and_answer(HandMember& member) {
+void lead_and_respond(HandMember& member) {
   for (int i = 0; i < 100 && member.replica->raft_status().role != raft::Role::leader; ++i) {
     member.tick();
-    member.run_without_table();
-    answer(member);
-    member.run_without_table();
+    member.run_without_backend();
+    respond(member);
+    member.run_without_backend();
   }
   ENSURE(member.replica->raft_status().role == raft::Role::leader);
   for (int i = 0; i < 10; ++i) {
-    answer(member);
-    member.run_without_table();
+    respond(member);
+    member.run_without_backend();
   }
 }
 

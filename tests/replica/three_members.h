@@ -7,7 +7,7 @@ namespace quorate::replica::testing {
 
 [[nodiscard]] HandMember::Options one_of_three();
 // The others answer what the member has sent.
-void answer(HandMember& member);
+void respond(HandMember& member);
 // Member 2 leads term 2, and the member has applied its first entry.
 void follow(HandMember& member);
 // That leader sends these commands, committed.
@@ -19,6 +19,6 @@ void send_entries(HandMember& member, const std::vector<SharedBytes>& commands);
 // The entry of a put that another member has proposed.
 [[nodiscard]] SharedBytes foreign_put(RequestId id, std::string_view key, std::string_view value);
 // Until the member leads, and knows that they have its first entry.
-void lead_and_answer(HandMember& member);
+void lead_and_respond(HandMember& member);
 
 }  // namespace quorate::replica::testing

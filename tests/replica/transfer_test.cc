@@ -45,9 +45,9 @@ TEST_CASE("who does not lead cannot hand over") {
 
 TEST_CASE("a transfer is answered when the other one leads") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   auto outcome = move_leader(member, 2);
-  member.run_without_table();
+  member.run_without_backend();
   const auto asked = [](const raft::Message& message) {
     return message.type == MessageType::timeout_now && message.to == MemberId{2};
   };
@@ -58,19 +58,19 @@ TEST_CASE("a transfer is answered when the other one leads") {
                            .to = MemberId{1},
                            .from = MemberId{2},
                            .term = Term{term.value() + 1}});
-  member.run_without_table();
+  member.run_without_backend();
   CHECK(outcome->times == 1);
   CHECK(outcome->error == "ok");
 }
 
 TEST_CASE("a transfer that nobody takes is given up in time, or when the member stops") {
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   auto late = move_leader(member, 2);
   for (int i = 0; i < 30; ++i) {
     CHECK(late->times == 0);
     member.tick();
-    answer(member);
+    respond(member);
   }
   CHECK(late->error == "etcdserver: request timed out, leader transfer took too long");
   auto cut = move_leader(member, 3);
@@ -83,12 +83,12 @@ TEST_CASE("what a leader meant to end is not passed on to the next one") {
   HandMember::Options options = one_of_three();
   options.config.unflushed_bytes_max = 4000;
   HandMember member{options};
-  lead_and_answer(member);
+  lead_and_respond(member);
   const auto lease = member.grant_lease(7, 2);
   const auto put = member.put("key", std::string(3500, 'x'));
   for (int i = 0; i < 10; ++i) {
-    member.run_without_table();
-    answer(member);
+    member.run_without_backend();
+    respond(member);
   }
   REQUIRE(lease->error() == "ok");
   REQUIRE(put->error() == "ok");
@@ -96,7 +96,7 @@ TEST_CASE("what a leader meant to end is not passed on to the next one") {
   // The lease ends while the table's file is behind: nothing is proposed until it has caught up.
   member.clock.advance(std::chrono::minutes{1});
   member.tick();
-  member.run_without_table();
+  member.run_without_backend();
   const Term next = member.replica->raft_status().term.next();
   member.replica->receive(
       {.type = MessageType::heartbeat, .to = MemberId{1}, .from = MemberId{2}, .term = next});
@@ -108,12 +108,12 @@ TEST_CASE("what a leader meant to end is not passed on to the next one") {
 TEST_CASE("the log keeps what followers may still need") {
   HandMember alone;
   HandMember member{one_of_three()};
-  lead_and_answer(member);
+  lead_and_respond(member);
   for (HandMember* each : {&alone, &member}) {
     each->put("key", "value");
     for (int i = 0; i < 5; ++i) {
       each->run();
-      answer(*each);
+      respond(*each);
     }
   }
   CHECK(alone.log.released > Index{1});

@@ -40,8 +40,8 @@ class IncludeEdges(unittest.TestCase):
                          ['1: server/replica must not include "server/wal/wal.h"'])
 
     def test_an_edge_does_not_know_another(self):
-        self.assertEqual(includes("server/wal/a.cc", '#include "server/store/sqlite.h"'),
-                         ['1: server/wal must not include "server/store/sqlite.h"'])
+        self.assertEqual(includes("server/wal/a.cc", '#include "server/backend/sqlite.h"'),
+                         ['1: server/wal must not include "server/backend/sqlite.h"'])
 
     def test_the_client_does_not_know_the_server(self):
         self.assertEqual(includes("ctl/v3/commands/a.cc", '#include "server/raft/types.h"'),
@@ -74,7 +74,7 @@ class IncludeEdges(unittest.TestCase):
         self.assertEqual(includes("tests/raft/a.cc", '#include "server/server.h"'), [])
 
     def test_libraries_stay_at_their_edge(self):
-        self.assertEqual(includes("server/store/a.cc", "#include <sqlite3.h>"), [])
+        self.assertEqual(includes("server/backend/a.cc", "#include <sqlite3.h>"), [])
         self.assertEqual(includes("server/mvcc/a.cc", "#include <sqlite3.h>"),
                          ["1: server/mvcc must not include <sqlite3.h>"])
         self.assertEqual(includes("server/raft/a.cc", "#include <boost/asio/post.hpp>"),
@@ -82,7 +82,7 @@ class IncludeEdges(unittest.TestCase):
         self.assertEqual(includes("server/mvcc/a.cc", "#include <boost/unordered_map.hpp>"), [])
 
     def test_libraries_stay_out_of_headers(self):
-        self.assertEqual(includes("server/store/a.h", "#include <sqlite3.h>"),
+        self.assertEqual(includes("server/backend/a.h", "#include <sqlite3.h>"),
                          ["1: <sqlite3.h> belongs into .cc files"])
 
     def test_the_tables_speak_of_what_is_there(self):
@@ -121,6 +121,12 @@ class HouseRules(unittest.TestCase):
         for word in lint.FORBIDDEN:
             self.assertEqual(problems("tests/a.cc", f"\n  // {word}: later\n"),
                              [f"2: {word}: {lint.FORBIDDEN[word]}"])
+
+    def test_retired_words_in_names_and_comments_but_not_in_literals(self):
+        self.assertEqual(problems("common/a.cc", '\nint kAnswerBytes = 0;  // the whole state\n'),
+                         ['2: "Answer" is retired: say response, respond',
+                          '2: "whole state" is retired: say snapshot'])
+        self.assertEqual(problems("common/a.cc", 'f("no room", R"(an\nanswer)", mushroom);\n'), [])
 
     def test_names(self):
         for name in ("util", "string_utils", "misc", "test_helper", "lock_manager"):

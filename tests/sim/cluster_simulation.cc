@@ -15,9 +15,9 @@ namespace {
 
 constexpr std::uint64_t kPlenty = 1'000'000'000;  // bytes of free disk
 
-using replica::Area;
+using replica::Bucket;
 
-std::uint64_t place_of(Index index, Term term) {
+std::uint64_t meta_of(Index index, Term term) {
   return index.value() << 24 | term.value();
 }
 
@@ -26,9 +26,9 @@ ReplicaMember& replica_member(Member& member) {
 }
 
 // How far compactions have come each member says for itself.
-std::size_t hash_of_areas(const Image& table) {
+std::size_t hash_of_buckets(const Image& backend) {
   std::size_t hash = 0;
-  for (const auto& [place, value] : table.areas) {
+  for (const auto& [place, value] : backend.buckets) {
     if (place.second == "finishedCompactRev") continue;
     for (const std::string* text : {&place.second, &value}) {
       hash = (hash ^ std::hash<std::string>{}(*text)) * 0x9e3779b97f4a7c15;
@@ -56,7 +56,7 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.api_version = "3.5.0";
   config_.raft.pre_vote = rng.chance(4, 5);
   config_.quota_bytes = -1;
-  config_.comparison_ticks = 20;
+  config_.hash_check_ticks = 20;
   config_.checks_history_at_start = true;
   config_.unflushed_bytes_max = rng.chance(1, 2) ? 40'000 : 256 << 20;  // and the log is short
   constexpr std::array<std::size_t, 3> kCaches{0, 2'000, 1 << 20};
@@ -91,16 +91,16 @@ std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
 void ClusterSimulation::writes(const raft::Persist& persist) {
   if (persist.snapshot) count("snapshots received");
   for (const raft::Entry& entry : persist.entries) {
-    entries_.emplace(place_of(entry.index, entry.term), entry);
+    entries_.emplace(meta_of(entry.index, entry.term), entry);
   }
 }
 
 void ClusterSimulation::stepped(const ReplicaMember& member) {
   while (model_.applied() < raft().committed()) {
     const Index index = model_.applied().next();
-    learn(entries_.at(place_of(index, raft().committed_term(index))));
+    learn(entries_.at(meta_of(index, raft().committed_term(index))));
   }
-  check_table(member);
+  check_backend(member);
 }
 
 void ClusterSimulation::learn(const raft::Entry& entry) {
@@ -133,23 +133,23 @@ void ClusterSimulation::learn_change(const raft::Entry& entry) {
 
 // Every row that reaches a file is the log's, and the small tables are the same wherever the same
 // part of the log is in.
-void ClusterSimulation::check_table(const ReplicaMember& member) {
-  const Image& table = member.table();
+void ClusterSimulation::check_backend(const ReplicaMember& member) {
+  const Image& backend = member.store();
   Seen& seen = seen_[member.id()];
-  if (table.applied == seen.applied) return;
+  if (backend.applied == seen.applied) return;
   // It may have lost power, or taken over a state in which rows have other numbers.
-  const auto last = table.rows.find(seen.last_row);
-  if (last == table.rows.end() || last->second->revision() != seen.last) seen.last_row = {};
-  for (auto row = table.rows.upper_bound(seen.last_row); row != table.rows.end(); ++row) {
+  const auto last = backend.rows.find(seen.last_row);
+  if (last == backend.rows.end() || last->second->revision() != seen.last) seen.last_row = {};
+  for (auto row = backend.rows.upper_bound(seen.last_row); row != backend.rows.end(); ++row) {
     const auto& place = row->second->revision();
     const Model::Row* truth = model_.row(place.main.value(), place.sub);
     claim(truth != nullptr, "a table holds only what is committed");
     claim_same(*row->second, *truth, "a table holds what the log says");
   }
-  seen = {table.applied, table.last_row(), {}};
-  if (!table.rows.empty()) seen.last = table.rows.rbegin()->second->revision();
-  const std::size_t hash = hash_of_areas(table);
-  claim(small_tables_.emplace(table.applied, hash).first->second == hash,
+  seen = {backend.applied, backend.last_row(), {}};
+  if (!backend.rows.empty()) seen.last = backend.rows.rbegin()->second->revision();
+  const std::size_t hash = hash_of_buckets(backend);
+  claim(buckets_.emplace(backend.applied, hash).first->second == hash,
         "members that have applied the same are the same");
 }
 
@@ -175,7 +175,7 @@ void ClusterSimulation::back_up(ReplicaMember& member) {
       member.show();
       const SnapshotPtr snapshot = member.make_snapshot();
       claim(snapshot->meta.index >= asked, "a backup has what was applied before it");
-      const auto& rows = member.table().rows;
+      const auto& rows = member.store().rows;
       const std::int64_t newest = rows.empty() ? 1 : rows.rbegin()->second->mod_revision().value();
       claim(model_.index_of(newest) <= snapshot->meta.index, "a backup names the entries it holds");
     });
@@ -193,7 +193,7 @@ void ClusterSimulation::disturb_watcher(ReplicaMember& member) {
 void ClusterSimulation::demand(Member& leader) {
   ReplicaMember& member = replica_member(leader);
   if (!member.is_serving()) return;
-  member.replica().set_disk_room(kPlenty);
+  member.replica().set_disk_space(kPlenty);
   if (!clients_.is_served()) clients_.demand(member);
   for (const auto& watcher : watchers_) {
     if (!watcher->is_watching()) watcher->watch(member);
@@ -232,9 +232,9 @@ void ClusterSimulation::set_clock() {
 void ClusterSimulation::fill_disk() {
   Member* member = any_up();
   if (member == nullptr) return;
-  const std::uint64_t room = world().rng.chance(1, 2) ? world().rng.below(10'000) : kPlenty;
+  const std::uint64_t space = world().rng.chance(1, 2) ? world().rng.below(10'000) : kPlenty;
   ReplicaMember& full = replica_member(*member);
-  full.turn([&] { full.replica().set_disk_room(room); });
+  full.turn([&] { full.replica().set_disk_space(space); });
 }
 
 }  // namespace quorate::sim

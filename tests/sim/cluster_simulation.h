@@ -38,7 +38,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   void learn(const raft::Entry& entry);
   void learn_request(const etcdserverpb::InternalRaftRequest& request);
   void learn_change(const raft::Entry& entry);
-  void check_table(const ReplicaMember& member);
+  void check_backend(const ReplicaMember& member);
   void back_up(ReplicaMember& member);
   void disturb_watcher(ReplicaMember& member);
   void change_members();
@@ -55,7 +55,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   Operators operators_;
   std::vector<std::unique_ptr<WatchClient>> watchers_;
   // What the small tables are made of once the log was applied up to here: the same everywhere.
-  std::map<Index, std::size_t> small_tables_;
+  std::map<Index, std::size_t> buckets_;
   struct Seen {
     Index applied;
     RowNumber last_row;

@@ -16,7 +16,7 @@
 
 namespace quorate::sim {
 
-// Home: one thread at a time. Paths are absolute; "/" exists. Outlives its files.
+// Thread: one thread at a time. Paths are absolute; "/" exists. Outlives its files.
 class FakeDisk final : public wal::Disk {
  public:
   explicit FakeDisk(Rng rng) : rng_{rng} {}

@@ -1,8 +1,8 @@
 #include <map>
 #include <utility>
 
-#include "server/replica/conf_state_json.h"
-#include "server/replica/prepared_rows.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "server/replica/apply/prepared_rows.h"
 #include "tests/sim/failure.h"
 #include "tests/sim/storage.h"
 
@@ -22,7 +22,7 @@ class MemoryStorage final : public Storage {
   const Image& image() const override { return image_; }
   replica::Restored state() override { return image_.state(); }
 
-  void write(replica::TableBatch batch) override { image_.write(std::move(batch)); }
+  void write(replica::BackendBatch batch) override { image_.write(std::move(batch)); }
   void drop(const std::vector<RowNumber>& rows) override { image_.drop(rows); }
   std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& rows) override {
     return image_.read(rows);
@@ -30,12 +30,12 @@ class MemoryStorage final : public Storage {
   std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) override {
     return image_.part_of(part);
   }
-  RowNumber locate(Revision main) override { return image_.place_of(main); }
+  RowNumber locate(Revision main) override { return image_.meta_of(main); }
 
-  SnapshotPtr make_snapshot(replica::StateForm form) override {
+  SnapshotPtr make_snapshot(replica::SnapshotFormat form) override {
     const auto conf =
-        replica::parse_conf_state(image_.areas.at({replica::Area::meta, "confState"}));
-    Image image = form == replica::StateForm::etcd ? image_.renumbered() : image_;
+        replica::parse_conf_state(image_.buckets.at({replica::Bucket::meta, "confState"}));
+    Image image = form == replica::SnapshotFormat::etcd ? image_.renumbered() : image_;
     return std::make_shared<const Snapshot>(
         Snapshot{{image_.applied, image_.term, *conf}, form, std::move(image), {}, {}});
   }

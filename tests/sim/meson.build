@@ -26,16 +26,16 @@ sim_lib = static_library(
   'scheduler.cc',
   'simulation.cc',
   'sqlite_storage.cc',
-  'table_file.cc',
+  'backend.cc',
   'trace.cc',
   'watch_client.cc',
   meson.project_source_root() / 'tests' / 'watch' / 'recorder.cc',
   include_directories : root_inc,
-  dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, data_dep],
+  dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, datadir_dep],
 )
 sim_dep = declare_dependency(
   link_with : sim_lib,
-  dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, data_dep],
+  dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, datadir_dep],
 )
 
 sim_test = executable('sim_test', 'sim_main.cc', dependencies : sim_dep)

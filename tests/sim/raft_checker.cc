@@ -158,7 +158,7 @@ void RaftChecker::applied(const Member& member, const raft::Entry& entry,
   claim(shared.state_hash == slot.state_hash, "state machine safety: the state");
 }
 
-void RaftChecker::adopted(const Member&, Index index, std::uint64_t state_hash) {
+void RaftChecker::loaded_state(const Member&, Index index, std::uint64_t state_hash) {
   claim(index.value() <= history_.size(), "a snapshot is of the past");
   claim(history_[index.value() - 1].state_hash == state_hash, "a snapshot is of the history");
 }

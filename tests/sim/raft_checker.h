@@ -29,7 +29,7 @@ class RaftChecker {
   void sends(const Member& member, const raft::Message& message);
   void stepped(const Member& member);
   void applied(const Member& member, const raft::Entry& entry, std::uint64_t state_hash);
-  void adopted(const Member& member, Index index, std::uint64_t state_hash);
+  void loaded_state(const Member& member, Index index, std::uint64_t state_hash);
 
   // The history all state machines share, as far as any has come.
   struct Slot {

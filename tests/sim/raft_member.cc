@@ -217,17 +217,17 @@ void RaftMember::persist(const raft::Persist& persist) {
                if (!is_told_later) step(raft::Persisted{id});
                if (snapshot) {
                  later(Time{rng_.between(0, 20'000)},
-                       [this, index = snapshot->index] { adopt(index); });
+                       [this, index = snapshot->index] { restore_state(index); });
                }
              });
 }
 
-void RaftMember::adopt(Index index) {
+void RaftMember::restore_state(Index index) {
   if (index <= life_->state.applied) return;
   life_->state = life_->received.at(index);
   world_.trace.note(id(), "adopts snapshot " + std::to_string(index.value()));
-  checker_.adopted(*this, index, life_->state.hash);
-  user_.adopted(*this);
+  checker_.loaded_state(*this, index, life_->state.hash);
+  user_.loaded_state(*this);
   flush();
   step(raft::Applied{index});
   serve_reads();

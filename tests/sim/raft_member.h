@@ -37,7 +37,7 @@ class RaftUser {
  public:
   virtual ~RaftUser() = default;
   virtual void applied(const RaftMember& member, const raft::Entry& entry) = 0;
-  virtual void adopted(const RaftMember& member) = 0;  // a snapshot
+  virtual void loaded_state(const RaftMember& member) = 0;  // a snapshot
   virtual void replied(const RaftMember& member, const Reply& reply) = 0;
 };
 
@@ -98,7 +98,7 @@ class RaftMember final : public Member {
   void send(const raft::Message& message);
   void report_snapshot(MemberId to, bool arrived);
   void persist(const raft::Persist& persist);
-  void adopt(Index index);
+  void restore_state(Index index);
   void apply_soon();
   void apply_all();
   void apply(const raft::Entry& entry);

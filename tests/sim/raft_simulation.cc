@@ -79,7 +79,7 @@ void RaftSimulation::applied(const RaftMember&, const raft::Entry& entry) {
   }
 }
 
-void RaftSimulation::adopted(const RaftMember&) {
+void RaftSimulation::loaded_state(const RaftMember&) {
   count("snapshots adopted");
 }
 

@@ -25,7 +25,7 @@ class RaftSimulation final : public Simulation, public RaftUser {
 
   // ---- RaftUser
   void applied(const RaftMember& member, const raft::Entry& entry) override;
-  void adopted(const RaftMember& member) override;
+  void loaded_state(const RaftMember& member) override;
   void replied(const RaftMember& member, const Reply& reply) override;
 
   void change_members();

@@ -11,7 +11,7 @@
 namespace quorate::sim {
 
 class RangeCall final : public Call,
-                        public replica::RangeTaker,
+                        public replica::RangeConsumer,
                         public std::enable_shared_from_this<RangeCall> {
  public:
   // Told the revision that was read. Not called for a read that failed.
@@ -28,7 +28,7 @@ class RangeCall final : public Call,
 
  private:
   void on_begin(Revision newest, Revision at) override;
-  [[nodiscard]] bool has_room() override { return true; }
+  [[nodiscard]] bool has_capacity() override { return true; }
   bool on_rows(std::span<const mvcc::RowPtr> rows) override;
   void on_done(std::int64_t count, bool has_more) override;
   void on_failed(const Error& error) override;

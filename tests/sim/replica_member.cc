@@ -4,7 +4,7 @@
 
 #include "common/ensure.h"
 #include "proto/raft.pb.h"
-#include "server/replica/conf_state_json.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "server/replica/errors.h"
 #include "tests/replica/founding.h"
 #include "tests/sim/failure.h"
@@ -12,10 +12,10 @@
 namespace quorate::sim {
 namespace {
 
-using replica::Area;
+using replica::Bucket;
 
 // How long a member waits for another's answer.
-constexpr Time kAnswerTimeout{1'500'000};
+constexpr Time kResponseTimeout{1'500'000};
 constexpr Time kSnapshotTimeout{5'000'000};
 
 ReplicaMember& as_replica(Member& member) {
@@ -40,9 +40,10 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
       rng_{world.rng.fork()},
       clock_{world.scheduler},
       log_{world.scheduler, rng_.fork(), first_log(options_.founders)},
-      table_{options_.uses_sqlite ? make_sqlite_storage() : make_memory_storage(), rng_.fork(),
-             [this](Time delay, std::function<void()> work) { later(delay, std::move(work)); },
-             [this](const replica::TableWritten& written) { replica().table_advanced(written); }} {
+      backend_{
+          options_.uses_sqlite ? make_sqlite_storage() : make_memory_storage(), rng_.fork(),
+          [this](Time delay, std::function<void()> work) { later(delay, std::move(work)); },
+          [this](const replica::BackendWritten& written) { replica().backend_advanced(written); }} {
   if (!options_.founders.empty()) {
     observer_.writes(replica::testing::founding_log(options_.founders));
   }
@@ -51,35 +52,35 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
 // ---- Its life
 
 void ReplicaMember::start() {
-  table_.begin_process(log_.durable().start_index, log_.durable().start_term);
+  backend_.begin_process(log_.durable().start_index, log_.durable().start_term);
   life_ = std::make_unique<Life>();
-  const replica::Ports ports{*this,  table_, *this, *this, tokens_, auth::StoreWorld::hash_of,
-                             &table_};
+  const replica::Ports ports{*this,    backend_, *this, *this, tokens_, auth::StoreWorld::hash_of,
+                             &backend_};
   life_->replica = std::make_unique<replica::Replica>(options_.config, ports, restored(),
                                                       rng_.fork(), clock_, Log{});
-  world_.trace.note(id(), "starts applied=" + std::to_string(table().applied.value()) +
+  world_.trace.note(id(), "starts applied=" + std::to_string(store().applied.value()) +
                               " last=" + std::to_string(node()->last_index().value()));
   checker_.started(*this);
-  ENSURE(replica().adopt(table_.storage().state()));
+  ENSURE(replica().restore_state(backend_.storage().state()));
   turn([this] { replica().start([this] { life_->is_ready = true; }); });
 }
 
 raft::Restored ReplicaMember::restored() const {
-  const auto stored = table().areas.find({Area::meta, "confState"});
+  const auto stored = store().buckets.find({Bucket::meta, "confState"});
   raft::ConfState conf;
-  if (stored != table().areas.end()) {
+  if (stored != store().buckets.end()) {
     conf = *replica::parse_conf_state(stored->second);
   } else {
     conf.voters = options_.founders;
   }
-  return log_.durable().restored(table().applied, conf);
+  return log_.durable().restored(store().applied, conf);
 }
 
 void ReplicaMember::crash() {
   const bool loses_power = rng_.chance(1, 2);
   end_process();
   log_.crash();
-  if (loses_power) table_.cut_power();
+  if (loses_power) backend_.cut_power();
   world_.trace.note(id(),
                     std::string{loses_power ? "loses power" : "is killed"} +
                         "; on disk last=" + std::to_string(log_.durable().last_index().value()));
@@ -89,7 +90,7 @@ void ReplicaMember::crash() {
 void ReplicaMember::end_process() {
   if (!life_) return;
   life_->calls.clear();
-  table_.end_process();
+  backend_.end_process();
   life_->tasks.clear();
   life_->log_writes.clear();
   life_->replica.reset();
@@ -130,7 +131,7 @@ void ReplicaMember::tick() {
 
 void ReplicaMember::set_disk_speed(const DiskSpeed& speed) {
   log_.set_speed(speed);
-  table_.set_speed(speed);
+  backend_.set_speed(speed);
 }
 
 // ---- What checkers look at
@@ -203,8 +204,8 @@ void ReplicaMember::send(const raft::Message& message) {
 // ---- The whole state on its way to another member
 
 SnapshotPtr ReplicaMember::make_snapshot() {
-  return table_.storage().make_snapshot(rng_.chance(1, 2) ? replica::StateForm::table
-                                                          : replica::StateForm::etcd);
+  return backend_.storage().make_snapshot(rng_.chance(1, 2) ? replica::SnapshotFormat::sqlite
+                                                            : replica::SnapshotFormat::etcd);
 }
 
 // The snapshot is made now, and the message says for which place in the log it stands.
@@ -237,42 +238,42 @@ void ReplicaMember::receive_snapshot(const raft::Message& message, SnapshotPtr s
   later(Time{rng_.between(1'000, 300'000)},
         [this, message, snapshot = std::move(snapshot), arrived = std::move(arrived)] {
           world_.trace.message("recv", message);
-          table_.storage().receive(snapshot);
+          backend_.storage().receive(snapshot);
           arrived();
           replica().receive(message);
         });
 }
 
-template <class Answer>
+template <class Response>
 void ReplicaMember::ask(MemberId member,
-                        std::function<void(ReplicaMember&, Answered<Answer>)> question,
-                        Answered<Answer> done) {
+                        std::function<void(ReplicaMember&, Responded<Response>)> question,
+                        Responded<Response> done) {
   // Shared by whoever comes first: the answer or the end of patience.
-  const auto waiting = std::make_shared<Answered<Answer>>(std::move(done));
-  const auto hear = [this, life = lives_, waiting](const Result<Answer>& answer) {
+  const auto waiting = std::make_shared<Responded<Response>>(std::move(done));
+  const auto hear = [this, life = lives_, waiting](const Result<Response>& response) {
     if (life != lives_ || !*waiting) return;
-    turn([&] { std::exchange(*waiting, nullptr)(answer); });
+    turn([&] { std::exchange(*waiting, nullptr)(response); });
   };
-  later(kAnswerTimeout, [hear] { hear(Error{Code::unavailable, "no answer"}); });
+  later(kResponseTimeout, [hear] { hear(Error{Code::unavailable, "no answer"}); });
   host_.send(id(), member, Network::Copies::one,
              [from = id(), hear, question = std::move(question)](Member& to) {
                ReplicaMember& other = as_replica(to);
-               const auto answer = [&other, from, hear](const Result<Answer>& said) {
+               const auto response = [&other, from, hear](const Result<Response>& said) {
                  other.host_.send(other.id(), from, Network::Copies::one,
                                   [hear, said](Member& /*asker*/) { hear(said); });
                };
-               other.turn([&] { question(other, answer); });
+               other.turn([&] { question(other, response); });
              });
 }
 
 void ReplicaMember::renew_lease(MemberId leader, LeaseId lease, replica::LeaseRenewed done) {
   ask<std::int64_t>(
       leader,
-      [lease](ReplicaMember& other, replica::LeaseRenewed answer) {
+      [lease](ReplicaMember& other, replica::LeaseRenewed finish) {
         if (other.node()->role() != raft::Role::leader) {
-          return answer(Error{Code::failed_precondition, "not a primary lessor"});
+          return finish(Error{Code::failed_precondition, "not a primary lessor"});
         }
-        other.replica().renew_lease(lease, std::move(answer));
+        other.replica().renew_lease(lease, std::move(finish));
       },
       std::move(done));
 }
@@ -281,9 +282,9 @@ void ReplicaMember::promote_member(MemberId leader, MemberId learner,
                                    replica::MembersChanged done) {
   ask<std::vector<membership::Member>>(
       leader,
-      [learner](ReplicaMember& other, replica::MembersChanged answer) {
-        if (other.node()->role() != raft::Role::leader) return answer(replica::not_leader());
-        other.replica().promote_member(learner, std::move(answer));
+      [learner](ReplicaMember& other, replica::MembersChanged finish) {
+        if (other.node()->role() != raft::Role::leader) return finish(replica::not_leader());
+        other.replica().promote_member(learner, std::move(finish));
       },
       std::move(done));
 }
@@ -291,8 +292,8 @@ void ReplicaMember::promote_member(MemberId leader, MemberId learner,
 void ReplicaMember::probe(MemberId member, replica::Probed done) {
   ask<std::optional<replica::Position>>(
       member,
-      [](ReplicaMember& other, replica::Probed answer) {
-        answer(std::optional{other.replica().position()});
+      [](ReplicaMember& other, replica::Probed response) {
+        respond(std::optional{other.replica().position()});
       },
       std::move(done));
 }
@@ -302,11 +303,11 @@ void ReplicaMember::halt(const std::string& sentence) {
   throw Failure{"no member halts: " + sentence};
 }
 
-void ReplicaMember::ask_sum(MemberId member, Revision at, replica::HistorySummed done) {
-  ask<replica::HistorySum>(
+void ReplicaMember::ask_hash(MemberId member, Revision at, replica::KvHashed done) {
+  ask<replica::KvHash>(
       member,
-      [at](ReplicaMember& other, replica::HistorySummed answer) {
-        other.replica().sum_history(at, std::move(answer));
+      [at](ReplicaMember& other, replica::KvHashed response) {
+        other.replica().hash_kv(at, std::move(response));
       },
       std::move(done));
 }

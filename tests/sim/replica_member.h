@@ -9,9 +9,9 @@
 #include "server/replica/replica.h"
 #include "tests/auth/store_world.h"
 #include "tests/raft/durable_log.h"
+#include "tests/sim/backend.h"
 #include "tests/sim/member.h"
 #include "tests/sim/raft_checker.h"
-#include "tests/sim/table_file.h"
 #include "tests/sim/world.h"
 
 namespace quorate::sim {
@@ -88,7 +88,7 @@ class ReplicaMember final : public Member,
   // Until it is done, or the process ends.
   void keep(std::shared_ptr<Call> call) { life_->calls.push_back(std::move(call)); }
 
-  [[nodiscard]] const Image& table() const { return table_.image(); }
+  [[nodiscard]] const Image& store() const { return backend_.image(); }
   // As a backup takes it.
   [[nodiscard]] SnapshotPtr make_snapshot();
   [[nodiscard]] MachineClock& clock() { return clock_; }
@@ -109,7 +109,7 @@ class ReplicaMember final : public Member,
   void release(Index index) override;
   void send(std::vector<raft::Message> messages) override;
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
-  void ask_sum(MemberId member, Revision at, replica::HistorySummed done) override;
+  void ask_hash(MemberId member, Revision at, replica::KvHashed done) override;
   void probe(MemberId member, replica::Probed done) override;
   void promote_member(MemberId leader, MemberId learner, replica::MembersChanged done) override;
   void later(Callback<void()> work) override;
@@ -121,11 +121,11 @@ class ReplicaMember final : public Member,
                         std::function<void()> arrived);
 
   // A request of its own to another member, and an answer; either may get lost.
-  template <class Answer>
-  using Answered = Callback<void(Result<Answer>)>;
-  template <class Answer>
-  void ask(MemberId member, std::function<void(ReplicaMember&, Answered<Answer>)> question,
-           Answered<Answer> done);
+  template <class Response>
+  using Responded = Callback<void(Result<Response>)>;
+  template <class Response>
+  void ask(MemberId member, std::function<void(ReplicaMember&, Responded<Response>)> question,
+           Responded<Response> done);
   [[nodiscard]] raft::Restored restored() const;
   void flush();
   void end_process();
@@ -140,7 +140,7 @@ class ReplicaMember final : public Member,
   auth::SeededSecrets secrets_{1};
   auth::SimpleTokens tokens_{clock_, secrets_, std::chrono::seconds{300}};
   Disk<raft::testing::DurableLog> log_;
-  TableFile table_;
+  Backend backend_;
   std::unique_ptr<Life> life_;
   std::uint64_t lives_ = 0;
 };

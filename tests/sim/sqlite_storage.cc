@@ -9,13 +9,13 @@
 #include <optional>
 #include <utility>
 
-#include "server/data/data_dir.h"
-#include "server/data/snapshot_loader.h"
-#include "server/data/state_receiver.h"
-#include "server/replica/conf_state_json.h"
-#include "server/store/replace_table.h"
-#include "server/store/sqlite.h"
-#include "server/store/state_copy.h"
+#include "server/backend/snapshot/replace_backend.h"
+#include "server/backend/snapshot/snapshot_source.h"
+#include "server/backend/sqlite.h"
+#include "server/datadir/data_dir.h"
+#include "server/datadir/snapshot/snapshot_loader.h"
+#include "server/datadir/snapshot/snapshot_receiver.h"
+#include "server/replica/apply/conf_state_json.h"
 #include "tests/common/temp_dir.h"
 #include "tests/sim/failure.h"
 #include "tests/sim/storage.h"
@@ -73,12 +73,12 @@ class SqliteStorage final : public Storage {
   SqliteStorage() { fs::create_directories(layout_.member); }
 
   void open(Index log_start, Term its_term) override {
-    const fs::path received = data::received_table(layout_, log_start, its_term);
+    const fs::path received = datadir::received_backend(layout_, log_start, its_term);
     const bool has_received = fs::exists(received);
-    if (has_received) store::replace_table(received, layout_.table);
-    data::remove_all_received(layout_);
-    backend_.emplace(store::Options{.path = layout_.table, .syncs = false}, home_, Log{});
-    loader_.emplace(layout_, *backend_, home_);
+    if (has_received) backend::replace_backend(received, layout_.backend);
+    datadir::remove_all_received(layout_);
+    backend_.emplace(backend::Options{.path = layout_.backend, .syncs = false}, executor_, Log{});
+    loader_.emplace(layout_, *backend_, executor_);
     mirror(backend_->load());
     if (has_received) checkpoint();
   }
@@ -86,72 +86,74 @@ class SqliteStorage final : public Storage {
   void close() override {
     loader_.reset();
     backend_.reset();
-    home_.discard();
+    executor_.discard();
   }
 
   void checkpoint() override {
     fs::remove(durable_);
-    store::Database{layout_.table, store::Database::Access::read}.copy_to(durable_);
+    backend::Database{layout_.backend, backend::Database::Access::read}.copy_to(durable_);
     durable_image_ = image_;
   }
 
   void cut_power() override {
-    for (const char* end : {"", "-wal", "-shm"}) fs::remove(layout_.table.string() + end);
-    if (fs::exists(durable_)) fs::copy_file(durable_, layout_.table);
+    for (const char* end : {"", "-wal", "-shm"}) fs::remove(layout_.backend.string() + end);
+    if (fs::exists(durable_)) fs::copy_file(durable_, layout_.backend);
     image_ = durable_image_;
   }
 
   const Image& image() const override { return image_; }
-  replica::Restored state() override { return data::restored_of(backend_->load(), *backend_); }
+  replica::Restored state() override { return datadir::restored_of(backend_->load(), *backend_); }
 
-  void write(replica::TableBatch batch) override {
+  void write(replica::BackendBatch batch) override {
     image_.write({batch.rows, batch.changes, {}, batch.applied, batch.term});
-    home_.await<replica::TableWritten>([&](auto done) { backend_->write(std::move(batch), done); });
+    executor_.await<replica::BackendWritten>(
+        [&](auto done) { backend_->write(std::move(batch), done); });
   }
 
   void drop(const std::vector<RowNumber>& rows) override {
     image_.drop(rows);
     mvcc::RowSet set;
     for (const RowNumber row : rows) set.add(row);
-    home_.await<replica::TableWritten>([&](auto done) { backend_->drop(std::move(set), done); });
+    executor_.await<replica::BackendWritten>(
+        [&](auto done) { backend_->drop(std::move(set), done); });
   }
 
   std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& rows) override {
-    return value_of(home_.await<Rows>([&](auto done) { backend_->read(rows, done); }));
+    return value_of(executor_.await<Rows>([&](auto done) { backend_->read(rows, done); }));
   }
   std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) override {
-    return value_of(home_.await<Rows>([&](auto done) { backend_->scan(part, done); }));
+    return value_of(executor_.await<Rows>([&](auto done) { backend_->scan(part, done); }));
   }
   RowNumber locate(Revision main) override {
     return value_of(
-        home_.await<Result<RowNumber>>([&](auto done) { backend_->locate(main, done); }));
+        executor_.await<Result<RowNumber>>([&](auto done) { backend_->locate(main, done); }));
   }
 
-  SnapshotPtr make_snapshot(replica::StateForm form) override {
-    store::StateCopy copy{layout_.table, form, home_};
-    claim_done(home_.await<Status>([&](auto done) { copy.begin(done); }));
-    const store::StatePlace& place = copy.place();
+  SnapshotPtr make_snapshot(replica::SnapshotFormat form) override {
+    backend::SnapshotSource copy{layout_.backend, form, executor_};
+    claim_done(executor_.await<Status>([&](auto done) { copy.begin(done); }));
+    const backend::SnapshotMeta& place = copy.place();
     const auto conf = value_of(replica::parse_conf_state(place.conf_state));
     Snapshot snapshot{{place.applied, place.term, conf}, form, {}, {}, copy.document()};
     while (snapshot.bytes.size() < copy.bytes()) {
       snapshot.bytes +=
-          value_of(home_.await<Result<std::string>>([&](auto done) { copy.next(done); }));
+          value_of(executor_.await<Result<std::string>>([&](auto done) { copy.next(done); }));
     }
     return std::make_shared<const Snapshot>(std::move(snapshot));
   }
 
   void receive(SnapshotPtr snapshot) override {
     const std::atomic<bool> is_cancelled = false;
-    data::StateReceiver receiver{layout_, snapshot->meta, snapshot->form, snapshot->document,
-                                 is_cancelled};
+    datadir::SnapshotReceiver receiver{layout_, snapshot->meta, snapshot->form, snapshot->document,
+                                       is_cancelled};
     claim_done(receiver.append(snapshot->bytes));
     claim_done(receiver.finish());
   }
 
   replica::Restored install(const raft::SnapshotMeta& snapshot) override {
-    replica::Restored restored = value_of(
-        home_.await<Result<replica::Restored>>([&](auto done) { loader_->load(snapshot, done); }));
-    mirror({restored.areas, restored.applied, restored.term});
+    replica::Restored restored = value_of(executor_.await<Result<replica::Restored>>(
+        [&](auto done) { loader_->load(snapshot, done); }));
+    mirror({restored.buckets, restored.applied, restored.term});
     checkpoint();
     return restored;
   }
@@ -159,10 +161,10 @@ class SqliteStorage final : public Storage {
  private:
   using Rows = Result<std::vector<mvcc::RowPtr>>;
 
-  void mirror(const store::Loaded& loaded) {
+  void mirror(const backend::Loaded& loaded) {
     constexpr std::size_t kAll = std::numeric_limits<std::int32_t>::max();
     image_ = {};
-    image_.write({{}, loaded.areas, {}, loaded.applied, loaded.term});
+    image_.write({{}, loaded.buckets, {}, loaded.applied, loaded.term});
     for (mvcc::RowPtr& row : scan({RowNumber{}, RowNumber{kAll}, kAll, kAll})) {
       const RowNumber number = row->number();
       image_.rows.emplace(number, std::move(row));
@@ -170,13 +172,13 @@ class SqliteStorage final : public Storage {
   }
 
   TempDir dir_;
-  data::Layout layout_{dir_.path(), {}};
+  datadir::Layout layout_{dir_.path(), {}};
   fs::path durable_ = dir_.path() / "durable.db";  // the backend's file at the last checkpoint
   Image image_;
   Image durable_image_;
-  WaitingExecutor home_;
-  std::optional<store::TableFile> backend_;
-  std::optional<data::SnapshotLoader> loader_;
+  WaitingExecutor executor_;
+  std::optional<backend::Backend> backend_;
+  std::optional<datadir::SnapshotLoader> loader_;
 };
 
 }  // namespace

@@ -1,22 +1,22 @@
 // What a simulated member's backend holds, and the snapshots that it has received. Every call ends
-// at once; TableFile decides when calls are made.
+// at once; Backend decides when calls are made.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "server/replica/state_form.h"
+#include "server/replica/snapshot_format.h"
 #include "tests/replica/table_image.h"
 
 namespace quorate::sim {
 
-using Image = replica::testing::TableImage;
+using Image = replica::testing::SqliteSnapshot;
 
 // On its way from one member to another, which have the same kind of storage.
 struct Snapshot {
   raft::SnapshotMeta meta;
-  replica::StateForm form = replica::StateForm::table;
+  replica::SnapshotFormat form = replica::SnapshotFormat::sqlite;
   Image image;           // of MemoryStorage
   std::string bytes;     // of SqliteStorage
   std::string document;  // likewise
@@ -38,14 +38,14 @@ class Storage {
   [[nodiscard]] virtual const Image& image() const = 0;  // for the checkers
   [[nodiscard]] virtual replica::Restored state() = 0;
 
-  virtual void write(replica::TableBatch batch) = 0;
+  virtual void write(replica::BackendBatch batch) = 0;
   virtual void drop(const std::vector<RowNumber>& rows) = 0;
   [[nodiscard]] virtual std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& rows) = 0;
   [[nodiscard]] virtual std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) = 0;
   [[nodiscard]] virtual RowNumber locate(Revision main) = 0;
 
   // In etcd's form, rows get new numbers on their way.
-  [[nodiscard]] virtual SnapshotPtr make_snapshot(replica::StateForm form) = 0;
+  [[nodiscard]] virtual SnapshotPtr make_snapshot(replica::SnapshotFormat form) = 0;
   virtual void receive(SnapshotPtr snapshot) = 0;
   // The received snapshot takes the backend's place, durably.
   [[nodiscard]] virtual replica::Restored install(const raft::SnapshotMeta& snapshot) = 0;

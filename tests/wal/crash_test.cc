@@ -99,7 +99,7 @@ class Life {
       do_step();
       // The log's thread and the state's run at their own pace.
       while (rng_.chance(2, 3) && !host_.worker.is_idle()) host_.worker.run_one();
-      while (rng_.chance(2, 3) && !host_.home.is_idle()) host_.home.run_one();
+      while (rng_.chance(2, 3) && !host_.executor.is_idle()) host_.executor.run_one();
     }
     if (rng_.chance(1, 2)) host_.run();
   }

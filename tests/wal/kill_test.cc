@@ -8,7 +8,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/worker_thread.h"
+#include "common/sys/worker_thread.h"
 #include "server/wal/posix_disk.h"
 #include "tests/wal/temp_dir.h"
 #include "tests/wal/workload.h"
@@ -61,8 +61,8 @@ class Pipe {
   SystemClock clock;
   Pipe tickets;
   for (std::uint64_t i = 0; i < kOutstandingMax; ++i) tickets.write(i);
-  WorkerThread home{"home"};
-  auto opened = Wal::open({.disk = disk, .home = home, .clock = clock}, options);
+  WorkerThread executor{"home"};
+  auto opened = Wal::open({.disk = disk, .executor = executor, .clock = clock}, options);
   if (!opened) ::_exit(2);
   std::uint64_t ticket = 0;
   for (std::uint64_t number = 1; tickets.read(ticket); ++number) {
@@ -139,15 +139,15 @@ TEST_CASE("a process killed at any moment leaves a log with everything it acknow
   SystemClock clock;
   Workload workload{rng.fork()};
   {
-    WorkerThread home{"home"};
-    const auto around = Surroundings{.disk = disk, .home = home, .clock = clock};
+    WorkerThread executor{"home"};
+    const auto around = Surroundings{.disk = disk, .executor = executor, .clock = clock};
     REQUIRE(Wal::create(around, options, kWhose).has_value());
   }
   for (std::uint64_t round = 0; round < kills; ++round) {
     CAPTURE(round);
     const auto last = work_and_kill(options, workload, rng.below(150));
-    WorkerThread home{"home"};
-    const auto opened = Wal::open({.disk = disk, .home = home, .clock = clock}, options);
+    WorkerThread executor{"home"};
+    const auto opened = Wal::open({.disk = disk, .executor = executor, .clock = clock}, options);
     REQUIRE_MESSAGE(opened.has_value(), (opened ? "" : opened.error().message));
     CHECK(opened->contents.identity == kWhose);
     workload = catch_up(workload, last, opened->contents);
@@ -165,9 +165,9 @@ TEST_CASE("a write that fails ends the process with a sentence") {
     std::signal(SIGABRT, SIG_DFL);  // doctest's own handler would report a failure
     PosixDisk disk;
     SystemClock clock;
-    WorkerThread home{"home"};
+    WorkerThread executor{"home"};
     auto options = options_in(temp);
-    auto made = Wal::create({.disk = disk, .home = home, .clock = clock}, options, kWhose);
+    auto made = Wal::create({.disk = disk, .executor = executor, .clock = clock}, options, kWhose);
     if (!made) ::_exit(2);
     // The next segment cannot be made: there is a directory where it has to go.
     if (!disk.make_dir(options.dir / "00000002.wal")) ::_exit(3);

@@ -34,7 +34,7 @@ struct LogHost {
 
   Surroundings around() {
     return {.disk = disk,
-            .home = home,
+            .executor = executor,
             .clock = clock,
             .worker = &worker,
             .stop = [this](std::string_view sentence) { stopped = sentence; }};
@@ -57,7 +57,7 @@ struct LogHost {
   }
   void end_process() {
     worker.drop();
-    home.drop();
+    executor.drop();
     disk.end_process();
     stopped.clear();
   }
@@ -97,14 +97,14 @@ struct LogHost {
     REQUIRE(is_durable);
   }
   void run() {
-    while (!worker.is_idle() || !home.is_idle()) {
+    while (!worker.is_idle() || !executor.is_idle()) {
       worker.run();
-      home.run();
+      executor.run();
     }
   }
 
   sim::FakeDisk disk;
-  sim::ManualExecutor home;
+  sim::ManualExecutor executor;
   sim::ManualExecutor worker;
   SystemClock clock;
   Options options;

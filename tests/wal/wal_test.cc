@@ -104,8 +104,8 @@ TEST_CASE("all that waits is one write and one sync, completed in order by one p
   host.worker.run();
   CHECK(host.disk.operations() == operations + 2);
   CHECK(order.empty());
-  host.home.run_one();
-  CHECK(host.home.is_idle());
+  host.executor.run_one();
+  CHECK(host.executor.is_idle());
   REQUIRE(order.size() == 100);
   for (int i = 0; i < 100; ++i) CHECK(order[static_cast<std::size_t>(i)] == i);
   CHECK(stats[0].appends == 100);
@@ -149,9 +149,9 @@ TEST_CASE("a batch on its own is durable when append() returns, if its caller wr
 TEST_CASE("a caller does not write itself for ten seconds after a write was slow") {
   LogHost host;
   SteppingClock clock;
-  auto wal =
-      Wal::create({.disk = host.disk, .home = host.home, .clock = clock, .worker = &host.worker},
-                  host.options, kIdentity);
+  auto wal = Wal::create(
+      {.disk = host.disk, .executor = host.executor, .clock = clock, .worker = &host.worker},
+      host.options, kIdentity);
   REQUIRE(wal.has_value());
   std::uint64_t index = 0;
   const auto is_written_at_once = [&] {
@@ -395,7 +395,7 @@ TEST_CASE("the log's own thread completes everything before the log is gone") {
       if (i % 10 == 0) (*wal)->release(Index{i / 2});
     }
   }
-  host.home.run();
+  host.executor.run();
   CHECK(durable == 200);
   CHECK(host.reopen().entries.back().index == Index{200});
 }

@@ -125,9 +125,9 @@ class EtcdSubject final : public Subject {
     options.send_bytes_max = std::size_t{16} << 20;
     return options;
   }
-  template <class Answer, class Asked>
-  Result<Answer> unary(std::string_view method, const Asked& request) {
-    return grpc::call_unary<Answer>(
+  template <class Reply, class Asked>
+  Result<Reply> unary(std::string_view method, const Asked& request) {
+    return grpc::call_unary<Reply>(
         channel_, method, request,
         {.deadline = std::chrono::steady_clock::now() + 60s, .metadata = {}});
   }

@@ -59,16 +59,16 @@ std::optional<RowNumber> FakeHistory::previous(std::string_view key, Revision mo
   return row->number();
 }
 
-void FakeHistory::soon(Callback<void()> answer) {
-  if (!is_slow) return answer();
-  waiting_.push_back(std::move(answer));
+void FakeHistory::soon(Callback<void()> work) {
+  if (!is_slow) return work();
+  waiting_.push_back(std::move(work));
 }
 
-void FakeHistory::answer_one(std::size_t place) {
+void FakeHistory::respond_to_one(std::size_t place) {
   ENSURE(place < waiting_.size());
-  Callback<void()> answer = std::move(waiting_[place]);
+  Callback<void()> work = std::move(waiting_[place]);
   waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(place));
-  answer();
+  work();
 }
 
 void FakeHistory::fetch(std::vector<RowNumber> rows, Rows done) {

@@ -1,4 +1,4 @@
-// A store in memory: makes revisions as mvcc::Table does and answers the hub's questions, at once
+// A store in memory: makes revisions as mvcc::Store does and answers the hub's questions, at once
 // or when the test says so.
 #pragma once
 
@@ -38,13 +38,13 @@ class FakeHistory final : public History {
   [[nodiscard]] const mvcc::Row* row_at(std::string_view key, Revision at) const;
 
   // ---- How it answers
-  bool is_slow = false;          // answers wait for answer_one()
+  bool is_slow = false;          // answers wait for respond_to_one()
   std::optional<Error> failure;  // what reads end with
   Term current_term{3};
   std::size_t reads = 0;
   std::size_t rows_fetched = 0;
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
-  void answer_one(std::size_t place = 0);
+  void respond_to_one(std::size_t place = 0);
 
   // ---- History
   [[nodiscard]] Revision compacted() const override { return compacted_; }
@@ -56,7 +56,7 @@ class FakeHistory final : public History {
 
  private:
   [[nodiscard]] HistorySlice slice(const HistoryQuery& query) const;
-  void soon(Callback<void()> answer);
+  void soon(Callback<void()> work);
 
   Revision revision_{1};
   Revision compacted_{-1};

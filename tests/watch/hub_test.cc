@@ -135,9 +135,9 @@ TEST_CASE("while the past is being read, what happens now holds nobody up and is
   desk.apply({put("a", "2")});
   CHECK(now.told() == Lines{"id=0 rev=3 put(a=2@3 v2)"});
   CHECK(past.told().empty());
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(past.told() == Lines{"id=0 rev=3 put(a=1@2)"});
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(past.told() == Lines{"id=0 rev=3 put(a=2@3 v2)"});
   CHECK(desk.store.waiting() == 0);
   desk.apply({put("a", "3")});
@@ -160,9 +160,9 @@ TEST_CASE("a previous row that is not in memory delays only those who want it") 
   desk.apply({put("a", "3"), put("b", "new")});
   CHECK(plain.told() == Lines{"id=0 rev=3 put(a=2@3 v2)", "id=0 rev=4 put(a=3@4 v3)"});
   CHECK(full.told() == Lines{"id=1 rev=4 put(b=new@4)"});
-  desk.store.answer_one(1);
+  desk.store.respond_to_one(1);
   CHECK(full.told().empty());  // not before what came before
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(full.told() == Lines{"id=0 rev=4 put(a=2@3 v2 was 1@2) put(a=3@4 v3 was 2@3)"});
   CHECK(desk.store.rows_fetched == 2);
 }
@@ -180,7 +180,7 @@ TEST_CASE("the previous rows of a transaction are fetched together, once for all
   desk.apply({del("b"), del("a")});
   CHECK(client.told().empty());
   CHECK(desk.store.waiting() == 1);
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   const Lines lines = client.told();
   REQUIRE(lines.size() == 5);
   CHECK(lines[0].find("rev=3 del(b@3 was 1@2) del(a@3 was 1@2)") != std::string::npos);
@@ -223,7 +223,7 @@ TEST_CASE("a slice that was read while its rows were compacted is not used") {
   CHECK(client.told().size() == 2);
   desk.store.compact(Revision{7});
   while (desk.store.waiting() > 0) {
-    desk.store.answer_one();
+    desk.store.respond_to_one();
     desk.flush();
   }
   CHECK(client.told() ==
@@ -257,7 +257,7 @@ TEST_CASE("a progress request waits for the watches that are behind") {
   client.create({.key = "b"});
   client.stream->ask_progress();
   CHECK(client.told() == Lines{"id=0 rev=2 created", "id=1 rev=2 created"});
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(client.told() == Lines{"id=0 rev=2 put(a=1@2)", "id=-1 rev=2"});
 }
 
@@ -299,7 +299,7 @@ TEST_CASE("idle watches that want it are told the revision, those with events a 
 
 TEST_CASE("a client that asks and never reads is cut off") {
   Config config;
-  config.answer_bytes_max = 10'000;
+  config.response_bytes_max = 10'000;
   config.stream_bytes_max = 10'000;
   Desk desk{config};
   Client client{desk};
@@ -371,10 +371,10 @@ TEST_CASE("watches cancelled while they are read for leave nothing behind") {
   client.stream->cancel(2);
   desk.flush();
   CHECK(desk.hub.stats().slow_watchers == 0);
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(client.told().size() == 6);
   client.create({.key = "a", .start = Revision{9}});
   desk.flush();
-  desk.store.answer_one();
+  desk.store.respond_to_one();
   CHECK(client.told() == Lines{"id=3 rev=9 created", "id=3 rev=9 put(a=1@9 v8)"});
 }

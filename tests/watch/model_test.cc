@@ -157,7 +157,7 @@ class Run {
     Config config;
     config.ring_bytes_max = rng.below(2) * rng.below(20'000);
     config.stream_bytes_max = 200 + rng.below(2000);
-    config.answer_bytes_max = 1 << 20;
+    config.response_bytes_max = 1 << 20;
     config.fragment_bytes = 100 + rng.below(500);
     config.slice.rows_max = 1 + rng.below(40);
     config.slice.bytes_max = 100 + rng.below(5000);
@@ -194,7 +194,7 @@ class Run {
         desk_.store.is_slow = rng_.chance(1, 2);
         break;
       case 9:
-        answer();
+        respond();
         break;
       case 10:
         ask_progress();
@@ -280,9 +280,9 @@ class Run {
     desk_.store.compact(Revision{rng_.between(oldest, newest)});
   }
 
-  void answer() {
+  void respond() {
     for (auto n = rng_.below(3); n > 0 && desk_.store.waiting() > 0; --n) {
-      desk_.store.answer_one(rng_.below(desk_.store.waiting()));
+      desk_.store.respond_to_one(rng_.below(desk_.store.waiting()));
     }
   }
 
@@ -338,7 +338,7 @@ class Run {
       if (owner->client.port.is_stalled) owner->client.reads_again();
     }
     do {
-      while (desk_.store.waiting() > 0) desk_.store.answer_one();
+      while (desk_.store.waiting() > 0) desk_.store.respond_to_one();
       desk_.flush();
     } while (desk_.store.waiting() > 0);
     for (const auto& owner : clients_) {

@@ -7,9 +7,9 @@ namespace quorate::watch {
 void Recorder::send(Frames frames) {
   ENSURE(failure == std::nullopt);
   std::string all;
-  for (const Piece& piece : frames.pieces) {
-    if (const auto* text = std::get_if<std::string>(&piece)) all += *text;
-    if (const auto* shared = std::get_if<SharedBytes>(&piece)) all += shared->view();
+  for (const Chunk& chunk : frames.chunks) {
+    if (const auto* text = std::get_if<std::string>(&chunk)) all += *text;
+    if (const auto* shared = std::get_if<SharedBytes>(&chunk)) all += shared->view();
   }
   ENSURE(all.size() == frames.bytes);
   ++sends;

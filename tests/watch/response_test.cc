@@ -120,8 +120,8 @@ TEST_CASE("large events are shared, small ones copied, in order") {
   Outbox out;
   add_response({}, {}, parts, out);
   Frames frames = out.take();
-  REQUIRE(frames.pieces.size() == 3);
-  CHECK(std::get<SharedBytes>(frames.pieces[1]).view().data() == large->bytes().view().data());
+  REQUIRE(frames.chunks.size() == 3);
+  CHECK(std::get<SharedBytes>(frames.chunks[1]).view().data() == large->bytes().view().data());
   Recorder recorder;
   recorder.send(std::move(frames));
   REQUIRE(recorder.received.size() == 1);

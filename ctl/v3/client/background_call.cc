@@ -10,35 +10,34 @@ constexpr std::chrono::milliseconds kPause{25};
 }  // namespace
 
 BackgroundCall::BackgroundCall(Client& client, std::string_view method, std::string request,
-                               Deadline deadline, Callback<void(Result<std::string>)> answered)
+                               Deadline deadline, Callback<void(Result<std::string>)> responded)
     : client_{client},
       method_{method},
       request_{std::move(request)},
       deadline_{deadline},
-      answered_{std::move(answered)},
+      responded_{std::move(responded)},
       retry_{client.loop()} {
   ask();
 }
 
 void BackgroundCall::ask() {
-  call_ = grpc::start_unary(client_.channel(), method_, std::string_view{request_},
-                            client_.options(deadline_),
-                            Callback<void(Result<std::string>)>{[this](Result<std::string> answer) {
-                              on_answer(std::move(answer));
-                            }});
+  call_ = grpc::start_unary(
+      client_.channel(), method_, std::string_view{request_}, client_.options(deadline_),
+      Callback<void(Result<std::string>)>{
+          [this](Result<std::string> response) { on_response(std::move(response)); }});
 }
 
-void BackgroundCall::on_answer(Result<std::string> answer) {
-  if (!answer && client_.may_ask_voter(answer.error())) {
+void BackgroundCall::on_response(Result<std::string> response) {
+  if (!response && client_.may_ask_voter(response.error())) {
     retry_.set(kPause, [this] { ask(); });
     return;
   }
-  if (!answer && client_.can_mend(answer.error())) {
+  if (!response && client_.can_mend(response.error())) {
     retry_.set(kPause, [this] { renew(); });
     return;
   }
-  auto answered = std::move(answered_);  // it may destroy the call
-  answered(std::move(answer));
+  auto responded = std::move(responded_);  // it may destroy the call
+  responded(std::move(response));
 }
 
 void BackgroundCall::renew() {
@@ -52,8 +51,8 @@ void BackgroundCall::renew() {
     } else if (client_.may_ask_voter(done.error())) {
       retry_.set(kPause, [this] { renew(); });
     } else {
-      auto answered = std::move(answered_);
-      answered(done.error());
+      auto responded = std::move(responded_);
+      responded(done.error());
     }
   });
 }

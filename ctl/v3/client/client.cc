@@ -116,11 +116,11 @@ grpc::Call Client::start_login(Deadline deadline, Callback<void(Status)> done) {
   token_.clear();
   return grpc::start_unary<pb::AuthenticateResponse>(
       channel_, "/etcdserverpb.Auth/Authenticate", request, options(deadline),
-      [this, done = std::move(done)](const Result<pb::AuthenticateResponse>& answer) mutable {
-        if (answer) token_ = answer->token();
+      [this, done = std::move(done)](const Result<pb::AuthenticateResponse>& response) mutable {
+        if (response) token_ = response->token();
         const bool is_well =
-            answer || answer.error().message == "etcdserver: authentication is not enabled";
-        done(is_well ? Status{} : Status{answer.error()});
+            response || response.error().message == "etcdserver: authentication is not enabled";
+        done(is_well ? Status{} : Status{response.error()});
       });
 }
 
@@ -177,10 +177,10 @@ grpc::Call Client::start(std::string_view method, grpc::CallEvents events,
 Result<std::string> Client::call_bytes(std::string_view method, const std::string& request,
                                        Deadline deadline) {
   for (int attempt = 1;; ++attempt) {
-    auto answer = call_once(method, request, deadline);
-    if (answer || attempt == kAttemptsMax || !may_repeat(method, answer.error(), deadline)) {
-      if (!answer && may_be_unreachable(answer.error())) complain();
-      return answer;
+    auto response = call_once(method, request, deadline);
+    if (response || attempt == kAttemptsMax || !may_repeat(method, response.error(), deadline)) {
+      if (!response && may_be_unreachable(response.error())) complain();
+      return response;
     }
     pause(attempt);
   }
@@ -188,13 +188,13 @@ Result<std::string> Client::call_bytes(std::string_view method, const std::strin
 
 Result<std::string> Client::call_once(std::string_view method, const std::string& request,
                                       Deadline deadline) {
-  std::optional<Result<std::string>> answer;
+  std::optional<Result<std::string>> response;
   const grpc::Call call = grpc::start_unary(
       channel_, method, std::string_view{request}, options(deadline),
-      Callback<void(Result<std::string>)>{[&](Result<std::string> r) { answer = std::move(r); }});
-  loop_.run_until([&] { return answer || is_interrupted(); });
-  if (!answer) return interrupted();
-  return std::move(*answer);
+      Callback<void(Result<std::string>)>{[&](Result<std::string> r) { response = std::move(r); }});
+  loop_.run_until([&] { return response || is_interrupted(); });
+  if (!response) return interrupted();
+  return std::move(*response);
 }
 
 Status Client::receive(std::string_view method, const google::protobuf::Message& request,

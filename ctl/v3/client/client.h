@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/event_loop.h"
 #include "common/grpc/channel.h"
 #include "common/grpc/stub.h"
+#include "common/sys/event_loop.h"
 #include "ctl/shell/failure.h"
 #include "proto/rpc.pb.h"
 
@@ -42,7 +42,7 @@ struct ClientConfig {
 
 using Deadline = std::optional<EventLoop::Instant>;  // none = as long as it takes
 
-// Home: the loop's thread, which is the only one here.
+// Thread: the loop's thread, which is the only one here.
 class Client {
  public:
   // Fails with 128 when TLS files are wrong, with 2 when there is no endpoint or the login fails.
@@ -53,11 +53,11 @@ class Client {
 
   // One request, one answer. Repeated while the server is unavailable if it only reads, after a
   // learner has refused it, and after an error that can be mended.
-  template <class Answer, class Request>
-  Result<Answer> call(std::string_view method, const Request& request, Deadline deadline) {
+  template <class Response, class Request>
+  Result<Response> call(std::string_view method, const Request& request, Deadline deadline) {
     auto bytes = call_bytes(method, request.SerializeAsString(), deadline);
     if (!bytes) return bytes.error();
-    return grpc::parse_message<Answer>(*bytes);
+    return grpc::parse_message<Response>(*bytes);
   }
 
   // One request, an answer of many parts. `take` gets each of them, and ends the call when it

@@ -21,9 +21,9 @@ class Request {
                 {to.host, to.port, to.path},
                 {std::move(context), to.server_name, "http/1.1"},
                 {.opened = [this] { stream_.write(text_); },
-                 .received = [this](std::string_view bytes) { answer_ += bytes; },
+                 .received = [this](std::string_view bytes) { response_ += bytes; },
                  .written = [] {},
-                 .ended = [this] { end_ = std::move(answer_); },
+                 .ended = [this] { end_ = std::move(response_); },
                  .failed = [this](const Error& error) { end_ = error; }}} {}
 
   // Set at the end: all that was received, or why it failed.
@@ -31,19 +31,19 @@ class Request {
 
  private:
   std::string text_;
-  std::string answer_;
+  std::string response_;
   std::optional<Result<std::string>> end_;
   dial::Stream stream_;
 };
 
-Result<std::string> body_of(const std::string& answer) {
-  const auto status = answer.substr(0, answer.find("\r\n"));
-  const auto head_end = answer.find("\r\n\r\n");
+Result<std::string> body_of(const std::string& response) {
+  const auto status = response.substr(0, response.find("\r\n"));
+  const auto head_end = response.find("\r\n\r\n");
   const bool is_good = status.starts_with("HTTP/1.") && status.find(" 200") != std::string::npos;
   if (!is_good || head_end == std::string::npos) {
     return Error{Code::unavailable, "the server answers " + status};
   }
-  return answer.substr(head_end + 4);
+  return response.substr(head_end + 4);
 }
 
 }  // namespace

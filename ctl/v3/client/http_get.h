@@ -4,8 +4,8 @@
 #include <string>
 
 #include "common/dial/tls.h"
-#include "common/event_loop.h"
 #include "common/result.h"
+#include "common/sys/event_loop.h"
 #include "ctl/v3/client/client.h"
 
 namespace quorate::ctl::v3 {

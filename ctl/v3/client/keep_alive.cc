@@ -8,7 +8,7 @@ namespace {
 constexpr std::string_view kMethod = "/etcdserverpb.Lease/LeaseKeepAlive";
 
 // Beyond the time for connecting, before the first answer.
-constexpr std::chrono::seconds kFirstAnswer{1};
+constexpr std::chrono::seconds kFirstResponse{1};
 
 }  // namespace
 
@@ -19,7 +19,7 @@ KeepAlive::KeepAlive(Client& client, std::int64_t lease, Events events)
       LastingStream::Events{.opened = [this] { ask(); },
                             .message = [this](const std::string& bytes) { on_message(bytes); },
                             .ended = [this](const Error&) { lose(); }});
-  end_.set(client.config().dial_timeout + kFirstAnswer, [this] { lose(); });
+  end_.set(client.config().dial_timeout + kFirstResponse, [this] { lose(); });
 }
 
 void KeepAlive::ask() {
@@ -29,15 +29,15 @@ void KeepAlive::ask() {
 }
 
 void KeepAlive::on_message(const std::string& bytes) {
-  const auto answer = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
-  if (!answer || answer->ttl() <= 0) {
+  const auto response = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
+  if (!response || response->ttl() <= 0) {
     lose();
     return;
   }
-  const std::chrono::seconds lasts{answer->ttl()};
+  const std::chrono::seconds lasts{response->ttl()};
   end_.set(lasts, [this] { lose(); });
   next_.set(std::chrono::nanoseconds{lasts} / 3, [this] { ask(); });
-  if (events_.renewed) events_.renewed(*answer);
+  if (events_.renewed) events_.renewed(*response);
 }
 
 void KeepAlive::lose() {
@@ -48,7 +48,7 @@ void KeepAlive::lose() {
 }
 
 Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease) {
-  std::optional<Result<pb::LeaseKeepAliveResponse>> answer;
+  std::optional<Result<pb::LeaseKeepAliveResponse>> response;
   LastingStream* opened = nullptr;
   LastingStream stream{client,
                        kMethod,
@@ -61,15 +61,15 @@ Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t 
                             },
                         .message =
                             [&](const std::string& bytes) {
-                              answer = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
+                              response = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
                             },
-                        .ended = [&](const Error& error) { answer = error; }}};
+                        .ended = [&](const Error& error) { response = error; }}};
   opened = &stream;
-  client.loop().run_until([&] { return answer.has_value(); });
-  if (*answer && (*answer)->ttl() <= 0) {
+  client.loop().run_until([&] { return response.has_value(); });
+  if (*response && (*response)->ttl() <= 0) {
     return Error{Code::not_found, "etcdserver: requested lease not found"};
   }
-  return std::move(*answer);
+  return std::move(*response);
 }
 
 }  // namespace quorate::ctl::v3

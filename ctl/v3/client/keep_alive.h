@@ -8,7 +8,7 @@
 
 namespace quorate::ctl::v3 {
 
-// Asks for the lease again whenever a third of its time has passed. Home: the client's loop.
+// Asks for the lease again whenever a third of its time has passed. Thread: the client's loop.
 class KeepAlive {
  public:
   // Called from the loop. `lost` is the last event and may destroy the object: the lease has

@@ -13,7 +13,7 @@
 
 namespace quorate::ctl::v3 {
 
-// Home: the client's loop.
+// Thread: the client's loop.
 class LastingStream {
  public:
   // Called from the loop. Any of them may destroy the stream.

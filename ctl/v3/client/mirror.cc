@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/watcher.h"
 

@@ -17,7 +17,7 @@ struct MirrorPlan {
   std::uint64_t txn_ops_max = 128;
 };
 
-// Home: the clients' loop.
+// Thread: the clients' loop.
 class Mirror {
  public:
   struct Events {

@@ -49,13 +49,14 @@ Outcome<> Place::enter(const std::string& value) {
   request.add_failure()->mutable_request_range()->set_key(key_);
   *request.add_success()->mutable_request_range() = one_below(prefix_, Created::first);
   *request.add_failure()->mutable_request_range() = one_below(prefix_, Created::first);
-  const auto answer = client_->call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request, std::nullopt);
-  if (!answer) return failure(answer.error());
-  revision_ = created_ = answer->header().revision();
-  if (!answer->succeeded()) {
-    created_ = answer->responses(0).response_range().kvs(0).create_revision();
+  const auto response =
+      client_->call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request, std::nullopt);
+  if (!response) return failure(response.error());
+  revision_ = created_ = response->header().revision();
+  if (!response->succeeded()) {
+    created_ = response->responses(0).response_range().kvs(0).create_revision();
   }
-  const pb::RangeResponse& first = answer->responses(1).response_range();
+  const pb::RangeResponse& first = response->responses(1).response_range();
   is_first_ = first.kvs().empty() || first.kvs(0).create_revision() == created_;
   return {};
 }

@@ -13,7 +13,7 @@ namespace quorate::ctl::v3 {
 enum class Created : bool { first, last };
 [[nodiscard]] pb::RangeRequest one_below(const std::string& prefix, Created which);
 
-// Home: the client's loop.
+// Thread: the client's loop.
 class Place {
  public:
   // Puts the key, with the session's lease. Both outlive the place.

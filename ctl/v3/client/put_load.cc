@@ -86,15 +86,15 @@ void PutLoad::feed(Writer& writer) {
   writer.began = std::chrono::steady_clock::now();
   writer.call.emplace(
       *writer.client, "/etcdserverpb.KV/Put", request.SerializeAsString(), std::nullopt,
-      [this, &writer](const Result<std::string>& answer) { on_answer(writer, answer); });
+      [this, &writer](const Result<std::string>& response) { on_response(writer, response); });
 }
 
-void PutLoad::on_answer(Writer& writer, const Result<std::string>& answer) {
+void PutLoad::on_response(Writer& writer, const Result<std::string>& response) {
   const auto took = std::chrono::steady_clock::now() - writer.began;
-  if (answer) {
+  if (response) {
     result_.latencies_seconds.push_back(std::chrono::duration<double>(took).count());
   } else {
-    ++result_.errors[error_text(answer.error())];
+    ++result_.errors[error_text(response.error())];
   }
   writer.is_busy = false;
   --running_;

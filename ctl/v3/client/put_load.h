@@ -30,7 +30,7 @@ struct LoadResult {
   std::map<std::string, std::uint64_t> errors;  // how many of each text
 };
 
-// One writer for each client. Home: the loop's thread.
+// One writer for each client. Thread: the loop's thread.
 class PutLoad {
  public:
   using Clients = std::vector<std::unique_ptr<Client>>;
@@ -50,7 +50,7 @@ class PutLoad {
   void tick();
   void add_due_puts();
   void feed(Writer& writer);
-  void on_answer(Writer& writer, const Result<std::string>& answer);
+  void on_response(Writer& writer, const Result<std::string>& response);
   [[nodiscard]] bool has_more() const;
   [[nodiscard]] bool is_over() const;
   [[nodiscard]] std::string next_key();

@@ -8,7 +8,7 @@
 
 namespace quorate::ctl::v3 {
 
-// Home: the client's loop. The lease is not revoked at the end; it runs out by itself, as with
+// Thread: the client's loop. The lease is not revoked at the end; it runs out by itself, as with
 // etcdctl.
 class Session {
  public:

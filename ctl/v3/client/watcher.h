@@ -7,7 +7,7 @@
 
 namespace quorate::ctl::v3 {
 
-// Goes on after a broken connection with the first revision it has not seen. Home: the client's
+// Goes on after a broken connection with the first revision it has not seen. Thread: the client's
 // loop.
 class Watcher {
  public:

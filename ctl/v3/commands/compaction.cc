@@ -1,6 +1,6 @@
 #include <ostream>
 
-#include "ctl/shell/go_number.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
 

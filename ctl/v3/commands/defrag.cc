@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/endpoint_list.h"
 #include "ctl/v3/context.h"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "ctl/shell/stop_signals.h"
+#include "ctl/shell/io/stop_signals.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/place.h"
 #include "ctl/v3/client/watcher.h"

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/v3/client/background_call.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/endpoint_list.h"
@@ -40,11 +40,11 @@ class HealthCheck {
     pb::RangeRequest request;
     request.set_key("health");
     call_.emplace(*client_, "/etcdserverpb.KV/Range", request.SerializeAsString(), deadline_,
-                  [this](const Result<std::string>& answer) {
+                  [this](const Result<std::string>& response) {
                     health_.took = go_duration(std::chrono::steady_clock::now() - began_);
                     // A refusal by permission has gone through a quorum all the same.
-                    if (!answer && answer.error().code != Code::permission_denied) {
-                      finish(error_text(answer.error()));
+                    if (!response && response.error().code != Code::permission_denied) {
+                      finish(error_text(response.error()));
                     } else {
                       ask_alarms();
                     }
@@ -55,17 +55,17 @@ class HealthCheck {
     pb::AlarmRequest request;
     request.set_action(pb::AlarmRequest::GET);
     call_.emplace(*client_, "/etcdserverpb.Maintenance/Alarm", request.SerializeAsString(),
-                  deadline_, [this](const Result<std::string>& answer) {
+                  deadline_, [this](const Result<std::string>& response) {
                     pb::AlarmResponse alarms;
-                    const bool is_told = answer && alarms.ParseFromString(*answer);
+                    const bool is_told = response && alarms.ParseFromString(*response);
                     finish(is_told ? alarm_text(alarms) : "Unable to fetch the alarm list");
                   });
   }
 
-  static std::string alarm_text(const pb::AlarmResponse& answer) {
-    if (answer.alarms().empty()) return {};
+  static std::string alarm_text(const pb::AlarmResponse& response) {
+    if (response.alarms().empty()) return {};
     std::string text = "Active Alarm(s): ";
-    for (const pb::AlarmMember& alarm : answer.alarms()) {
+    for (const pb::AlarmMember& alarm : response.alarms()) {
       const bool is_known = alarm.alarm() == pb::NOSPACE || alarm.alarm() == pb::CORRUPT;
       text += (is_known ? pb::AlarmType_Name(alarm.alarm()) : "UNKNOWN") + ' ';
     }
@@ -145,14 +145,14 @@ Outcome<std::vector<Error>> ask_each(Context& context, const bool& is_cluster, c
   for (const std::string& endpoint : *endpoints) {
     const auto client = context.connect_to(endpoint);
     if (!client) return client.error();
-    auto answer = ask(**client);
-    if (answer) {
-      entries.push_back({endpoint, std::move(*answer)});
+    auto response = ask(**client);
+    if (response) {
+      entries.push_back({endpoint, std::move(*response)});
       continue;
     }
     context.err() << fmt::format("Failed to get the {} of endpoint {} ({})\n", what, endpoint,
-                                 error_text(answer.error()));
-    errors.push_back(answer.error());
+                                 error_text(response.error()));
+    errors.push_back(response.error());
   }
   return errors;
 }

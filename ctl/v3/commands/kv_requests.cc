@@ -9,9 +9,9 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "ctl/shell/go_number.h"
-#include "ctl/shell/terminal.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/io/terminal.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/key_range.h"
 
 namespace quorate::ctl::v3 {

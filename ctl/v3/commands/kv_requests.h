@@ -9,7 +9,7 @@
 
 #include "ctl/shell/failure.h"
 #include "ctl/shell/flag_set.h"
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/terminal.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::ctl::v3 {

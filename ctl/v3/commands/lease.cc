@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "ctl/shell/go_number.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/lease_id.h"
 #include "ctl/v3/context.h"

@@ -31,9 +31,9 @@ class LeaseKeepAlive final : public ClientCommand {
     const auto client = context.connect();
     if (!client) return client.error();
     if (!is_once_) return keep(context, **client, *id);
-    const auto answer = keep_alive_once(**client, *id);
-    if (!answer) return Failure{kExitBadConnection, error_text(answer.error())};
-    return context.printer().keep_alive(*answer);
+    const auto response = keep_alive_once(**client, *id);
+    if (!response) return Failure{kExitBadConnection, error_text(response.error())};
+    return context.printer().keep_alive(*response);
   }
 
  private:
@@ -48,8 +48,8 @@ Outcome<> LeaseKeepAlive::keep(Context& context, Client& client, std::int64_t id
   const KeepAlive keep_alive{client,
                              id,
                              {.renewed =
-                                  [&](const pb::LeaseKeepAliveResponse& answer) {
-                                    printed = context.printer().keep_alive(answer);
+                                  [&](const pb::LeaseKeepAliveResponse& response) {
+                                    printed = context.printer().keep_alive(response);
                                     context.out().flush();
                                   },
                               .lost = [&] { is_lost = true; }}};

@@ -1,7 +1,7 @@
 #include <ostream>
 
-#include "ctl/shell/child.h"
-#include "ctl/shell/stop_signals.h"
+#include "ctl/shell/io/child.h"
+#include "ctl/shell/io/stop_signals.h"
 #include "ctl/v3/client/place.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"

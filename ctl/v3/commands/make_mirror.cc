@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "ctl/shell/progress_line.h"
-#include "ctl/shell/stop_signals.h"
+#include "ctl/shell/io/progress_line.h"
+#include "ctl/shell/io/stop_signals.h"
 #include "ctl/v3/client/mirror.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"

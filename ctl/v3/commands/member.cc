@@ -4,11 +4,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/comma_list.h"
-#include "common/url.h"
-#include "ctl/shell/go_number.h"
-#include "ctl/shell/quoting.h"
-#include "ctl/shell/typed_values.h"
+#include "common/text/comma_list.h"
+#include "common/text/url.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/quoting.h"
+#include "ctl/shell/text/typed_values.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"

@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ctl/shell/go_number.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
 

@@ -8,10 +8,10 @@
 
 #include "common/boltfile/trailer.h"
 #include "common/wire.h"
-#include "ctl/shell/interruption.h"
-#include "ctl/shell/part_file.h"
-#include "ctl/shell/stop_signals.h"
-#include "ctl/shell/transfer_progress.h"
+#include "ctl/shell/io/interruption.h"
+#include "ctl/shell/io/part_file.h"
+#include "ctl/shell/io/stop_signals.h"
+#include "ctl/shell/io/transfer_progress.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
 

@@ -2,7 +2,7 @@
 #include <ostream>
 #include <unistd.h>
 
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/terminal.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/txn_text.h"
 #include "ctl/v3/context.h"

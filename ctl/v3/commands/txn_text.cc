@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "ctl/shell/go_literal.h"
-#include "ctl/shell/go_number.h"
-#include "ctl/shell/terminal.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/io/terminal.h"
+#include "ctl/shell/text/go_literal.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/shell/words.h"
 #include "ctl/v3/commands/kv_requests.h"
 

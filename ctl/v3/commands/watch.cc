@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
-#include "ctl/shell/child.h"
-#include "ctl/shell/input_lines.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/io/child.h"
+#include "ctl/shell/io/input_lines.h"
 #include "ctl/v3/client/watcher.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/watch_words.h"
@@ -16,7 +16,7 @@ namespace quorate::ctl::v3 {
 namespace {
 
 // So many responses wait to be shown before the server is made to wait.
-constexpr std::size_t kAnswersWaitingMax = 64;
+constexpr std::size_t kResponsesWaitingMax = 64;
 
 // One watch: shows what comes and runs the command, if there is one, for each event in turn.
 class Show {
@@ -29,7 +29,7 @@ class Show {
                  request,
                  {.response = [this](const pb::WatchResponse& response, const Error& error) {
                    waiting_.push_back({response, error});
-                   if (waiting_.size() == kAnswersWaitingMax) watcher_.hold();
+                   if (waiting_.size() == kResponsesWaitingMax) watcher_.hold();
                  }}} {
     watcher_.end_without_leader();
   }
@@ -45,7 +45,7 @@ class Show {
 
  private:
   struct Response {
-    pb::WatchResponse answer;
+    pb::WatchResponse message;
     Error error;
   };
   Outcome<> show(const Response& response);
@@ -72,8 +72,8 @@ Outcome<> Show::advance() {
       if (auto done = show(response); !done) return done;
       is_first_shown_ = true;
     }
-    if (!command_.empty() && events_done_ < response.answer.events_size()) {
-      start_command(response.answer.events(events_done_++));
+    if (!command_.empty() && events_done_ < response.message.events_size()) {
+      start_command(response.message.events(events_done_++));
       return {};
     }
   }
@@ -82,14 +82,14 @@ Outcome<> Show::advance() {
 }
 
 Outcome<> Show::show(const Response& response) {
-  if (response.answer.canceled()) {
+  if (response.message.canceled()) {
     context_.err() << fmt::format("watch was canceled ({})\n", error_text(response.error));
     is_over_ = true;
   }
-  if (is_progress(response.answer)) {
-    context_.out() << "progress notify: " << response.answer.header().revision() << '\n';
+  if (is_progress(response.message)) {
+    context_.out() << "progress notify: " << response.message.header().revision() << '\n';
   }
-  auto printed = context_.printer().watch(response.answer);
+  auto printed = context_.printer().watch(response.message);
   context_.out().flush();
   return printed;
 }
@@ -97,7 +97,7 @@ Outcome<> Show::show(const Response& response) {
 void Show::start_command(const mvccpb::Event& event) {
   auto variables = context_.invocation().variables;
   set_variable(variables, "ETCD_WATCH_REVISION",
-               std::to_string(waiting_.front().answer.header().revision()));
+               std::to_string(waiting_.front().message.header().revision()));
   set_variable(variables, "ETCD_WATCH_EVENT_TYPE",
                go_quoted(mvccpb::Event::EventType_Name(event.type())));
   set_variable(variables, "ETCD_WATCH_KEY", go_quoted(event.kv().key()));

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/shell/words.h"
 #include "ctl/v3/client/key_range.h"
 

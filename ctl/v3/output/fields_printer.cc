@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/go_text.h"
+#include "common/text/go_text.h"
 #include "ctl/v3/output/printers.h"
 
 namespace quorate::ctl::v3 {

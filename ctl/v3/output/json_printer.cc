@@ -1,7 +1,7 @@
 #include <ostream>
 
-#include "common/hex.h"
-#include "ctl/shell/json_writer.h"
+#include "common/text/hex.h"
+#include "ctl/shell/text/json_writer.h"
 #include "ctl/v3/output/printers.h"
 
 namespace quorate::ctl::v3 {

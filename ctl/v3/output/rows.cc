@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ctl/shell/text.h"
+#include "ctl/shell/text/text.h"
 
 namespace quorate::ctl::v3 {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "ctl/shell/table.h"
+#include "ctl/shell/text/table.h"
 #include "ctl/v3/output/printer.h"
 
 namespace quorate::ctl::v3 {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ctl/shell/text.h"
+#include "ctl/shell/text/text.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/output/printers.h"
 #include "ctl/v3/output/rows.h"

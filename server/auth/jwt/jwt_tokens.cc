@@ -56,7 +56,7 @@ double seconds(Clock::Wall time) {
 }  // namespace
 
 Result<std::string> JwtTokens::assign(const TokenRequest& request) {
-  home_.check();
+  thread_checker_.check();
   if (!key_.can_sign()) return verify_only();
   const auto expires =
       std::chrono::floor<std::chrono::seconds>((clock_.wall() + ttl_).time_since_epoch());
@@ -76,7 +76,7 @@ Result<std::string> JwtTokens::assign(const TokenRequest& request) {
 }
 
 std::optional<Identity> JwtTokens::check(std::string_view token, AuthRevision) {
-  home_.check();
+  thread_checker_.check();
   if (token.size() > kTokenBytesMax) return std::nullopt;
   const double now = seconds(clock_.wall());
   const auto is_valid = [&](const Claims& c) { return c.not_before <= now && now < c.expires; };

@@ -6,7 +6,7 @@
 #include <cstddef>
 
 #include "common/clock.h"
-#include "common/home.h"
+#include "common/thread_checker.h"
 #include "server/auth/jwt/signing_key.h"
 #include "server/auth/lru_map.h"
 #include "server/auth/token_provider.h"
@@ -46,7 +46,7 @@ class JwtTokens final : public TokenProvider {
   std::chrono::nanoseconds ttl_;
   // Checking a signature costs as much as hundreds of puts: those that were right are remembered.
   LruMap<Claims> verified_;
-  Home home_;
+  ThreadChecker thread_checker_;
 };
 
 }  // namespace quorate::auth

@@ -1,5 +1,5 @@
 // Passwords as etcd stores them: bcrypt ("$2a$10$", 22 letters of salt, 31 of hash). Slow on
-// purpose; never on the state thread.
+// purpose; never on the main thread.
 #pragma once
 
 #include <array>

@@ -28,13 +28,13 @@ Digest PasswordCache::digest(std::string_view stored_hash, std::string_view pass
 }
 
 bool PasswordCache::knows(std::string_view username, const Digest& digest) {
-  home_.check();
+  thread_checker_.check();
   const Digest* known = digests_.use(username);
   return known != nullptr && CRYPTO_memcmp(known->data(), digest.data(), digest.size()) == 0;
 }
 
 void PasswordCache::remember(std::string_view username, const Digest& digest) {
-  home_.check();
+  thread_checker_.check();
   digests_.put(std::string{username}, digest);
   if (digests_.size() > count_max_) digests_.drop_oldest();
 }

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "common/home.h"
+#include "common/thread_checker.h"
 #include "server/auth/lru_map.h"
 #include "server/auth/secret_source.h"
 
@@ -13,7 +13,7 @@ namespace quorate::auth {
 
 using Digest = std::array<unsigned char, 32>;
 
-// Home: state thread. Knows one password a user, and only as a digest with a salt of this process,
+// Thread: main. Knows one password a user, and only as a digest with a salt of this process,
 // over the stored hash and the password: a changed hash makes it worthless.
 class PasswordCache {
  public:
@@ -33,7 +33,7 @@ class PasswordCache {
   std::array<unsigned char, 32> salt_;
   std::size_t count_max_;
   LruMap<Digest> digests_;  // by user
-  Home home_;
+  ThreadChecker thread_checker_;
 };
 
 }  // namespace quorate::auth

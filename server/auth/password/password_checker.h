@@ -1,4 +1,4 @@
-// Checks and hashes passwords on a worker, and answers on the state thread.
+// Checks and hashes passwords on a worker, and answers on the main thread.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@
 
 namespace quorate::auth {
 
-// Home: state thread. Both executors outlive what was given to them; answers that come after the
+// Thread: main. Both executors outlive what was given to them; answers that come after the
 // checker is gone are dropped.
 class PasswordChecker {
  public:
@@ -24,7 +24,8 @@ class PasswordChecker {
     std::size_t waiting_max = 256;  // answers owed; beyond: too many requests
   };
 
-  PasswordChecker(const Options& options, SecretSource& secrets, Executor& worker, Executor& home);
+  PasswordChecker(const Options& options, SecretSource& secrets, Executor& worker,
+                  Executor& executor);
 
   // True if the password fits the hash that is stored for the user. `done` runs inside the call if
   // that is known already. Whoever asks the same while it is being found out shares the answer.
@@ -46,12 +47,12 @@ class PasswordChecker {
   Options options_;
   SecretSource& secrets_;
   Executor& worker_;
-  Executor& home_executor_;
+  Executor& executor_;
   PasswordCache cache_;
   std::map<Key, std::vector<Checked>> checks_;  // under way
   std::size_t waiting_ = 0;
   std::shared_ptr<const bool> alive_ = std::make_shared<bool>(true);  // answers hold it weakly
-  Home home_;
+  ThreadChecker thread_checker_;
 };
 
 }  // namespace quorate::auth

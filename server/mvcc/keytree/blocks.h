@@ -5,7 +5,7 @@
 
 namespace quorate::mvcc::keytree {
 
-// Home: state thread.
+// Thread: main.
 class Blocks {
  public:
   Blocks() = default;

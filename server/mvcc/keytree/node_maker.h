@@ -13,7 +13,7 @@
 
 namespace quorate::mvcc::keytree {
 
-// Home: state thread.
+// Thread: main.
 class NodeMaker {
  public:
   explicit NodeMaker(Blocks& blocks) : blocks_{blocks} {}

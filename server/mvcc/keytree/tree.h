@@ -53,7 +53,7 @@ class Path {
   bool is_exact_ = false;
 };
 
-// Home: state thread.
+// Thread: main.
 class Tree {
  public:
   struct Limits {

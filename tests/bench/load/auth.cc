@@ -37,13 +37,13 @@ class Admin {
   explicit Admin(const std::string& endpoint) : channel_{loop_, options(endpoint), Rng{1}} {}
 
   // Nothing when the server has no such service.
-  template <class Answer, class Request>
-  std::optional<Answer> ask(std::string_view method, const Request& request) {
-    const auto answer = grpc::call_unary<Answer>(
+  template <class Response, class Request>
+  std::optional<Response> ask(std::string_view method, const Request& request) {
+    const auto response = grpc::call_unary<Response>(
         channel_, "/etcdserverpb.Auth/" + std::string{method}, request, {});
-    if (answer) return *answer;
-    if (answer.error().code == Code::unimplemented) return {};
-    give_up(std::string{method} + ": " + answer.error().message);
+    if (response) return *response;
+    if (response.error().code == Code::unimplemented) return {};
+    give_up(std::string{method} + ": " + response.error().message);
   }
 
  private:
@@ -90,10 +90,10 @@ void auth_on(const std::string& endpoint) {
     std::printf("not served\n");
     return;
   }
-  const auto answer =
+  const auto response =
       admin.ask<etcdserverpb::AuthenticateResponse>("Authenticate", login_request());
-  if (!answer) give_up("Authenticate is not served");
-  std::printf("%s\n", answer->token().c_str());
+  if (!response) give_up("Authenticate is not served");
+  std::printf("%s\n", response->token().c_str());
 }
 
 void login(const std::string& endpoint, const Options& options) {

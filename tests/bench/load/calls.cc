@@ -28,11 +28,11 @@ void Calls::begin(Pipe& pipe) {
 }
 
 void Calls::on_message(Pipe& /*pipe*/, StreamNumber /*stream*/, std::string_view /*message*/) {
-  ++answers_;
+  ++responses_;
 }
 
 void Calls::on_end(Pipe& pipe, StreamNumber /*stream*/) {
-  if (answers_ < ++done_) give_up(load_.method + " was refused");
+  if (responses_ < ++done_) give_up(load_.method + " was refused");
   if (begun_ < limit_) {
     begin(pipe);
   } else {

@@ -44,7 +44,7 @@ class Calls final : public Listener {
   std::uint64_t limit_ = 0;
   std::uint64_t begun_ = 0;
   std::uint64_t done_ = 0;
-  std::uint64_t answers_ = 0;
+  std::uint64_t responses_ = 0;
 };
 
 }  // namespace quorate::bench

@@ -78,13 +78,13 @@ class Fill {
     calls_[slot] = grpc::start_unary<etcdserverpb::PutResponse>(
         *channels_[slot % channels_.size()], "/etcdserverpb.KV/Put", request_, {},
         Callback<void(Result<etcdserverpb::PutResponse>)>{
-            [this, slot](const Result<etcdserverpb::PutResponse>& answer) {
-              answered(slot, answer);
+            [this, slot](const Result<etcdserverpb::PutResponse>& response) {
+              responded(slot, response);
             }});
   }
 
-  void answered(std::size_t slot, const Result<etcdserverpb::PutResponse>& answer) {
-    if (!answer) give_up("put: " + answer.error().message);
+  void responded(std::size_t slot, const Result<etcdserverpb::PutResponse>& response) {
+    if (!response) give_up("put: " + response.error().message);
     ++done_;
     next(slot);
   }

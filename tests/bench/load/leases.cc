@@ -152,12 +152,12 @@ class KeepAlives final : public Listener {
         std::chrono::duration<double>{options_.seconds}));
     const double took = seconds_since(begin);
     std::printf("renewals=%llu seconds=%.3f per_second=%.0f\n",
-                static_cast<unsigned long long>(answers_), took,
-                static_cast<double>(answers_) / took);
+                static_cast<unsigned long long>(responses_), took,
+                static_cast<double>(responses_) / took);
   }
 
   void on_message(Pipe& pipe, StreamNumber stream, std::string_view /*message*/) override {
-    ++answers_;
+    ++responses_;
     renew(pipe, stream);
   }
   void on_end(Pipe& /*pipe*/, StreamNumber /*stream*/) override {
@@ -175,7 +175,7 @@ class KeepAlives final : public Listener {
   const Options& options_;
   Loop loop_;
   std::uint64_t turn_ = 0;
-  std::uint64_t answers_ = 0;
+  std::uint64_t responses_ = 0;
 };
 
 }  // namespace

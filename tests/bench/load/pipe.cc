@@ -138,10 +138,10 @@ StreamNumber Pipe::call(std::string_view method, std::string_view message, std::
 void Pipe::send_unsent(StreamNumber number, Stream& stream) {
   std::size_t done = 0;
   while (done < stream.unsent.size()) {
-    const auto room = std::min({window_, stream.window, std::int64_t{kFrameBytesMax}});
-    if (room <= 0) break;
+    const auto space = std::min({window_, stream.window, std::int64_t{kFrameBytesMax}});
+    if (space <= 0) break;
     const std::string_view part =
-        std::string_view{stream.unsent}.substr(done, static_cast<std::size_t>(room));
+        std::string_view{stream.unsent}.substr(done, static_cast<std::size_t>(space));
     done += part.size();
     const bool is_last = stream.ends && done == stream.unsent.size();
     write_frame(kData, is_last ? kEndStream : 0, number, part);

@@ -10,10 +10,10 @@ using namespace quorate::ctl::migrate;
 namespace {
 
 v2::Node tree(const std::string& nodes) {
-  const auto answer =
-      v2::parse_key_answer(R"({"action":"get","node":{"dir":true,"nodes":)" + nodes + "}}");
-  REQUIRE(answer.has_value());
-  return answer->node;
+  const auto response =
+      v2::parse_key_response(R"({"action":"get","node":{"dir":true,"nodes":)" + nodes + "}}");
+  REQUIRE(response.has_value());
+  return response->node;
 }
 
 std::string names(const std::vector<FlatKey>& keys) {

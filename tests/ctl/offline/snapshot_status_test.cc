@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/boltfile/image_writer.h"
+#include "common/boltfile/file_writer.h"
 #include "common/crc32c.h"
 #include "ctl/offline/snapshot_keys.h"
 #include "tests/common/temp_dir.h"
@@ -40,7 +40,7 @@ std::string image() {
   boltfile::PairList meta;
   meta.add("consistent_index", std::string(8, 'x'));
   meta.add("storageVersion", "3.6.0");
-  auto writer = boltfile::ImageWriter::plan({{"key", &keys}, {"meta", &meta}});
+  auto writer = boltfile::FileWriter::plan({{"key", &keys}, {"meta", &meta}});
   REQUIRE(writer.has_value());
   std::string bytes;
   const auto take = [&](std::string_view chunk) -> Status {

@@ -1,4 +1,4 @@
-#include "ctl/shell/child.h"
+#include "ctl/shell/io/child.h"
 
 #include <filesystem>
 #include <fstream>

@@ -1,4 +1,4 @@
-#include "ctl/shell/descriptor_stream.h"
+#include "ctl/shell/io/descriptor_stream.h"
 
 #include <fcntl.h>
 #include <unistd.h>

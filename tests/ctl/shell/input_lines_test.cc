@@ -1,4 +1,4 @@
-#include "ctl/shell/input_lines.h"
+#include "ctl/shell/io/input_lines.h"
 
 #include <array>
 #include <string>

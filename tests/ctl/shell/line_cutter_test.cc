@@ -1,4 +1,4 @@
-#include "ctl/shell/line_cutter.h"
+#include "ctl/shell/io/line_cutter.h"
 
 #include <string_view>
 #include <vector>

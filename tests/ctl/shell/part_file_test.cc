@@ -1,4 +1,4 @@
-#include "ctl/shell/part_file.h"
+#include "ctl/shell/io/part_file.h"
 
 #include <fcntl.h>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "ctl/shell/table.h"
+#include "ctl/shell/text/table.h"
 
 #include <doctest/doctest.h>
 

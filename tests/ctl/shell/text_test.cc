@@ -1,12 +1,12 @@
 // Reading and writing of small values.
-#include "ctl/shell/text.h"
+#include "ctl/shell/text/text.h"
 
 #include <doctest/doctest.h>
 
-#include "ctl/shell/go_literal.h"
-#include "ctl/shell/go_number.h"
-#include "ctl/shell/progress_line.h"
-#include "ctl/shell/terminal.h"
+#include "ctl/shell/io/progress_line.h"
+#include "ctl/shell/io/terminal.h"
+#include "ctl/shell/text/go_literal.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/shell/words.h"
 
 using namespace quorate;

@@ -1,4 +1,4 @@
-#include "ctl/shell/transfer_progress.h"
+#include "ctl/shell/io/transfer_progress.h"
 
 #include <doctest/doctest.h>
 

@@ -1,10 +1,10 @@
-#include "ctl/shell/typed_time.h"
+#include "ctl/shell/text/typed_time.h"
 
 #include <cstdlib>
 
 #include <doctest/doctest.h>
 
-#include "common/rfc3339.h"
+#include "common/text/rfc3339.h"
 
 namespace quorate::ctl {
 namespace {

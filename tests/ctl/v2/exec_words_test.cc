@@ -1,4 +1,4 @@
-#include "ctl/v2/exec_words.h"
+#include "ctl/v2/commands/exec_words.h"
 
 #include <doctest/doctest.h>
 

@@ -25,7 +25,7 @@ struct ChangingServer {
     peer.on_connect = [this](Session& session) {
       session.h2().on_end = [this, &session](std::int32_t stream) {
         if (++calls > 1) {
-          session.h2().answer(stream, pb::PutResponse{}.SerializeAsString());
+          session.h2().respond(stream, pb::PutResponse{}.SerializeAsString());
           return;
         }
         session.h2().send_only(stream, {{":status", "200"},
@@ -77,13 +77,13 @@ TEST_CASE("who logs in by certificate is asked about again while users are chang
   SUBCASE("a call beside others") {
     ChangingServer server{loop};
     const auto client = server.client();
-    std::optional<Result<std::string>> answer;
+    std::optional<Result<std::string>> response;
     const BackgroundCall call{
         *client, "/etcdserverpb.KV/Put", {}, std::nullopt, [&](Result<std::string> a) {
-          answer = std::move(a);
+          response = std::move(a);
         }};
-    loop.run_until([&] { return answer.has_value(); });
-    CHECK(answer->has_value());
+    loop.run_until([&] { return response.has_value(); });
+    CHECK(response->has_value());
     CHECK(server.calls == 2);
   }
   SUBCASE("a call with many answers") {
@@ -102,10 +102,10 @@ TEST_CASE("who logs in by certificate is asked about again while users are chang
   SUBCASE("but a token that was given stays as old as it is") {
     ChangingServer server{loop};
     const auto client = server.client("signed");
-    const auto answer =
+    const auto response =
         client->call<pb::PutResponse>("/etcdserverpb.KV/Put", pb::PutRequest{}, std::nullopt);
-    REQUIRE(!answer);
-    CHECK(answer.error().message == kOld);
+    REQUIRE(!response);
+    CHECK(response.error().message == kOld);
     CHECK(server.calls == 1);
   }
 }
@@ -122,7 +122,7 @@ TEST_CASE("a watch that is refused while users are changed is asked for again") 
       response.set_canceled(true);
       response.set_cancel_reason(std::string{"rpc error: code = InvalidArgument desc = "} + kOld);
     }
-    server.answer(asked, response);
+    server.respond(asked, response);
     if (creations == 2) {
       response.set_created(false);
       server.send(asked, response);

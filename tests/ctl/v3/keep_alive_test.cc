@@ -27,7 +27,7 @@ TEST_CASE("a lease is asked for again before it runs out, until the server knows
   int asked_count = 0;
   server.on_request = [&](const Server::Asked& asked) {
     CHECK(asked.request.id() == 7);
-    Server::answer(asked, lasting(++asked_count < 3 ? 1 : 0));
+    Server::respond(asked, lasting(++asked_count < 3 ? 1 : 0));
   };
   const auto client = server.client(loop);
   int renewed = 0;
@@ -45,7 +45,7 @@ TEST_CASE("a lease is lost when nobody answers for as long as it lasts") {
   EventLoop loop;
   Server server{loop};
   server.on_request = [&](const Server::Asked& asked) {
-    if (asked.is_first) Server::answer(asked, lasting(1));
+    if (asked.is_first) Server::respond(asked, lasting(1));
   };
   const auto client = server.client(loop);
   bool is_lost = false;
@@ -59,7 +59,7 @@ TEST_CASE("once, and then the stream is left") {
   EventLoop loop;
   Server server{loop};
   std::int64_t seconds = 100;
-  server.on_request = [&](const Server::Asked& asked) { Server::answer(asked, lasting(seconds)); };
+  server.on_request = [&](const Server::Asked& asked) { Server::respond(asked, lasting(seconds)); };
   const auto client = server.client(loop);
   CHECK(keep_alive_once(*client, 7)->ttl() == 100);
   seconds = 0;

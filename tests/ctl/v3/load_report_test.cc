@@ -1,4 +1,4 @@
-#include "ctl/v3/commands/load_report.h"
+#include "ctl/v3/commands/check/load_report.h"
 
 #include <doctest/doctest.h>
 

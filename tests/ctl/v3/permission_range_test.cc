@@ -1,4 +1,4 @@
-#include "ctl/v3/commands/permission_range.h"
+#include "ctl/v3/commands/auth/permission_range.h"
 
 #include <doctest/doctest.h>
 

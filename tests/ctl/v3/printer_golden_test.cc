@@ -17,7 +17,7 @@ namespace {
 struct Record {
   std::string command;
   std::string type;
-  std::string answer;                        // in protobuf
+  std::string response;                      // in protobuf
   std::map<std::string, std::string> forms;  // what was printed
   std::vector<std::string> refused;
 };
@@ -40,7 +40,7 @@ std::vector<Record> read_recording(const std::string& path) {
     const auto rest = [&](const char* word) { return line.substr(std::string{word}.size()); };
     if (starts("$ ")) records.push_back({rest("$ "), "", "", {}, {}});
     if (starts("type ")) records.back().type = rest("type ");
-    if (starts("protobuf ")) records.back().answer = from_hex(rest("protobuf "));
+    if (starts("protobuf ")) records.back().response = from_hex(rest("protobuf "));
     if (starts("refused ")) records.back().refused.push_back(rest("refused "));
     if (starts("form ")) output = &records.back().forms[rest("form ")];
     if (starts("| ")) *output += rest("| ") + '\n';
@@ -51,7 +51,7 @@ std::vector<Record> read_recording(const std::string& path) {
 template <class Message>
 Message parse(const Record& record) {
   Message message;
-  REQUIRE(message.ParseFromString(record.answer));
+  REQUIRE(message.ParseFromString(record.response));
   return message;
 }
 
@@ -169,6 +169,6 @@ TEST_CASE("answers are printed as etcdctl prints them, in every form") {
       CHECK(printed.outcome.error().text == form + " not supported as output format");
       CHECK(printed.text.empty());
     }
-    CHECK(print(record, "protobuf").text == record.answer);
+    CHECK(print(record, "protobuf").text == record.response);
   }
 }

@@ -35,14 +35,14 @@ class StreamServer {
   };
   std::function<void(const Asked&)> on_request;
 
-  template <class Answer>
-  static void answer(const Asked& asked, const Answer& message) {
+  template <class Response>
+  static void respond(const Asked& asked, const Response& message) {
     if (asked.is_first) asked.session.h2().send_headers(asked.stream);
     send(asked, message);
   }
   // A further answer to the same request.
-  template <class Answer>
-  static void send(const Asked& asked, const Answer& message) {
+  template <class Response>
+  static void send(const Asked& asked, const Response& message) {
     asked.session.h2().send_message(asked.stream, message.SerializeAsString());
   }
 

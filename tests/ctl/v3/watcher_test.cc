@@ -53,7 +53,7 @@ TEST_CASE("a watch goes on behind what it has seen when its connection breaks") 
   std::vector<std::int64_t> begins;
   server.on_request = [&](const Server::Asked& asked) {
     begins.push_back(asked.request.create_request().start_revision());
-    Server::answer(asked, created(10));
+    Server::respond(asked, created(10));
     if (begins.size() == 1) {
       asked.session.close();
       return;
@@ -72,7 +72,7 @@ TEST_CASE("a watch that the server cancels tells why") {
   EventLoop loop;
   Server server{loop};
   pb::WatchResponse end;
-  server.on_request = [&](const Server::Asked& asked) { Server::answer(asked, end); };
+  server.on_request = [&](const Server::Asked& asked) { Server::respond(asked, end); };
   end.set_canceled(true);
   const auto why = [&] {
     const auto client = server.client(loop);

@@ -85,17 +85,17 @@ void Writers::call(std::size_t slot, const char* method, const Request& request,
   ++under_way_;
   calls_[slot] = grpc::start_unary<Response>(
       channel_, method, request, {},
-      Callback<void(Result<Response>)>{[this, slot, take](const Result<Response>& answer) {
+      Callback<void(Result<Response>)>{[this, slot, take](const Result<Response>& response) {
         --under_way_;
-        if (answer) {
-          ++answered_;
-          take(*answer);
+        if (response) {
+          ++responded_;
+          take(*response);
         }
         next(slot);
       }});
 }
 
-void Writers::answered_at(std::int64_t revision, std::vector<Change> changes) {
+void Writers::responded_at(std::int64_t revision, std::vector<Change> changes) {
   newest_ = std::max(newest_, revision);
   if (!changes.empty()) history_.record(revision, std::move(changes), History::Order::known);
 }
@@ -118,7 +118,7 @@ void Writers::put(std::size_t slot) {
   request.set_value(random_value());
   const Change change{false, request.key(), request.value()};
   call<PutResponse>(slot, "/etcdserverpb.KV/Put", request, [this, change](const PutResponse& put) {
-    answered_at(put.header().revision(), {change});
+    responded_at(put.header().revision(), {change});
   });
 }
 
@@ -129,7 +129,7 @@ void Writers::remove(std::size_t slot) {
   request.set_prev_kv(true);
   call<DeleteRangeResponse>(slot, "/etcdserverpb.KV/DeleteRange", request,
                             [this](const DeleteRangeResponse& removed) {
-                              answered_at(removed.header().revision(), changes_of(removed));
+                              responded_at(removed.header().revision(), changes_of(removed));
                             });
 }
 
@@ -161,7 +161,7 @@ void Writers::txn(std::size_t slot) {
         }
       }
     }
-    answered_at(txn.header().revision(), std::move(changes));
+    responded_at(txn.header().revision(), std::move(changes));
   });
 }
 
@@ -185,12 +185,12 @@ RangeResponse Writers::read_all(std::int64_t revision) {
   grpc::CallOptions options;
   options.deadline = std::chrono::steady_clock::now() + 30s;
   for (;;) {
-    const auto answer =
+    const auto response =
         grpc::call_unary<RangeResponse>(channel_, "/etcdserverpb.KV/Range", request, options);
-    if (answer) return *answer;
+    if (response) return *response;
     // The first call may find the connection to the server that was killed.
-    if (answer.error().code == Code::unavailable) continue;
-    std::fprintf(stderr, "range: %s\n", answer.error().message.c_str());
+    if (response.error().code == Code::unavailable) continue;
+    std::fprintf(stderr, "range: %s\n", response.error().message.c_str());
     std::exit(1);  // NOLINT(concurrency-mt-unsafe): nothing is left to lose
   }
 }

@@ -29,7 +29,7 @@ class Writers {
 
   [[nodiscard]] std::int64_t newest() const { return newest_; }
   [[nodiscard]] std::int64_t compacted() const { return compacted_; }
-  [[nodiscard]] std::uint64_t answered() const { return answered_; }
+  [[nodiscard]] std::uint64_t responded() const { return responded_; }
 
  private:
   void next(std::size_t slot);
@@ -39,7 +39,7 @@ class Writers {
   void compact(std::size_t slot);
   template <class Response, class Request, class Take>
   void call(std::size_t slot, const char* method, const Request& request, Take take);
-  void answered_at(std::int64_t revision, std::vector<Change> changes);
+  void responded_at(std::int64_t revision, std::vector<Change> changes);
   [[nodiscard]] std::string random_key();
   [[nodiscard]] std::string random_value();
   [[nodiscard]] etcdserverpb::RangeResponse read_all(std::int64_t revision);
@@ -51,7 +51,7 @@ class Writers {
   std::vector<grpc::Call> calls_;
   std::uint64_t left_ = 0;
   std::size_t under_way_ = 0;
-  std::uint64_t answered_ = 0;
+  std::uint64_t responded_ = 0;
   std::uint64_t value_number_ = 0;
   std::int64_t newest_ = 1;
   std::int64_t compacted_ = 0;

@@ -1,0 +1,175 @@
+#include "common/log/log_sink.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <fcntl.h>
+#include <map>
+#include <poll.h>
+#include <set>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/log/journal_sink.h"
+#include "common/log/line_writer.h"
+#include "common/log/log_queue.h"
+#include "common/log/log_sampler.h"
+#include "common/text/go_text.h"
+
+namespace quorate {
+namespace {
+
+// Standard error or output. They are the process's and stay open.
+class StandardOutput final : public LogOutput {
+ public:
+  explicit StandardOutput(int file) : file_{file} {}
+  bool write(LogLevel /*level*/, std::string_view line) override {
+    return writer_.write(file_, line);
+  }
+
+ private:
+  const int file_;
+  LineWriter writer_;
+};
+
+class LogFile final : public LogOutput {
+ public:
+  explicit LogFile(int file) : file_{file} {}
+  ~LogFile() override { ::close(file_); }
+  bool write(LogLevel /*level*/, std::string_view line) override {
+    return writer_.write(file_, line);
+  }
+
+ private:
+  const int file_;  // owned
+  LineWriter writer_;
+};
+
+Result<std::unique_ptr<LogOutput>> open_file(const std::string& path) {
+  struct stat info {};
+  const bool is_fifo = ::stat(path.c_str(), &info) == 0 && S_ISFIFO(info.st_mode);
+  // A FIFO that is opened for writing alone waits for its reader (fifo(7)).
+  const int access = is_fifo ? O_RDWR : O_WRONLY;
+  const int file = ::open(path.c_str(), access | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+  if (file < 0) {
+    return Error{Code::invalid_argument,
+                 fmt::format("open sink {}: open {}: {}", go_quoted(path), path, go_errno(errno))};
+  }
+  return std::unique_ptr<LogOutput>{std::make_unique<LogFile>(file)};
+}
+
+Result<std::unique_ptr<LogOutput>> open_output(const std::string& name,
+                                               const LogSinkOptions& options, const Clock& clock) {
+  using Output = std::unique_ptr<LogOutput>;
+  if (name == "stderr") return Output{std::make_unique<StandardOutput>(STDERR_FILENO)};
+  if (name == "stdout") return Output{std::make_unique<StandardOutput>(STDOUT_FILENO)};
+  if (name == "systemd/journal") return make_journal_sink(kJournalSocket);
+  if (options.rotation) return make_rotating_file(name, *options.rotation, clock);
+  return open_file(name);
+}
+
+// How lines look. Atomic: the queues' threads write lines of their own.
+struct Form {
+  std::atomic<LogFormat> format{LogFormat::json};
+  std::atomic<LogTime> time{LogTime::microseconds};
+
+  [[nodiscard]] std::string line(const Clock& clock, LogLevel level, const LogMessage& message,
+                                 LogFields fields) const {
+    return log_line(format, time, clock.wall(), level, message, fields) + '\n';
+  }
+};
+
+}  // namespace
+
+struct OutputSink::State {
+  explicit State(const Clock& c) : clock{c} {}
+
+  const Clock& clock;
+  const std::shared_ptr<Form> form = std::make_shared<Form>();  // shared with the queues' threads
+  bool is_sampled = true;
+  LogSampler sampler;
+  std::map<std::string, std::shared_ptr<LogQueue>> queues;  // by name; shared while open() runs
+  std::vector<std::shared_ptr<LogQueue>> left;  // by open(), before they had written everything
+
+  [[nodiscard]] LogQueue::Note note() const {
+    return [&time = clock, own_form = form](std::uint64_t dropped) {
+      return own_form->line(time, LogLevel::warn, "log lines were dropped: nobody took them",
+                            {{"dropped", dropped}});
+    };
+  }
+
+  [[nodiscard]] bool is_written() const noexcept {
+    for (const auto& [name, queue] : queues) {
+      if (!queue->is_empty()) return false;
+    }
+    return std::all_of(left.begin(), left.end(),
+                       [](const auto& queue) { return queue->is_empty(); });
+  }
+};
+
+OutputSink::OutputSink(const Clock& clock) : state_{std::make_unique<State>(clock)} {}
+
+OutputSink::~OutputSink() = default;
+
+Status OutputSink::open(const LogSinkOptions& options) {
+  std::set<std::string> names;
+  for (const std::string& name : options.outputs) names.insert(name == "default" ? "stderr" : name);
+  if (names.contains("/dev/null")) names.clear();
+  std::map<std::string, std::shared_ptr<LogQueue>> queues;
+  for (const std::string& name : names) {
+    if (const auto found = state_->queues.find(name); found != state_->queues.end()) {
+      queues.insert(*found);
+      continue;
+    }
+    auto output = open_output(name, options, state_->clock);
+    if (!output) return output.error();
+    queues.emplace(name, std::make_shared<LogQueue>(std::move(*output), state_->note()));
+  }
+  for (const auto& [name, queue] : state_->queues) {
+    if (!queues.contains(name) && !queue->is_empty()) state_->left.push_back(queue);
+  }
+  state_->queues = std::move(queues);
+  state_->form->format = options.format;
+  state_->form->time = options.time;
+  state_->is_sampled = options.is_sampled;
+  return {};
+}
+
+void OutputSink::write(LogLevel level, const LogMessage& message, LogFields fields) {
+  if (state_->queues.empty()) return;
+  if (state_->is_sampled && !state_->sampler.admits(level, message.text, state_->clock.now())) {
+    return;
+  }
+  const std::string line = state_->form->line(state_->clock, level, message, fields);
+  for (const auto& [name, queue] : state_->queues) queue->push(level, line);
+}
+
+void OutputSink::finish() const noexcept {
+  constexpr int kMillisecondsMax = 2000;
+  const int error = errno;  // of the code that a signal interrupted
+  for (int i = 0; i < kMillisecondsMax && !state_->is_written(); ++i) ::poll(nullptr, 0, 1);
+  errno = error;
+}
+
+Result<std::shared_ptr<LogSink>> make_log_sink(const LogSinkOptions& options, const Clock& clock) {
+  auto sink = std::make_shared<OutputSink>(clock);
+  if (const Status opened = sink->open(options); !opened) return opened.error();
+  return std::shared_ptr<LogSink>{std::move(sink)};
+}
+
+Result<LogLevel> parse_log_level(std::string_view text) {
+  if (text.empty()) return LogLevel::info;
+  std::string lower{text};
+  std::transform(lower.begin(), lower.end(), lower.begin(),
+                 [](char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c | 0x20 : c); });
+  if (lower == "dpanic") return LogLevel::panic;
+  for (const LogLevel level : {LogLevel::debug, LogLevel::info, LogLevel::warn, LogLevel::error,
+                               LogLevel::panic, LogLevel::fatal}) {
+    if (lower == log_level_name(level)) return level;
+  }
+  return Error{Code::invalid_argument, "unrecognized level: " + go_quoted(text)};
+}
+
+}  // namespace quorate

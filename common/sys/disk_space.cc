@@ -1,0 +1,31 @@
+#include "common/sys/disk_space.h"
+
+#include <algorithm>
+#include <sys/statvfs.h>
+
+namespace quorate {
+namespace {
+
+constexpr std::uint64_t kKeptMax = 128'000'000;
+constexpr std::uint64_t kKeptShare = 4;
+
+DiskSpace space_of(const struct ::statvfs& disk) {
+  const std::uint64_t size = std::uint64_t{disk.f_blocks} * disk.f_frsize;
+  return {std::uint64_t{disk.f_bavail} * disk.f_frsize, std::min(kKeptMax, size / kKeptShare)};
+}
+
+}  // namespace
+
+std::optional<DiskSpace> disk_space(const std::filesystem::path& path) {
+  struct ::statvfs disk {};
+  if (::statvfs(path.c_str(), &disk) != 0) return std::nullopt;
+  return space_of(disk);
+}
+
+std::optional<DiskSpace> disk_space(int descriptor) {
+  struct ::statvfs disk {};
+  if (::fstatvfs(descriptor, &disk) != 0) return std::nullopt;
+  return space_of(disk);
+}
+
+}  // namespace quorate

@@ -1,0 +1,45 @@
+#include "common/sys/thread_priority.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+namespace quorate {
+namespace {
+
+// The C library has no function for it (sched_setattr(2)).
+struct SchedulingAttributes {
+  std::uint32_t size;
+  std::uint32_t policy;
+  std::uint64_t flags;
+  std::int32_t nice;
+  std::uint32_t priority;
+  std::uint64_t runtime;  // of an ordinary thread: its share at a time, in nanoseconds
+  std::uint64_t deadline;
+  std::uint64_t period;
+};
+
+constexpr int kNiceMax = 19;
+
+// Of the calling thread only. It then runs for a tenth of a millisecond at a time: long enough for
+// what others wait for, and soon over when others wait for the processor.
+void take_short_turns(int more_nice) {
+  SchedulingAttributes attributes{};
+  if (::syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0) return;
+  attributes.nice = std::min(attributes.nice + more_nice, kNiceMax);
+  attributes.runtime = 100'000;
+  (void)::syscall(SYS_sched_setattr, 0, &attributes, 0);
+}
+
+}  // namespace
+
+void make_this_thread_prompt() {
+  take_short_turns(0);
+}
+
+void make_this_thread_modest() {
+  take_short_turns(10);
+}
+
+}  // namespace quorate

@@ -1,0 +1,96 @@
+#include "common/text/man_page.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "common/version.h"
+
+namespace quorate {
+namespace {
+
+// A line that begins with a dot or a quote would be a command. A plain "-" would become a hyphen,
+// which no shell takes when it is copied from the page (groff_char(7)).
+std::string escaped(std::string_view text) {
+  std::string out;
+  bool begins_line = true;
+  for (const char c : text) {
+    if (begins_line && c == '.') out += "\\&";
+    switch (c) {
+      case '\\':
+        out += "\\e";
+        break;
+      case '-':
+        out += "\\-";
+        break;
+      case '\'':
+        out += "\\(aq";
+        break;
+      case '`':
+        out += "\\(ga";
+        break;
+      case '^':
+        out += "\\(ha";
+        break;
+      case '~':
+        out += "\\(ti";
+        break;
+      default:
+        out += c;
+    }
+    begins_line = c == '\n';
+  }
+  return out;
+}
+
+std::string upper(std::string_view text) {
+  std::string out{text};
+  std::transform(out.begin(), out.end(), out.begin(),
+                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  return out;
+}
+
+// An argument of a macro. Requires: no double quote in it.
+std::string quoted(std::string_view text) {
+  return '"' + escaped(text) + '"';
+}
+
+}  // namespace
+
+ManPage::ManPage(std::string_view program, std::string_view summary) {
+  text_ = ".TH " + upper(program) + " 1 \"\" \"Quorate " + std::string{project_version()} +
+          "\" \"User Commands\"\n.nh\n.ad l\n";
+  section("NAME");
+  text_ += escaped(program) + " \\- " + escaped(summary) + '\n';
+}
+
+void ManPage::section(std::string_view title) {
+  text_ += ".SH " + quoted(upper(title)) + '\n';
+}
+
+void ManPage::subsection(std::string_view title) {
+  text_ += ".SS " + quoted(title) + '\n';
+}
+
+void ManPage::paragraph(std::string_view text) {
+  text_ += ".PP\n";
+  while (!text.empty()) {
+    const auto end = text.find("\n\n");
+    text_ += escaped(text.substr(0, end)) + '\n';
+    if (end == std::string_view::npos) return;
+    text_ += ".PP\n";
+    text.remove_prefix(end + 2);
+  }
+}
+
+void ManPage::literal(std::string_view lines) {
+  while (lines.ends_with('\n')) lines.remove_suffix(1);
+  text_ += ".PP\n.nf\n" + escaped(lines) + "\n.fi\n";
+}
+
+void ManPage::item(std::string_view term, std::string_view rest, std::string_view text) {
+  text_ += ".TP\n\\fB" + escaped(term) + "\\fR";
+  if (!rest.empty()) text_ += ' ' + escaped(rest);
+  text_ += '\n' + escaped(text) + '\n';
+}
+
+}  // namespace quorate

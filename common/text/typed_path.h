@@ -1,0 +1,19 @@
+// Paths as they come from a flag, a variable or a file, where no shell has expanded them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace quorate {
+
+// The path without blanks and line ends at both ends, and with `home` in place of a leading "~/".
+// A path that exists as it was typed stays as it is, because it may hold data.
+[[nodiscard]] std::string meant_path(const std::string& typed, std::string_view executor);
+
+// Names the shell syntax that is left in a text: "quotes around it", "a variable" or "a ~". Empty
+// if there is none.
+[[nodiscard]] std::string_view unexpanded_syntax(std::string_view text);
+
+[[nodiscard]] bool path_exists(const std::string& path);
+
+}  // namespace quorate

@@ -1,0 +1,122 @@
+#include "ctl/shell/io/child.h"
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <fcntl.h>
+#include <filesystem>
+#include <fstream>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+
+namespace quorate::ctl {
+namespace {
+
+constexpr int kStatusOfSignal = 255;
+
+std::vector<char*> pointers(std::vector<std::string>& texts) {
+  std::vector<char*> all;
+  all.reserve(texts.size() + 1);
+  for (std::string& text : texts) all.push_back(text.data());
+  all.push_back(nullptr);
+  return all;
+}
+
+// What a file begins with, up to the end of a line. Nothing if it is no file: a pipe would wait.
+std::string first_line(const std::string& path) {
+  static constexpr std::size_t kBytesMax = 256;  // Linux reads no more of it (execve(2))
+  std::error_code unknown;
+  if (!std::filesystem::is_regular_file(path, unknown)) return {};
+  std::ifstream file{path, std::ios::binary};
+  std::string begin(kBytesMax, '\0');
+  file.read(begin.data(), static_cast<std::streamsize>(begin.size()));
+  begin.resize(static_cast<std::size_t>(file.gcount()));
+  return begin.substr(0, begin.find('\n'));
+}
+
+// What is odd about the first line of a script that the system does not run. Its own reason says
+// "no such file", and means the interpreter "/bin/sh\r".
+std::string script_trouble(const std::string& path, int error) {
+  const std::string line = first_line(path);
+  if (error == ENOENT && line.ends_with('\r')) {
+    return " (its first line ends in a carriage return: save it with the line ends of Unix)";
+  }
+  const bool is_program = line.starts_with(
+      "\x7f"
+      "ELF");  // for another processor
+  if (error != ENOEXEC || is_program || line.starts_with("#!")) return {};
+  const bool has_mark = line.starts_with("\xef\xbb\xbf") || line.starts_with("\xff\xfe") ||
+                        line.starts_with("\xfe\xff");
+  if (has_mark) return " (it begins with a byte-order mark: save it as UTF-8 without one)";
+  return " (a script begins with a line like #!/bin/sh)";
+}
+
+ChildEnd not_started(const std::string& program, int error) {
+  const bool is_path = program.find('/') != std::string::npos;
+  if (is_path) {
+    return {1, fmt::format("fork/exec {}: {}{}", program, go_errno(error),
+                           script_trouble(program, error))};
+  }
+  const std::string reason =
+      error == ENOENT ? "executable file not found in $PATH" : go_errno(error);
+  return {1, fmt::format("exec: {}: {}", go_quoted(program), reason)};
+}
+
+// Go prints the C library's names of signals in lower case: "killed", "terminated".
+std::string signal_text(int number) {
+  const char* const name = ::sigdescr_np(number);
+  if (name == nullptr) return fmt::format("signal {}", number);
+  std::string text = name;
+  if (text[0] >= 'A' && text[0] <= 'Z') text[0] = static_cast<char>(text[0] - 'A' + 'a');
+  return text;
+}
+
+ChildEnd end_of(int status) {
+  if (WIFSIGNALED(status)) {
+    return {kStatusOfSignal, "signal: " + signal_text(WTERMSIG(status)) +
+                                 (WCOREDUMP(status) ? " (core dumped)" : "")};
+  }
+  const int exit_status = WEXITSTATUS(status);
+  return {exit_status, exit_status == 0 ? "" : fmt::format("exit status {}", exit_status)};
+}
+
+}  // namespace
+
+void set_variable(std::vector<std::string>& variables, const std::string& name,
+                  const std::string& value) {
+  std::erase_if(variables, [&](const std::string& each) { return each.starts_with(name + '='); });
+  variables.push_back(name + '=' + value);
+}
+
+Child::Child(EventLoop& loop, const std::vector<std::string>& words,
+             const std::vector<std::string>& variables)
+    : death_{loop, {SIGCHLD}, [this](int) { look(); }} {
+  start(words, variables);
+}
+
+void Child::start(const std::vector<std::string>& words,
+                  const std::vector<std::string>& variables) {
+  auto own_words = words;
+  auto own_variables = variables;
+  const auto argv = pointers(own_words);
+  const auto envp = pointers(own_variables);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  const int error = ::posix_spawnp(&process_, argv[0], &actions, nullptr, argv.data(), envp.data());
+  posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) end_ = not_started(words[0], error);
+}
+
+void Child::look() {
+  int status = 0;
+  if (end_ || ::waitpid(process_, &status, WNOHANG) != process_) return;
+  end_ = end_of(status);
+}
+
+}  // namespace quorate::ctl

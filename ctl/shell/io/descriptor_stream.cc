@@ -1,0 +1,77 @@
+#include "ctl/shell/io/descriptor_stream.h"
+
+#include <cerrno>
+#include <string_view>
+#include <system_error>
+#include <unistd.h>
+
+namespace quorate::ctl {
+
+DescriptorStream::DescriptorStream(int descriptor, Writes writes)
+    : std::ostream{static_cast<std::streambuf*>(this)}, descriptor_{descriptor}, writes_{writes} {
+  // Without room here, single characters come to overflow(): one of them may end a line.
+  if (writes == Writes::when_full) setp(buffer_.data(), buffer_.data() + buffer_.size());
+}
+
+DescriptorStream::~DescriptorStream() {
+  write_out();
+}
+
+std::string DescriptorStream::finish() {
+  write_out();
+  if (error_ == 0 || error_ == EPIPE) return {};
+  return "cannot write the output: " + std::generic_category().message(error_);
+}
+
+std::streamsize DescriptorStream::xsputn(const char* text, std::streamsize size) {
+  if (writes_ == Writes::when_full) return std::streambuf::xsputn(text, size);
+  const std::string_view added{text, static_cast<std::size_t>(size)};
+  line_ += added;
+  if (added.find('\n') != std::string_view::npos) write_out();
+  return size;
+}
+
+int DescriptorStream::overflow(int character) {
+  using Traits = std::char_traits<char>;
+  const char byte = Traits::to_char_type(character);
+  const bool is_byte = character != Traits::eof();
+  if (writes_ == Writes::each_line) {
+    if (is_byte) xsputn(&byte, 1);
+    return Traits::not_eof(character);
+  }
+  if (!write_out()) return Traits::eof();
+  if (is_byte) {
+    *pptr() = byte;
+    pbump(1);
+  }
+  return Traits::not_eof(character);
+}
+
+int DescriptorStream::sync() {
+  return write_out() ? 0 : -1;
+}
+
+// What cannot be written is dropped.
+bool DescriptorStream::write_out() {
+  if (writes_ == Writes::each_line) {
+    write_all(line_);
+    line_.clear();
+  } else {
+    write_all({pbase(), static_cast<std::size_t>(pptr() - pbase())});
+    setp(buffer_.data(), buffer_.data() + buffer_.size());
+  }
+  return error_ == 0;
+}
+
+void DescriptorStream::write_all(std::string_view bytes) {
+  while (error_ == 0 && !bytes.empty()) {
+    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
+    if (size >= 0) {
+      bytes.remove_prefix(static_cast<std::size_t>(size));
+    } else if (errno != EINTR) {
+      error_ = errno;
+    }
+  }
+}
+
+}  // namespace quorate::ctl

@@ -1,0 +1,188 @@
+#include "ctl/shell/io/part_file.h"
+
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+#include <filesystem>
+#include <poll.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+
+namespace quorate::ctl {
+namespace {
+
+// Synced at a time, while more is written. A server's log on the same disk waits for each stretch.
+constexpr std::uint64_t kStretchBytes = std::uint64_t{1} << 20;
+
+constexpr std::string_view kRandomPlace = ".XXXXXX";
+constexpr std::string_view kPartEnding = ".quorate.part";
+
+Error failed(const std::string& what) {
+  return {Code::unknown, fmt::format("{}: {}", what, go_errno(errno))};
+}
+
+// So that the new name outlives a power cut.
+Status sync_folder_of(const std::string& path) {
+  const std::filesystem::path folder = std::filesystem::path{path}.parent_path();
+  const std::string name = folder.empty() ? "." : folder.string();
+  const int descriptor = ::open(name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (descriptor < 0) return failed("open " + name);
+  const bool is_synced = ::fsync(descriptor) == 0;
+  Status done = is_synced ? Status{} : Status{failed("sync " + name)};
+  ::close(descriptor);
+  return done;
+}
+
+// True if the descriptor leads to this pipe or file. Nothing reads back from a device.
+bool leads_to(int descriptor, const struct stat& file) {
+  struct stat other {};
+  return ::fstat(descriptor, &other) == 0 && !S_ISCHR(other.st_mode) &&
+         other.st_dev == file.st_dev && other.st_ino == file.st_ino;
+}
+
+// A living writer locks its file before it writes the first byte.
+void remove_if_abandoned(const std::filesystem::path& part) {
+  const int descriptor = ::open(part.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+  if (descriptor < 0) return;
+  const bool is_written = ::lseek(descriptor, 0, SEEK_END) > 0;
+  if (is_written && ::flock(descriptor, LOCK_EX | LOCK_NB) == 0) ::unlink(part.c_str());
+  ::close(descriptor);
+}
+
+void remove_abandoned_parts(const std::filesystem::path& path) {
+  const std::string begin = path.filename().string() + '.';
+  const std::size_t size = begin.size() - 1 + kRandomPlace.size() + kPartEnding.size();
+  std::error_code error;
+  std::filesystem::directory_iterator it{path.has_parent_path() ? path.parent_path() : ".", error};
+  for (; !error && it != std::filesystem::directory_iterator{}; it.increment(error)) {
+    const std::string name = it->path().filename().string();
+    if (name.size() != size || !name.starts_with(begin) || !name.ends_with(kPartEnding)) continue;
+    remove_if_abandoned(it->path());
+  }
+}
+
+Error unopened(const std::string& name) {
+  return {Code::unknown, fmt::format("could not open {0} (open {0}: {1})", name, go_errno(errno))};
+}
+
+}  // namespace
+
+bool PartFile::is_standard_output(const std::string& name) {
+  struct stat file {};
+  return name == "-" || name == "/dev/stdout" ||
+         (::stat(name.c_str(), &file) == 0 && leads_to(STDOUT_FILENO, file));
+}
+
+Result<PartFile> PartFile::open_standard_output() {
+  if (::isatty(STDOUT_FILENO) != 0) {
+    return Error{Code::unknown,
+                 "standard output is a terminal: redirect it to a file or a pipe, and use no -t "
+                 "with ssh, docker or kubectl"};
+  }
+  const std::string name = "standard output";
+  const int descriptor = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+  if (descriptor < 0) return unopened(name);
+  return PartFile{name, name, descriptor};
+}
+
+Result<PartFile> PartFile::create(const std::string& name) {
+  const bool is_output = is_standard_output(name);
+  struct stat file {};
+  const int found = is_output ? ::fstat(STDOUT_FILENO, &file) : ::stat(name.c_str(), &file);
+  if (found == 0 && leads_to(STDERR_FILENO, file)) {
+    return Error{Code::unknown,
+                 "standard error goes to the same place as the data, so a message would damage "
+                 "it: redirect standard error elsewhere"};
+  }
+  if (is_output) return open_standard_output();
+  if (found == 0 && (S_ISDIR(file.st_mode) || S_ISBLK(file.st_mode))) {
+    return Error{Code::unknown, name + " is a directory or a disk: give the name of a file"};
+  }
+  if (found == 0 && !S_ISREG(file.st_mode)) {
+    const int descriptor = ::open(name.c_str(), O_WRONLY | O_CLOEXEC);
+    if (descriptor < 0) return unopened(name);
+    return PartFile{name, name, descriptor};
+  }
+  // A link stays one, and the file that it leads to is replaced.
+  std::error_code ignored;
+  const auto target = std::filesystem::canonical(name, ignored);
+  const bool is_link = !target.empty() && std::filesystem::is_symlink(name, ignored);
+  const std::string path = is_link ? target.string() : name;
+  remove_abandoned_parts(path);
+  std::string part = fmt::format("{}{}{}", path, kRandomPlace, kPartEnding);
+  const int descriptor = ::mkostemps(part.data(), kPartEnding.size(), O_CLOEXEC);
+  if (descriptor < 0) return unopened(path + ".part");  // etcdctl's words
+  (void)::flock(descriptor, LOCK_EX);
+  return PartFile{path, std::move(part), descriptor};
+}
+
+PartFile::~PartFile() {
+  if (descriptor_ < 0) return;
+  if (syncing_.valid()) syncing_.wait();
+  ::close(descriptor_);
+  if (is_renamed()) ::unlink(part_.c_str());
+}
+
+Status PartFile::append(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
+    if (size >= 0) {
+      bytes.remove_prefix(static_cast<std::size_t>(size));
+      size_ += static_cast<std::uint64_t>(size);
+    } else if (errno == EAGAIN) {
+      pollfd writable{descriptor_, POLLOUT, 0};
+      (void)::poll(&writable, 1, -1);
+    } else if (errno != EINTR) {
+      return failed("write " + part_);
+    }
+  }
+  return is_renamed() && size_ - synced_ >= kStretchBytes ? sync_behind() : Status{};
+}
+
+// The disk works from the start, not only at the end, and a large file needs little of the system's
+// cache. A failure is told to one call only, so each result counts.
+Status PartFile::sync_behind() {
+  using namespace std::chrono_literals;
+  if (syncing_.valid()) {
+    if (syncing_.wait_for(0s) != std::future_status::ready) return {};
+    if (const Status synced = syncing_.get(); !synced) return synced;
+  }
+  synced_ = size_;
+  syncing_ = std::async(std::launch::async, [file = descriptor_, part = part_]() -> Status {
+    if (::fdatasync(file) != 0) return failed("sync " + part);
+    (void)::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+    return {};
+  });
+  return {};
+}
+
+// Standard output may be a file. A pipe or a device has nothing to sync.
+Status PartFile::finish_stream() {
+  const bool is_synced = ::fsync(descriptor_) == 0 || errno == EINVAL || errno == EROFS;
+  Status done = is_synced ? Status{} : Status{failed("sync " + part_)};
+  ::close(std::exchange(descriptor_, -1));
+  return done;
+}
+
+Status PartFile::finish() {
+  if (!is_renamed()) return finish_stream();
+  if (syncing_.valid()) {
+    if (const Status synced = syncing_.get(); !synced) return synced;
+  }
+  if (::fsync(descriptor_) != 0) return failed("sync " + part_);
+  if (::rename(part_.c_str(), path_.c_str()) != 0) {
+    return Error{Code::unknown, fmt::format("could not rename {} to {} (rename {} {}: {})", part_,
+                                            path_, part_, path_, go_errno(errno))};
+  }
+  ::close(std::exchange(descriptor_, -1));
+  return sync_folder_of(path_);
+}
+
+}  // namespace quorate::ctl

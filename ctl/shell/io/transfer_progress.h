@@ -1,0 +1,41 @@
+// How far a long copy is: a line at the bottom of a terminal, elsewhere a plain line now and then.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <iosfwd>
+#include <string>
+
+#include "ctl/shell/io/progress_line.h"
+
+namespace quorate::ctl {
+
+enum class Unit : bool { bytes, keys };
+
+class TransferProgress {
+ public:
+  // `what` begins the plain lines: "saving". Both kinds go to `err`, which outlives the progress.
+  TransferProgress(std::string what, Unit unit, std::ostream& err);
+
+  // Call it as often as is convenient.
+  void show(std::uint64_t done, std::uint64_t whole);
+  void clear() { line_.clear(); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  const std::string what_;
+  const Unit unit_;
+  std::ostream& err_;
+  const bool is_plain_;  // standard error is no terminal
+  const Clock::time_point start_ = Clock::now();
+  Clock::time_point next_plain_;
+  ProgressLine line_;
+};
+
+// "12 MB of 24 MB, 200 MB/s, 3 s left", or "12 of 24 keys, 6/s, 2 s left". The rate is the average
+// since the start.
+[[nodiscard]] std::string transfer_text(Unit unit, std::uint64_t done, std::uint64_t whole,
+                                        std::chrono::nanoseconds elapsed);
+
+}  // namespace quorate::ctl

@@ -1,0 +1,78 @@
+#include "ctl/shell/text/typed_time.h"
+
+#include <ctime>
+#include <set>
+#include <string>
+
+#include "common/text/go_text.h"
+#include "common/text/rfc3339.h"
+
+namespace quorate::ctl {
+namespace {
+
+constexpr std::size_t kDateBytes = 10;
+constexpr std::size_t kMinuteBytes = 5;  // "14:05"
+
+std::string_view trimmed(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  const std::size_t first = text.find_first_not_of(kBlanks);
+  if (first == std::string_view::npos) return {};
+  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
+}
+
+// In the form of RFC 3339.
+std::string zone_of(std::string_view text) {
+  if (text.empty() || text == "z" || text == "UTC" || text == "utc" || text == "GMT") return "Z";
+  std::string zone{text};
+  if (zone.size() == 3) zone += "00";
+  if (zone.size() == 5) zone.insert(3, ":");
+  return zone;
+}
+
+std::chrono::seconds offset_at(Clock::Wall time) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+  std::tm parts{};
+  ::localtime_r(&seconds, &parts);
+  return std::chrono::seconds{parts.tm_gmtoff};
+}
+
+// The moments at which local clocks show what a clock in UTC shows at `shown`.
+std::set<Clock::Wall> local_moments(Clock::Wall shown) {
+  ::tzset();
+  std::set<Clock::Wall> moments;
+  for (const auto distance : {std::chrono::hours{-24}, std::chrono::hours{24}}) {
+    const std::chrono::seconds offset = offset_at(shown + distance);
+    if (offset_at(shown - offset) == offset) moments.insert(shown - offset);
+  }
+  return moments;
+}
+
+}  // namespace
+
+Result<Clock::Wall> parse_typed_time(std::string_view text) {
+  text = trimmed(text);
+  const auto wrong = [&](const char* why) {
+    return Error{Code::invalid_argument, go_quoted(text) + why};
+  };
+  const char* const no_time =
+      " is no date with a time of day: write '2026-12-24 14:05' or '2026-12-24 14:05:30 +0100'";
+  if (text.size() <= kDateBytes || text.find_first_of(" Tt") != kDateBytes) return wrong(no_time);
+  const std::string_view rest = trimmed(text.substr(kDateBytes + 1));
+  std::string clock{rest.substr(0, rest.find_first_not_of("0123456789:."))};
+  const std::string_view zone = trimmed(rest.substr(clock.size()));
+  if (clock.find(':') == 1) clock.insert(0, "0");
+  if (clock.size() == kMinuteBytes) clock += ":00";
+
+  const auto time =
+      parse_rfc3339(std::string{text.substr(0, kDateBytes)} + 'T' + clock + zone_of(zone));
+  // The edges of the clock's range would overflow with an offset.
+  if (!time || text < "1970" || text > "2200") return wrong(no_time);
+  if (!zone.empty()) return *time;
+  const std::set<Clock::Wall> moments = local_moments(*time);
+  if (moments.size() == 1) return *moments.begin();
+  return wrong(moments.empty()
+                   ? " did not occur in this time zone, because the clocks changed"
+                   : " occurred twice in this time zone: add the offset from UTC, such as +0100");
+}
+
+}  // namespace quorate::ctl

@@ -1,0 +1,85 @@
+#include <ostream>
+
+#include "ctl/v2/commands/commands.h"
+#include "ctl/v2/keys.h"
+#include "ctl/v2/printing.h"
+
+namespace quorate::ctl::v2 {
+namespace {
+
+const Flag kSortFlag{"sort", Flag::Kind::boolean, "sort by key", {}};
+const Flag kQuorumFlag{
+    "quorum, q", Flag::Kind::boolean, "read what a majority of the members agrees on", {}};
+
+std::string truth(bool value) {
+  return value ? "true" : "false";
+}
+
+Outcome<KeyResponse> read_key(const Request& request, const std::string& key) {
+  const auto session = Session::open(request);
+  if (!session) return session.error();
+  const Options& options = request.options;
+  return ask((*session)->cluster(),
+             {.method = "GET",
+              .key = key,
+              .query = {{"quorum", truth(options.boolean("quorum"))},
+                        {"recursive", truth(options.boolean("recursive"))},
+                        {"sorted", truth(options.boolean("sort"))}},
+              .form = std::nullopt},
+             (*session)->until());
+}
+
+Outcome<> run_get(const Request& request) {
+  if (request.words().empty()) return marked_failure(kExitError, "key required");
+  const auto response = read_key(request, request.words()[0]);
+  if (!response) return response.error();
+  if (response->node.is_directory) {
+    return plain_failure(kExitError, response->node.key + ": is a directory");
+  }
+  print(*response, output_form(request), request.out(), request.err());
+  return {};
+}
+
+void list(const Node& node, bool marks_directories, std::ostream& out) {
+  out << node.key << (node.is_directory && marks_directories ? "/\n" : "\n");
+  if (!node.children) return;
+  for (const Node& child : *node.children) list(child, marks_directories, out);
+}
+
+Outcome<> run_ls(const Request& request) {
+  const auto response = read_key(request, request.words().empty() ? "/" : request.words()[0]);
+  if (!response) return response.error();
+  const std::string form = output_form(request);
+  if (form != "simple") {
+    print(*response, form, request.out(), request.err());
+    return {};
+  }
+  const Node& node = response->node;
+  if (!node.is_directory) request.out() << node.key << '\n';
+  if (!node.children) return {};
+  for (const Node& child : *node.children) {
+    list(child, request.options.boolean("p"), request.out());
+  }
+  return {};
+}
+
+}  // namespace
+
+Command make_get() {
+  return {"get", "print the value of a key", "<key>", {kSortFlag, kQuorumFlag}, run_get, {}, {}};
+}
+
+Command make_ls() {
+  return {"ls",
+          "list the keys in a directory",
+          "[key]",
+          {kSortFlag,
+           {"recursive, r", Flag::Kind::boolean, "also what is in directories below it", {}},
+           {"p", Flag::Kind::boolean, "end the names of directories with a slash", {}},
+           kQuorumFlag},
+          run_ls,
+          {},
+          {}};
+}
+
+}  // namespace quorate::ctl::v2

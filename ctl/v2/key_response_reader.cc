@@ -1,0 +1,122 @@
+// Reads an answer of /v2/keys straight into nodes. A listing may have millions of them, and a JSON
+// document in between would take four times their memory.
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "ctl/v2/json_body.h"
+#include "ctl/v2/node.h"
+
+namespace quorate::ctl::v2 {
+namespace {
+
+// As Go's reader of JSON. Printing a node calls itself for the nodes below.
+constexpr std::size_t kNestingMax = 10'000;
+
+// Members that are unknown, null or of another kind are passed over.
+class KeyResponseReader final : public Json::json_sax_t {
+ public:
+  [[nodiscard]] Result<KeyResponse> take() && {
+    if (!has_node_) return Error{Code::data_loss, kNoJson};
+    return std::move(response_);
+  }
+
+  bool start_object(std::size_t /*size*/) override {
+    if (open_.empty()) return enter({Kind::response});
+    Node* node = new_node();
+    return enter({node == nullptr ? Kind::other : Kind::node, node});
+  }
+  bool start_array(std::size_t /*size*/) override {
+    Node* node = node_with("nodes");
+    if (node == nullptr) return enter({Kind::other});
+    node->children.emplace();
+    return enter({Kind::children, node});
+  }
+  bool end_object() override { return leave(); }
+  bool end_array() override { return leave(); }
+
+  bool key(std::string& name) override {
+    name_ = name;
+    return true;
+  }
+  bool string(std::string& text) override {
+    if (is_in(Kind::response) && name_ == "action") response_.action = text;
+    store("key", &Node::key, text);
+    store("value", &Node::value, text);
+    store("expiration", &Node::expiration, text);
+    return true;
+  }
+  bool boolean(bool value) override {
+    store("dir", &Node::is_directory, value);
+    return true;
+  }
+  bool number_unsigned(std::uint64_t number) override {
+    store("createdIndex", &Node::created, number);
+    store("modifiedIndex", &Node::modified, number);
+    return number_integer(static_cast<std::int64_t>(number));
+  }
+  bool number_integer(std::int64_t number) override {
+    store("ttl", &Node::ttl, number);
+    return true;
+  }
+  bool number_float(double /*number*/, const std::string& /*text*/) override { return true; }
+  bool null() override { return true; }
+  bool binary(Json::binary_t& /*bytes*/) override { return true; }
+  bool parse_error(std::size_t /*position*/, const std::string& /*token*/,
+                   const Json::exception& /*error*/) override {
+    return false;
+  }
+
+ private:
+  enum class Kind : std::uint8_t { response, node, children, other };
+  // An object or array that has begun and not ended. Its node stays in place meanwhile: only the
+  // innermost list of children grows.
+  struct Open {
+    Kind kind;
+    Node* node = nullptr;
+  };
+
+  bool enter(Open open) {
+    open_.push_back(open);
+    return open_.size() <= kNestingMax;
+  }
+  bool leave() {
+    open_.pop_back();
+    return true;
+  }
+  [[nodiscard]] bool is_in(Kind kind) const { return !open_.empty() && open_.back().kind == kind; }
+
+  // For the object that begins here; null if that is no node.
+  Node* new_node() {
+    if (is_in(Kind::children)) return &open_.back().node->children->emplace_back();
+    if (!is_in(Kind::response)) return nullptr;
+    if (name_ == "prevNode") return &response_.previous.emplace();
+    if (name_ != "node") return nullptr;
+    has_node_ = true;
+    return &response_.node;
+  }
+  // Null unless the next value is this member of a node.
+  [[nodiscard]] Node* node_with(std::string_view name) const {
+    return is_in(Kind::node) && name_ == name ? open_.back().node : nullptr;
+  }
+  template <class T>
+  void store(std::string_view name, T Node::*member, const T& value) {
+    if (Node* node = node_with(name)) node->*member = value;
+  }
+
+  KeyResponse response_;
+  bool has_node_ = false;
+  std::vector<Open> open_;
+  std::string name_;  // of the member whose value comes next
+};
+
+}  // namespace
+
+Result<KeyResponse> parse_key_response(const std::string& body) {
+  KeyResponseReader reader;
+  if (!Json::sax_parse(body, &reader)) return Error{Code::data_loss, kNoJson};
+  return std::move(reader).take();
+}
+
+}  // namespace quorate::ctl::v2

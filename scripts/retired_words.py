@@ -1,0 +1,59 @@
+"""Words that the sources do not use, each with the word that etcd or the Raft paper uses instead.
+
+String literals are exempt, because released messages and log texts must not change.
+"""
+
+import re
+from collections.abc import Iterator
+
+# In comments and in the parts of identifiers.
+WORDS = {
+    "answer answers answered answering unanswered": "response, respond",
+    "area areas": "bucket",
+    "asker askers": "client",
+    "changeover": "installation of a snapshot",
+    "contest prize": "lock call",
+    "feeder": "flusher",
+    "keyspace": "v2 store, or keys",
+    "parcel parcels": "message batch",
+    "patience": "timeout",
+    "piece pieces": "chunk",
+    "room": "space, capacity or budget",
+    "spares": "preallocated segments",
+    "taker takers": "consumer",
+    "timekeeper": "expiry tracker",
+}
+_INSTEAD = {word: instead for words, instead in WORDS.items() for word in words.split()}
+
+# In comments.
+PHRASES = {
+    r"hand-overs?": "leadership transfer",
+    r"Home(?=:)": "Thread",
+    r"small tables?": "bucket",
+    r"state (?:home|thread)": "main thread",
+    r"table's file": "backend",
+    r"the lead(?![\w-]| byte)": "the leadership",
+    r"whole state": "snapshot",
+}
+_PHRASES = [(re.compile(rf"\b{phrase}\b"), instead) for phrase, instead in PHRASES.items()]
+
+_LITERAL = re.compile(r"""(//[^\n]*)|R"(\w*)\(.*?\)\2"|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])'""",
+                      re.DOTALL)
+_WORD = re.compile(r"[A-Z]?[a-z]+")
+
+
+def _without_literals(text: str) -> str:
+    return _LITERAL.sub(lambda found: found[1] or "\n" * found[0].count("\n"), text)
+
+
+def check_words(path: str, text: str) -> Iterator[tuple[int, str]]:
+    """Yields (line number, sentence) for every retired word in a source outside tests/."""
+    if path.startswith("tests/"):
+        return
+    for number, line in enumerate(_without_literals(text).split("\n"), 1):
+        for word in _WORD.findall(line):
+            if word.lower() in _INSTEAD:
+                yield number, f'"{word}" is retired: say {_INSTEAD[word.lower()]}'
+        for phrase, instead in _PHRASES:
+            if found := phrase.search(line):
+                yield number, f'"{found[0]}" is retired: say {instead}'

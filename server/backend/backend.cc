@@ -1,0 +1,174 @@
+#include "server/backend/backend.h"
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <utility>
+
+#include "common/ensure.h"
+#include "common/sys/worker_thread.h"
+#include "server/backend/row_pipe.h"
+#include "server/backend/row_reader.h"
+#include "server/backend/snapshot/snapshot_spool.h"
+#include "server/backend/writer_thread.h"
+
+namespace quorate::backend {
+namespace {
+
+struct Reader {
+  Reader(const std::string& path, std::size_t number)
+      : rows{std::in_place, path}, thread{"reader-" + std::to_string(number)} {}
+  std::optional<RowReader> rows;  // empty only while the file is replaced
+  std::size_t under_way = 0;      // main thread: requests not yet answered
+  WorkerThread thread;            // last: ends before what it works on
+};
+
+}  // namespace
+
+struct Backend::State {
+  State(const Options& options, Executor& main_loop, Log log)
+      : executor{main_loop}, path{options.path}, writer{options, main_loop, std::move(log)} {
+    for (std::size_t i = 0; i < std::max<std::size_t>(options.readers, 1); ++i) {
+      readers.push_back(std::make_unique<Reader>(options.path, i));
+    }
+  }
+
+  // `ask`: takes a RowReader, gives an Answer. The least busy reader does it.
+  template <class Response, class Ask>
+  void read(Ask ask, Callback<void(Result<Response>)> done) {
+    Reader& reader = **std::min_element(
+        readers.begin(), readers.end(),
+        [](const auto& a, const auto& b) { return a->under_way < b->under_way; });
+    ++reader.under_way;
+    reader.thread.post([this, &reader, ask = std::move(ask), done = std::move(done)]() mutable {
+      auto response = guarded_read<Response>([&] { return ask(*reader.rows); });
+      executor.post([&reader, response = std::move(response), done = std::move(done)]() mutable {
+        --reader.under_way;
+        done(std::move(response));
+      });
+    });
+  }
+
+  // The reader's side.
+  template <class Response, class Ask>
+  static Result<Response> guarded_read(Ask&& ask) {
+    try {
+      return ask();
+    } catch (const SqliteError& error) {
+      return Error{Code::data_loss, std::string{"reading the table failed: "} + error.what()};
+    }
+  }
+
+  Executor& executor;
+  std::string path;
+  std::function<void(std::chrono::nanoseconds)> on_snapshot;
+  WriterThread writer;
+  std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
+  Disposer disposer;  // snapshots close their connections before the writer's, too
+};
+
+Backend::Backend(const Options& options, Executor& executor, Log log)
+    : state_{std::make_unique<State>(options, executor, std::move(log))} {}
+
+Backend::~Backend() = default;
+
+Loaded Backend::load() {
+  return state_->writer.writer().load();
+}
+
+void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
+  State& state = *state_;
+  for (const auto& reader : state.readers) ENSURE(reader->under_way == 0);
+  // The readers' threads have nothing to do until `done`.
+  state.writer.post([&state] {
+    for (const auto& reader : state.readers) reader->rows.reset();
+  });
+  const auto open_again = [&state] {
+    for (const auto& reader : state.readers) reader->rows.emplace(state.path);
+  };
+  state.writer.take_over(std::move(path), open_again, std::move(done));
+}
+
+void Backend::load_rows(const std::function<void(const mvcc::Row&)>& take) {
+  RowPipe pipe;
+  state_->writer.post([this, &pipe] {
+    std::exception_ptr failure;
+    try {
+      state_->writer.writer().load_rows([&pipe](mvcc::RowPtr row) { pipe.push(std::move(row)); });
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    pipe.close(std::move(failure));
+  });
+  pipe.take_all(take);
+}
+
+Status Backend::load_v2_store(v2store::Store& v2_store) {
+  Status loaded;
+  state_->writer.run([&](BackendWriter& writer) { loaded = writer.load_v2_store(v2_store); });
+  return loaded;
+}
+
+replica::BackendSize Backend::size() {
+  replica::BackendSize size;
+  state_->writer.run([&](BackendWriter& writer) { size = writer.size(); });
+  return size;
+}
+
+void Backend::on_checkpoint(std::function<void(const replica::BackendWritten&)> callback) {
+  state_->writer.on_checkpoint(std::move(callback));
+}
+
+void Backend::on_commit(std::function<void(const replica::BackendWritten&)> callback) {
+  state_->writer.on_commit(std::move(callback));
+}
+
+void Backend::write(replica::BackendBatch batch,
+                    Callback<void(const replica::BackendWritten&)> written) {
+  state_->writer.write(std::move(batch), std::move(written));
+}
+
+void Backend::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) {
+  state_->writer.drop(std::move(rows), std::move(done));
+}
+
+void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
+  state_->read<std::vector<mvcc::RowPtr>>(
+      [rows = std::move(rows)](RowReader& reader) { return reader.read(rows); }, std::move(done));
+}
+
+void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
+  state_->read<std::vector<mvcc::RowPtr>>([part](RowReader& reader) { return reader.scan(part); },
+                                          std::move(done));
+}
+
+void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
+  state_->read<RowNumber>([main](RowReader& reader) { return reader.locate(main); },
+                          std::move(done));
+}
+
+std::unique_ptr<replica::SnapshotStream> Backend::open_snapshot() {
+  return open_spool(state_->path, state_->executor, state_->disposer, state_->on_snapshot);
+}
+
+void Backend::defragment() {
+  state_->writer.defragment();
+}
+
+bool Backend::is_defragmenting() const {
+  return state_->writer.is_defragmenting();
+}
+
+void Backend::on_snapshot(std::function<void(std::chrono::nanoseconds)> callback) {
+  state_->on_snapshot = std::move(callback);
+}
+
+void Backend::on_defragmented(std::function<void(std::chrono::nanoseconds)> callback) {
+  state_->writer.on_defragmented(std::move(callback));
+}
+
+void Backend::tick() {
+  state_->writer.tick();
+}
+
+}  // namespace quorate::backend

@@ -1,0 +1,327 @@
+#include "server/backend/backend_writer.h"
+
+#include <algorithm>
+#include <string>
+
+#include "server/backend/checkpoint.h"
+#include "server/backend/row_insert.h"
+
+namespace quorate::backend {
+namespace {
+
+constexpr std::string_view kApplied = "consistent_index";
+constexpr std::string_view kTerm = "term";
+// Row numbers, revisions and versions stay far below this. The key index uses the bits above.
+constexpr std::int64_t kCountMax = std::int64_t{1} << 60;
+// Empty pages that are always kept for new rows.
+constexpr std::int64_t kSparePages = 64;
+// How long the file's writer may wait for readers to leave the write-ahead file.
+constexpr std::chrono::milliseconds kReaderTimeout{50};
+
+std::string upsert(const char* table) {
+  return std::string{"INSERT INTO "} + table +
+         "(key, value) VALUES (?1, ?2) ON CONFLICT(key) DO UPDATE SET value = excluded.value";
+}
+
+std::string removal(const char* table) {
+  return std::string{"DELETE FROM "} + table + " WHERE key = ?1";
+}
+
+}  // namespace
+
+struct BackendWriter::Statements {
+  explicit Statements(Database& database)
+      : insert{database},
+        drop{database, "DELETE FROM revisions WHERE row BETWEEN ?1 AND ?2"},
+        save_number{database, upsert("meta").c_str()},
+        v2_store{database},
+        pages{database, "PRAGMA page_count"},
+        free_pages{database, "PRAGMA freelist_count"} {
+    for (const auto bucket : kBuckets) {
+      puts.push_back(std::make_unique<Statement>(database, upsert(bucket_name(bucket)).c_str()));
+      removals.push_back(
+          std::make_unique<Statement>(database, removal(bucket_name(bucket)).c_str()));
+    }
+  }
+
+  static std::int64_t number(Statement& statement) {
+    const std::int64_t value = statement.step() ? statement.column(0) : 0;
+    statement.reset();
+    return value;
+  }
+
+  RowInsert insert;
+  Statement drop;
+  Statement save_number;
+  V2Tables v2_store;
+  Statement pages;
+  Statement free_pages;
+  std::vector<std::unique_ptr<Statement>> puts;      // by area
+  std::vector<std::unique_ptr<Statement>> removals;  // by area
+};
+
+BackendWriter::BackendWriter(const Options& options)
+    : file_{options.path},
+      database_{options.path, Database::Access::write},
+      syncs_{options.syncs},
+      checkpoint_bytes_{options.checkpoint_bytes} {
+  prepare_schema(database_, options.path);
+  if (database_.text("PRAGMA journal_mode = WAL") != "wal") {
+    throw SqliteError{options.path + ": this file system does not support shared memory files"};
+  }
+  // NORMAL syncs at checkpoints only: what a power cut takes is replayed from the log.
+  database_.execute(options.syncs ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = OFF");
+  database_.execute("PRAGMA cache_size = -2048");
+  // Debian's SQLite overwrites what is deleted with zeros, which writes each empty page once more.
+  database_.execute("PRAGMA secure_delete = FAST");
+  page_bytes_ = static_cast<std::size_t>(database_.number("PRAGMA page_size"));
+  // Takes the place of SQLite's automatic checkpoint.
+  database_.on_commit([this](std::size_t write_ahead_pages) { committed(write_ahead_pages); });
+  statements_ = std::make_shared<Statements>(database_);
+}
+
+Loaded BackendWriter::load() {
+  Loaded loaded;
+  for (const auto bucket : kBuckets) {
+    Statement all{database_,
+                  (std::string{"SELECT key, value FROM "} + bucket_name(bucket)).c_str()};
+    while (all.step()) {
+      const std::string_view key = all.bytes(0);
+      if (bucket == replica::Bucket::meta && key == kApplied) {
+        loaded.applied = Index{static_cast<std::uint64_t>(all.column(1))};
+      } else if (bucket == replica::Bucket::meta && key == kTerm) {
+        loaded.term = Term{static_cast<std::uint64_t>(all.column(1))};
+      } else {
+        loaded.buckets.push_back({bucket, std::string{key}, std::string{all.bytes(1)}});
+      }
+    }
+  }
+  applied_ = loaded.applied;
+  // Whatever an earlier process left in the write-ahead file becomes durable now, so that the log
+  // may be cut up to here. Pages it copied into the table may not be durable either.
+  checkpoint_if_there_is_space();
+  if (syncs_) {
+    sync_write_ahead(database_);
+    sync_backend(database_);
+  }
+  durable_ = applied_;
+  return loaded;
+}
+
+// A full disk keeps the table from growing, but not from being read.
+void BackendWriter::checkpoint_if_there_is_space() {
+  try {
+    (void)database_.checkpoint();
+  } catch (const SqliteError& error) {
+    if (error.cause() != SqliteError::Cause::full) throw;
+  }
+}
+
+void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take) {
+  Statement all{database_,
+                "SELECT row, main, sub, key, create_revision, version, lease, deleted "
+                "FROM revisions ORDER BY row"};
+  RowNumber last;
+  mvcc::RevisionPair newest;
+  while (all.step()) {
+    mvcc::Row::Fields fields;
+    fields.number = RowNumber{all.column(0)};
+    fields.revision = {Revision{all.column(1)}, all.column(2)};
+    fields.create_revision = Revision{all.column(4)};
+    fields.version = all.column(5);
+    fields.kind = all.column(7) != 0 ? mvcc::RowKind::tombstone : mvcc::RowKind::put;
+    // A lease must not hold a deleted key, whatever the file says.
+    if (fields.kind == mvcc::RowKind::put) fields.lease = LeaseId{all.column(6)};
+    const auto refuse = [&](const char* what) {
+      throw SqliteError{database_.path() + " is damaged: row " +
+                        std::to_string(fields.number.value()) + what};
+    };
+    if (fields.number <= last || fields.revision <= newest) {
+      refuse(" is older than the one before it");
+    }
+    if (std::max({fields.number.value(), fields.revision.main.value(), fields.version}) >
+        kCountMax) {
+      refuse(" has a number that is out of range");
+    }
+    newest = fields.revision;
+    last_row_ = last = fields.number;
+    take(mvcc::RowPtr::make(fields, all.bytes(3), {}));
+  }
+}
+
+Status BackendWriter::load_v2_store(v2store::Store& v2_store) {
+  return backend::load_v2_store(database_, v2_store);
+}
+
+bool BackendWriter::retire() {
+  return database_.lock_out_others();
+}
+
+void BackendWriter::copy_from(const std::string& path) {
+  {
+    Database source{path, Database::Access::read};
+    copy_database(source, database_);
+  }
+  last_row_ = {};
+  v2_store_pages_.reset();
+  // All of it went through the write-ahead file, which is as long as the table now.
+  if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
+}
+
+replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendBatch>& batches) {
+  const auto begun = std::chrono::steady_clock::now();
+  V2StorePages new_pages = v2_store_pages();
+  Transaction transaction{database_, Transaction::Kind::write};
+  for (const auto& batch : batches) write_batch(batch, new_pages);
+  save_applied(batches.back().applied, batches.back().term);
+  transaction.commit();
+  v2_store_pages_ = new_pages;
+  applied_ = batches.back().applied;
+  for (const auto& batch : batches) {
+    if (!batch.rows.empty()) last_row_ = batch.rows.back()->number();
+    log_bytes_ += batch.log_bytes;
+  }
+  replica::BackendWritten written = state();
+  written.commit_time = std::chrono::steady_clock::now() - begun;
+  return written;
+}
+
+// Neighbours go together: one by one they would take twice as long.
+replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
+  Transaction transaction{database_, Transaction::Kind::write};
+  for (std::size_t at = 0; at < rows.size();) {
+    const RowNumber first = rows[at];
+    RowNumber last = first;
+    while (++at < rows.size() && rows[at] == last.next()) last = rows[at];
+    statements_->drop.bind(1, first.value()).bind(2, last.value()).run();
+  }
+  transaction.commit();
+  return state();
+}
+
+void BackendWriter::write_batch(const replica::BackendBatch& batch, V2StorePages& v2_store_pages) {
+  insert(batch.rows);
+  for (const auto& each : batch.changes) change(each);
+  if (batch.v2_store.is_empty()) return;
+  const std::int64_t before = data_pages();
+  statements_->v2_store.write_nodes(batch.v2_store.nodes);
+  const std::int64_t with_nodes = data_pages();
+  statements_->v2_store.write_events(batch.v2_store);
+  v2_store_pages.nodes += with_nodes - before;
+  v2_store_pages.events += data_pages() - with_nodes;
+}
+
+const V2StorePages& BackendWriter::v2_store_pages() {
+  if (!v2_store_pages_) v2_store_pages_ = count_v2_store_pages(database_);
+  return *v2_store_pages_;
+}
+
+// The pages that hold rows. SQLite's pointer maps do not: each has five bytes for every page that
+// follows it, up to the next map.
+std::int64_t BackendWriter::data_pages() {
+  const std::int64_t all = pages();
+  const std::int64_t pointer_maps = (all - 2) / static_cast<std::int64_t>(page_bytes_ / 5 + 1) + 1;
+  return all - empty_pages() - pointer_maps;
+}
+
+void BackendWriter::insert(const std::vector<const mvcc::Row*>& rows) {
+  std::vector<mvcc::StoredRow> stored;
+  stored.reserve(rows.size());
+  for (const mvcc::Row* row : rows) {
+    stored.push_back({row->fields(), row->key(), row->value()});
+    recent_bytes_ += row->footprint();
+  }
+  statements_->insert.add(stored);
+}
+
+void BackendWriter::change(const replica::BucketChange& change) {
+  const auto bucket = static_cast<std::size_t>(change.bucket);
+  Statement& statement = change.value ? *statements_->puts[bucket] : *statements_->removals[bucket];
+  if (has_byte_keys(change.bucket)) {
+    statement.bind_blob(1, change.key);
+  } else {
+    statement.bind_text(1, change.key);
+  }
+  if (change.value) statement.bind_blob(2, *change.value);
+  statement.run();
+}
+
+void BackendWriter::save_applied(Index applied, Term term) {
+  auto& save = statements_->save_number;
+  save.bind_text(1, kApplied).bind(2, static_cast<std::int64_t>(applied.value())).run();
+  save.bind_text(1, kTerm).bind(2, static_cast<std::int64_t>(term.value())).run();
+}
+
+// The write-ahead file begins anew with the first commit after everything was copied.
+void BackendWriter::committed(std::size_t write_ahead_pages) {
+  if (write_ahead_pages < write_ahead_pages_) copied_pages_ = 0;
+  write_ahead_pages_ = write_ahead_pages;
+}
+
+std::size_t BackendWriter::uncopied_bytes() const {
+  return (write_ahead_pages_ - copied_pages_) * page_bytes_;
+}
+
+bool BackendWriter::wants_checkpoint() const {
+  return uncopied_bytes() >= checkpoint_bytes_ || log_bytes_ >= checkpoint_bytes_;
+}
+
+bool BackendWriter::wants_checkpoint_between_slices() const {
+  return uncopied_bytes() >= checkpoint_bytes_ / 4;
+}
+
+replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeout) {
+  // Half of the time it took to write what is copied now: so the writer keeps up.
+  const std::chrono::nanoseconds half = (std::chrono::steady_clock::now() - checkpoint_ended_) / 2;
+  const auto time_to_spread = std::max(half, timeout);
+  const bool is_complete =
+      syncs_ ? checkpoint_gently(database_, file_, time_to_spread) : database_.checkpoint();
+  durable_ = applied_;
+  copied_pages_ = write_ahead_pages_;
+  log_bytes_ = 0;
+  // Under many readers one of them always looks at the file, and it would never begin anew.
+  if (is_complete && write_ahead_bytes() > 2 * checkpoint_bytes_) truncate_write_ahead();
+  checkpoint_ended_ = std::chrono::steady_clock::now();
+  return state();
+}
+
+void BackendWriter::truncate_write_ahead() {
+  if (write_ahead_pages_ == 0) return;
+  database_.set_busy_timeout(kReaderTimeout);
+  if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
+  database_.set_busy_timeout(Database::kTimeout);
+}
+
+void BackendWriter::tick(Pace pace) {
+  recent_bytes_ = pace == Pace::idle ? 0 : recent_bytes_ - recent_bytes_ / 60;
+}
+
+std::int64_t BackendWriter::surplus_pages() {
+  const auto soon_filled = static_cast<std::int64_t>(recent_bytes_ / page_bytes_);
+  return empty_pages() - std::max(kSparePages, soon_filled);
+}
+
+std::int64_t BackendWriter::empty_pages() {
+  return Statements::number(statements_->free_pages);
+}
+
+std::int64_t BackendWriter::pages() {
+  return Statements::number(statements_->pages);
+}
+
+void BackendWriter::vacuum_slice() {
+  database_.execute(("PRAGMA incremental_vacuum(" + std::to_string(kPagesPerSlice) + ")").c_str());
+}
+
+replica::BackendSize BackendWriter::size() {
+  const auto bytes = static_cast<std::int64_t>(page_bytes_);
+  const auto all = pages();
+  const auto [nodes, events] = v2_store_pages();
+  return {all * bytes, (all - empty_pages()) * bytes, nodes * bytes, events * bytes};
+}
+
+replica::BackendWritten BackendWriter::state() {
+  return {last_row_, durable_, size()};
+}
+
+}  // namespace quorate::backend

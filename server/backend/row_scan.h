@@ -1,0 +1,52 @@
+// A walk through all rows of the table, in their order.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <optional>
+#include <string_view>
+
+#include "common/function_ref.h"
+#include "server/backend/sqlite.h"
+#include "server/mvcc/row.h"
+
+struct sqlite3_context;
+struct sqlite3_value;
+
+namespace quorate::backend {
+
+// SQLite passes the rows to an SQL function of ours. That takes half as long as stepping to each
+// row and asking for its columns.
+//
+// Thread: that of the connection. Failures throw SqliteError.
+class RowScan {
+ public:
+  enum class Reads : std::uint8_t { sizes, bytes };  // of keys and values
+  struct Row {
+    mvcc::Row::Fields fields;  // without the number
+    std::size_t key_bytes = 0;
+    std::size_t value_bytes = 0;
+    std::string_view key;  // both only with Reads::bytes, and only during the visit
+    std::string_view value;
+  };
+  enum class Then : std::uint8_t { go_on, pause };
+  using Visit = FunctionRef<Then(const Row&)>;
+
+  // Requires: the connection has no other scan that reads the same.
+  RowScan(Database& database, Reads reads);
+
+  // Visits the next rows until `visit` pauses or the table ends. Throws what `visit` throws.
+  void resume(Visit visit);
+
+ private:
+  static void on_row(sqlite3_context* call, int count, sqlite3_value** columns);
+  [[nodiscard]] Row row_in(sqlite3_value** columns) const;
+
+  Reads reads_;
+  std::optional<Statement> select_;  // none: the table has ended
+  const Visit* visit_ = nullptr;     // during resume()
+  std::exception_ptr failure_;
+};
+
+}  // namespace quorate::backend

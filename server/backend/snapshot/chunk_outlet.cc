@@ -1,0 +1,88 @@
+#include "server/backend/snapshot/chunk_outlet.h"
+
+#include <algorithm>
+#include <string>
+
+namespace quorate::backend {
+namespace {
+
+// An end that takes less is not waited for while the table's past is held. Only the waiting counts:
+// on a busy machine the making end is the slow one, and a file would slow it down further.
+constexpr std::chrono::seconds kHeadStart{1};
+constexpr std::chrono::nanoseconds kTimeoutPerByte{50};  // 20 MB a second
+constexpr std::chrono::nanoseconds kTimeoutMax = std::chrono::seconds{10};
+// Between looks at the disk, while there is no room for a file.
+constexpr std::chrono::milliseconds kLookInterval{250};
+
+// True if three quarters of the room for data are gone. On a disk that had none, half of the bytes
+// that are kept for the log count instead.
+bool is_running_out(const DiskSpace& first, const DiskSpace& now) {
+  return now.bytes() < first.bytes() / 4 ||
+         now.free_bytes < std::min(first.free_bytes, first.kept_bytes) / 2;
+}
+
+Error given_up() {
+  return {Code::cancelled, "the snapshot was given up"};
+}
+
+}  // namespace
+
+void ChunkOutlet::begin(std::uint64_t bytes) {
+  size_ = bytes;
+  timeout_ = kHeadStart;
+}
+
+Status ChunkOutlet::add(std::string_view chunk) {
+  if (!file_.is_open()) {
+    const Result<bool> is_passed = pass_on(chunk);
+    if (!is_passed) return is_passed.error();
+    if (*is_passed) return {};
+  }
+  return file_.append(chunk);
+}
+
+Result<bool> ChunkOutlet::pass_on(std::string_view chunk) {
+  Result<Chunk> part = Chunk{std::string{chunk}, size_ - sent_ - chunk.size()};
+  timeout_ = std::min(timeout_ + kTimeoutPerByte * std::ssize(chunk), kTimeoutMax);
+  const auto latest = std::chrono::steady_clock::now() + timeout_;
+  auto outcome = pipe_.push(part, latest);
+  timeout_ = latest - std::chrono::steady_clock::now();
+  while (outcome == ChunkPipe::Outcome::full) {
+    if (const Status looked = look_at_disk(); !looked) return looked.error();
+    if (file_.is_open()) return false;
+    outcome = pipe_.push(part, std::chrono::steady_clock::now() + kLookInterval);
+  }
+  if (outcome == ChunkPipe::Outcome::closed) return given_up();
+  sent_ += chunk.size();
+  return true;
+}
+
+// Opens the file if the rest of the image leaves half of the disk's room to the clients' writes.
+Status ChunkOutlet::look_at_disk() {
+  const auto space = space_of_(directory_);
+  if (!space) return {};
+  if (size_ - sent_ <= space->bytes() / 2 && file_.create_in(directory_)) return {};
+  if (!first_space_) first_space_ = space;
+  if (!is_running_out(*first_space_, *space)) return {};
+  return Error{Code::resource_exhausted,
+               "no room on the disk of the data directory: writes fill it while a slow receiver "
+               "takes the snapshot; free " +
+                   std::to_string(2 * size_) +
+                   " bytes there, or try again with fewer writes or over a faster link"};
+}
+
+Status ChunkOutlet::finish(std::size_t chunk_bytes) {
+  const std::uint64_t begin = sent_;  // of the file, in the image
+  while (sent_ < size_) {
+    Chunk chunk;
+    chunk.bytes.resize(std::min<std::uint64_t>(chunk_bytes, size_ - sent_));
+    if (auto read = file_.read(sent_ - begin, chunk.bytes); !read) return read;
+    sent_ += chunk.bytes.size();
+    chunk.remaining = size_ - sent_;
+    Result<Chunk> next = std::move(chunk);
+    if (pipe_.push(next) == ChunkPipe::Outcome::closed) return given_up();
+  }
+  return {};
+}
+
+}  // namespace quorate::backend

@@ -1,0 +1,42 @@
+#include "server/backend/snapshot/replace_backend.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <fcntl.h>
+#include <filesystem>
+#include <system_error>
+#include <unistd.h>
+
+#include "server/backend/sqlite.h"
+
+namespace quorate::backend {
+namespace {
+
+void insist(bool is_done, const std::string& path) {
+  if (is_done) return;
+  throw SqliteError{path + ": " + std::generic_category().message(errno)};
+}
+
+void sync_folder_of(const std::string& path) {
+  const std::string folder = std::filesystem::path{path}.parent_path();
+  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  insist(descriptor >= 0, folder);
+  const bool is_synced = ::fsync(descriptor) == 0;
+  ::close(descriptor);
+  insist(is_synced, folder);
+}
+
+}  // namespace
+
+void replace_backend(const std::string& successor, const std::string& path) {
+  for (const char* beside : {"-journal", "-wal", "-shm"}) {
+    const std::string file = path + beside;
+    insist(::unlink(file.c_str()) == 0 || errno == ENOENT, file);
+  }
+  sync_folder_of(path);
+  insist(::rename(successor.c_str(), path.c_str()) == 0, successor);
+  sync_folder_of(path);
+  sync_folder_of(successor);
+}
+
+}  // namespace quorate::backend

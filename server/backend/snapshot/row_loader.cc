@@ -1,0 +1,67 @@
+#include "server/backend/snapshot/row_loader.h"
+
+#include <functional>
+
+#include "server/backend/schema.h"
+
+namespace quorate::backend {
+namespace {
+
+// Of a batch.
+constexpr std::size_t kLoadBytes = 512 << 10;
+constexpr std::size_t kLoadRows = 4096;
+constexpr std::size_t kLoadBatches = 4;
+
+}  // namespace
+
+RowLoader::RowLoader(const std::string& path)
+    : file_{path},
+      database_{path, file_},
+      ring_{"load-rows", kLoadBatches, std::bind_front(&RowLoader::insert, this)} {
+  database_.execute("PRAGMA journal_mode = OFF");
+  database_.execute("PRAGMA synchronous = NORMAL");  // the file writes its last stretch on a sync
+  database_.execute("PRAGMA locking_mode = EXCLUSIVE");
+  database_.execute("PRAGMA cache_size = -512");
+  prepare_schema(database_, path);
+  transaction_.emplace(database_, Transaction::Kind::write);
+  insert_.emplace(database_);
+}
+
+void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value) {
+  const std::size_t bytes = key.size() + value.size();
+  if (bytes > kLoadBytes) {  // a copy would only take memory
+    drain();
+    const mvcc::StoredRow row{fields, key, value};
+    return insert_->add({&row, 1});
+  }
+  const Batch& last = ring_.filling();
+  if (last.bytes.size() + bytes > kLoadBytes || last.rows.size() == kLoadRows) ring_.hand_over();
+  Batch& batch = ring_.filling();
+  if (batch.rows.empty()) batch.bytes.reserve(kLoadBytes);
+  batch.rows.push_back({fields, batch.keep(key), batch.keep(value)});
+}
+
+void RowLoader::finish() {
+  drain();
+  transaction_->commit();
+}
+
+// Afterwards the caller's thread may use the connection.
+void RowLoader::drain() {
+  ring_.hand_over();
+  ring_.drain();
+}
+
+void RowLoader::insert(Batch& batch) {
+  insert_->add(batch.rows);
+  batch.rows.clear();
+  batch.bytes.clear();
+}
+
+std::string_view RowLoader::Batch::keep(std::string_view text) {
+  const std::size_t at = bytes.size();
+  bytes.insert(bytes.end(), text.begin(), text.end());
+  return {bytes.data() + at, text.size()};
+}
+
+}  // namespace quorate::backend

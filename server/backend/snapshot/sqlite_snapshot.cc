@@ -1,0 +1,78 @@
+#include "server/backend/snapshot/sqlite_snapshot.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <sqlite3.h>
+
+#include "common/crc32c.h"
+
+namespace quorate::backend {
+namespace {
+
+constexpr std::size_t kBackendChunkBytes = 128 * 1024;
+constexpr int kPagesPerStep = 32;
+
+}  // namespace
+
+SqliteSnapshot::SqliteSnapshot(const std::string& backend_path)
+    : backend_{backend_path, Database::Access::scan},
+      moment_{backend_},
+      sink_{[this](std::uint64_t offset, std::string_view bytes) { return take(offset, bytes); }} {
+  // The moment is that of the first read. https://sqlite.org/c3ref/backup_finish.html: a copy
+  // begins anew when somebody writes to its source, but a transaction keeps what this one sees.
+  file_bytes_ = static_cast<std::uint64_t>(backend_.number("PRAGMA page_count")) *
+                static_cast<std::uint64_t>(backend_.number("PRAGMA page_size"));
+  head_.resize(std::min<std::uint64_t>(file_bytes_, kBackendHeadBytes));
+  copy_ = sqlite3_backup_init(sink_.handle(), "main", backend_.handle(), "main");
+  if (copy_ == nullptr) throw SqliteError{backend_path + ": " + sqlite3_errmsg(sink_.handle())};
+}
+
+SqliteSnapshot::~SqliteSnapshot() {
+  if (copy_ != nullptr) sqlite3_backup_finish(copy_);
+}
+
+std::string_view SqliteSnapshot::next() {
+  chunk_.clear();
+  if (copy_ == nullptr) return {};
+  while (copy_ != nullptr && chunk_.size() < kBackendChunkBytes) copy_some();
+  const bool is_last = copy_ == nullptr;
+  if (is_last) add_head();
+  hash_ = crc32c(hash_, chunk_);
+  for (int shift = 0; is_last && shift < 32; shift += 8)
+    chunk_ += static_cast<char>(hash_ >> shift);
+  return chunk_;
+}
+
+// A copy that failed fails again when it is asked for more.
+void SqliteSnapshot::copy_some() {
+  const int step = sqlite3_backup_step(copy_, kPagesPerStep);
+  if (step == SQLITE_OK && sink_.flush()) return;
+  if (step == SQLITE_DONE && sqlite3_backup_finish(std::exchange(copy_, nullptr)) == SQLITE_OK)
+    return;
+  throw SqliteError{backend_.path() + ": the copy failed: " +
+                    sqlite3_errstr(step == SQLITE_OK ? SQLITE_IOERR : step)};
+}
+
+// SQLite leaves out the one page that holds its locks, behind the first GiB: it is all zeros.
+bool SqliteSnapshot::take(std::uint64_t offset, std::string_view bytes) {
+  if (offset + bytes.size() <= kBackendHeadBytes) {
+    if (offset + bytes.size() > head_.size()) return false;
+    std::ranges::copy(bytes, head_.begin() + static_cast<std::ptrdiff_t>(offset));
+    return true;
+  }
+  if (offset < end_ || offset - end_ > kBackendHeadBytes) return false;
+  chunk_.append(offset - end_, '\0');
+  chunk_ += bytes;
+  end_ = offset + bytes.size();
+  return true;
+}
+
+void SqliteSnapshot::add_head() {
+  if (end_ != std::max<std::uint64_t>(file_bytes_, kBackendHeadBytes)) {
+    throw SqliteError{backend_.path() + ": the copy has another size than the table"};
+  }
+  chunk_ += head_;
+}
+
+}  // namespace quorate::backend

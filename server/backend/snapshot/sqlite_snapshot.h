@@ -1,0 +1,58 @@
+// The table's file as it is at one moment, for a member that keeps its own in the same format:
+//
+//   the file from its 65,537th byte on
+//   its first 65,536 bytes, or all of a shorter file
+//   CRC-32C of both, 4 bytes, the lowest first
+//
+// SQLite writes the first page last. A file that lacks it is no database for anybody.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "common/result.h"
+#include "server/backend/snapshot/snapshot_meta.h"
+#include "server/backend/sqlite.h"
+#include "server/backend/vfs/page_sink.h"
+
+struct sqlite3_backup;
+
+namespace quorate::backend {
+
+inline constexpr std::size_t kBackendHeadBytes = 65'536;  // a page has at most so many
+inline constexpr std::size_t kBackendHashBytes = 4;
+// CRC-32C of anything with its own CRC-32C behind it.
+inline constexpr std::uint32_t kWholeBackendHash = 0x48674bc7;
+
+// Thread: one thread. Failures throw SqliteError.
+class SqliteSnapshot {
+ public:
+  explicit SqliteSnapshot(const std::string& backend_path);
+  ~SqliteSnapshot();
+  SqliteSnapshot(const SqliteSnapshot&) = delete;
+  SqliteSnapshot& operator=(const SqliteSnapshot&) = delete;
+
+  [[nodiscard]] SnapshotMeta place() { return meta_of(backend_); }
+  [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendHashBytes; }
+  // The next piece, of some 128 KiB. Valid until the next call. Empty behind the end.
+  [[nodiscard]] std::string_view next();
+
+ private:
+  [[nodiscard]] bool take(std::uint64_t offset, std::string_view bytes);
+  void copy_some();
+  void add_head();
+
+  Database backend_;
+  Transaction moment_;
+  std::uint64_t file_bytes_ = 0;
+  std::string head_;
+  std::string chunk_;
+  std::uint64_t end_ = kBackendHeadBytes;  // of what has come behind the head
+  std::uint32_t hash_ = 0;
+  PageSink sink_;
+  sqlite3_backup* copy_ = nullptr;  // null: all was copied
+};
+
+}  // namespace quorate::backend

@@ -1,0 +1,41 @@
+// The nodes of version 2 as snapshots have them: see v2/store/stored_node.h.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+
+#include "common/boltfile/pair_source.h"
+#include "server/backend/sqlite.h"
+#include "server/v2/store/event_index.h"
+
+namespace quorate::backend {
+
+class V2Source final : public boltfile::PairSource {
+ public:
+  V2Source(Database& database, const std::atomic<bool>& is_cancelled);
+
+  // Whether there is anything to store.
+  [[nodiscard]] static bool has_nodes(Database& database);
+
+  Result<std::optional<Size>> next_size() override;
+  Result<std::optional<Entry>> next() override;
+
+ private:
+  // One of the two walks.
+  struct Walk {
+    explicit Walk(Database& database);
+    Result<std::optional<Entry>> next(const std::atomic<bool>& is_cancelled);
+    Statement rows;
+    v2store::EventIndex index;  // of the last event
+    std::uint64_t number = 0;
+    std::string key;
+    std::string value;
+  };
+
+  const std::atomic<bool>& is_cancelled_;
+  Walk sizes_;
+  Walk pairs_;
+};
+
+}  // namespace quorate::backend

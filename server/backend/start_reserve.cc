@@ -1,0 +1,39 @@
+#include "server/backend/start_reserve.h"
+
+#include <fcntl.h>
+#include <system_error>
+#include <unistd.h>
+
+#include "common/sys/disk_space.h"
+
+namespace quorate::backend {
+namespace {
+
+constexpr off_t kBytes = off_t{1} << 20;
+
+// False when the disk has no room, or the file system cannot tell.
+bool allocate(const std::filesystem::path& path) {
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (file < 0) return false;
+  const bool is_allocated = ::posix_fallocate(file, 0, kBytes) == 0;
+  ::close(file);
+  return is_allocated;
+}
+
+}  // namespace
+
+StartReserve::StartReserve(const std::filesystem::path& backend)
+    : path_{backend.parent_path() / "reserve"} {
+  const auto space = disk_space(backend.parent_path());
+  if (!space || space->free_bytes >= kBytes) return;
+  std::error_code ignored;  // without the file there is nothing to give
+  std::filesystem::remove(path_, ignored);
+}
+
+void StartReserve::keep() {
+  if (is_kept_) return;
+  const auto space = disk_space(path_.parent_path());
+  if (space && space->has(kBytes)) is_kept_ = allocate(path_);
+}
+
+}  // namespace quorate::backend

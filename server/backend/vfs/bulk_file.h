@@ -1,0 +1,45 @@
+// The file of a table that is filled once, from its beginning to its end.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "server/backend/vfs/virtual_file.h"
+#include "server/backend/work_ring.h"
+
+namespace quorate::backend {
+
+// SQLite writes a page at a time, and those calls would take half of its time. This gathers the
+// pages into stretches of a megabyte, which another thread writes. After a failed write every call
+// fails, at the latest sync().
+class BulkFile final : public VirtualFile {
+ public:
+  // Makes an empty file. Requires: no connection has it open while this object exists.
+  explicit BulkFile(const std::string& path);
+  ~BulkFile() override;
+
+  int read(std::uint64_t offset, std::span<char> into) override;
+  int write(std::uint64_t offset, std::string_view bytes) override;
+  int sync() override;
+
+ private:
+  struct Stretch {
+    std::uint64_t begin = 0;  // nothing was written from here on
+    std::string bytes;        // zeros stand for pages that will come later
+    // Pages before `begin`, by offset: SQLite keeps the branches of its tree until they are full.
+    std::map<std::uint64_t, std::string> late;
+  };
+
+  void hand_over();
+  void write_out(Stretch& stretch);
+  void write_at(std::uint64_t offset, std::string_view bytes);
+  void fail(int code);
+
+  std::atomic<int> result_ = 0;  // SQLite's code
+  WorkRing<Stretch> ring_;
+  int descriptor_;
+};
+
+}  // namespace quorate::backend

@@ -1,0 +1,61 @@
+// Two stages of a pipeline: the caller fills one buffer while a thread works on those before it.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <future>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/sys/worker_thread.h"
+
+namespace quorate::backend {
+
+// The buffers go round, so memory is bounded. If the work throws, the thread skips all later
+// buffers, and a later call here throws the same, once. Thread: one thread at a time.
+template <class Buffer>
+class WorkRing {
+ public:
+  WorkRing(const std::string& thread_name, std::size_t buffers, std::function<void(Buffer&)> work)
+      : work_{std::move(work)}, slots_(buffers), thread_{thread_name} {}
+
+  // The caller's buffer, as the work left it.
+  [[nodiscard]] Buffer& filling() { return slots_[filling_].buffer; }
+
+  // Gives that buffer to the thread, and waits until the next one is free.
+  void hand_over() {
+    std::packaged_task<void()> task{[this, &buffer = filling()] {
+      if (std::exchange(has_failed_, true)) return;
+      work_(buffer);
+      has_failed_ = false;
+    }};
+    slots_[filling_].done = task.get_future();
+    thread_.post(std::move(task));
+    filling_ = (filling_ + 1) % slots_.size();
+    slots_[filling_].await();
+  }
+
+  // Waits for all that was handed over.
+  void drain() {
+    for (Slot& slot : slots_) slot.await();
+  }
+
+ private:
+  struct Slot {
+    Buffer buffer;
+    std::future<void> done;  // valid while the buffer is the thread's
+
+    void await() {
+      if (done.valid()) done.get();
+    }
+  };
+
+  std::function<void(Buffer&)> work_;
+  std::vector<Slot> slots_;
+  std::size_t filling_ = 0;
+  bool has_failed_ = false;  // the thread's
+  WorkerThread thread_;      // last: ends before what it works on
+};
+
+}  // namespace quorate::backend

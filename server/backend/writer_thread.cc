@@ -1,0 +1,265 @@
+#include "server/backend/writer_thread.h"
+
+#include <algorithm>
+#include <exception>
+#include <filesystem>
+#include <future>
+#include <thread>
+#include <utility>
+
+#include "common/stop_process.h"
+#include "server/backend/lock_holders.h"
+#include "server/backend/snapshot/replace_backend.h"
+
+namespace quorate::backend {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Pace = BackendWriter::Pace;
+using std::chrono::milliseconds;
+
+// Without a batch for so many ticks the table counts as idle.
+constexpr int kIdleTicks = 5;
+constexpr int kLongIdleTicks = 60;
+// Of each second, spent on giving pages back.
+constexpr milliseconds kBusyHousekeeping{50};
+constexpr milliseconds kIdleHousekeeping{500};
+// Pages are given back once a sixteenth of the file is surplus, and a megabyte.
+constexpr std::int64_t kSurplusShare = 16;
+constexpr std::int64_t kSurplusPagesMin = 256;
+// A write-ahead file of so many bytes says that a reader does not let go of it.
+constexpr std::size_t kLongWriteAheadBytes = std::size_t{256} << 20;
+// Rows deleted in one transaction: some milliseconds.
+constexpr std::size_t kRowsPerSlice = 2000;
+// What a checkpoint between slices may take, so that it leaves the disk to the log.
+constexpr milliseconds kTimeout{300};
+// Between two attempts, when another process or a full disk is in the way.
+constexpr milliseconds kPause{500};
+constexpr int kFailuresPerWarning = 20;
+
+}  // namespace
+
+WriterThread::WriterThread(const Options& options, Executor& executor, Log log)
+    : executor_{executor},
+      log_{std::move(log)},
+      options_{options},
+      path_{options.path},
+      reserve_{path_},
+      writer_{std::in_place, options} {}
+
+WriterThread::~WriterThread() {
+  is_closing_ = true;
+  thread_.post([this] { insist([&] { rest(); }); });
+  thread_.stop();
+}
+
+// ---- The main thread's side
+
+void WriterThread::run(FunctionRef<void(BackendWriter&)> work) {
+  std::promise<void> done;
+  thread_.post([&] {
+    try {
+      work(*writer_);
+      done.set_value();
+    } catch (...) {
+      done.set_exception(std::current_exception());
+    }
+  });
+  done.get_future().get();
+}
+
+void WriterThread::write(replica::BackendBatch batch, Written written) {
+  idle_ticks_ = 0;
+  bool was_empty;
+  {
+    const std::lock_guard lock{mutex_};
+    was_empty = waiting_.batches.empty();
+    waiting_.batches.push_back(std::move(batch));
+    waiting_.callbacks.push_back(std::move(written));
+  }
+  if (was_empty) thread_.post([this] { write_waiting(); });
+}
+
+void WriterThread::drop(mvcc::RowSet rows, Written done) {
+  thread_.post([this, rest = Dropping{std::move(rows), std::move(done)}]() mutable {
+    drop_slice(std::move(rest));
+  });
+}
+
+void WriterThread::take_over(std::string path, std::function<void()> loaded,
+                             Callback<void(Loaded)> done) {
+  thread_.post(
+      [this, path = std::move(path), loaded = std::move(loaded), done = std::move(done)]() mutable {
+        Loaded state;
+        const bool is_done = insist([&] {
+          replace(path);
+          state = writer_->load();
+          loaded();
+        });
+        if (!is_done) return;
+        executor_.post([state = std::move(state), done = std::move(done)]() mutable {
+          done(std::move(state));
+        });
+      });
+}
+
+void WriterThread::defragment() {
+  if (std::exchange(is_defragmenting_, true)) return;  // that is what is being done
+  log_.info("starting defragment");
+  thread_.post([this] {
+    insist([&] { defragment_slice({writer_->empty_pages(), Clock::now()}); });
+  });
+}
+
+void WriterThread::tick() {
+  const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
+  // Hardly anything is left to do then, and waking the thread costs as much as the work.
+  if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0) return;
+  if (std::exchange(is_keeping_house_, true)) return;  // still busy with the last second's
+  thread_.post([this, pace] {
+    keep_house(pace);
+    executor_.post([this] { is_keeping_house_ = false; });
+  });
+}
+
+// ---- The writer's side
+
+template <class Work>
+bool WriterThread::insist(Work&& work) {
+  for (int failures = 0; !has_given_up_; ++failures) {
+    try {
+      work();
+      if (failures > 0) log_.info("the table can be written again");
+      return true;
+    } catch (const SqliteError& error) {
+      if (error.cause() == SqliteError::Cause::other) {
+        stop_process(std::string{"writing the table failed: "} + error.what());
+      }
+      has_given_up_ = is_closing_;
+      if (!has_given_up_) wait_after(error, failures);
+    }
+  }
+  return false;
+}
+
+void WriterThread::wait_after(const SqliteError& error, int failures) {
+  if (failures % kFailuresPerWarning == 0) {
+    const bool is_full = error.cause() == SqliteError::Cause::full;
+    log_.warn(is_full ? "the disk has no room for the table; nothing is lost while the log has"
+                      : "another process holds the table's lock; writes to it wait",
+              {{"error", error.what()}, {"held-by", lock_holders(path_ + "-shm")}});
+  }
+  std::this_thread::sleep_for(kPause);
+}
+
+// To rename the file is the cheapest way. While somebody else has the old one open, a shell for
+// example, it is copied instead. May be tried again after any failure.
+void WriterThread::replace(const std::string& path) {
+  if (std::filesystem::exists(path)) {
+    if (!writer_->retire()) return writer_->copy_from(path);
+    replace_backend(path, path_);
+  }
+  writer_.reset();
+  writer_.emplace(options_);
+}
+
+void WriterThread::write_waiting() {
+  Waiting now;
+  {
+    const std::lock_guard lock{mutex_};
+    std::swap(now, waiting_);
+  }
+  replica::BackendWritten state;
+  if (!insist([&] { state = writer_->write(now.batches); })) return;
+  executor_.post([this, callbacks = std::move(now.callbacks), state]() mutable {
+    if (on_commit_) on_commit_(state);
+    for (auto& callback : callbacks) callback(state);
+  });
+  insist([&] {
+    if (writer_->wants_checkpoint()) checkpoint();
+  });
+}
+
+void WriterThread::checkpoint(std::chrono::nanoseconds timeout) {
+  const replica::BackendWritten state = writer_->checkpoint(timeout);
+  executor_.post([this, state] {
+    if (on_checkpoint_) on_checkpoint_(state);
+  });
+  warn_of_reader();
+}
+
+void WriterThread::warn_of_reader() {
+  const std::size_t bytes = writer_->write_ahead_bytes();
+  if (bytes < kLongWriteAheadBytes) write_ahead_warned_ = 0;
+  if (bytes < std::max(kLongWriteAheadBytes, 2 * write_ahead_warned_)) return;
+  write_ahead_warned_ = bytes;
+  log_.warn(
+      "somebody reads an old state of the table; until that ends, this file grows",
+      {{"file", path_ + "-wal"}, {"bytes", bytes}, {"read-by", lock_holders(path_ + "-shm")}});
+}
+
+void WriterThread::keep_house(Pace pace) {
+  reserve_.keep();
+  writer_->tick(pace);
+  insist([&] {
+    give_back(pace == Pace::idle ? kIdleHousekeeping : kBusyHousekeeping);
+    if (pace == Pace::idle) rest();
+  });
+}
+
+// Begins when it is worth it, and goes on until nothing is left: each end costs a checkpoint.
+void WriterThread::give_back(std::chrono::nanoseconds time_max) {
+  const auto deadline = Clock::now() + time_max;
+  if (!is_giving_back_) {
+    const auto worth = std::max(kSurplusPagesMin, writer_->pages() / kSurplusShare);
+    is_giving_back_ = writer_->surplus_pages() >= worth;
+  }
+  while (is_giving_back_ && Clock::now() < deadline) {
+    writer_->vacuum_slice();
+    is_giving_back_ = writer_->surplus_pages() > 0;
+    if (!is_giving_back_ || writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+  }
+}
+
+void WriterThread::rest() {
+  if (!writer_->is_synced()) checkpoint();
+  writer_->truncate_write_ahead();
+}
+
+void WriterThread::drop_slice(Dropping rest) {
+  // In the order of the file: each of its pages is then written once, not once for each row.
+  const std::vector<RowNumber> slice = rest.rows.take_first(kRowsPerSlice);
+  replica::BackendWritten state;
+  const bool is_done = insist([&] { state = writer_->drop(slice); });
+  if (!is_done) return;
+  insist([&] {
+    if (writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+  });
+  executor_.post([this, state, rest = std::move(rest)]() mutable {
+    if (rest.rows.is_empty()) return rest.done(state);
+    thread_.post([this, rest = std::move(rest)]() mutable { drop_slice(std::move(rest)); });
+  });
+}
+
+// One slice, then whatever was asked meanwhile, then the next one.
+void WriterThread::defragment_slice(Defragmentation rest) {
+  if (rest.pages <= 0 || writer_->empty_pages() == 0) return end_defragment(rest);
+  writer_->vacuum_slice();
+  rest.pages -= BackendWriter::kPagesPerSlice;
+  if (writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+  // By way of the main thread, which alone knows whether the thread still takes work.
+  executor_.post(
+      [this, rest] { thread_.post([this, rest] { insist([&] { defragment_slice(rest); }); }); });
+}
+
+void WriterThread::end_defragment(const Defragmentation& ended) {
+  checkpoint();  // only now the file is shorter
+  writer_->truncate_write_ahead();
+  executor_.post([this, took = Clock::now() - ended.begun] {
+    is_defragmenting_ = false;
+    log_.info("finished defragment", {{"took", std::chrono::nanoseconds{took}}});
+    if (on_defragmented_) on_defragmented_(took);
+  });
+}
+
+}  // namespace quorate::backend

@@ -1,0 +1,410 @@
+#include "server/config/flags/file.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <fstream>
+#include <map>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <sys/stat.h>
+#include <utility>
+
+#include <fmt/format.h>
+#include <yaml-cpp/yaml.h>
+
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
+#include "common/text/text_encoding.h"
+#include "server/config/config_error.h"
+#include "server/config/flags/nearest.h"
+#include "server/config/flags/whole_number.h"
+
+namespace quorate::config {
+namespace {
+
+constexpr std::size_t kFileBytesMax = std::size_t{1} << 20;
+
+std::string read(const std::string& path) {
+  struct stat info {};
+  std::ifstream in{path, std::ios::binary};
+  if (!in || ::stat(path.c_str(), &info) != 0) {
+    refuse(fmt::format("open {}: {}", path, go_errno(errno)));
+  }
+  if (S_ISDIR(info.st_mode)) refuse(fmt::format("read {}: is a directory", path));
+  std::string bytes(kFileBytesMax + 1, '\0');
+  in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<std::size_t>(in.gcount()));
+  if (bytes.size() > kFileBytesMax) {
+    refuse(fmt::format("{} is larger than a configuration file may be, {} bytes", path,
+                       kFileBytesMax));
+  }
+  return bytes;
+}
+
+[[noreturn]] void refuse_yaml(std::size_t line, const std::string& why) {
+  refuse(fmt::format("error converting YAML to JSON: yaml: line {}: {}", line, why));
+}
+
+// Nobody sees these on a screen, so they are looked for when a file makes no sense: tabs in front
+// of a line, which YAML forbids, and the no-break spaces of web pages and word processors.
+void refuse_odd_blanks(const std::string& text) {
+  std::istringstream lines{text};
+  std::string line;
+  for (std::size_t number = 1; std::getline(lines, line); ++number) {
+    if (line.substr(0, line.find_first_not_of(" \t")).find('\t') != std::string::npos) {
+      refuse_yaml(number, "there is a tab in front of the line; use blanks");
+    }
+    if (line.find("\u00a0") != std::string::npos) {
+      refuse_yaml(number, "there is a no-break space; use a blank");
+    }
+  }
+}
+
+std::string read_text(const std::string& path) {
+  auto text = decode_text(read(path));
+  if (!text) refuse(fmt::format("error reading {}: {}", path, text.error().message));
+  // yaml-cpp takes a carriage return alone, of old editors, for part of the text.
+  if (text->find('\n') == std::string::npos) std::replace(text->begin(), text->end(), '\r', '\n');
+  return std::move(*text);
+}
+
+YAML::Node parse(const std::string& text) {
+  try {
+    YAML::Node root = YAML::Load(text);
+    if (root.IsScalar()) refuse_odd_blanks(text);
+    return root;
+  } catch (const YAML::Exception& failure) {
+    refuse_odd_blanks(text);
+    refuse_yaml(static_cast<std::size_t>(failure.mark.line) + 1, failure.msg);
+  }
+}
+
+// A map's entries as etcd's reader sees them (sigs.k8s.io/yaml): it makes JSON of the file, whose
+// keys are sorted, and of a key that is there twice the last counts.
+using Entries = std::map<std::string, YAML::Node>;
+
+void add_entries(const YAML::Node& map, Entries& entries) {
+  for (const auto& entry : map) {
+    if (!entry.first.IsScalar()) continue;
+    entries.erase(entry.first.Scalar());  // assigning to a node would change the file's
+    entries.emplace(entry.first.Scalar(), entry.second);
+  }
+}
+
+Entries entries_of(const YAML::Node& map) {
+  Entries entries;
+  // "<<: *defaults" stands for the entries of another map; what this one says itself wins.
+  for (const auto& entry : map) {
+    if (entry.first.IsScalar() && entry.first.Scalar() == "<<") add_entries(entry.second, entries);
+  }
+  add_entries(map, entries);
+  return entries;
+}
+
+// What JSON would call a node.
+std::string kind_of(const YAML::Node& node) {
+  if (node.IsMap()) return "object";
+  if (node.IsSequence()) return "array";
+  const bool is_quoted = node.Tag() == "!";  // what yaml-cpp says of texts in quotes
+  bool truth = false;
+  double number = 0;
+  if (!is_quoted && YAML::convert<bool>::decode(node, truth)) return "bool";
+  if (!is_quoted && YAML::convert<double>::decode(node, number)) return "number " + node.Scalar();
+  return "string";
+}
+
+// The name Go has for a target's type, with what a file should say.
+struct Wanted {
+  std::string_view go_type;
+  std::string_view hint;
+};
+
+struct TypeOf {
+  Wanted operator()(bool*) const { return {"bool", "true or false"}; }
+  Wanted operator()(std::int64_t*) const { return {"int64", "a whole number"}; }
+  Wanted operator()(std::uint64_t*) const { return {"uint64", "a whole number"}; }
+  Wanted operator()(std::uint32_t*) const { return {"uint32", "a whole number"}; }
+  Wanted operator()(std::chrono::nanoseconds*) const {
+    return {"time.Duration", "a number of nanoseconds or a text like 10s"};
+  }
+  Wanted operator()(std::chrono::milliseconds*) const {
+    return {"uint", "a number of milliseconds"};
+  }
+  Wanted operator()(const Gate&) const { return {"bool", "true or false"}; }
+  template <class Text>
+  Wanted operator()(const Text&) const {
+    return {"string", "a text"};
+  }
+};
+
+[[noreturn]] void refuse_kind(const std::string& key, const YAML::Node& node,
+                              const Target& target) {
+  const Wanted wanted = std::visit(TypeOf{}, target);
+  refuse(
+      fmt::format("error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {} into "
+                  "Go struct field configYAML.Config.{} of type {} (line {}: {} is expected)",
+                  kind_of(node), key, wanted.go_type, node.Mark().line + 1, wanted.hint));
+}
+
+[[noreturn]] void refuse_no_map(const YAML::Node& node, const std::string& place) {
+  refuse(
+      fmt::format("error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {} into {} "
+                  "(line {}: a map is expected)",
+                  kind_of(node), place, node.Mark().line + 1));
+}
+
+// A text, or a list of texts joined by commas.
+std::optional<std::string> joined_text(const YAML::Node& node) {
+  if (node.IsScalar()) return node.Scalar();
+  if (!node.IsSequence()) return std::nullopt;
+  std::vector<std::string> items;
+  for (const YAML::Node& item : node) {
+    if (!item.IsScalar()) return std::nullopt;
+    items.push_back(item.Scalar());
+  }
+  return join_commas(items);
+}
+
+// The node's value in the form the flag takes; nothing if it is of the wrong kind. Quotes around a
+// number or a boolean change nothing; etcd refuses them.
+struct TextFor {
+  const YAML::Node& node;
+
+  std::optional<std::string> operator()(bool*) const { return boolean(); }
+  std::optional<std::string> operator()(const Gate&) const { return boolean(); }
+  std::optional<std::string> operator()(std::int64_t*) const { return number(); }
+  std::optional<std::string> operator()(std::uint64_t*) const { return number(); }
+  std::optional<std::string> operator()(std::uint32_t*) const { return number(); }
+  std::optional<std::string> operator()(std::chrono::milliseconds*) const { return number(); }
+  // A number of nanoseconds, or what the flag takes: "10s".
+  std::optional<std::string> operator()(std::chrono::nanoseconds*) const {
+    if (!node.IsScalar()) return std::nullopt;
+    const auto count = parse_go_int(without_exponent(node.Scalar()));
+    if (count) return go_duration(std::chrono::nanoseconds{*count});
+    return parse_go_duration(node.Scalar()) ? std::optional{node.Scalar()} : std::nullopt;
+  }
+  template <class Text>
+  std::optional<std::string> operator()(const Text&) const {
+    return joined_text(node);
+  }
+
+ private:
+  [[nodiscard]] std::optional<std::string> boolean() const {
+    bool truth = false;
+    if (!node.IsScalar() || !YAML::convert<bool>::decode(node, truth)) return std::nullopt;
+    return truth ? "true" : "false";
+  }
+  [[nodiscard]] std::optional<std::string> number() const {
+    if (!node.IsScalar()) return std::nullopt;
+    std::string text = without_exponent(node.Scalar());
+    if (text.starts_with('+')) text.erase(0, 1);
+    const bool is_whole = parse_go_int(text).has_value() || parse_go_uint(text).has_value();
+    return is_whole ? std::optional{text} : std::nullopt;
+  }
+};
+
+bool is_list_of_urls(const Flag& flag) {
+  return std::holds_alternative<std::vector<Url>*>(flag.target);
+}
+
+void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const YAML::Node& node) {
+  const auto text = std::visit(TextFor{node}, flag.target);
+  if (!text) refuse_kind(key, node, flag.target);
+  // An empty text is the default, and a word is judged later, by the same check as a flag's.
+  if (text->empty() && !std::holds_alternative<std::string*>(flag.target)) return;
+  if (const auto* choice = std::get_if<Choice>(&flag.target)) {
+    *choice->to = without_line_end(*text);
+    return;
+  }
+  const Status done = flag.name == kOnlyInFile
+                          ? assign(flag.target, *text)
+                          : flags.set(key == flag.old_name ? key : flag.name, *text);
+  if (done) return;
+  if (!is_list_of_urls(flag)) {
+    refuse(fmt::format("invalid value {} for {}: {}", go_quoted(*text), key, done.error().message));
+  }
+  ConfigError error{kExitRefused, fmt::format("unexpected error setting up {}: {}", flag.name,
+                                              done.error().message)};
+  error.err = std::string{error.what()} + "\n";
+  throw error;
+}
+
+// Where settings are in the file: "client-transport-security/cert-file". In small letters.
+struct Place {
+  const Flag* flag;
+  std::string key;  // for messages, and to tell an old name from the present one
+};
+using Places = std::map<std::string, Place>;
+
+Places places_of(const FlagSet& flags) {
+  Places places;
+  for (const Flag& flag : flags.table()) {
+    if (flag.file_key == kNotInFile) continue;
+    const std::string key = flag.file_key.empty() ? flag.name : flag.file_key;
+    places.emplace(key, Place{&flag, key});
+    if (!flag.old_name.empty()) places.emplace(flag.old_name, Place{&flag, flag.old_name});
+  }
+  return places;
+}
+
+std::string small_letters(std::string text) {
+  for (char& c : text) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c | 0x20 : c);
+  return text;
+}
+
+// The place of the setting that `key` in the map `folder` was meant for. Empty if none is near.
+std::string nearest_place(const Places& places, const std::string& folder, std::string key) {
+  if (small_letters(key).starts_with("etcd_")) key.erase(0, 5);
+  const std::string side = folder.substr(0, folder.find('-'));  // "client" or "peer"
+  Nearest nearest;
+  for (const auto& [path, place] : places) nearest.offer(folder + key, path, path);
+  for (const std::string& typed : {side + key, key}) {
+    for (const auto& [path, place] : places) nearest.offer(typed, place.flag->name, path);
+  }
+  for (const auto& [path, place] : places) {
+    nearest.offer(key, path.substr(path.rfind('/') + 1), path);
+  }
+  return nearest.respond();
+}
+
+class FileReader {
+ public:
+  FileReader(FlagSet& flags, const std::string& text) : flags_{flags}, places_{places_of(flags)} {
+    std::istringstream lines{text};
+    for (std::string line; std::getline(lines, line);) lines_.push_back(std::move(line));
+  }
+
+  // `folder` is the way to the map: "" or "client-transport-security/".
+  void apply_map(const std::string& folder, const YAML::Node& map) {
+    check_keys(folder, map);
+    for (const auto& [key, value] : entries_of(map)) {
+      if (key == "<<") continue;
+      const std::string path = folder + small_letters(key);
+      const auto inside = places_.lower_bound(path + '/');
+      if (const auto place = places_.find(path); place != places_.end()) {
+        if (!value.IsNull()) apply_value(place->second, value);
+      } else if (inside == places_.end() || !inside->first.starts_with(path + '/')) {
+        ignore_unknown(folder, key, value);
+      } else if (value.IsMap()) {
+        apply_map(path + '/', value);
+      } else if (!value.IsNull()) {
+        refuse_no_map(value, "Go struct field configYAML.Config." + path);
+      }
+    }
+  }
+
+  // Only the first document of a file counts, as in etcd.
+  void look_for_further_documents() {
+    bool has_begun = false;
+    bool has_ended = false;
+    for (const std::string& line : lines_) {
+      const std::string_view text = trimmed(line);
+      if (text.empty() || text.starts_with('#') || text.starts_with('%')) continue;
+      if (line.starts_with("---") || line.starts_with("...")) {
+        has_ended = std::exchange(has_begun, true);
+      } else if (has_ended) {
+        ignored.push_back({std::string{text.substr(0, text.find(':'))},
+                           "It stands behind a line --- or ..., which ends the settings."});
+      } else {
+        has_begun = true;
+      }
+    }
+  }
+
+  std::vector<IgnoredKey> ignored;
+
+ private:
+  void check_keys(const std::string& folder, const YAML::Node& map) {
+    std::set<std::string> seen;
+    for (const auto& entry : map) {
+      if (!entry.first.IsScalar()) continue;
+      const std::string& key = entry.first.Scalar();
+      if (entry.second.IsNull()) check_colon(entry.first);
+      if (key != "<<" && !seen.insert(small_letters(key)).second) {
+        ignored.push_back({folder + key, "It is there twice, and only one counts. Remove one."});
+      }
+    }
+  }
+
+  // yaml-cpp takes a last line such as "data-dir:mine" for a key without a value.
+  void check_colon(const YAML::Node& key) const {
+    const auto line = static_cast<std::size_t>(key.Mark().line);
+    if (key.Tag() == "!" || line >= lines_.size()) return;
+    const bool has_colon = lines_[line].find(':') != std::string::npos;
+    if (has_colon && key.Scalar().find_first_of(":=") == std::string::npos) return;
+    refuse_yaml(line + 1,
+                "could not find expected ':'; write a setting as \"key: value\", with a "
+                "blank behind the colon");
+  }
+
+  // YAML joins an indented line to the value above it.
+  void check_joined_lines(const YAML::Node& value) const {
+    if (!value.IsScalar() || value.Tag() == "!") return;
+    for (const auto& [path, place] : places_) {
+      const std::string key = path.substr(path.rfind('/') + 1);
+      if (value.Scalar().find(' ' + key + ':') == std::string::npos) continue;
+      refuse_yaml(static_cast<std::size_t>(value.Mark().line) + 1,
+                  fmt::format("the setting {0} has become part of this value; write it as "
+                              "\"{0}: value\", indented like the other keys",
+                              key));
+    }
+  }
+
+  void apply_value(const Place& place, const YAML::Node& value) {
+    check_joined_lines(value);
+    // "20" for 20 seconds would be 20 nanoseconds. The default does less harm.
+    if (!lacks_unit(*place.flag, value)) return apply_one(flags_, *place.flag, place.key, value);
+    const auto reason =
+        fmt::format("A number counts nanoseconds. Write the unit, as in {}s.", value.Scalar());
+    if (place.key == "backup-interval") refuse("invalid value for backup-interval: " + reason);
+    ignored.push_back({place.key, reason});
+  }
+
+  static bool lacks_unit(const Flag& flag, const YAML::Node& value) {
+    constexpr std::int64_t kMillisecond = 1'000'000;
+    if (!std::holds_alternative<std::chrono::nanoseconds*>(flag.target)) return false;
+    if (!value.IsScalar()) return false;
+    const auto count = parse_go_int(without_exponent(value.Scalar()));
+    return count && *count > 0 && *count < kMillisecond;
+  }
+
+  void ignore_unknown(const std::string& folder, const std::string& key, const YAML::Node& value) {
+    if (!value.IsMap() || value.size() == 0) return ignore_unknown(folder, key);
+    for (const auto& [inner, unused] : entries_of(value)) ignore_unknown(folder + key + '/', inner);
+  }
+
+  void ignore_unknown(const std::string& folder, const std::string& key) {
+    const auto named = flags_.names().find(small_letters(key));
+    const bool is_flag = named != flags_.names().end();
+    const std::string place = nearest_place(places_, folder, key);
+    std::string reason = "No setting has this name.";
+    if (is_flag && named->second->file_key == kNotInFile) {
+      reason = "It cannot be set in a file.";
+    } else if (is_flag && !place.empty()) {
+      const bool is_at_top = place.find('/') == std::string::npos;
+      reason = "Its place is " + place + (is_at_top ? ", outside all maps." : ".");
+    } else if (!place.empty()) {
+      reason += " Did you mean " + place + '?';
+    }
+    ignored.push_back({folder + key, std::move(reason)});
+  }
+
+  FlagSet& flags_;
+  const Places places_;
+  std::vector<std::string> lines_;
+};
+
+}  // namespace
+
+std::vector<IgnoredKey> apply_file(FlagSet& flags, const std::string& path) {
+  const std::string text = read_text(path);
+  const YAML::Node root = parse(text);
+  if (!root.IsNull() && !root.IsMap()) refuse_no_map(root, "Go value of type embed.configYAML");
+  FileReader reader{flags, text};
+  if (root.IsMap()) reader.apply_map("", root);
+  reader.look_for_further_documents();
+  return std::move(reader.ignored);
+}
+
+}  // namespace quorate::config

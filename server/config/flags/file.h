@@ -1,0 +1,23 @@
+// The configuration file: YAML, and with it JSON.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "server/config/flags/flag_set.h"
+
+namespace quorate::config {
+
+// A part of the file that has no effect.
+struct IgnoredKey {
+  std::string key;  // "map/key"
+  std::string reason;
+};
+
+// Sets what the file says. Keys are flag names in any letter case; some lie in maps
+// (client-transport-security, ..). Durations are numbers of nanoseconds or texts ("10s"). Nulls are
+// passed over.
+// Throws ConfigError: the file cannot be read, is no YAML, or has a value of the wrong kind.
+[[nodiscard]] std::vector<IgnoredKey> apply_file(FlagSet& flags, const std::string& path);
+
+}  // namespace quorate::config

@@ -1,0 +1,190 @@
+#include "server/config/flags/help.h"
+
+#include <array>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "common/text/man_page.h"
+#include "common/version.h"
+#include "server/config/derive.h"
+#include "server/config/flags/feature_gates.h"
+#include "server/config/flags/flag_set.h"
+#include "server/config/no_effect.h"
+
+namespace quorate::config {
+namespace {
+
+struct Heading {
+  Group group;
+  std::string_view text;
+};
+
+constexpr std::array<Heading, 11> kHeadings{{
+    {Group::member, "Member"},
+    {Group::cluster, "Cluster"},
+    {Group::discovery, "Discovery"},
+    {Group::limits, "Limits for clients"},
+    {Group::storage, "Storage and history"},
+    {Group::security, "Security"},
+    {Group::auth, "Users"},
+    {Group::monitoring, "Interfaces and monitoring"},
+    {Group::logging, "Logging"},
+    {Group::tracing, "Tracing"},
+    {Group::unsafe, "Unsafe: these can lose data"},
+}};
+
+struct Form {
+  std::string_view words;
+  std::string_view text;
+};
+
+// The ways to call the program.
+constexpr std::array<Form, 4> kForms{{
+    {"[flags]", "Start the server."},
+    {"--config-file FILE", "Start it with the settings in the file alone, which is YAML or JSON."},
+    {"--version", "Print the version."},
+    {"-h | --help", "Print all flags."},
+}};
+
+constexpr std::string_view kVariables =
+    "Every flag can also be given as an environment variable: --data-dir as ETCD_DATA_DIR.";
+constexpr std::string_view kOldNames =
+    "Taken from old command lines, under another name now or without effect:";
+
+// {0} is the program.
+constexpr std::string_view kExamples = R"(  One member on this machine, data in ./default.etcd:
+    {0}
+
+  A member that other machines can use:
+    {0} --name n1 --data-dir /var/lib/{0} \
+      --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379
+
+  The first of three members; the others differ in name and addresses:
+    {0} --name n1 --listen-peer-urls http://10.0.0.1:2380 \
+      --initial-advertise-peer-urls http://10.0.0.1:2380 \
+      --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380
+
+  The same by environment:
+    ETCD_NAME=n1 ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380 .. {0}
+)";
+
+// Text in lines of at most 96 columns, indented.
+std::string wrapped(std::string_view text) {
+  constexpr std::size_t kColumns = 96;
+  std::string out;
+  std::string line = "   ";
+  while (!text.empty()) {
+    const auto space = text.find(' ');
+    const std::string_view word = text.substr(0, space);
+    if (line.size() + 1 + word.size() > kColumns) {
+      out += line + '\n';
+      line = "   ";
+    }
+    line.append(" ").append(word);
+    text.remove_prefix(space == std::string_view::npos ? text.size() : space + 1);
+  }
+  return out + line + '\n';
+}
+
+std::vector<const Flag*> flags_of(const FlagSet& flags, Group group) {
+  std::vector<const Flag*> out;
+  for (const Flag& flag : flags.table()) {
+    if (flag.group == group && !flag.help.empty()) out.push_back(&flag);
+  }
+  return out;
+}
+
+std::string help_of(const Flag& flag) {
+  return is_without_effect(flag.name) ? "Has no effect. In etcd: " + flag.help : flag.help;
+}
+
+std::string group_text(const FlagSet& flags, const Heading& heading) {
+  std::string out = fmt::format("\n{}:\n", heading.text);
+  for (const Flag* flag : flags_of(flags, heading.group)) {
+    fmt::format_to(std::back_inserter(out), "  --{} '{}'\n{}", flag->name, text_of(flag->target),
+                   wrapped(help_of(*flag)));
+  }
+  return out;
+}
+
+std::string feature_text() {
+  std::string out;
+  for (const FeatureInfo& info : all_features()) {
+    fmt::format_to(std::back_inserter(out), "  {}=true|false ({} - default={})\n", info.name,
+                   stage_name(info.stage), info.stage == Stage::beta);
+  }
+  return out + "  AllAlpha, AllBeta: all of that kind that are not named\n";
+}
+
+// Only named: who needs them knows them.
+std::string old_names(const FlagSet& flags) {
+  std::string names;
+  for (const auto& [name, flag] : flags.names()) {
+    if (flag->group == Group::old || name == flag->old_name) names += "--" + name + ' ';
+  }
+  names.pop_back();
+  return names;
+}
+
+}  // namespace
+
+std::string program_name(std::string_view path) {
+  return std::string{path.substr(path.rfind('/') + 1)};
+}
+
+std::string usage_text(const std::string& program) {
+  std::string out = "Usage:\n\n";
+  for (const Form& form : kForms) {
+    fmt::format_to(std::back_inserter(out), "  {} {}\n    {}\n", program, form.words, form.text);
+  }
+  return fmt::format("{}\n{}\n", out, kVariables);
+}
+
+ConfigError help_response(const FlagSet& flags, const std::string& program) {
+  ConfigError response{kExitResponded, "help was asked for"};
+  response.err = usage_text(program);
+  for (const Heading& heading : kHeadings) response.out += group_text(flags, heading);
+  response.out += "\nFeatures for --feature-gates:\n" + feature_text();
+  response.out += fmt::format("\n{}\n{}", kOldNames, wrapped(old_names(flags)));
+  response.out += "\nExamples:\n" + fmt::format(kExamples, program);
+  return response;
+}
+
+std::string manual_page() {
+  const std::string program = "quorate";
+  Config defaults;
+  set_default_urls(defaults);
+  const FlagSet flags{defaults, program};
+  ManPage page{program, "key-value store that works with etcd's clients"};
+  page.section("Synopsis");
+  for (const Form& form : kForms) page.item(program, form.words, form.text);
+  page.section("Flags");
+  page.paragraph(kVariables);
+  for (const Heading& heading : kHeadings) {
+    page.subsection(heading.text);
+    for (const Flag* flag : flags_of(flags, heading.group)) {
+      page.item("--" + flag->name, fmt::format("'{}'", text_of(flag->target)), help_of(*flag));
+    }
+  }
+  page.subsection("Features for --feature-gates");
+  page.literal(feature_text());
+  page.subsection("Old names");
+  page.paragraph(kOldNames);
+  page.paragraph(old_names(flags));
+  page.section("Examples");
+  page.literal(fmt::format(kExamples, program));
+  page.section("See also");
+  page.paragraph("quoratectl(1)");
+  return page.text();
+}
+
+ConfigError version_response(const std::string& program) {
+  ConfigError response{kExitResponded, "the version was asked for"};
+  response.out = fmt::format("etcd Version: {}\nGit SHA: {}\nGo Version: {}\nGo OS/Arch: {}\n",
+                             kApiVersion, kGitSha, kGoVersion, kPlatform);
+  if (program != "etcd") response.out += fmt::format("Quorate Version: {}\n", project_version());
+  return response;
+}
+
+}  // namespace quorate::config

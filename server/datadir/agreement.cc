@@ -1,0 +1,106 @@
+#include "server/datadir/agreement.h"
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "common/text/hex.h"
+#include "server/replica/apply/conf_state_json.h"
+
+namespace quorate::datadir {
+namespace {
+
+constexpr Revision kRevisionMax{std::int64_t{1} << 62};
+
+Index last_index_of(const raft::Restored& raft) {
+  return Index{raft.start_index.value() + raft.entries.size()};
+}
+
+Error mismatch(const Layout& place, const std::string& log_part, const std::string& backend_part) {
+  return {Code::data_loss, "the log in " + place.wal.string() + " " + log_part +
+                               ", but the table in " + place.backend.string() + " " + backend_part +
+                               ": they are not of the same member, or one of them was replaced"};
+}
+
+}  // namespace
+
+std::optional<Term> term_at(const raft::Restored& raft, Index index) {
+  if (index < raft.start_index || index > last_index_of(raft)) return {};
+  if (index == raft.start_index) return raft.start_term;
+  return raft.entries[index.value() - raft.start_index.value() - 1].term;
+}
+
+Status check_log(const Layout& place, const raft::Restored& raft) {
+  const auto damaged_log = [&](const char* what) {
+    return Error{Code::data_loss, "the log in " + place.wal.string() + " is damaged: " + what};
+  };
+  Term newest = raft.start_term;
+  for (const raft::Entry& entry : raft.entries) {
+    if (entry.term < newest) return damaged_log("the terms of its entries go back");
+    newest = entry.term;
+  }
+  if (newest > raft.hard_state.term) return damaged_log("it has entries of a future term");
+  if (raft.hard_state.commit > last_index_of(raft)) {
+    return damaged_log("it ends before its commit index");
+  }
+  return {};
+}
+
+Status check_continuation(const Layout& place, const raft::Restored& raft, Term backend_term) {
+  const std::string applied = std::to_string(raft.applied.value());
+  if (raft.start_index > raft.applied) {
+    return mismatch(place, "begins behind entry " + std::to_string(raft.start_index.value()),
+                    "ends at " + applied);
+  }
+  const auto term = term_at(raft, raft.applied);
+  if (!term) {
+    return mismatch(place, "ends at entry " + std::to_string(last_index_of(raft).value()),
+                    "is at " + applied);
+  }
+  if (*term == backend_term || backend_term == Term{}) return {};
+  return mismatch(place, "has entry " + applied + " of term " + std::to_string(term->value()),
+                  "has it of term " + std::to_string(backend_term.value()));
+}
+
+Status check_founders(const Layout& place, const raft::Restored& raft, const Roster& roster) {
+  Index index;
+  for (const MemberId founder : founders_in(raft.entries)) {
+    index = index.next();
+    if (index > raft.applied) break;
+    if (roster.members.find(founder) != nullptr || roster.members.is_removed(founder)) continue;
+    return mismatch(place, "adds member " + to_hex(founder), "does not know that member");
+  }
+  return {};
+}
+
+Status check_buckets(const std::vector<replica::BucketChange>& buckets) {
+  // SQLite keeps a text and a blob of the same bytes apart.
+  std::set<std::string_view> leases;
+  for (const auto& pair : buckets) {
+    if (pair.bucket == replica::Bucket::lease && !leases.insert(pair.key).second) {
+      return Error{Code::data_loss, "it has a lease twice"};
+    }
+    if (pair.bucket != replica::Bucket::meta || !pair.key.ends_with("CompactRev")) continue;
+    if (replica::decode_revision(*pair.value) > kRevisionMax) {
+      return Error{Code::data_loss, "its compacted revision is out of range"};
+    }
+  }
+  return {};
+}
+
+Status check_not_copied(const Layout& place, const membership::Member& self, const Roster& roster) {
+  const membership::Member* const stored = roster.members.find(self.id);
+  if (stored == nullptr || stored->name == self.name) return {};
+  for (const membership::Member& other : roster.members.list()) {
+    if (other.name != self.name || other.peer_urls != self.peer_urls) continue;
+    return Error{Code::failed_precondition,
+                 "data directory " + place.root.string() + " belongs to member " + to_hex(self.id) +
+                     " (" + stored->name + "), but --name and --initial-advertise-peer-urls are " +
+                     "those of member " + to_hex(other.id) + " (" + other.name +
+                     "). Use that member's own directory. If it is lost, remove the member from "
+                     "the cluster and add it again with an empty data directory"};
+  }
+  return {};
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,40 @@
+#include "server/datadir/backend_facts.h"
+
+#include <string>
+
+#include "common/text/hex.h"
+#include "server/backend/sqlite.h"
+
+namespace quorate::datadir {
+
+using backend::Database;
+
+std::optional<ClusterId> cluster_of_backend(const std::filesystem::path& backend) {
+  Database database{backend.string(), Database::Access::read};
+  if (database.number("SELECT count(*) FROM sqlite_schema WHERE name = 'owner'") == 0) return {};
+  const auto id = parse_hex(database.text("SELECT cluster FROM owner"));
+  return id ? std::optional{ClusterId{*id}} : std::nullopt;
+}
+
+// A view takes no page of the file, so it does not count towards the quota.
+void note_cluster(const std::filesystem::path& backend, ClusterId cluster) {
+  try {
+    Database database{backend.string(), Database::Access::write};
+    database.set_busy_timeout({});
+    database.execute("PRAGMA synchronous = NORMAL");
+    database.execute(
+        ("CREATE VIEW IF NOT EXISTS owner AS SELECT '" + to_hex(cluster) + "' AS cluster").c_str());
+  } catch (const backend::SqliteError&) {
+    // The member works without the note.
+  }
+}
+
+bool has_v2_content(const std::filesystem::path& backend) {
+  Database database{backend.string(), Database::Access::read};
+  // Keys are below /1. The files below /2 are users and roles.
+  return database.number(
+             "SELECT EXISTS (SELECT 1 FROM v2_nodes WHERE path > CAST('/1/' AS BLOB) AND "
+             "(path < CAST('/10' AS BLOB) OR value IS NOT NULL))") != 0;
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,38 @@
+#include "server/datadir/defragment.h"
+
+#include <filesystem>
+#include <string>
+
+#include "server/backend/backend_writer.h"
+#include "server/datadir/file_owner.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::datadir {
+
+Status defragment(const Layout& place) {
+  std::error_code error;
+  if (!std::filesystem::exists(place.backend, error)) {
+    return Error{Code::not_found, "stat " + place.backend.string() + ": no such file or directory"};
+  }
+  wal::PosixDisk disk;
+  const bool had_lock = std::filesystem::exists(place.lock, error);
+  const auto lock = disk.lock(place.lock);
+  if (!lock) return lock.error();
+  // A restored directory has no LOCK yet, and the server could not open one that belongs to root.
+  if (const auto owner = service_owner(place.backend); owner && !had_lock) {
+    if (const Status given = give_to(*owner, place.lock); !given) return given;
+  }
+  try {
+    backend::Options options;
+    options.path = place.backend.string();
+    backend::BackendWriter backend{options};
+    while (backend.empty_pages() > 0) backend.vacuum_slice();
+    (void)backend.checkpoint();
+    backend.truncate_write_ahead();
+    return {};
+  } catch (const backend::SqliteError& failed) {
+    return Error{Code::unavailable, failed.what()};
+  }
+}
+
+}  // namespace quorate::datadir

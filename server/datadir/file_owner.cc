@@ -1,0 +1,39 @@
+#include "server/datadir/file_owner.h"
+
+#include <cerrno>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/text/go_text.h"
+
+namespace quorate::datadir {
+namespace fs = std::filesystem;
+
+fs::path nearest_existing(const fs::path& path) {
+  std::error_code ignored;
+  fs::path at = fs::absolute(path, ignored);
+  while (at.has_relative_path() && !fs::exists(at, ignored)) at = at.parent_path();
+  return at;
+}
+
+std::optional<FileOwner> service_owner(const fs::path& path) {
+  struct stat found {};
+  if (::geteuid() != 0 || ::stat(nearest_existing(path).c_str(), &found) != 0) return {};
+  if (found.st_uid == 0 || (found.st_mode & S_ISVTX) != 0) return {};
+  return FileOwner{found.st_uid, found.st_gid};
+}
+
+// A directory comes after its content, so the new owner cannot change it during the walk.
+Status give_to(const FileOwner& owner, const fs::path& path) {
+  std::error_code error;
+  if (fs::is_directory(fs::symlink_status(path, error))) {
+    for (fs::directory_iterator it{path, error}, end; !error && it != end; it.increment(error)) {
+      if (const Status given = give_to(owner, it->path()); !given) return given;
+    }
+  }
+  if (!error && ::lchown(path.c_str(), owner.user, owner.group) == 0) return {};
+  return Error{Code::unavailable,
+               "chown " + path.string() + ": " + go_errno(error ? error.value() : errno)};
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,20 @@
+#include "server/datadir/layout.h"
+
+#include "server/wal/posix_disk.h"
+#include "server/wal/wal.h"
+
+namespace quorate::datadir {
+
+bool has_data(const Layout& layout) {
+  wal::PosixDisk disk;
+  std::error_code error;
+  return wal::Wal::exists(disk, layout.wal) || std::filesystem::exists(layout.backend, error) ||
+         std::filesystem::exists(layout.etcd_backend, error);
+}
+
+bool has_log(const Layout& layout) {
+  wal::PosixDisk disk;
+  return wal::Wal::exists(disk, layout.wal);
+}
+
+}  // namespace quorate::datadir

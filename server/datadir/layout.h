@@ -1,0 +1,43 @@
+// Where a member's files are.
+//
+//   DIR/LOCK                  held by the process that uses the directory
+//   DIR/member/table.db       the state, as of some entry of the log (server/backend/schema.h)
+//   DIR/member/wal/ or        the log: everything since (server/wal/format.h)
+//     the --wal-dir
+//   DIR/member/received/      states that the leader sends (snapshot_receiver.h)
+//   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
+#pragma once
+
+#include <filesystem>
+
+namespace quorate::datadir {
+
+struct Layout {
+  // `wal_dir`: empty = in the data directory.
+  Layout(const std::filesystem::path& data_dir, const std::filesystem::path& wal_dir)
+      : root{data_dir},
+        lock{root / "LOCK"},
+        member{root / "member"},
+        backend{member / "table.db"},
+        received{member / "received"},
+        backup_history{member / "backup-history"},
+        wal{wal_dir.empty() ? member / "wal" : wal_dir},
+        etcd_backend{member / "snap" / "db"} {}
+
+  std::filesystem::path root;
+  std::filesystem::path lock;
+  std::filesystem::path member;
+  std::filesystem::path backend;
+  std::filesystem::path received;
+  std::filesystem::path backup_history;
+  std::filesystem::path wal;
+  std::filesystem::path etcd_backend;  // there only if the directory is an etcd member's
+};
+
+// True if a member ran in this directory before, of quorate or of etcd.
+[[nodiscard]] bool has_data(const Layout& layout);
+
+// True if the log's directory holds a log.
+[[nodiscard]] bool has_log(const Layout& layout);
+
+}  // namespace quorate::datadir

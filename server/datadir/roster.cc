@@ -1,0 +1,117 @@
+#include "server/datadir/roster.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/text/hex.h"
+#include "proto/raft.pb.h"
+#include "server/membership/member_json.h"
+#include "server/raft/conf_changer.h"
+#include "server/replica/apply/conf_state_json.h"
+
+namespace quorate::datadir {
+namespace {
+
+std::optional<raftpb::ConfChange> conf_change_in(const raft::Entry& entry) {
+  if (entry.type != raft::EntryType::conf_change) return {};
+  raftpb::ConfChange change;
+  if (!change.ParseFromString(std::string{entry.data.view()})) return {};
+  return change;
+}
+
+raft::ConfChangeType raft_type_of(const raftpb::ConfChange& change) {
+  switch (change.type()) {
+    case raftpb::ConfChangeRemoveNode:
+      return raft::ConfChangeType::remove;
+    case raftpb::ConfChangeUpdateNode:
+      return raft::ConfChangeType::update;
+    case raftpb::ConfChangeAddLearnerNode:
+      return raft::ConfChangeType::add_learner;
+    default:
+      return raft::ConfChangeType::add_voter;
+  }
+}
+
+// False if the change is refused.
+bool change_members(const raftpb::ConfChange& change, membership::Members& members) {
+  const MemberId id{change.node_id()};
+  if (change.type() == raftpb::ConfChangeRemoveNode) return members.remove(id).has_value();
+  auto parsed = membership::parse_member(change.context());
+  if (!parsed || parsed->member.id != id) return false;
+  membership::Member& member = parsed->member;
+  if (change.type() == raftpb::ConfChangeUpdateNode) {
+    return members.update(id, std::move(member.peer_urls), member.is_learner).has_value();
+  }
+  if (parsed->is_promotion) return members.promote(id).has_value();
+  member.is_learner = change.type() == raftpb::ConfChangeAddLearnerNode;
+  // Without a limit in the entry, a learner too many is harmless: removing it then does nothing.
+  const std::size_t learners_max = parsed->learners_max.value_or(members.size() + 1);
+  return members.add(std::move(member), learners_max).has_value();
+}
+
+Status take_into(Roster& roster, const replica::BucketChange& pair) {
+  if (pair.bucket == replica::Bucket::members) {
+    auto parsed = membership::parse_member(*pair.value);
+    if (!parsed) return parsed.error();
+    roster.members.restore(std::move(parsed->member));
+  } else if (pair.bucket == replica::Bucket::members_removed) {
+    if (const auto id = parse_hex(pair.key)) roster.members.restore_removed(MemberId{*id});
+  } else if (pair.bucket == replica::Bucket::meta && pair.key == "confState") {
+    auto conf = replica::parse_conf_state(*pair.value);
+    if (!conf) return conf.error();
+    roster.conf = raft::sorted(std::move(*conf));
+  }
+  return {};
+}
+
+}  // namespace
+
+void Roster::apply(const raft::Entry& entry) {
+  const auto change = conf_change_in(entry);
+  if (!change) return;
+  auto next = raft::ConfChanger{conf}.change(
+      {raft::ConfTransition::automatic, {{raft_type_of(*change), MemberId{change->node_id()}}}});
+  if (next && change_members(*change, members)) conf = std::move(*next);
+}
+
+std::vector<MemberId> founders_in(const std::vector<raft::Entry>& entries) {
+  std::vector<MemberId> founders;
+  if (entries.empty() || entries.front().index != Index{1}) return founders;
+  for (const raft::Entry& entry : entries) {
+    const auto change = entry.term == Term{1} ? conf_change_in(entry) : std::nullopt;
+    if (!change || change->type() != raftpb::ConfChangeAddNode) break;
+    founders.emplace_back(change->node_id());
+  }
+  return founders;
+}
+
+Result<Roster> read_roster(const raft::Restored& raft,
+                           const std::vector<replica::BucketChange>& buckets) {
+  Roster roster;
+  for (const auto& pair : buckets) {
+    if (const Status taken = take_into(roster, pair); !taken) return taken.error();
+  }
+  if (raft.applied == Index{}) {
+    if (roster.members.size() > 0) return Error{Code::data_loss, "its applied index is missing"};
+    roster.conf = raft::sorted({.voters = founders_in(raft.entries)});
+  }
+  if (const Status sound = raft::check_conf(roster.conf); !sound) {
+    return Error{Code::data_loss, "its stored configuration has " + sound.error().message};
+  }
+  const auto is_listed = [&](MemberId id) { return roster.members.find(id) != nullptr; };
+  if (raft.applied != Index{} && std::ranges::none_of(roster.conf.voters, is_listed)) {
+    return Error{Code::data_loss, "its list of members has no voter"};
+  }
+  return roster;
+}
+
+Roster at_log_end(Roster roster, const raft::Restored& raft) {
+  for (const raft::Entry& entry : raft.entries) {
+    if (entry.index > raft.applied) roster.apply(entry);
+  }
+  return roster;
+}
+
+}  // namespace quorate::datadir

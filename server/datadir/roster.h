@@ -1,0 +1,32 @@
+// The members of the cluster as a data directory knows them, before a replica runs.
+#pragma once
+
+#include <vector>
+
+#include "common/result.h"
+#include "server/membership/members.h"
+#include "server/raft/node.h"
+#include "server/replica/ports.h"
+
+namespace quorate::datadir {
+
+struct Roster {
+  raft::ConfState conf;
+  membership::Members members;
+
+  // Does to both what the replica does when it applies the entry. Other entries than conf changes,
+  // and conf changes that the replica would refuse, change nothing.
+  void apply(const raft::Entry& entry);
+};
+
+// The voters that the first entries of a cluster's log add. Empty if the log begins later.
+[[nodiscard]] std::vector<MemberId> founders_in(const std::vector<raft::Entry>& entries);
+
+// The roster at `raft.applied`. `areas` are the small tables. The error says what is damaged.
+[[nodiscard]] Result<Roster> read_roster(const raft::Restored& raft,
+                                         const std::vector<replica::BucketChange>& buckets);
+
+// The roster once the whole log is applied.
+[[nodiscard]] Roster at_log_end(Roster roster, const raft::Restored& raft);
+
+}  // namespace quorate::datadir

@@ -1,0 +1,145 @@
+#include "server/datadir/snapshot/apply_entries.h"
+
+#include <string>
+#include <utility>
+
+#include "proto/raft.pb.h"
+#include "server/auth/password/bcrypt.h"
+#include "server/auth/secret_source.h"
+#include "server/backend/backend_writer.h"
+#include "server/backend/row_reader.h"
+#include "server/datadir/agreement.h"
+#include "server/replica/apply/state_machine.h"
+
+namespace quorate::datadir {
+namespace {
+
+constexpr std::size_t kAppliedBytesPerWrite = std::size_t{4} << 20;
+constexpr unsigned kDefaultBcryptCost = 10;
+
+// Nobody logs in here.
+class NoTokens final : public auth::TokenProvider {
+ public:
+  std::string make_prefix() override { return {}; }
+  Result<std::string> assign(const auth::TokenRequest&) override { return std::string{}; }
+  bool is_kept() const override { return false; }
+  std::optional<auth::Identity> check(std::string_view, auth::AuthRevision) override { return {}; }
+  Index known_after(std::string_view) const override { return {}; }
+  void forget_user(std::string_view) override {}
+  void forget_all() override {}
+};
+
+// The rows of a compaction stay in the table. A server that opens it drops them.
+replica::StateMachine::Options offline_machine_options() {
+  replica::StateMachine::Options options;
+  options.compacted = [](Revision, Revision) {};
+  options.hash_password = [](std::string_view password) -> Result<std::string> {
+    auth::BcryptSalt salt;
+    auth::SystemSecrets{}.fill(salt);
+    return auth::hash_password(password, kDefaultBcryptCost, salt);
+  };
+  return options;
+}
+
+class EntryApplier {
+ public:
+  explicit EntryApplier(const backend::Options& options) : backend_{options}, rows_{options.path} {}
+
+  // Sets `log.applied`.
+  Status load(raft::Restored& log, const Layout& origin);
+  Status apply(const raft::Entry& entry);
+  void write();
+
+ private:
+  Status apply_command(const raft::Entry& entry);
+  Status apply_change(const raft::Entry& entry);
+
+  backend::BackendWriter backend_;
+  backend::RowReader rows_;
+  NoTokens tokens_;
+  SystemClock clock_;
+  replica::StateMachine machine_{offline_machine_options(), tokens_, clock_, Log{}};
+};
+
+Status EntryApplier::load(raft::Restored& log, const Layout& origin) {
+  backend::Loaded loaded = backend_.load();
+  log.applied = loaded.applied;
+  if (const Status fits = check_continuation(origin, log, loaded.term); !fits) return fits;
+  if (const Status sound = check_buckets(loaded.buckets); !sound) return sound;
+  replica::Restored state;
+  state.applied = loaded.applied;
+  state.term = loaded.term;
+  state.buckets = std::move(loaded.buckets);
+  state.rows = [this](const replica::Restored::TakeRow& take) {
+    backend_.load_rows([&](const mvcc::RowPtr& row) { take(*row); });
+  };
+  state.v2_store = [this](v2store::Store& into) { return backend_.load_v2_store(into); };
+  const auto loaded_state = machine_.restore_state(state);
+  return loaded_state ? Status{} : Status{loaded_state.error()};
+}
+
+Status EntryApplier::apply(const raft::Entry& entry) {
+  const Status known =
+      entry.type == raft::EntryType::normal ? apply_command(entry) : apply_change(entry);
+  if (!known) {
+    return Error{Code::data_loss, "log entry " + std::to_string(entry.index.value()) +
+                                      " cannot be applied: " + known.error().message +
+                                      ". Use a quoratectl of the server's version"};
+  }
+  replica::BackendBatch& batch = machine_.batch();
+  batch.applied = entry.index;
+  batch.term = entry.term;
+  batch.log_bytes += entry.data.size();
+  if (batch.log_bytes >= kAppliedBytesPerWrite) write();
+  return {};
+}
+
+// A command that fails has failed on the server, too.
+Status EntryApplier::apply_command(const raft::Entry& entry) {
+  if (entry.data.empty()) return {};
+  const auto command = replica::decode_command(entry.data, clock_.wall());
+  if (!command) return command.error();
+  const replica::StateMachine::Work work{*command, entry.index,
+                                         replica::StateMachine::Work::Waiting{false}};
+  mvcc::HeldRows held;
+  if (const auto needed = machine_.needed_rows(work); !needed.empty()) {
+    write();  // some of the rows may be in memory only
+    for (const mvcc::RowPtr& row : rows_.read(needed)) held.emplace(row->number(), row);
+  }
+  const mvcc::Store::Loan loan{machine_.store(), held};
+  (void)machine_.apply(work);
+  return {};
+}
+
+Status EntryApplier::apply_change(const raft::Entry& entry) {
+  raftpb::ConfChange change;
+  if (!replica::decode_change(entry, change)) {
+    return Error{Code::data_loss, "it is not a conf change that this version knows"};
+  }
+  (void)machine_.change_members(change);
+  return {};
+}
+
+void EntryApplier::write() {
+  std::vector<replica::BackendBatch> batches;
+  batches.push_back(machine_.take_batch());
+  machine_.store().cache().flushed(backend_.write(batches).last_row);
+  if (backend_.wants_checkpoint()) (void)backend_.checkpoint();
+}
+
+}  // namespace
+
+Status apply_entries(const std::filesystem::path& backend, raft::Restored log, const Layout& origin,
+                     FunctionRef<Status()> go_on) {
+  EntryApplier applier{{.path = backend.string(), .syncs = false}};
+  if (const Status loaded = applier.load(log, origin); !loaded) return loaded;
+  for (const raft::Entry& entry : log.entries) {
+    if (entry.index <= log.applied) continue;
+    if (const Status wanted = go_on(); !wanted) return wanted;
+    if (const Status applied = applier.apply(entry); !applied) return applied;
+  }
+  applier.write();
+  return {};
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,66 @@
+#include "server/datadir/snapshot/backend_filler.h"
+
+#include <utility>
+
+namespace quorate::datadir {
+namespace {
+
+constexpr std::size_t kFillBytes = std::size_t{1} << 20;
+
+backend::Options options_for(const std::filesystem::path& backend) {
+  backend::Options options;
+  options.path = backend.string();
+  return options;
+}
+
+}  // namespace
+
+BackendFiller::BackendFiller(const std::filesystem::path& backend, Index applied, Term term)
+    : backend_{options_for(backend)} {
+  batch_.applied = applied;
+  batch_.term = term;
+}
+
+void BackendFiller::add(replica::BucketChange change) {
+  const auto& added = batch_.changes.emplace_back(std::move(change));
+  grew_by(sizeof added + added.key.size() + (added.value ? added.value->size() : 0));
+}
+
+void BackendFiller::begin_v2_store(v2store::EventIndex index, v2store::EventIndex history_begin,
+                                   const v2store::Statistics& statistics) {
+  batch_.v2_store.index = index;
+  batch_.v2_store.history_begin = history_begin;
+  batch_.v2_store.statistics = statistics;
+}
+
+void BackendFiller::add(v2store::NodeChange node) {
+  const auto& added = batch_.v2_store.nodes.emplace_back(std::move(node));
+  grew_by(sizeof added + added.key.size() + (added.state ? added.state->value.size() : 0));
+}
+
+void BackendFiller::add(v2store::EventPtr event) {
+  batch_.v2_store.events.push_back(std::move(event));
+}
+
+void BackendFiller::finish() {
+  write();
+  (void)backend_.checkpoint();
+}
+
+void BackendFiller::grew_by(std::size_t bytes) {
+  bytes_ += bytes;
+  if (bytes_ < kFillBytes) return;
+  write();
+  // Or the disk would need room for everything twice.
+  if (backend_.wants_checkpoint()) (void)backend_.checkpoint();
+}
+
+void BackendFiller::write() {
+  (void)backend_.write({batch_});
+  batch_.changes.clear();
+  batch_.v2_store.nodes.clear();
+  batch_.v2_store.events.clear();
+  bytes_ = 0;
+}
+
+}  // namespace quorate::datadir

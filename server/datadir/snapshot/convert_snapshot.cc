@@ -1,0 +1,60 @@
+#include "server/datadir/snapshot/convert_snapshot.h"
+
+#include <utility>
+
+#include "server/backend/schema.h"
+#include "server/backend/snapshot/row_loader.h"
+#include "server/datadir/snapshot/backend_filler.h"
+#include "server/datadir/snapshot/copy_rows.h"
+#include "server/datadir/snapshot/read_bucket.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "server/v2/store/document/document.h"
+#include "server/v2/store/tree_walk.h"
+
+namespace quorate::datadir {
+namespace {
+
+Status copy_document(const std::string& document, BackendFiller& backend) {
+  v2store::Store keys;
+  if (const Status loaded = v2store::load_document(document, keys); !loaded) return loaded;
+  const v2store::History& history = keys.history();
+  backend.begin_v2_store(keys.index(), history.begin(), keys.statistics());
+  const v2store::Node& root = keys.tree().root();
+  const auto enter = [&](const v2store::Node& node) {
+    if (&node != &root) backend.add(v2store::NodeChange{v2store::path_of(node), node});
+    return v2store::Step::down;
+  };
+  v2store::walk(root, enter, [](const v2store::Node&) {});
+  for (auto index = history.begin(); index < history.next(); index = index.next()) {
+    backend.add(history.at(index));
+  }
+  return {};
+}
+
+}  // namespace
+
+Status convert_snapshot(const std::filesystem::path& snapshot_data, const std::string& document,
+                        const raft::SnapshotMeta& snapshot, const std::filesystem::path& backend,
+                        FunctionRef<Status()> go_on) {
+  const auto file = boltfile::File::open(snapshot_data);
+  if (!file) return file.error();
+  {
+    backend::RowLoader rows{backend.string()};
+    const auto last = copy_rows(*file, {}, rows, [&](std::uint64_t) { return go_on(); });
+    if (!last) return last.error();
+    rows.finish();
+  }
+  BackendFiller filler{backend, snapshot.index, snapshot.term};
+  const auto add = [&](replica::BucketChange pair) { filler.add(std::move(pair)); };
+  for (const replica::Bucket bucket : backend::kBuckets) {
+    if (const Status read = read_bucket(*file, bucket, add); !read) return read;
+  }
+  add({replica::Bucket::meta, "confState", replica::to_json(snapshot.conf)});
+  if (!document.empty()) {
+    if (const Status copied = copy_document(document, filler); !copied) return copied;
+  }
+  filler.finish();
+  return {};
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,143 @@
+#include "server/datadir/snapshot/export_member.h"
+
+#include <atomic>
+#include <cerrno>
+#include <cstdlib>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "common/boltfile/trailer.h"
+#include "common/text/go_text.h"
+#include "common/text/hex.h"
+#include "server/backend/snapshot/etcd_snapshot.h"
+#include "server/datadir/agreement.h"
+#include "server/datadir/backend_facts.h"
+#include "server/datadir/directory_lock.h"
+#include "server/datadir/new_directory.h"
+#include "server/datadir/snapshot/apply_entries.h"
+#include "server/datadir/snapshot/snapshot_receiver.h"
+#include "server/wal/log_reader.h"
+#include "server/wal/posix_disk.h"
+#include "server/wal/replay.h"
+
+namespace quorate::datadir {
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::size_t kExportChunkBytes = std::size_t{1} << 20;
+
+// Deletes a directory with its content when it goes out of scope.
+struct ScratchDirectory {
+  std::string path;
+  ~ScratchDirectory() {
+    std::error_code ignored;
+    fs::remove_all(path, ignored);
+  }
+};
+
+Error in_use(const Layout& member) {
+  return {Code::failed_precondition,
+          member.root.string() +
+              " is in use by a running server: stop it first, or take a snapshot of it with "
+              "`snapshot save`"};
+}
+
+// Wal::open would cut off a torn write. This leaves the files as they are.
+Result<wal::Contents> read_whole_log(const Layout& member) {
+  if (!has_log(member)) {
+    return Error{Code::not_found, member.wal.string() +
+                                      " holds no log, and the table alone may lack writes. If the "
+                                      "server had a --wal-dir, name it with --source-wal-dir"};
+  }
+  wal::PosixDisk disk;
+  auto reader = wal::LogReader::open(disk, member.wal);
+  if (!reader) return reader.error();
+  wal::Replay replay;
+  for (;;) {
+    auto group = reader->next();
+    if (!group) return group.error();
+    if (!*group) return replay.take();
+    const Status taken = replay.apply(std::move((*group)->records));
+    if (!taken) return reader->segment_reader().damage((*group)->offset, taken.error().message);
+  }
+}
+
+// Even a reader of SQLite writes files beside the table, so SQLite gets a copy.
+Status copy_closed_backend(const Layout& member, const wal::Contents& log, const fs::path& copy) {
+  std::error_code error;
+  const fs::path received = received_backend(member, log.start_index, log.start_term);
+  const fs::path backend = fs::exists(received, error) ? received : member.backend;
+  for (const std::string ending : {"", "-wal"}) {
+    const fs::path from = backend.string() + ending;
+    const fs::path to = copy.string() + ending;
+    if (!ending.empty() && !fs::exists(from, error) && !error) continue;
+    if (fs::copy_file(from, to, error)) {
+      fs::permissions(to, fs::perms::owner_read | fs::perms::owner_write, error);
+    }
+    if (!error) continue;
+    return Error{Code::unavailable, "cannot copy " + from.string() + " to " + to.string() + ": " +
+                                        go_errno(error.value())};
+  }
+  return {};
+}
+
+Status bring_up_to_date(const Layout& member, wal::Contents contents, const fs::path& backend,
+                        FunctionRef<Status()> go_on) {
+  const auto cluster = cluster_of_backend(backend);
+  if (cluster && *cluster != contents.identity.cluster) {
+    return Error{Code::data_loss, "the log in " + member.wal.string() + " belongs to cluster " +
+                                      to_hex(contents.identity.cluster) + ", but " +
+                                      member.backend.string() + " to cluster " + to_hex(*cluster)};
+  }
+  raft::Restored log{.hard_state = contents.hard_state,
+                     .start_index = contents.start_index,
+                     .start_term = contents.start_term,
+                     .entries = std::move(contents.entries)};
+  if (const Status sound = check_log(member, log); !sound) return sound;
+  return apply_entries(backend, std::move(log), member, go_on);
+}
+
+Status write_snapshot(const fs::path& backend, FunctionRef<Status()> go_on,
+                      FunctionRef<Status(std::string_view)> sink) {
+  const std::atomic<bool> is_cancelled{false};
+  backend::EtcdSnapshot snapshot{backend.string(), is_cancelled};
+  auto writer = snapshot.plan();
+  if (!writer) return writer.error();
+  boltfile::Sha256 hash;
+  const auto take = [&](std::string_view chunk) {
+    hash.add(chunk);
+    const Status wanted = go_on();
+    return wanted ? sink(chunk) : wanted;
+  };
+  if (const Status written = writer->write_to(take, kExportChunkBytes); !written) return written;
+  const auto digest = hash.finish();
+  return sink({reinterpret_cast<const char*>(digest.data()), digest.size()});
+}
+
+}  // namespace
+
+Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
+                     FunctionRef<Status(std::string_view)> sink) try {
+  const DirectoryLock lock{member.lock};
+  if (lock.is_in_use()) return in_use(member);
+  auto log = read_whole_log(member);
+  if (!log) return log.error();
+  std::string name = (scratch / kScratchPrefix).string() + "XXXXXX";
+  if (::mkdtemp(name.data()) == nullptr) {
+    return Error{Code::unavailable, "cannot create a directory in " + scratch.string() + ": " +
+                                        go_errno(errno) + ". Set TMPDIR to another place"};
+  }
+  const ScratchDirectory directory{name};
+  const fs::path backend = fs::path{name} / member.backend.filename();
+  if (const Status copied = copy_closed_backend(member, *log, backend); !copied) return copied;
+  // A restored directory has no LOCK to hold, so a server may have started meanwhile.
+  if (DirectoryLock{member.lock}.is_in_use()) return in_use(member);
+  const Status applied = bring_up_to_date(member, std::move(*log), backend, go_on);
+  return applied ? write_snapshot(backend, go_on, sink) : applied;
+} catch (const std::runtime_error& error) {
+  return Error{Code::unavailable, "cannot read " + member.root.string() + ": " + error.what()};
+}
+
+}  // namespace quorate::datadir

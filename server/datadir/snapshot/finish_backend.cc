@@ -1,0 +1,91 @@
+#include "server/datadir/snapshot/finish_backend.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
+#include <future>
+#include <string>
+#include <unistd.h>
+
+#include "common/text/go_text.h"
+#include "server/backend/schema.h"
+#include "server/backend/snapshot/snapshot_meta.h"
+#include "server/backend/snapshot/sqlite_snapshot.h"
+#include "server/replica/apply/conf_state_json.h"
+
+namespace quorate::datadir {
+namespace {
+
+using backend::kBackendHashBytes;
+using backend::kBackendHeadBytes;
+
+Error damaged_backend(const std::string& what) {
+  return {Code::data_loss, "the table that came is damaged: " + what};
+}
+
+Error backend_failed(const char* what, const std::filesystem::path& path) {
+  return {Code::unavailable, std::string{what} + " " + path.string() + ": " + go_errno(errno)};
+}
+
+class OpenFile {
+ public:
+  explicit OpenFile(const std::filesystem::path& path)
+      : descriptor_{::open(path.c_str(), O_RDWR | O_CLOEXEC)} {}
+  ~OpenFile() {
+    if (descriptor_ >= 0) ::close(descriptor_);
+  }
+  OpenFile(const OpenFile&) = delete;
+  OpenFile& operator=(const OpenFile&) = delete;
+  [[nodiscard]] int descriptor() const { return descriptor_; }
+
+ private:
+  int descriptor_;
+};
+
+// Its head came last, and the sum behind it.
+bool put_head_in_place(int file) {
+  const off_t end = ::lseek(file, 0, SEEK_END) - static_cast<off_t>(kBackendHashBytes);
+  const off_t size = end - static_cast<off_t>(kBackendHeadBytes);
+  std::string head(std::min(static_cast<std::size_t>(size), kBackendHeadBytes), '\0');
+  const auto head_bytes = static_cast<ssize_t>(head.size());
+  return ::pread(file, head.data(), head.size(), end - head_bytes) == head_bytes &&
+         ::pwrite(file, head.data(), head.size(), 0) == head_bytes && ::ftruncate(file, size) == 0;
+}
+
+Status check_backend(const std::filesystem::path& path, const raft::SnapshotMeta& snapshot,
+                     const std::atomic<bool>& is_cancelled) {
+  backend::Database backend{path.string(), backend::Database::Access::read};
+  backend.stop_when(is_cancelled);
+  if (!backend::has_own_format(backend)) return damaged_backend("it has another format");
+  const std::string found = backend.text("PRAGMA quick_check(1)");
+  if (found != "ok") return damaged_backend(found);
+  const backend::SnapshotMeta place = backend::meta_of(backend);
+  const auto conf = replica::parse_conf_state(place.conf_state);
+  if (!conf) return damaged_backend(conf.error().message);
+  if (place.applied == snapshot.index && place.term == snapshot.term && *conf == snapshot.conf) {
+    return {};
+  }
+  return damaged_backend("it is of entry " + std::to_string(place.applied.value()) +
+                         ", not of entry " + std::to_string(snapshot.index.value()) +
+                         " as the leader says");
+}
+
+}  // namespace
+
+Status finish_backend(const std::filesystem::path& backend, std::uint32_t hash,
+                      const raft::SnapshotMeta& snapshot, const std::atomic<bool>& is_cancelled) {
+  if (hash != backend::kWholeBackendHash)
+    return damaged_backend("its checksum is not that of the leader");
+  const OpenFile file{backend};
+  if (file.descriptor() < 0) return backend_failed("cannot open", backend);
+  if (!put_head_in_place(file.descriptor())) return backend_failed("cannot write", backend);
+  // The disk has its time while the processor reads.
+  auto synced = std::async(std::launch::async, [&]() -> Status {
+    return ::fsync(file.descriptor()) == 0 ? Status{} : backend_failed("cannot sync", backend);
+  });
+  const Status checked = check_backend(backend, snapshot, is_cancelled);
+  const Status is_durable = synced.get();
+  return checked ? is_durable : checked;
+}
+
+}  // namespace quorate::datadir

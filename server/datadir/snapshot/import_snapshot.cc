@@ -1,0 +1,366 @@
+#include "server/datadir/snapshot/import_snapshot.h"
+
+#include <algorithm>
+#include <future>
+#include <stop_token>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/boltfile/cursor.h"
+#include "common/boltfile/file_writer.h"
+#include "common/text/hex.h"
+#include "server/backend/schema.h"
+#include "server/backend/snapshot/row_loader.h"
+#include "server/datadir/new_directory.h"
+#include "server/datadir/snapshot/backend_filler.h"
+#include "server/datadir/snapshot/copy_rows.h"
+#include "server/datadir/snapshot/missing_leases.h"
+#include "server/datadir/snapshot/read_bucket.h"
+#include "server/lease/record.h"
+#include "server/membership/member_json.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "server/v2/store/stored_node.h"
+#include "server/wal/new_log.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::datadir {
+namespace {
+
+using replica::Bucket;
+using replica::BucketChange;
+
+constexpr const char* kScheduled = "scheduledCompactRev";
+
+Error damaged(const Error& found) {
+  return {Code::data_loss, "the snapshot is damaged: " + found.message};
+}
+
+class Import {
+ public:
+  Import(const SnapshotImport& import, const Clock& clock, const Log& log)
+      : import_{import}, clock_{clock}, log_{log} {}
+
+  Status run();
+
+ private:
+  Status copy();
+  Status read_leases();
+  Status copy_keys();
+  Status copy_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) const;
+  Status copy_later_changes(BackendFiller& backend) const;
+  Status report(std::uint64_t bytes) const;
+  void skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows);
+  Status copy_buckets(BackendFiller& backend) const;
+  Status copy_v2_store(BackendFiller& backend) const;
+  void begin_cluster(BackendFiller& backend) const;
+  void grant_missing_leases(BackendFiller& backend) const;
+  Status write_log() const;
+  void warn_of_leases() const;
+  void warn_of_content() const;
+  void warn_of_members() const;
+  void report_owner() const;
+
+  [[nodiscard]] std::string name() const {
+    return import_.name.empty() ? import_.snapshot.string() : import_.name;
+  }
+  [[nodiscard]] Revision compacted() const;
+  // Every member's log begins behind the entries that would have added the members.
+  [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
+  static constexpr Term kTerm{1};
+
+  const SnapshotImport& import_;
+  const Clock& clock_;
+  const Log& log_;
+  std::unique_ptr<NewDirectory> directory_;
+  std::optional<SnapshotFile> snapshot_;
+  std::stop_source is_stopped_;     // for whoever checks the hash
+  std::vector<BucketChange> meta_;  // how far the keys are compacted
+  MissingLeases missing_;
+};
+
+Status Import::run() {
+  auto directory = NewDirectory::begin(import_.place);
+  if (!directory) return directory.error();
+  directory_ = std::move(*directory);
+  log_.info("restoring snapshot", {{"path", name()},
+                                   {"wal-dir", import_.place.wal.string()},
+                                   {"data-dir", import_.place.root.string()}});
+  auto snapshot = SnapshotFile::open(import_.snapshot, import_.hash_check);
+  if (!snapshot) return snapshot.error();
+  snapshot_.emplace(std::move(*snapshot));
+  std::future<Status> hash;  // a second processor has nothing else to do
+  if (import_.hash_check == HashCheck::on) {
+    hash = std::async(std::launch::async,
+                      [this] { return snapshot_->check_hash(is_stopped_.get_token()); });
+  }
+  const Status copied = copy();
+  if (!copied && copied.error().code == Code::cancelled) is_stopped_.request_stop();
+  const Status sound = hash.valid() ? hash.get() : Status{};
+  // Then what was found damaged may only have been half written.
+  if (const Status unchanged = snapshot_->check_unchanged(); !unchanged) return unchanged;
+  if (!sound) return sound;
+  if (!copied) return copied;
+  if (const Status written = write_log(); !written) return written;
+  if (const Status finished = directory_->finish(); !finished) return finished;
+  warn_of_leases();
+  warn_of_content();
+  warn_of_members();
+  report_owner();
+  log_.info("restored snapshot", {{"path", name()},
+                                  {"wal-dir", import_.place.wal.string()},
+                                  {"data-dir", import_.place.root.string()}});
+  return {};
+}
+
+Status Import::copy() {
+  const auto keep = [this](BucketChange pair) { meta_.push_back(std::move(pair)); };
+  if (const Status read = read_bucket(snapshot_->file(), Bucket::meta, keep); !read) return read;
+  if (const Status read = read_leases(); !read) return read;
+  if (const Status copied = copy_keys(); !copied) return copied;
+  BackendFiller backend{directory_->parts().backend, applied(), kTerm};
+  if (const Status copied = copy_buckets(backend); !copied) return copied;
+  if (const Status copied = copy_v2_store(backend); !copied) return copied;
+  if (const Status copied = copy_later_changes(backend); !copied) return copied;
+  grant_missing_leases(backend);
+  begin_cluster(backend);
+  backend.finish();
+  return {};
+}
+
+// ---- The keys
+
+Revision Import::compacted() const {
+  Revision newest;
+  for (const auto& each : meta_) {
+    newest = std::max(newest, replica::decode_revision(*each.value).value_or(Revision{}));
+  }
+  return newest;
+}
+
+Status Import::copy_keys() {
+  const Revision compacted = this->compacted();
+  if (import_.at && *import_.at < compacted) {
+    return Error{Code::out_of_range, "revision " + std::to_string(import_.at->value()) +
+                                         " has been compacted: the snapshot begins at revision " +
+                                         std::to_string(compacted.value())};
+  }
+  backend::RowLoader rows{directory_->parts().backend.string()};
+  // Later changes revoke leases together with their keys, so no lease can be missing.
+  auto last = copy_rows(
+      snapshot_->file(), import_.at, rows, [this](std::uint64_t bytes) { return report(bytes); },
+      import_.later == nullptr ? &missing_ : nullptr);
+  if (!last) return last.error();
+  const Revision newest = std::max(last->revision.main, compacted);
+  if (import_.at && *import_.at > newest) {
+    return Error{Code::out_of_range, "revision " + std::to_string(import_.at->value()) +
+                                         " is not in the snapshot, which ends at revision " +
+                                         std::to_string(newest.value())};
+  }
+  last->revision.main = newest;
+  if (const Status copied = copy_later_rows(*last, rows); !copied) return copied;
+  if (import_.revisions_skipped > 0) skip_revisions(*last, rows);
+  rows.finish();
+  return {};
+}
+
+Status Import::report(std::uint64_t bytes) const {
+  const std::uint64_t whole =
+      snapshot_->file().database_bytes() + (import_.later == nullptr ? 0 : import_.later->bytes());
+  if (!import_.progress || import_.progress(std::min(bytes, whole), whole)) return {};
+  return Error{Code::cancelled, "stopped"};
+}
+
+Status Import::copy_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) const {
+  constexpr std::int64_t kRowsPerReport = 1024;
+  if (import_.later == nullptr) return {};
+  std::uint64_t bytes = snapshot_->file().database_bytes();
+  return import_.later->rows([&](const mvcc::StoredRow& row) {
+    const RowNumber number = last.number.next();
+    last = row.fields;
+    last.number = number;
+    rows.add(last, row.key, row.value);
+    bytes += mvcc::stored_key_size(last) + row.key.size() + row.value.size();
+    return number.value() % kRowsPerReport == 0 ? report(bytes) : Status{};
+  });
+}
+
+Status Import::copy_later_changes(BackendFiller& backend) const {
+  if (import_.later == nullptr) return {};
+  return import_.later->others(
+      [&](BucketChange change) {
+        // The skipped revisions are compacted further than any later compaction.
+        if (change.bucket != Bucket::meta || import_.revisions_skipped == 0) {
+          backend.add(std::move(change));
+        }
+      },
+      [&](v2store::NodeChange node, v2store::EventIndex index) {
+        backend.begin_v2_store(index, index.next(), {});
+        backend.add(std::move(node));
+      });
+}
+
+// As etcd does it: a change of no key, and everything before it is to be compacted.
+void Import::skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows) {
+  const Revision newest{last.revision.main.value() + import_.revisions_skipped};
+  mvcc::Row::Fields fields;
+  fields.number = last.number.next();
+  fields.revision = {newest, 0};
+  fields.create_revision = newest;
+  fields.version = 1;
+  rows.add(fields, {}, {});
+  std::erase_if(meta_, [](const BucketChange& each) { return each.key == kScheduled; });
+  meta_.push_back({Bucket::meta, kScheduled, replica::encode_revision(newest)});
+}
+
+// ---- Leases
+
+Status Import::read_leases() {
+  Status parsed;
+  const Status read = read_bucket(snapshot_->file(), Bucket::lease, [&](const BucketChange& pair) {
+    const auto record = lease::parse_record(pair.key, *pair.value);
+    if (record) {
+      missing_.add_lease(record->id);
+    } else {
+      parsed = damaged(record.error());
+    }
+  });
+  return read ? parsed : read;
+}
+
+// Changing the keys instead would change their history and its hash.
+void Import::grant_missing_leases(BackendFiller& backend) const {
+  for (const LeaseId id : missing_.leases()) {
+    lease::RecordChange record = lease::stored({id, kRegrantedTtl});
+    backend.add({Bucket::lease, std::move(record.key), std::move(record.value)});
+  }
+}
+
+// ---- The small tables
+
+Status Import::copy_buckets(BackendFiller& backend) const {
+  const auto add = [&](BucketChange pair) { backend.add(std::move(pair)); };
+  for (const BucketChange& pair : meta_) add(pair);
+  for (const Bucket bucket : backend::kBuckets) {
+    if (bucket == Bucket::meta) continue;
+    // These are the new cluster's own. It finds out its version when it starts.
+    if (bucket == Bucket::members || bucket == Bucket::members_removed || bucket == Bucket::cluster)
+      continue;
+    if (const Status read = read_bucket(snapshot_->file(), bucket, add); !read) return read;
+  }
+  return {};
+}
+
+// The keys of version 2, which only our own snapshots have. The root comes first, with the index.
+Status Import::copy_v2_store(BackendFiller& backend) const {
+  const auto bucket = snapshot_->file().bucket(v2store::kBucket);
+  if (!bucket) return damaged(bucket.error());
+  if (!*bucket) return {};
+  auto cursor = (*bucket)->cursor();
+  for (bool is_root = true;; is_root = false) {
+    const auto pair = cursor.next();
+    if (!pair) return damaged(pair.error());
+    if (!*pair) return {};
+    auto node = v2store::parse_stored_node((*pair)->value);
+    if (!node) return damaged(node.error());
+    if (is_root) {
+      const v2store::EventIndex index = node->state->modified;
+      backend.begin_v2_store(index, index.next(), {});  // no event comes along
+    } else {
+      backend.add(std::move(*node));
+    }
+  }
+}
+
+// ---- The new cluster
+
+void Import::begin_cluster(BackendFiller& backend) const {
+  for (const auto& member : import_.cluster.members()) {
+    backend.add({Bucket::members, to_hex(member.id), membership::to_json(member)});
+    log_.info("added member", {{"cluster-id", to_hex(import_.cluster.identity().cluster)},
+                               {"local-member-id", to_hex(import_.cluster.identity().member)},
+                               {"added-peer-id", to_hex(member.id)},
+                               {"added-peer-peer-urls", member.peer_urls}});
+  }
+  backend.add({Bucket::meta, "confState", replica::to_json(import_.cluster.conf())});
+}
+
+Status Import::write_log() const {
+  wal::PosixDisk disk;
+  wal::Options options;
+  options.dir = directory_->parts().wal;
+  raft::Persist begin;
+  begin.snapshot = raft::SnapshotMeta{applied(), kTerm, import_.cluster.conf()};
+  begin.hard_state = raft::HardState{kTerm, MemberId{}, applied()};
+  return wal::write_new_log(disk, clock_, options, import_.cluster.identity(), begin);
+}
+
+// ---- What a person must know about the result
+
+void Import::warn_of_leases() const {
+  if (missing_.keys().empty()) return;
+  log_.warn(
+      "some keys have a lease that had ended when the snapshot was made. Their leases were granted "
+      "again: the keys expire unless a client renews the lease or puts them anew",
+      {{"keys", std::uint64_t{missing_.keys().size()}},
+       {"first-key", missing_.keys().begin()->first},
+       {"leases", std::uint64_t{missing_.leases().size()}},
+       {"ttl-seconds", kRegrantedTtl}});
+}
+
+void Import::warn_of_content() const {
+  const boltfile::File& file = snapshot_->file();
+  const auto v2 = file.bucket(v2store::kBucket);
+  const bool has_v2 = v2 && *v2;
+  if (has_v2 && import_.at) {
+    log_.warn(
+        "--revision does not apply to version 2, which has no history: its keys and users are as "
+        "they were when the snapshot was made");
+  }
+  // We write a file in one go. etcd's file has seen many transactions.
+  if (has_v2 || file.transaction() == boltfile::FileWriter::Options{}.transaction) return;
+  log_.warn(
+      "this file is etcd's, and etcd keeps the keys and users of version 2 elsewhere: they were "
+      "not restored. If clients use version 2, keep etcd's directory and copy them from etcd");
+  if (snapshot_->has_hash()) return;
+  log_.warn(
+      "this is etcd's own database, not a snapshot. If etcd was killed or the file was copied "
+      "while it ran, the last acknowledged writes are missing. To be sure, start etcd once more "
+      "and restore a file of `snapshot save`");
+}
+
+void Import::warn_of_members() const {
+  std::uint64_t before = 0;
+  const Status read =
+      read_bucket(snapshot_->file(), Bucket::members, [&](const auto&) { ++before; });
+  if (!read || before <= 1 || import_.cluster.members().size() > 1) return;
+  log_.warn(
+      "the snapshot comes from a cluster of several members, but this directory begins a cluster "
+      "of one, whatever flags the server gets. For several members, restore on each with --name, "
+      "--initial-cluster and --initial-advertise-peer-urls",
+      {{"members-in-snapshot", before}});
+}
+
+void Import::report_owner() const {
+  const auto& owner = directory_->owner();
+  if (!owner) return;
+  if (const Status& given = directory_->ownership(); !given) {
+    return log_.warn("the files still belong to root: give them to the server's user with chown -R",
+                     {{"error", given.error().message}});
+  }
+  log_.info("gave the files to the owner of the destination",
+            {{"uid", owner->user}, {"gid", owner->group}});
+}
+
+}  // namespace
+
+Status import_snapshot(const SnapshotImport& import, const Clock& clock, const Log& log) {
+  try {
+    return Import{import, clock, log}.run();
+  } catch (const backend::SqliteError& error) {
+    const bool is_full = error.cause() == backend::SqliteError::Cause::full;
+    return Error{is_full ? Code::resource_exhausted : Code::unavailable, error.what()};
+  }
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,63 @@
+// A snapshot file as it comes from outside: made by `snapshot save`, or an etcd member's own
+// member/snap/db.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <stop_token>
+#include <utility>
+
+#include "common/boltfile/file.h"
+#include "common/result.h"
+
+namespace quorate::datadir {
+
+enum class HashCheck : std::uint8_t { on, off };
+
+class SnapshotFile {
+ public:
+  // The errors have etcd's texts where it has one. With HashCheck::on a file without a hash is
+  // refused; whether the hash is right, check_hash() says.
+  static Result<SnapshotFile> open(const std::filesystem::path& path, HashCheck check);
+  ~SnapshotFile();
+  SnapshotFile(SnapshotFile&& other) noexcept
+      : path_{std::move(other.path_)},
+        descriptor_{std::exchange(other.descriptor_, -1)},
+        seen_{other.seen_},
+        file_{std::move(other.file_)} {}
+  SnapshotFile& operator=(SnapshotFile&&) = delete;
+
+  [[nodiscard]] const boltfile::File& file() const { return *file_; }
+  [[nodiscard]] bool has_hash() const;
+  // Reads all of the file and compares the SHA-256 at its end, unless it is stopped. Thread: any
+  // thread. Requires: HashCheck::on.
+  [[nodiscard]] Status check_hash(const std::stop_token& stop = {}) const;
+  // An error if somebody wrote to the file, or put another in its place, since it was opened.
+  [[nodiscard]] Status check_unchanged() const;
+
+ private:
+  struct Seen {
+    std::uint64_t device = 0;
+    std::uint64_t inode = 0;
+    std::uint64_t bytes = 0;
+    std::int64_t written_seconds = 0;
+    std::int64_t written_nanoseconds = 0;
+    friend bool operator==(const Seen&, const Seen&) = default;
+  };
+
+  SnapshotFile(std::filesystem::path path, int descriptor)
+      : path_{std::move(path)}, descriptor_{descriptor} {}
+  Status look();
+  Status lock() const;
+  Status read(std::uint64_t offset, std::span<char> into) const;
+  [[nodiscard]] static std::optional<Seen> see(const std::filesystem::path& path);
+
+  std::filesystem::path path_;
+  int descriptor_;
+  Seen seen_;
+  std::optional<boltfile::File> file_;
+};
+
+}  // namespace quorate::datadir

@@ -1,0 +1,34 @@
+// Puts a snapshot that SnapshotReceiver has finished in the place of the backend's file, and reads
+// it. The keys are indexed on another thread: a million of them take about a second.
+#pragma once
+
+#include <optional>
+
+#include "common/executor.h"
+#include "common/sys/worker_thread.h"
+#include "server/backend/backend.h"
+#include "server/datadir/layout.h"
+#include "server/replica/apply/restored.h"
+
+namespace quorate::datadir {
+
+// Thread: main.
+class SnapshotLoader final : public replica::SnapshotPort {
+ public:
+  // The backend and the executor must outlive this loader.
+  SnapshotLoader(Layout layout, backend::Backend& backend, Executor& executor)
+      : layout_{std::move(layout)}, backend_{backend}, executor_{executor} {}
+
+  void load(const raft::SnapshotMeta& snapshot,
+            Callback<void(Result<replica::Restored>)> loaded) override;
+
+ private:
+  [[nodiscard]] Result<replica::Restored> read(backend::Loaded buckets) const;
+
+  Layout layout_;
+  backend::Backend& backend_;
+  Executor& executor_;
+  std::optional<WorkerThread> thread_;  // only while a snapshot is read
+};
+
+}  // namespace quorate::datadir

@@ -1,0 +1,166 @@
+#include "server/datadir/snapshot/snapshot_receiver.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <fcntl.h>
+#include <optional>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+#include "common/crc32c.h"
+#include "common/sys/disk_space.h"
+#include "common/text/go_text.h"
+#include "common/text/hex.h"
+#include "server/backend/snapshot/sqlite_snapshot.h"
+#include "server/backend/sqlite.h"
+#include "server/datadir/new_directory.h"
+#include "server/datadir/snapshot/convert_snapshot.h"
+#include "server/datadir/snapshot/finish_backend.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::datadir {
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kBackend = "table.db";
+constexpr std::uint64_t kBytesPerSpaceCheck = std::uint64_t{16} << 20;
+
+Error receiving_failed(const char* what, const fs::path& path) {
+  const Code code =
+      errno == ENOSPC || errno == EDQUOT ? Code::resource_exhausted : Code::unavailable;
+  return {code, std::string{what} + " " + path.string() + ": " + go_errno(errno)};
+}
+
+// The index of a whole table, or of a file that SQLite has put beside it, by its name.
+std::optional<Index> index_in(const fs::path& file) {
+  const std::string name = file.filename().string();
+  const auto dash = name.find('-');
+  const auto dot = name.find(".db");
+  if (dash == std::string::npos || dot == std::string::npos || dot < dash) return {};
+  const auto index = parse_hex(std::string_view{name}.substr(dash + 1, dot - dash - 1));
+  return index ? std::optional{Index{*index}} : std::nullopt;
+}
+
+template <class IsUseless>
+void remove_if(const fs::path& directory, IsUseless is_useless) {
+  std::error_code error;
+  std::vector<fs::path> useless;
+  for (fs::directory_iterator it{directory, error}, end; !error && it != end; it.increment(error)) {
+    if (is_useless(it->path())) useless.push_back(it->path());
+  }
+  for (const auto& path : useless) fs::remove_all(path, error);
+  fs::remove(directory, error);  // if it is empty
+}
+
+}  // namespace
+
+SnapshotReceiver::SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot,
+                                   replica::SnapshotFormat form, std::string document,
+                                   const std::atomic<bool>& is_cancelled)
+    : place_{place},
+      snapshot_{std::move(snapshot)},
+      form_{form},
+      document_{std::move(document)},
+      is_cancelled_{is_cancelled} {}
+
+SnapshotReceiver::~SnapshotReceiver() {
+  if (snapshot_data_ >= 0) ::close(snapshot_data_);
+  std::error_code ignored;
+  if (!directory_.empty()) fs::remove_all(directory_, ignored);
+}
+
+Status SnapshotReceiver::begin() {
+  if (const Status made = make_with_parents(place_.received); !made) return made;
+  std::string name = place_.received / "XXXXXX";
+  if (::mkdtemp(name.data()) == nullptr) return receiving_failed("cannot create directory", name);
+  directory_ = name;
+  const fs::path path = came_as();
+  snapshot_data_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (snapshot_data_ < 0) return receiving_failed("cannot create", path);
+  // A table's head comes last.
+  if (form_ == replica::SnapshotFormat::sqlite)
+    ::lseek(snapshot_data_, backend::kBackendHeadBytes, SEEK_SET);
+  return check_space();
+}
+
+Status SnapshotReceiver::check_space() {
+  unchecked_bytes_ = 0;
+  const auto space = disk_space(snapshot_data_);
+  if (!space || space->has(kBytesPerSpaceCheck)) return {};
+  return Error{Code::resource_exhausted, "no space left on device"};
+}
+
+Status SnapshotReceiver::append(std::string_view chunk) {
+  if (const Status still = go_on(); !still) return still;
+  if (directory_.empty()) {
+    if (const Status begun = begin(); !begun) return begun;
+  }
+  unchecked_bytes_ += chunk.size();
+  if (unchecked_bytes_ >= kBytesPerSpaceCheck) {
+    if (const Status space = check_space(); !space) return space;
+    // The disk begins with what shall stay; the sync at the end then finds little left.
+    if (form_ == replica::SnapshotFormat::sqlite)
+      ::sync_file_range(snapshot_data_, 0, 0, SYNC_FILE_RANGE_WRITE);
+  }
+  hash_ = crc32c(hash_, chunk);
+  while (!chunk.empty()) {
+    const ssize_t written = ::write(snapshot_data_, chunk.data(), chunk.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return receiving_failed("cannot write", came_as());
+    chunk.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return {};
+}
+
+Status SnapshotReceiver::finish() {
+  if (directory_.empty()) return Error{Code::data_loss, "the snapshot is empty"};
+  // The file stays open until it is synced: a write that failed meanwhile is told only to those who
+  // have it open. It is closed before anybody else uses the table: see backend/kept_file.h.
+  try {
+    if (const Status made = make_backend(); !made) return made;
+  } catch (const backend::SqliteError& error) {
+    const bool is_full = error.cause() == backend::SqliteError::Cause::full;
+    return Error{is_full ? Code::resource_exhausted : Code::unavailable, error.what()};
+  }
+  ::close(std::exchange(snapshot_data_, -1));
+  wal::PosixDisk disk;
+  const fs::path backend = received_backend(place_, snapshot_.index, snapshot_.term);
+  if (const Status moved = disk.rename(directory_ / kBackend, backend); !moved) return moved;
+  return disk.sync_dir(place_.received);
+}
+
+Status SnapshotReceiver::go_on() const {
+  if (!is_cancelled_) return {};
+  return Error{Code::cancelled, "the snapshot was given up"};
+}
+
+fs::path SnapshotReceiver::came_as() const {
+  return directory_ / (form_ == replica::SnapshotFormat::sqlite ? kBackend : "image");
+}
+
+Status SnapshotReceiver::make_backend() const {
+  const fs::path backend = directory_ / kBackend;
+  if (form_ == replica::SnapshotFormat::sqlite) {
+    return finish_backend(backend, hash_, snapshot_, is_cancelled_);
+  }
+  return convert_snapshot(came_as(), document_, snapshot_, backend, [this] { return go_on(); });
+}
+
+fs::path received_backend(const Layout& place, Index index, Term term) {
+  return place.received / (to_hex(term.value()) + '-' + to_hex(index.value()) + ".db");
+}
+
+void remove_received(const Layout& place, Index index) {
+  remove_if(place.received, [&](const fs::path& path) {
+    const auto at = index_in(path);
+    return at && *at <= index;
+  });
+}
+
+void remove_all_received(const Layout& place) {
+  remove_if(place.received, [](const fs::path&) { return true; });
+}
+
+}  // namespace quorate::datadir

@@ -1,0 +1,91 @@
+#include "server/datadir/stopped_copy.h"
+
+#include <cerrno>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "common/text/go_text.h"
+#include "server/datadir/new_directory.h"
+
+namespace quorate::datadir {
+namespace fs = std::filesystem;
+
+namespace {
+
+Error copy_error(const fs::path& path, int number) {
+  return {Code::unavailable, "copying " + path.string() + ": " + go_errno(number)};
+}
+
+// A file's content, or a directory's entries (fsync(2)).
+Status bring_to_disk(const fs::path& path) {
+  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) return copy_error(path, errno);
+  const int number = ::fsync(descriptor) == 0 ? 0 : errno;
+  ::close(descriptor);
+  if (number != 0) return copy_error(path, number);
+  return {};
+}
+
+// Copies the content of one directory into another, which it makes if that is missing.
+class TreeCopy {
+ public:
+  TreeCopy(const Layout& source, std::optional<FileOwner> owner) : source_{source}, owner_{owner} {}
+
+  // Leaves out what is there already, and the source's `member` and log: their places differ.
+  Status copy(const fs::path& from, const fs::path& to) const {
+    std::error_code error;
+    if (!fs::exists(to, error)) fs::create_directory(to, from, error);
+    if (error) return copy_error(to, error.value());
+    for (fs::directory_iterator it{from, error}, end; !error && it != end; it.increment(error)) {
+      const fs::path target = to / it->path().filename();
+      if (is_left_out(it->path(), target)) continue;
+      if (const Status copied = copy_entry(*it, target); !copied) return copied;
+      if (owner_) (void)give_to(*owner_, target);
+    }
+    return error ? Status{copy_error(from, error.value())} : bring_to_disk(to);
+  }
+
+ private:
+  [[nodiscard]] bool is_left_out(const fs::path& path, const fs::path& target) const {
+    std::error_code ignored;
+    return path.filename() == "lost+found" || fs::exists(fs::symlink_status(target, ignored)) ||
+           fs::equivalent(path, source_.member, ignored) ||
+           fs::equivalent(path, source_.wal, ignored);
+  }
+
+  Status copy_entry(const fs::directory_entry& entry, const fs::path& to) const {
+    std::error_code error;
+    // A table that is a link must be copied, or the copy would share it with the original.
+    if (entry.is_symlink(error) && !entry.is_regular_file(error)) {
+      fs::copy_symlink(entry.path(), to, error);
+    } else if (entry.is_directory(error)) {
+      return copy(entry.path(), to);
+    } else if (entry.is_regular_file(error) && fs::copy_file(entry.path(), to, error)) {
+      return bring_to_disk(to);
+    }
+    return error ? Status{copy_error(entry.path(), error.value())} : Status{};
+  }
+
+  const Layout& source_;
+  std::optional<FileOwner> owner_;
+};
+
+}  // namespace
+
+Status copy_stopped(const Layout& from, const Layout& to) {
+  for (const fs::path& target : {to.root, to.wal}) {
+    for (const fs::path& source : {from.root, from.wal}) {
+      if (!lies_in(target, source)) continue;
+      return Error{Code::invalid_argument, target.string() + " lies in " + source.string()};
+    }
+  }
+  const auto made = NewDirectory::begin(to);
+  if (!made) return made.error();
+  const TreeCopy tree{from, (*made)->owner()};
+  if (const Status copied = tree.copy(from.member, (*made)->parts().member); !copied) return copied;
+  if (const Status copied = tree.copy(from.wal, (*made)->parts().wal); !copied) return copied;
+  if (const Status finished = (*made)->finish(); !finished) return finished;
+  return tree.copy(from.root, to.root);
+}
+
+}  // namespace quorate::datadir

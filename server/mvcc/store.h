@@ -1,0 +1,123 @@
+// The store's state and its one writer: the key index, the rows in memory, the revision counters.
+// Applying is synchronous and deterministic: the same operations give the same rows on every
+// member.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/result.h"
+#include "server/mvcc/current_rows.h"
+#include "server/mvcc/held_rows.h"
+#include "server/mvcc/key_index.h"
+#include "server/mvcc/lease_lookup.h"
+#include "server/mvcc/operation.h"
+#include "server/mvcc/outcome.h"
+#include "server/mvcc/range_scan.h"
+#include "server/mvcc/restored_rows.h"
+#include "server/mvcc/row_cache.h"
+
+namespace quorate::mvcc {
+
+// The errors of this folder; etcd's texts.
+[[nodiscard]] Error compacted_error();
+[[nodiscard]] Error future_revision_error();
+[[nodiscard]] Error key_not_found_error();
+[[nodiscard]] Error lease_not_found_error();
+
+class Evaluator;
+
+// Thread: main.
+class Store {
+ public:
+  struct Memory {
+    std::size_t cache_bytes_max = 0;    // see RowCache
+    std::size_t current_bytes_max = 0;  // see CurrentRows
+  };
+  // `leases` outlives the table.
+  Store(const Memory& memory, LeaseLookup& leases);
+
+  // ---- A state from outside: empties the table, then takes the rows of the file, those of each
+  // key in order, then the counters.
+  void clear();
+  void restore(const Row& row);
+  void restore(RestoredRows rows);  // all at once
+  // `newest` is at least the last row's revision, `compacted` -1 when never compacted.
+  void restored(Revision newest, Revision compacted);
+
+  // ---- Reading
+
+  [[nodiscard]] Revision revision() const { return revision_; }    // 1 when empty
+  [[nodiscard]] Revision compacted() const { return compacted_; }  // -1: never
+  [[nodiscard]] RowNumber last_row() const { return last_row_; }   // 0 when there was none ever
+  // The revision a range reads at, or why it cannot.
+  [[nodiscard]] Result<Revision> read_revision(Revision asked) const;
+  [[nodiscard]] RangeScan scan(const RangeOp& op, Revision at) const { return {op, at, revision_}; }
+  // A row without its value, made from what is in memory. Null when that does not suffice.
+  [[nodiscard]] RowPtr row_without_value(const Found& found) const;
+  [[nodiscard]] const KeyIndex& index() const { return index_; }
+  [[nodiscard]] KeyIndex& index() { return index_; }
+  [[nodiscard]] RowCache& cache() { return cache_; }
+  [[nodiscard]] CurrentRows& current() { return current_; }
+  [[nodiscard]] std::size_t unflushed_bytes() const { return cache_.unflushed_bytes(); }
+
+  // ---- Writing, and transactions that only read. Rows made are appended to `rows`; on an error
+  // nothing has changed. Requires: needed_rows(op) is empty.
+
+  [[nodiscard]] Result<PutOutcome> put(const PutOp& op, std::vector<const Row*>& rows);
+  [[nodiscard]] DeleteOutcome remove(const DeleteOp& op, std::vector<const Row*>& rows);
+  [[nodiscard]] Result<TxnOutcome> txn(const TxnOp& op, std::vector<const Row*>& rows);
+  // Deletes those of the keys that exist, in this order, in one revision: how a lease ends.
+  void remove_keys(const std::vector<std::string>& keys, std::vector<const Row*>& rows);
+  // From now on nothing older than `at` can be read. The index still holds it until it is walked
+  // with KeyIndex::compact_slice.
+  [[nodiscard]] Status compact(Revision at);
+
+  // The rows whose content decides what the operation does (compared values and leases, values and
+  // leases to be kept), each once, unless all of them are in memory or lent. Whoever carries out
+  // the operation fetches and keeps them, and lends them to the table until it is done.
+  [[nodiscard]] std::vector<RowNumber> needed_rows(const PutOp& op) const;
+  [[nodiscard]] std::vector<RowNumber> needed_rows(const TxnOp& op) const;
+
+  // While it lives, `rows` count as being in memory. Both outlive it.
+  class Loan {
+   public:
+    Loan(Store& store, const HeldRows& rows)
+        : store_{store}, before_{std::exchange(store.lent_, &rows)} {}
+    ~Loan() { store_.lent_ = before_; }
+    Loan(const Loan&) = delete;
+    Loan& operator=(const Loan&) = delete;
+
+   private:
+    Store& store_;
+    const HeldRows* before_;
+  };
+
+ private:
+  class Writer;
+  struct Needed {
+    std::vector<RowNumber> rows;  // but those lent
+    bool is_missing = false;      // one of them
+  };
+
+  [[nodiscard]] RowPtr hold(RowNumber number) const;  // null: not in memory
+  [[nodiscard]] Evaluator evaluator() const;
+  void add_needed(RowNumber row, Needed& out) const;
+  void collect_needed(const PutOp& op, Needed& out) const;
+  void collect_needed(const TxnOp& op, Needed& out) const;
+  void collect_needed(const std::vector<Op>& ops, Needed& out) const;
+  [[nodiscard]] static std::vector<RowNumber> take(Needed needed);
+
+  KeyIndex index_;
+  RowCache cache_;
+  CurrentRows current_;
+  LeaseLookup& leases_;
+  const HeldRows* lent_ = nullptr;  // see Loan
+  Revision revision_{1};
+  Revision compacted_{-1};
+  RowNumber last_row_;
+};
+
+}  // namespace quorate::mvcc

@@ -1,0 +1,537 @@
+#include "server/net/http1/http1_session.h"
+
+#include <array>
+#include <charconv>
+#include <ctime>
+#include <optional>
+#include <string>
+
+#include "common/ensure.h"
+#include "server/net/http1/http1_head.h"
+#include "server/net/http1/http1_parser.h"
+#include "server/net/outbox.h"
+
+namespace quorate::net {
+namespace {
+
+class Http1Session;
+
+// The answer to the request that is being served.
+class Http1Exchange final : public Exchange {
+ public:
+  Http1Exchange(Http1Session& session, TimerWheel& timers) : session_{&session}, timers_{timers} {}
+
+  void respond(int status, const HeaderLines& headers, std::string body) override;
+  void begin(int status, const HeaderLines& headers) override;
+  void write(std::string chunk) override;
+  void finish(const HeaderLines& trailers) override;
+  void reset(ResetCode code) override;
+  void take_over() override;
+  void limit_body_time() override;
+  void response_may_last() override;
+  void hold_body(bool is_held) override;
+  [[nodiscard]] std::size_t unsent_bytes() const override;
+  [[nodiscard]] bool is_open() const override { return session_ != nullptr; }
+  [[nodiscard]] TimerWheel& timers() override { return timers_; }
+
+  void detach() { session_ = nullptr; }
+
+ private:
+  Http1Session* session_;  // null once the answer is complete or the client is gone
+  TimerWheel& timers_;
+  bool is_begun_ = false;
+};
+
+class Http1Session final : public Session, public Http1Events {
+ public:
+  Http1Session(SessionOwner& owner, Transport& transport, const Peer& peer,
+               Application& application, const Limits& limits, TimerWheel& timers)
+      : owner_{owner},
+        transport_{transport},
+        peer_{peer},
+        application_{application},
+        load_{application.load()},
+        limits_{limits},
+        timers_{timers},
+        parser_{*this, limits.header_bytes_max} {
+    arm(limits_.header_timeout);
+  }
+  ~Http1Session() override { cancel(); }
+
+  // ---- TransportUser
+
+  void on_bytes(std::string_view bytes) override {
+    if (is_over_) return;
+    if (input_.empty()) {
+      input_.append(consume(bytes));
+    } else {
+      input_.append(bytes);
+      consume_input();
+    }
+    check_input();
+    pace_reading();
+  }
+  // What was asked is still answered, unless the answer may last or the question is cut.
+  void on_input_end() override {
+    if (may_last() || (exchange_ != nullptr && !parser_.is_done())) return on_closed({});
+    is_input_ended_ = true;
+    mark_dirty(owner_);
+  }
+  void on_writable() override {
+    is_blocked_ = false;
+    mark_dirty(owner_);
+  }
+  void on_closed(const std::string& /*why*/) override {
+    cancel();
+    owner_.finished(*this);
+  }
+
+  // ---- Session
+
+  void flush() override {
+    clear_dirty();
+    if (is_over_) return;
+    send_output();
+    if (is_backlogged_ && unsent() < Exchange::kBacklogBytes) {
+      is_backlogged_ = false;
+      if (responder_ != nullptr) responder_->on_writable();
+    }
+    if (is_over_) return;
+    if (!input_.empty() && !is_held()) consume_input();
+    // Of requests that came ahead one may last, which nobody waits for any more.
+    if (is_input_ended_ && may_last()) return on_closed({});
+    pace_reading();
+    if (is_input_ended_ && exchange_ == nullptr && !is_held()) closes_ = true;
+    if (is_input_ended_ && responder_ != nullptr && !timer_.is_armed()) report_abandoned_soon();
+    if (closes_ && output_.is_empty()) end();
+  }
+
+  void send_response() override {
+    if (!is_over_) send_output();
+  }
+
+  // HTTP/1.1 can announce the end of a connection only in a response. A busy client sends another
+  // request within the grace, and learns of the end without losing that request.
+  void drain(std::chrono::milliseconds grace) override {
+    is_draining_ = true;
+    if (exchange_ != nullptr || is_over_) return;
+    if (grace.count() > 0) return arm(grace);
+    closes_ = true;
+    mark_dirty(owner_);
+  }
+
+  // ---- Http1Events
+
+  void on_head() override {
+    disarm();
+    is_keep_alive_ = parser_.is_keep_alive();
+    is_head_request_ = parser_.method() == "HEAD";
+    exchange_ = new Http1Exchange{*this, timers_};
+    Refusal refusal = check_head(parser_.headers(), version());
+    if (refusal.status == 0) refusal = check_target(parser_.method(), parser_.target());
+    if (refusal.status != 0) return reject(refusal);
+    // A client of HTTP/1.0 would take it for the answer (RFC 9110 §10.1.1).
+    if (!is_http10() && parser_.headers().find("expect") == "100-continue") {
+      output_.add("HTTP/1.1 100 Continue\r\n\r\n");
+      mark_dirty(owner_);
+    }
+    const Target target = split_target(parser_.target());
+    RequestHead head;
+    head.method = parser_.method();
+    head.path = target.path;
+    head.query = target.query;
+    head.authority = target.authority.empty() ? parser_.headers().find("host") : target.authority;
+    head.headers = &parser_.headers();
+    head.peer = &peer_;
+    head.allows_take_over = !is_http10() && !parser_.headers().has("content-length") &&
+                            !parser_.headers().has("transfer-encoding");
+    responder_ = application_.open(head, exchange_);
+  }
+  void on_body(std::string_view chunk) override {
+    const ResponderPtr responder = responder_;
+    if (responder != nullptr)
+      responder->on_body(chunk);
+    else
+      discarded_ += chunk.size();
+  }
+  void on_request_end() override {
+    if (is_raw_) return;
+    disarm();
+    const ResponderPtr responder = responder_;
+    if (responder != nullptr) responder->on_end();
+  }
+
+  // ---- For the exchange
+
+  void head(int status, const HeaderLines& headers, std::string_view framing,
+            std::string_view phrase = {}) {
+    write_head(status, headers, framing, phrase);
+    output_.add(head_);
+    mark_dirty(owner_);
+  }
+  void body(std::string_view bytes) {
+    if (!is_head_request_) output_.add(bytes);
+    body_grew();
+  }
+  void body(std::string&& bytes) {
+    if (!is_head_request_) output_.take_socket(std::move(bytes));
+    body_grew();
+  }
+  void body_grew() {
+    count_unsent();
+    if (unsent() >= Exchange::kBacklogBytes) is_backlogged_ = true;
+    mark_dirty(owner_);
+  }
+  // The answer is complete: serve the next request, or close.
+  void responded() {
+    if (exchange_ != nullptr) exchange_->detach();
+    exchange_ = nullptr;
+    responder_ = nullptr;
+    is_streaming_ = false;
+    may_last_ = false;
+    is_body_held_ = false;
+    has_responded_ = true;
+    if (!is_keep_alive_ || is_draining_) closes_ = true;
+    // A body that nobody wants any more is read to its end, within limits.
+    if (!parser_.is_done()) arm(limits_.header_timeout);
+    mark_dirty(owner_);
+    if (is_parsing_) return;
+    // Requests that came ahead are answered together.
+    if (input_.empty()) owner_.has_response(*this);
+    take_next();
+    consume_input();
+  }
+  void abort() {
+    closes_ = true;
+    output_.clear();
+    count_unsent();
+    responded();
+  }
+  [[nodiscard]] bool is_http10() const { return parser_.is_http10(); }
+  void begin_stream() {
+    is_streaming_ = true;
+    if (is_http10()) is_keep_alive_ = false;  // only the end of the connection ends the body
+  }
+  void take_over() {
+    is_raw_ = true;
+    is_streaming_ = true;
+    is_keep_alive_ = false;
+  }
+  void limit_body_time() {
+    if (!parser_.is_done()) arm(limits_.body_timeout);
+  }
+  void response_may_last() {
+    may_last_ = true;
+    if (is_input_ended_) mark_dirty(owner_);
+  }
+  void hold_body(bool is_held) {
+    if (std::exchange(is_body_held_, is_held) != is_held) mark_dirty(owner_);
+  }
+  [[nodiscard]] bool is_raw() const { return is_raw_; }
+  [[nodiscard]] std::size_t unsent() const { return output_.size(); }
+
+ private:
+  [[nodiscard]] MinorVersion version() const {
+    return is_http10() ? MinorVersion::http10 : MinorVersion::http11;
+  }
+
+  void write_head(int status, const HeaderLines& headers, std::string_view framing,
+                  std::string_view phrase) {
+    const std::time_t now = std::time(nullptr);
+    if (std::exchange(date_second_, now) != now) date_ = http_date(now);
+    head_.clear();
+    Appender out{head_};
+    append_status_line(version(), status, phrase, out);
+    append_fields(headers, out);
+    out << "Date: " << date_ << "\r\n";
+    if (!is_keep_alive_ || is_draining_) {
+      out << "Connection: close\r\n";
+    } else if (is_http10()) {
+      out << "Connection: keep-alive\r\n";
+    }
+    out << framing << "\r\n";
+  }
+
+  static constexpr std::size_t kAheadBytesMax = 64 * 1024;
+  static constexpr std::size_t kDiscardBytesMax = 256 * 1024;
+  // Some clients close their side together with the request, and then read the response.
+  static constexpr std::chrono::milliseconds kAbandonedAfter{100};
+
+  void report_abandoned_soon() {
+    timers_.arm(timer_, kAbandonedAfter, [this] {
+      if (const ResponderPtr responder = responder_; responder != nullptr)
+        responder->on_abandoned();
+    });
+  }
+
+  // The answer may have no end, or come much later.
+  [[nodiscard]] bool may_last() const { return is_streaming_ || may_last_; }
+
+  // Nothing is parsed now: the request is complete and its answer is not, its body is held, the
+  // client does not take its answers, or all is over.
+  [[nodiscard]] bool is_held() const {
+    return closes_ || is_over_ || is_body_held_ || (parser_.is_done() && !is_raw_) ||
+           unsent() >= Exchange::kBacklogBytes;
+  }
+  // A client that sends ahead of its answers waits.
+  void pace_reading() {
+    const bool pauses = is_held() && input_.size() >= kAheadBytesMax;
+    if (pauses == is_paused_) return;
+    is_paused_ = pauses;
+    pauses ? transport_.pause_reading() : transport_.resume_reading();
+  }
+  // The parser bounds heads. Of a body only the lines between chunks and the trailers wait to be
+  // complete.
+  void check_input() {
+    if (is_held() || !parser_.is_head_done() || input_.size() <= kAheadBytesMax) return;
+    reject({400, {}, "400 Bad Request"});
+    input_ = {};
+  }
+
+  // Parses as far as possible and returns the rest.
+  std::string_view consume(std::string_view bytes) {
+    while (!bytes.empty() && !is_held()) {
+      if (is_raw_) {
+        on_body(bytes);
+        return {};
+      }
+      const std::size_t taken = parse(bytes);
+      bytes.remove_prefix(taken);
+      if (taken == 0) break;
+    }
+    return bytes;
+  }
+
+  void consume_input() {
+    std::string input;
+    input.swap(input_);
+    input_.insert(0, consume(input));
+  }
+
+  std::size_t parse(std::string_view bytes) {
+    is_parsing_ = true;
+    if (!std::exchange(has_begun_, true)) arm(limits_.header_timeout);
+    const std::size_t taken = parser_.put(bytes);
+    is_parsing_ = false;
+    if (const auto after = std::exchange(timeout_to_arm_, std::nullopt)) arm(*after);
+    switch (parser_.fault()) {
+      case Http1Fault::none:
+        break;
+      case Http1Fault::malformed:
+        reject({400, {}, "400 Bad Request"});
+        break;
+      case Http1Fault::headers_too_large:
+        reject({431, {}, "431 Request Header Fields Too Large"});
+        break;
+    }
+    take_next();
+    return taken;
+  }
+
+  // Makes ready for the next request once this one is complete on both sides.
+  void take_next() {
+    if (!has_responded_ || closes_) return;
+    if (!parser_.is_done()) {
+      if (discarded_ > kDiscardBytesMax) closes_ = true;
+      return;
+    }
+    has_responded_ = false;
+    has_begun_ = false;
+    discarded_ = 0;
+    parser_.next_request();
+    arm(limits_.idle_timeout);
+  }
+
+  void reject(const Refusal& why) {
+    is_keep_alive_ = false;
+    closes_ = true;
+    if (!is_streaming_ && !has_responded_) respond_with_refusal(why);
+    if (exchange_ != nullptr) exchange_->detach();
+    exchange_ = nullptr;
+    if (responder_ != nullptr) std::exchange(responder_, nullptr)->on_cancelled();
+    mark_dirty(owner_);
+  }
+  void respond_with_refusal(const Refusal& why) {
+    const std::string length = "Content-Length: " + std::to_string(why.body.size()) + "\r\n";
+    head(why.status, {{"content-type", "text/plain; charset=utf-8"}}, length, why.phrase);
+    output_.add(why.body);
+  }
+
+  // Most requests come in one piece, and need no timer for their head or body.
+  void arm(std::chrono::nanoseconds after) {
+    if (!is_parsing_) return timers_.arm(timer_, after, [this] { timed_out(); });
+    timeout_to_arm_ = after;
+  }
+  void disarm() {
+    timer_.disarm();
+    timeout_to_arm_.reset();
+  }
+  // Of what has begun to arrive the rest is missing; a client that is just quiet is not told.
+  void timed_out() {
+    if (has_begun_ && !parser_.is_done()) return reject({408, {}, "408 Request Timeout"});
+    closes_ = true;
+    mark_dirty(owner_);
+  }
+  // Whoever takes nothing of an answer is not waited for, unless it is a stream: that has no end,
+  // and its writer stops by itself.
+  void watch_output() {
+    if (unsent() == 0 || is_streaming_) return stall_.disarm();
+    timers_.arm(stall_, limits_.response_timeout, [this] {
+      output_.clear();
+      end();
+    });
+  }
+
+  void send_output() {
+    if (is_blocked_ && !stall_.is_armed()) watch_output();
+    if (is_blocked_ || output_.is_empty()) return;
+    while (!is_blocked_ && !output_.is_empty()) {
+      const auto next = output_.front();
+      const std::size_t taken = transport_.write(next);
+      is_blocked_ = taken < next.size();
+      output_.pop(taken);
+    }
+    count_unsent();
+    watch_output();
+  }
+  void count_unsent() {
+    const std::size_t held = output_.held_bytes();
+    load_.unsent_bytes += held - std::exchange(counted_, held);
+  }
+
+  void end() {
+    const bool is_heard = !has_begun_ || (parser_.is_done() && !is_raw_ && input_.empty());
+    cancel();
+    transport_.shutdown(is_heard ? ClientInput::is_over : ClientInput::goes_on);
+    owner_.finished(*this);
+  }
+
+  void cancel() {
+    is_over_ = true;
+    disarm();
+    stall_.disarm();
+    load_.unsent_bytes -= std::exchange(counted_, 0);
+    if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->detach();
+    if (responder_ != nullptr) std::exchange(responder_, nullptr)->on_cancelled();
+  }
+
+  SessionOwner& owner_;
+  Transport& transport_;
+  const Peer& peer_;
+  Application& application_;
+  Load& load_;
+  const Limits& limits_;
+  TimerWheel& timers_;
+  Http1Parser parser_;
+  std::string input_;  // received and not parsed: the rest of a head, or requests ahead
+  Outbox output_;
+  std::string head_;         // of the last answer; its memory is used again
+  std::size_t counted_ = 0;  // unsent bytes, as the application's load has them
+  boost::intrusive_ptr<Http1Exchange> exchange_;  // null between requests
+  ResponderPtr responder_;
+  std::size_t discarded_ = 0;  // of a body after its answer
+  Timer timer_;
+  std::optional<std::chrono::nanoseconds> timeout_to_arm_;  // once the parser returns
+  Timer stall_;                                             // armed while the socket takes nothing
+  std::time_t date_second_ = 0;
+  std::string date_;
+  bool has_begun_ = false;  // some of a request's head has arrived
+  bool is_parsing_ = false;
+  bool is_streaming_ = false;    // the answer comes in pieces
+  bool may_last_ = false;        // nobody knows when the answer comes
+  bool is_body_held_ = false;    // whoever takes the request's body has enough for now
+  bool is_raw_ = false;          // no HTTP any more
+  bool is_input_ended_ = false;  // the client sends no more
+  bool has_responded_ = false;   // the answer is complete, the request may not be
+  bool is_keep_alive_ = true;
+  bool is_head_request_ = false;
+  bool is_blocked_ = false;  // the socket takes nothing now
+  bool is_backlogged_ = false;
+  bool is_paused_ = false;  // nothing is read
+  bool is_draining_ = false;
+  bool closes_ = false;  // no further request; ends when the output has left
+  bool is_over_ = false;
+};
+
+void Http1Exchange::respond(int status, const HeaderLines& headers, std::string body) {
+  if (!is_open()) return;
+  ENSURE(!is_begun_);
+  std::array<char, 48> framing{"Content-Length: "};
+  char* at = framing.data() + 16;
+  at = std::to_chars(at, framing.data() + framing.size() - 2, body.size()).ptr;
+  *at++ = '\r';
+  *at++ = '\n';
+  session_->head(status, headers, {framing.data(), at});
+  session_->body(std::move(body));
+  session_->responded();
+}
+
+void Http1Exchange::begin(int status, const HeaderLines& headers) {
+  if (!is_open()) return;
+  ENSURE(!is_begun_);
+  is_begun_ = true;
+  session_->begin_stream();
+  session_->head(status, headers, session_->is_http10() ? "" : "Transfer-Encoding: chunked\r\n");
+}
+
+void Http1Exchange::write(std::string chunk) {
+  if (!is_open() || chunk.empty()) return;
+  ENSURE(is_begun_);
+  if (session_->is_http10() || session_->is_raw()) return session_->body(std::move(chunk));
+  std::array<char, 20> size;
+  char* at = std::to_chars(size.data(), size.data() + 16, chunk.size(), 16).ptr;
+  *at++ = '\r';
+  *at++ = '\n';
+  session_->body(std::string_view{size.data(), at});
+  session_->body(std::move(chunk));
+  session_->body(std::string_view{"\r\n"});
+}
+
+void Http1Exchange::finish(const HeaderLines& trailers) {
+  if (!is_open()) return;
+  ENSURE(is_begun_);
+  if (!session_->is_http10() && !session_->is_raw()) {
+    std::string end;
+    append_fields(trailers, Appender{end} << "0\r\n");
+    end += "\r\n";
+    session_->body(std::string_view{end});
+  }
+  session_->responded();
+}
+
+void Http1Exchange::reset(ResetCode /*code*/) {
+  if (is_open()) session_->abort();
+}
+
+void Http1Exchange::take_over() {
+  if (!is_open()) return;
+  ENSURE(!is_begun_);
+  is_begun_ = true;
+  session_->take_over();
+}
+
+void Http1Exchange::limit_body_time() {
+  if (is_open()) session_->limit_body_time();
+}
+
+void Http1Exchange::response_may_last() {
+  if (is_open()) session_->response_may_last();
+}
+
+void Http1Exchange::hold_body(bool is_held) {
+  if (is_open()) session_->hold_body(is_held);
+}
+
+std::size_t Http1Exchange::unsent_bytes() const {
+  return session_ == nullptr ? 0 : session_->unsent();
+}
+
+}  // namespace
+
+std::unique_ptr<Session> make_http1_session(SessionOwner& owner, Transport& transport,
+                                            const Peer& peer, Application& application,
+                                            const Limits& limits, TimerWheel& timers) {
+  return std::make_unique<Http1Session>(owner, transport, peer, application, limits, timers);
+}
+
+}  // namespace quorate::net

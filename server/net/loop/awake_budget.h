@@ -1,0 +1,45 @@
+// How long an event loop may look for events instead of sleeping.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+
+#include "common/clock.h"
+
+namespace quorate::net {
+
+// Thread: its loop.
+class AwakeBudget {
+ public:
+  using Duration = std::chrono::nanoseconds;
+
+  void earn(Duration time, Clock::Steady now) {
+    if (now >= crowded_until_) left_ = std::min(left_ + time, kSavedMax);
+  }
+
+  // For the next pause. Zero: the loop sleeps at once.
+  [[nodiscard]] Duration allowance() const { return std::min(left_, kPauseMax); }
+
+  // The loop found no event, offered its processor to others, and has it back.
+  void spend(Clock::Steady begin, Clock::Steady end) {
+    const Duration time = end - begin;
+    left_ -= std::min(left_, time);
+    if (time < kCrowdedTime) return;
+    left_ = {};
+    crowded_until_ = end + std::min(kCrowdedFactor * time, kCrowdedMax);
+  }
+
+ private:
+  static constexpr Duration kPauseMax = std::chrono::microseconds{300};
+  static constexpr Duration kSavedMax = std::chrono::milliseconds{1};
+  // Another program that keeps the processor so long has much to do. An event takes the processor
+  // from it only for a loop that sleeps. So the loop sleeps in its pauses for many times as long.
+  static constexpr Duration kCrowdedTime = std::chrono::microseconds{1500};
+  static constexpr int kCrowdedFactor = 30;
+  static constexpr Duration kCrowdedMax = std::chrono::seconds{1};
+
+  Duration left_{};
+  Clock::Steady crowded_until_;
+};
+
+}  // namespace quorate::net

@@ -1,0 +1,220 @@
+#include "server/net/loop/loop.h"
+
+#include <algorithm>
+#include <list>
+#include <mutex>
+#include <sched.h>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "server/net/loop/awake_budget.h"
+#include "server/net/loop/poller.h"
+
+namespace quorate::net {
+namespace asio = boost::asio;
+
+namespace {
+
+// A turn ends at the latest after so many handlers, or after this time: replies and proposals are
+// not held back by an endless stream of arrivals, nor by a few that take long.
+constexpr int kHandlersPerTurn = 128;
+constexpr std::chrono::milliseconds kTurnMax{2};
+
+// Large enough for everything a busy connection sends in one turn.
+constexpr std::size_t kScratchBytes = 256 * 1024;
+
+using Steady = std::chrono::steady_clock::time_point;
+
+// Multiples of the time: a tenth of a second and a second then end in one wake-up.
+Steady newest_end(std::chrono::milliseconds time) {
+  const auto now = std::chrono::steady_clock::now();
+  return now - now.time_since_epoch() % time;
+}
+
+bool has_one_processor() {
+  cpu_set_t allowed;
+  return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_COUNT(&allowed) == 1;
+}
+
+struct Ticker {
+  using Tick = std::function<std::uint64_t(std::uint64_t)>;
+  Ticker(asio::io_context& context, std::chrono::milliseconds p, Tick f)
+      : timer{context}, period{p}, reached{newest_end(p)}, tick{std::move(f)} {}
+
+  void arm(std::uint64_t periods) {
+    const auto pause = period * periods;
+    timer.expires_at(newest_end(pause) + pause);
+    timer.async_wait([this](boost::system::error_code error) {
+      if (!error) fire();
+    });
+  }
+
+  void fire() {
+    const auto now = newest_end(period);
+    const auto periods = static_cast<std::uint64_t>((now - reached) / period);
+    reached = now;
+    arm(tick(periods));
+  }
+
+  asio::steady_timer timer;
+  std::chrono::milliseconds period;
+  Steady reached;  // the end of a period
+  Tick tick;
+};
+
+}  // namespace
+
+struct Loop::State {
+  asio::io_context context{1};
+  asio::executor_work_guard<asio::io_context::executor_type> guard{context.get_executor()};
+  Poller poller{context};
+  std::vector<Callback<void()>> deferred;  // until after the present event
+  std::list<std::function<void()>> hooks;  // a hook may add another
+  AwakeBudget awake;
+  bool may_stay_awake = !has_one_processor();  // or it would hold up the threads that it waits for
+  std::uint64_t events = 0;
+  std::list<Ticker> tickers;
+  asio::signal_set signals{context};
+  std::function<void(int)> on_signal;
+  std::unique_ptr<char[]> scratch = std::make_unique_for_overwrite<char[]>(kScratchBytes);
+
+  std::mutex mutex;  // guards posted: the door for other threads
+  std::vector<Callback<void()>> posted;
+  std::vector<Callback<void()>> running;
+
+  void await_signal() {
+    signals.async_wait([this](boost::system::error_code error, int signal) {
+      if (error) return;
+      on_signal(signal);
+      await_signal();
+    });
+  }
+
+  // These three handle one event. False if none came, or if the loop was stopped.
+  bool poll_event() { return poller.serve_one() || context.poll_one() > 0; }
+  bool await_event() {
+    return !context.stopped() && (poller.serve_one() || await_awake() || context.run_one() > 0);
+  }
+  bool await_awake() {
+    if (awake.allowance().count() == 0) return false;
+    Steady now = std::chrono::steady_clock::now();
+    for (const Steady end = now + awake.allowance(); now < end;) {
+      if (poll_event()) return true;
+      ::sched_yield();  // the log's thread or a client may be waiting for this processor
+      const Steady before = std::exchange(now, std::chrono::steady_clock::now());
+      awake.spend(before, now);
+    }
+    return false;
+  }
+
+  void run_deferred() {
+    while (!deferred.empty()) {
+      for (auto& work : std::exchange(deferred, {})) work();
+    }
+  }
+
+  void run_posted() {
+    {
+      const std::lock_guard lock{mutex};
+      running.swap(posted);
+    }
+    for (auto& work : running) work();
+    running.clear();
+  }
+};
+
+Loop::Loop() : state_{std::make_unique<State>()} {}
+Loop::~Loop() = default;
+
+void Loop::post(Callback<void()> work) {
+  bool was_empty;
+  {
+    const std::lock_guard lock{state_->mutex};
+    was_empty = state_->posted.empty();
+    state_->posted.push_back(std::move(work));
+  }
+  // One wake-up carries everything posted until it is served.
+  if (was_empty) asio::post(state_->context, [state = state_.get()] { state->run_posted(); });
+}
+
+void Loop::discard() {
+  std::vector<Callback<void()>> discarded;
+  {
+    const std::lock_guard lock{state_->mutex};
+    discarded.swap(state_->posted);
+  }
+}
+
+void Loop::at_turn_end(std::function<void()> hook) {
+  state_->hooks.push_back(std::move(hook));
+}
+
+void Loop::after_event(Callback<void()> work) {
+  state_->deferred.push_back(std::move(work));
+}
+
+void Loop::stay_awake(std::chrono::nanoseconds time) {
+  if (state_->may_stay_awake) state_->awake.earn(time, std::chrono::steady_clock::now());
+}
+
+std::uint64_t Loop::events() const {
+  return state_->events;
+}
+
+void Loop::every(std::chrono::milliseconds period, std::function<void(std::uint64_t)> tick) {
+  at_pace(period, [tick = std::move(tick)](std::uint64_t periods) {
+    tick(periods);
+    return std::uint64_t{1};
+  });
+}
+
+void Loop::at_pace(std::chrono::milliseconds period,
+                   std::function<std::uint64_t(std::uint64_t)> tick) {
+  state_->tickers.emplace_back(state_->context, period, std::move(tick)).arm(1);
+}
+
+void Loop::on_signals(const std::vector<int>& signals, std::function<void(int)> callback) {
+  for (const int signal : signals) state_->signals.add(signal);
+  state_->on_signal = std::move(callback);
+  state_->await_signal();
+}
+
+void Loop::run() {
+  State& state = *state_;
+  while (state.await_event()) {
+    const auto end = std::chrono::steady_clock::now() + kTurnMax;
+    ++state.events;
+    state.run_deferred();
+    for (int i = 1; i < kHandlersPerTurn && state.poll_event(); ++i) {
+      ++state.events;
+      state.run_deferred();
+      if (std::chrono::steady_clock::now() >= end) break;
+    }
+    for (auto& hook : state.hooks) hook();
+    state.run_deferred();
+  }
+}
+
+void Loop::stop() {
+  state_->context.stop();
+}
+
+boost::asio::io_context& Loop::context() {
+  return state_->context;
+}
+
+Poller& Loop::poller() {
+  return state_->poller;
+}
+
+std::span<char> Loop::scratch() {
+  return {state_->scratch.get(), kScratchBytes};
+}
+
+}  // namespace quorate::net

@@ -1,0 +1,72 @@
+// The event loop of the main thread. Work that arrives together is handled together: one turn runs
+// everything that is ready, then the turn's end hooks (propose a batch, send what was written).
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "common/executor.h"
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace quorate::net {
+
+class Poller;
+
+// Thread: the thread that calls run(); post() and stop() may be called from any.
+class Loop final : public Executor {
+ public:
+  Loop();
+  ~Loop() override;
+
+  void post(Callback<void()> work) override;
+
+  // Called in the order added at the end of every turn. A hook that makes more work ready (by
+  // posting) is served by the next turn. A hook that is added by a hook runs in the same turn.
+  void at_turn_end(std::function<void()> hook);
+
+  // Runs `work` once the present event is handled, before the next one. Called by a hook, it runs
+  // after the last hook. Home only.
+  void after_event(Callback<void()> work);
+
+  // Events will come in quick succession. The loop may spend `time`, over all its next pauses,
+  // looking for them instead of sleeping: waking it costs more than a short pause. Home only.
+  void stay_awake(std::chrono::nanoseconds time);
+
+  // How many events there were so far: a socket that is ready, a timer, posted work. Home only.
+  [[nodiscard]] std::uint64_t events() const;
+
+  // Calls `tick` every `period` until the loop stops. A late loop is told how many periods passed
+  // at once, so that nothing runs in bursts.
+  void every(std::chrono::milliseconds period, std::function<void(std::uint64_t periods)> tick);
+  // The same, but `tick` says after how many periods it is to be called again.
+  void at_pace(std::chrono::milliseconds period,
+               std::function<std::uint64_t(std::uint64_t periods)> tick);
+
+  // Calls back on the loop when the process gets one of these signals.
+  void on_signals(const std::vector<int>& signals, std::function<void(int)> callback);
+
+  // Forgets what was posted and has not run. Requires: the loop is stopped.
+  void discard();
+
+  // Runs until stop().
+  void run();
+  void stop();
+
+  [[nodiscard]] boost::asio::io_context& context();
+  [[nodiscard]] Poller& poller();
+  // Room for one read of any connection; its content ends with the handler that filled it.
+  [[nodiscard]] std::span<char> scratch();
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace quorate::net

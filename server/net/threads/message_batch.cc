@@ -1,0 +1,36 @@
+#include "server/net/threads/message_batch.h"
+
+#include <limits>
+#include <utility>
+
+#include "common/ensure.h"
+
+namespace quorate::net {
+
+void MessageBatch::add_text(std::string_view text) {
+  ENSURE(text.size() <= std::numeric_limits<std::uint32_t>::max());
+  sizes_.push_back(static_cast<std::uint32_t>(text.size()));
+  text_ += text;
+  bytes_ += text.size();
+  ++messages_.back().texts;
+}
+
+void MessageBatch::add_chunk(std::string chunk) {
+  bytes_ += chunk.size();
+  chunks_.push_back(std::move(chunk));
+}
+
+const MessageBatch::Message* MessageBatch::next() {
+  return message_ == messages_.size() ? nullptr : &messages_[message_++];
+}
+
+std::string_view MessageBatch::next_text() {
+  const std::size_t size = sizes_[size_++];
+  return std::string_view{text_}.substr(std::exchange(at_, at_ + size), size);
+}
+
+std::string MessageBatch::next_chunk() {
+  return std::move(chunks_[chunk_++]);
+}
+
+}  // namespace quorate::net

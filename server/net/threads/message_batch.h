@@ -1,0 +1,82 @@
+// What one thread's turn has to say to another's about the requests between them: messages in
+// order, their texts in one buffer.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate::net {
+
+// The parts of http.h as messages. Texts and pieces belong to the message before them.
+enum class Topic : std::uint8_t {
+  // From the connection to the application
+  open,       // number: OpenFlags; texts: method, path, query, authority, common name, then fields
+  body,       // text: bytes
+  end,        // of the request
+  taken,      // number: bytes that the connection has taken
+  cancelled,  // the client has gone
+  abandoned,  // the client has probably gone
+  // From the application to the connection
+  limit_body_time,
+  response_may_last,
+  take_over,
+  begin,  // number: status; texts: fields
+  write,  // piece: bytes
+  // The same, and the last word about the request
+  respond,  // number: status; texts: fields; piece: body
+  finish,   // texts: trailers
+  reset,    // number: ResetCode
+  forget,   // the answer to `cancelled`
+};
+
+[[nodiscard]] constexpr bool is_last_word(Topic topic) {
+  return topic >= Topic::respond;
+}
+
+// OpenFlags: what a head says besides its texts.
+inline constexpr std::size_t kIsHttp2 = 1;
+inline constexpr std::size_t kIsTls = 2;
+inline constexpr std::size_t kAllowsTakeOver = 4;
+
+class MessageBatch {
+ public:
+  struct Message {
+    Topic topic;
+    std::uint32_t request;
+    std::size_t number;
+    std::uint32_t texts = 0;
+  };
+
+  void add(Topic topic, std::uint32_t request, std::size_t number = 0) {
+    messages_.push_back({topic, request, number});
+  }
+  void add_text(std::string_view text);
+  void add_chunk(std::string chunk);
+
+  [[nodiscard]] std::size_t size() const { return messages_.size(); }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of texts and pieces
+
+  // ---- Read once, in the order in which it was added
+
+  // Null at the end. What the last message had must have been read.
+  [[nodiscard]] const Message* next();
+  [[nodiscard]] std::string_view next_text();
+  [[nodiscard]] std::string next_chunk();
+
+ private:
+  std::vector<Message> messages_;
+  std::vector<std::uint32_t> sizes_;  // of the texts
+  std::string text_;
+  std::vector<std::string> chunks_;
+  std::size_t bytes_ = 0;
+  // What comes next.
+  std::size_t message_ = 0;
+  std::size_t size_ = 0;
+  std::size_t at_ = 0;
+  std::size_t chunk_ = 0;
+};
+
+}  // namespace quorate::net

@@ -1,0 +1,169 @@
+#include "server/net/threads/relay_back.h"
+
+#include <utility>
+
+namespace quorate::net {
+
+class RelayBack::Request final : public Exchange {
+ public:
+  Request(RelayBack& back, std::uint32_t number)
+      : back_{&back}, number_{number}, timers_{back.timers_} {}
+
+  // ---- Exchange
+
+  void respond(int status, const HeaderLines& headers, std::string body) override {
+    if (!is_open()) return;
+    MessageBatch& batch = say(Topic::respond, static_cast<std::size_t>(status));
+    add(headers, batch);
+    add_chunk(std::move(body), batch);
+    close();
+  }
+  void begin(int status, const HeaderLines& headers) override {
+    if (!is_open()) return;
+    add(headers, say(Topic::begin, static_cast<std::size_t>(status)));
+  }
+  void write(std::string chunk) override {
+    if (!is_open() || chunk.empty()) return;
+    unsent_ += chunk.size();
+    if (unsent_ >= kBacklogBytes) is_backlogged_ = true;
+    add_chunk(std::move(chunk), say(Topic::write));
+  }
+  void finish(const HeaderLines& trailers) override {
+    if (!is_open()) return;
+    add(trailers, say(Topic::finish));
+    close();
+  }
+  void reset(ResetCode code) override {
+    if (!is_open()) return;
+    say(Topic::reset, static_cast<std::size_t>(code));
+    close();
+  }
+  void take_over() override {
+    if (is_open()) say(Topic::take_over);
+  }
+  void limit_body_time() override {
+    if (is_open()) say(Topic::limit_body_time);
+  }
+  void response_may_last() override {
+    if (is_open()) say(Topic::response_may_last);
+  }
+  [[nodiscard]] std::size_t unsent_bytes() const override { return unsent_; }
+  [[nodiscard]] bool is_open() const override { return back_ != nullptr; }
+  [[nodiscard]] TimerWheel& timers() override { return timers_; }
+
+  // ---- For the back
+
+  void set_responder(ResponderPtr responder) {
+    if (back_ == nullptr) return;
+    responder_ = std::move(responder);
+  }
+  [[nodiscard]] ResponderPtr responder() const { return responder_; }
+  void taken(std::size_t bytes) {
+    unsent_ -= bytes;
+    if (!is_backlogged_ || unsent_ >= kBacklogBytes) return;
+    is_backlogged_ = false;
+    const ResponderPtr responder = responder_;
+    if (responder != nullptr) responder->on_writable();
+  }
+  void cancelled() {
+    say(Topic::forget);
+    const ResponderPtr responder = responder_;
+    close();
+    if (responder != nullptr) responder->on_cancelled();
+  }
+
+ private:
+  MessageBatch& say(Topic topic, std::size_t number = 0) {
+    return back_->post_.add(topic, number_, number);
+  }
+  static void add(const HeaderLines& lines, MessageBatch& batch) {
+    for (const auto& line : lines) {
+      batch.add_text(line.name);
+      batch.add_text(line.value);
+    }
+  }
+  // Counted until the connection has it, which counts on.
+  void add_chunk(std::string chunk, MessageBatch& batch) {
+    back_->application_.load().unsent_bytes += chunk.size();
+    batch.add_chunk(std::move(chunk));
+  }
+  // The last word was said.
+  void close() {
+    const ExchangePtr self{this};
+    RelayBack& back = *std::exchange(back_, nullptr);
+    back.over_.push_back(std::move(responder_));
+    back.requests_[number_] = nullptr;
+  }
+
+  RelayBack* back_;  // null once there is nothing more to say
+  std::uint32_t number_;
+  TimerWheel& timers_;
+  ResponderPtr responder_;
+  std::size_t unsent_ = 0;  // not yet taken by the connection, as far as it has told
+  bool is_backlogged_ = false;
+};
+
+RelayBack::RelayBack(Application& application, TimerWheel& timers, Channel& to_connections)
+    : application_{application}, timers_{timers}, post_{to_connections} {}
+RelayBack::~RelayBack() = default;
+
+void RelayBack::take(MessageBatch& batch) {
+  while (const MessageBatch::Message* message = batch.next()) {
+    if (message->topic == Topic::open) {
+      open(*message, batch);
+      continue;
+    }
+    const auto bytes = message->topic == Topic::body ? batch.next_text() : std::string_view{};
+    const RequestPtr request = requests_[message->request];
+    if (request == nullptr) continue;  // the last word is on its way
+    if (message->topic == Topic::taken) {
+      request->taken(message->number);
+      continue;
+    }
+    if (message->topic == Topic::cancelled) {
+      request->cancelled();
+      continue;
+    }
+    const ResponderPtr responder = request->responder();
+    if (responder == nullptr) continue;
+    if (message->topic == Topic::abandoned) {
+      responder->on_abandoned();
+      continue;
+    }
+    message->topic == Topic::body ? responder->on_body(bytes) : responder->on_end();
+  }
+}
+
+void RelayBack::open(const MessageBatch::Message& message, MessageBatch& batch) {
+  RequestHead head;
+  head.version = (message.number & kIsHttp2) != 0 ? HttpVersion::http2 : HttpVersion::http1;
+  head.allows_take_over = (message.number & kAllowsTakeOver) != 0;
+  head.method = batch.next_text();
+  head.path = batch.next_text();
+  head.query = batch.next_text();
+  head.authority = batch.next_text();
+  Peer peer;
+  peer.is_tls = (message.number & kIsTls) != 0;
+  peer.common_name = batch.next_text();
+  head.peer = &peer;
+  constexpr std::uint32_t kTextsBefore = 5;
+  headers_.clear();
+  for (std::uint32_t i = kTextsBefore; i < message.texts; i += 2) {
+    const auto name = batch.next_text();
+    headers_.add(name, batch.next_text());
+  }
+  head.headers = &headers_;
+
+  if (message.request >= requests_.size()) requests_.resize(message.request + 1);
+  const RequestPtr request{new Request{*this, message.request}};
+  requests_[message.request] = request;
+  request->set_responder(application_.open(head, request));
+}
+
+void RelayBack::cancel_all() {
+  for (std::size_t i = 0; i < requests_.size(); ++i) {
+    if (const RequestPtr request = requests_[i]; request != nullptr) request->cancelled();
+  }
+}
+
+}  // namespace quorate::net

@@ -1,0 +1,44 @@
+// The application as connections see it whose own application lives on another thread. The sessions
+// notice nothing: they speak with an Application, it with an Exchange.
+//
+//   connections' thread                              application's thread
+//   session <-> RelayFront --- Channel ---> RelayBack <-> Application
+//                          <-- Channel ----
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "server/net/http.h"
+#include "server/net/threads/channel.h"
+
+namespace quorate::net {
+
+// Thread: the connections' loop.
+class RelayFront final : public Application {
+ public:
+  // `load`: the real application's.
+  RelayFront(Load& load, Channel& to_application);
+  ~RelayFront() override;
+
+  ResponderPtr open(const RequestHead& head, ExchangePtr exchange) override;
+  [[nodiscard]] Load& load() override { return load_; }
+
+  // What the application says.
+  void take(MessageBatch& batch);
+
+ private:
+  class Request;
+  using RequestPtr = boost::intrusive_ptr<Request>;
+
+  [[nodiscard]] std::uint32_t number_for(RequestPtr request);
+  void take(Request& request, const MessageBatch::Message& message, MessageBatch& batch);
+
+  Load& load_;
+  Channel& post_;
+  std::vector<RequestPtr> requests_;  // by number; null = free
+  std::vector<std::uint32_t> free_;
+  HeaderLines lines_;  // of the message being read
+};
+
+}  // namespace quorate::net

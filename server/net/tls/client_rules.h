@@ -1,0 +1,52 @@
+// Which certificates are turned away although an authority we trust has signed them.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/result.h"
+
+struct X509_crl_st;
+struct x509_store_ctx_st;
+
+namespace quorate::net {
+
+struct ClientRules {
+  std::string crl_file;  // DER or PEM, read anew for every connection; empty = nothing is revoked
+  // Of the client's own certificate: its common name is one of these, and it is valid for one of
+  // these hosts. Empty = any.
+  std::vector<std::string> common_names;
+  std::vector<std::string> hostnames;
+};
+
+// Applies the rules to the other end of a connection: a client, or a member that this one dials.
+// Thread: any thread, but only one thread calls renew().
+class CertificateCheck {
+ public:
+  explicit CertificateCheck(ClientRules rules) : rules_{std::move(rules)} {}
+
+  // Reads the revocation list, and parses it if it has changed. While the list cannot be read, this
+  // fails, and all certificates are refused.
+  Status renew();
+  [[nodiscard]] bool has_revocation_list() const { return !rules_.crl_file.empty(); }
+
+  // For OpenSSL's verify callback, which is called for each certificate of a chain. `is_trusted` is
+  // the library's verdict. The error says why the certificate is refused. Reads no file.
+  [[nodiscard]] Status check(bool is_trusted, x509_store_ctx_st* chain) const;
+  // The same for a member that this one dials. The error also has the names of the certificate.
+  [[nodiscard]] Status check_server(bool is_trusted, x509_store_ctx_st* chain) const;
+
+ private:
+  [[nodiscard]] Status check_revocation(x509_store_ctx_st* chain) const;
+  [[nodiscard]] Status check_names(x509_store_ctx_st* chain) const;
+
+  const ClientRules rules_;
+  std::string list_content_;           // belongs to the thread that renews
+  mutable std::mutex mutex_;           // guards list_
+  std::shared_ptr<X509_crl_st> list_;  // shared with the handshakes that look at it
+};
+
+}  // namespace quorate::net

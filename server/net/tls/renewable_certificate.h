@@ -1,0 +1,36 @@
+// The server's certificate and key, in files that may be replaced while it runs.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+
+struct ssl_st;
+
+namespace quorate::net {
+
+// Thread: any thread; connections on several threads share it. Only one thread calls renew().
+class RenewableCertificate {
+ public:
+  // PEM files: a chain that begins with the server's own certificate, and its key. Throws
+  // std::runtime_error with a sentence that names the file when one cannot be used.
+  RenewableCertificate(std::string cert_file, std::string key_file);
+  ~RenewableCertificate();
+
+  // Reads the files, and parses them if they have changed. While they hold no pair, because they
+  // are being written or cannot be read, the last pair stays.
+  void renew();
+  // Reads no file. False: there is no memory.
+  [[nodiscard]] bool show_on(ssl_st* connection);
+
+ private:
+  struct Pair;
+  [[nodiscard]] std::shared_ptr<const Pair> read() const;
+
+  std::string cert_file_;
+  std::string key_file_;
+  std::mutex mutex_;                  // guards last_
+  std::shared_ptr<const Pair> last_;  // shared with the connections that are being given it
+};
+
+}  // namespace quorate::net

@@ -1,0 +1,229 @@
+#include "server/net/tls/tls_context.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <string_view>
+
+#include <boost/asio/ssl/context.hpp>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include "common/sys/worker_thread.h"
+#include "common/text/pem_file.h"
+#include "server/net/tls/renewable_certificate.h"
+#include "server/net/wire.h"
+
+namespace quorate::net {
+namespace ssl = boost::asio::ssl;
+
+namespace {
+
+// h2 before http/1.1 (RFC 7301 wire form).
+constexpr std::string_view kProtocols{"\x02h2\x08http/1.1", 12};
+
+int choose_protocol(SSL* /*connection*/, const unsigned char** chosen, unsigned char* size,
+                    const unsigned char* offered, unsigned int offered_size, void* /*user*/) {
+  auto* ours = reinterpret_cast<const unsigned char*>(kProtocols.data());
+  unsigned char* pick = nullptr;
+  const int result = SSL_select_next_proto(
+      &pick, size, ours, static_cast<unsigned int>(kProtocols.size()), offered, offered_size);
+  *chosen = pick;
+  return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
+}
+
+// What the library's callbacks try in vain is no error of the handshake: SSL_get_error(3) would
+// take anything in the queue for one.
+struct ErrorsForgotten {
+  ErrorsForgotten() { ERR_set_mark(); }
+  ~ErrorsForgotten() { ERR_pop_to_mark(); }
+  ErrorsForgotten(const ErrorsForgotten&) = delete;
+  ErrorsForgotten& operator=(const ErrorsForgotten&) = delete;
+};
+
+int show_certificate(SSL* connection, void* certificate) {
+  const ErrorsForgotten forgotten;
+  return static_cast<RenewableCertificate*>(certificate)->show_on(connection) ? 1 : 0;
+}
+
+[[noreturn]] void refuse(const std::string& what, const boost::system::error_code& why) {
+  throw std::runtime_error{what + ": " + why.message()};
+}
+
+// Lives as long as the context that refers to the rest.
+struct OwnedContext {
+  explicit OwnedContext(const TlsServerSettings& settings)
+      : certificate{settings.cert_file, settings.key_file},
+        client_rules{settings.client_rules},
+        context{ssl::context::tls_server} {}
+  RenewableCertificate certificate;
+  CertificateCheck client_rules;
+  ssl::context context;
+  WorkerThread thread{"certificates"};  // last: ends before what it works on
+};
+
+// The slot in which a context keeps its OwnedContext.
+int owner_index() {
+  static const int index = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
+  return index;
+}
+
+// The wire of the connection learns of a refused certificate, which the library does not keep.
+void note_refusal(X509_STORE_CTX* chain, const Error& why) {
+  const auto* connection =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  auto* shown = static_cast<ClientCertificate*>(SSL_get_app_data(connection));
+  if (shown != nullptr) *shown = {names_of(X509_STORE_CTX_get0_cert(chain)), why.message};
+}
+
+// A resumed session brings its client's certificate along without another look at the authorities.
+// What may have changed since then needs a whole handshake.
+bool may_resume(const CertificateCheck& rules, const SSL_SESSION* session) {
+  const X509* client = SSL_SESSION_get0_peer(const_cast<SSL_SESSION*>(session));
+  if (client == nullptr) return true;
+  return !rules.has_revocation_list() && X509_cmp_current_time(X509_get0_notAfter(client)) > 0;
+}
+
+SSL_TICKET_RETURN judge_ticket(SSL* /*connection*/, SSL_SESSION* session,
+                               const unsigned char* /*key*/, std::size_t /*key_size*/,
+                               SSL_TICKET_STATUS status, void* rules) {
+  const bool is_sound = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
+  if (!is_sound || !may_resume(*static_cast<const CertificateCheck*>(rules), session)) {
+    return SSL_TICKET_RETURN_IGNORE_RENEW;
+  }
+  return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
+}
+
+// Clients keep their sessions, sealed with a key that this process alone has; the server keeps
+// none.
+void allow_resumption(OwnedContext& owned) {
+  SSL_CTX* context = owned.context.native_handle();
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  // Without it sessions with a client's certificate end in an error.
+  constexpr std::string_view kName = "quorate";
+  SSL_CTX_set_session_id_context(context, reinterpret_cast<const unsigned char*>(kName.data()),
+                                 static_cast<unsigned>(kName.size()));
+  SSL_CTX_set_session_ticket_cb(context, nullptr, judge_ticket, &owned.client_rules);
+}
+
+// Trusts all certificates in the file, and tells clients their names.
+void trust_authorities(const std::string& file, ssl::context& context) {
+  const std::string what = "cannot read trusted CA file \"" + file + '"';
+  const auto text = read_pem_file(file);
+  if (!text) throw std::runtime_error{what + ": " + text.error().message};
+  BIO* in = BIO_new_mem_buf(text->data(), static_cast<int>(text->size()));
+  STACK_OF(X509_INFO)* blocks = PEM_X509_INFO_read_bio(in, nullptr, nullptr, const_cast<char*>(""));
+  BIO_free(in);
+  int count = 0;
+  for (int i = 0; i < sk_X509_INFO_num(blocks); ++i) {
+    X509* authority = sk_X509_INFO_value(blocks, i)->x509;
+    if (authority == nullptr) continue;
+    count += X509_STORE_add_cert(SSL_CTX_get_cert_store(context.native_handle()), authority);
+    SSL_CTX_add_client_CA(context.native_handle(), authority);
+  }
+  sk_X509_INFO_pop_free(blocks, X509_INFO_free);
+  ERR_clear_error();
+  if (count == 0) throw std::runtime_error{what + ": it is damaged, or has no certificate in PEM"};
+}
+
+void demand_client_certificates(const TlsServerSettings& settings, OwnedContext& owned) {
+  ssl::context& context = owned.context;
+  boost::system::error_code error;
+  if (settings.trusted_ca_file.empty()) {
+    context.set_default_verify_paths(error);
+  } else {
+    trust_authorities(settings.trusted_ca_file, context);
+  }
+  if (error) refuse("cannot read the system's authorities", error);
+  // As in Go, every certificate in the file is an authority: also one that another has signed.
+  X509_STORE_set_flags(SSL_CTX_get_cert_store(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
+  context.set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert);
+  if (const Status read = owned.client_rules.renew(); !read) {
+    throw std::runtime_error{read.error().message};
+  }
+  context.set_verify_callback(
+      [&rules = owned.client_rules](bool is_trusted, ssl::verify_context& chain) {
+        const Status verdict = rules.check(is_trusted, chain.native_handle());
+        if (!verdict) note_refusal(chain.native_handle(), verdict.error());
+        return verdict.has_value();
+      });
+}
+
+int protocol_version(TlsVersion version) {
+  switch (version) {
+    case TlsVersion::any:
+      return 0;
+    case TlsVersion::tls12:
+      return TLS1_2_VERSION;
+    case TlsVersion::tls13:
+      return TLS1_3_VERSION;
+  }
+  return 0;
+}
+
+// Go names suites as IANA does, but for the shorter names of two.
+bool is_named(const SSL_CIPHER* cipher, const std::string& name) {
+  const std::string_view standard = SSL_CIPHER_standard_name(cipher);
+  return standard == name || (name.ends_with("_CHACHA20_POLY1305") && standard == name + "_SHA256");
+}
+
+Status choose_suites(const std::vector<std::string>& names, ssl::context& context) {
+  if (names.empty()) return {};
+  std::string list;
+  const auto* known = SSL_CTX_get_ciphers(context.native_handle());
+  for (const std::string& name : names) {
+    for (int i = 0; i < sk_SSL_CIPHER_num(known); ++i) {
+      const SSL_CIPHER* cipher = sk_SSL_CIPHER_value(known, i);
+      if (is_named(cipher, name)) list.append(SSL_CIPHER_get_name(cipher)).append(":");
+    }
+  }
+  if (list.empty() || SSL_CTX_set_cipher_list(context.native_handle(), list.c_str()) != 1) {
+    return Error{Code::invalid_argument,
+                 "none of the suites in --cipher-suites is offered by this machine"};
+  }
+  return {};
+}
+
+}  // namespace
+
+std::shared_ptr<ssl::context> make_server_tls(const TlsServerSettings& settings) {
+  auto owned = std::make_shared<OwnedContext>(settings);
+  ssl::context& context = owned->context;
+  context.set_options(ssl::context::default_workarounds | ssl::context::no_tlsv1 |
+                      ssl::context::no_tlsv1_1 | ssl::context::no_sslv2 | ssl::context::no_sslv3 |
+                      SSL_OP_NO_RENEGOTIATION);
+  if (const Status limited = limit_protocols(settings, context); !limited) {
+    throw std::runtime_error{limited.error().message};
+  }
+  SSL_CTX_set_ex_data(context.native_handle(), owner_index(), owned.get());
+  SSL_CTX_set_cert_cb(context.native_handle(), show_certificate, &owned->certificate);
+  SSL_CTX_set_alpn_select_cb(context.native_handle(), choose_protocol, nullptr);
+  // An idle connection keeps no buffers; a busy one reads whole records at once.
+  SSL_CTX_set_mode(context.native_handle(), SSL_MODE_RELEASE_BUFFERS);
+  SSL_CTX_set_read_ahead(context.native_handle(), 1);
+  allow_resumption(*owned);
+  if (settings.client_cert_auth || !settings.trusted_ca_file.empty()) {
+    demand_client_certificates(settings, *owned);
+  }
+  return {owned, &context};
+}
+
+std::unique_ptr<BlockingCall<void>> renew_files(ssl::context& context, Executor& executor,
+                                                Callback<void(Status)> done) {
+  auto* owned =
+      static_cast<OwnedContext*>(SSL_CTX_get_ex_data(context.native_handle(), owner_index()));
+  ENSURE(owned != nullptr);
+  const auto renew = [owned] {
+    owned->certificate.renew();
+    return owned->client_rules.renew();
+  };
+  return std::make_unique<BlockingCall<void>>(executor, owned->thread, renew, std::move(done));
+}
+
+Status limit_protocols(const TlsServerSettings& settings, ssl::context& context) {
+  const int oldest = std::max(protocol_version(settings.oldest), TLS1_2_VERSION);
+  SSL_CTX_set_min_proto_version(context.native_handle(), oldest);
+  SSL_CTX_set_max_proto_version(context.native_handle(), protocol_version(settings.newest));
+  return choose_suites(settings.cipher_suites, context);
+}
+
+}  // namespace quorate::net

@@ -1,0 +1,21 @@
+#include "server/peer/clients/questions.h"
+
+#include <utility>
+
+namespace quorate::peer {
+
+void Questions::ask(http::Request request, const http::Fetch::Limits& limits,
+                    Callback<void(const Result<http::Response>&)> done) {
+  const auto client = addresses_.pick();
+  if (client == nullptr) return;
+  const auto place = open_.emplace(open_.end());
+  *place = std::make_unique<http::Fetch>(
+      context_.loop, *client, std::move(request), limits,
+      [this, place, done = std::move(done)](const Result<http::Response>& response) mutable {
+        const auto ended = std::move(*place);  // it runs this function
+        open_.erase(place);
+        done(response);
+      });
+}
+
+}  // namespace quorate::peer

@@ -1,0 +1,71 @@
+#include "server/peer/handlers/hash_handler.h"
+
+#include <string>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "common/text/hex.h"
+#include "server/peer/handlers/respond.h"
+
+namespace quorate::peer {
+namespace {
+
+// Nothing when it is no request.
+std::optional<Revision> revision_of(const std::string& body) {
+  const auto json = nlohmann::json::parse(body, nullptr, false);
+  if (!json.is_object()) return {};
+  const auto revision = json.find("revision");
+  if (revision == json.end()) return Revision{};
+  if (!revision->is_number_integer()) return {};
+  return Revision{revision->get<std::int64_t>()};
+}
+
+void respond_with_hash(net::Exchange& exchange, ClusterId cluster, const replica::KvHash& hash) {
+  const std::string cluster_text = to_hex(cluster);
+  exchange.respond(200, {{"content-type", "application/json"}, {"x-etcd-cluster-id", cluster_text}},
+                   "{\"header\":{\"revision\":" + std::to_string(hash.newest.value()) +
+                       "},\"hash\":" + std::to_string(hash.value) +
+                       ",\"compact_revision\":" + std::to_string(hash.compacted.value()) +
+                       ",\"hash_revision\":" + std::to_string(hash.at.value()) + "}");
+}
+
+class HashHandler final : public net::Responder {
+ public:
+  HashHandler(net::ExchangePtr exchange, Transport& transport)
+      : exchange_{std::move(exchange)}, transport_{transport} {
+    exchange_->limit_body_time();
+  }
+
+  void on_body(std::string_view bytes) override {
+    if (body_.size() + bytes.size() > kBytesMax) return exchange_->reset(net::ResetCode::cancel);
+    body_ += bytes;
+  }
+  void on_end() override {
+    const auto at = revision_of(body_);
+    if (!at) return response_text(*exchange_, 400, "error unmarshalling request");
+    exchange_->response_may_last();
+    const Context& context = transport_.context();
+    context.listener.hash_kv(*at, [exchange = exchange_, cluster = context.me.cluster](
+                                      const Result<replica::KvHash>& hash) {
+      if (!hash) return response_text(*exchange, 400, hash.error().message);
+      respond_with_hash(*exchange, cluster, *hash);
+    });
+  }
+  void on_cancelled() override {}
+
+ private:
+  static constexpr std::size_t kBytesMax = 1024;
+
+  net::ExchangePtr exchange_;
+  Transport& transport_;
+  std::string body_;
+};
+
+}  // namespace
+
+net::ResponderPtr open_hash(net::ExchangePtr exchange, Transport& transport) {
+  return new HashHandler{std::move(exchange), transport};
+}
+
+}  // namespace quorate::peer

@@ -1,0 +1,58 @@
+#include "server/peer/handlers/message_handler.h"
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "server/peer/handlers/respond.h"
+#include "server/peer/wire/message_codec.h"
+
+namespace quorate::peer {
+namespace {
+
+class MessageHandler final : public net::Responder {
+ public:
+  MessageHandler(net::ExchangePtr exchange, Transport& transport)
+      : exchange_{std::move(exchange)}, transport_{transport} {
+    exchange_->limit_body_time();
+  }
+
+  void on_body(std::string_view bytes) override {
+    if (body_.size() + bytes.size() > kMessageBytesMax) {
+      return exchange_->reset(net::ResetCode::enhance_your_calm);
+    }
+    body_ += bytes;
+  }
+  void on_end() override {
+    auto parsed = parse_lone_message(body_);
+    if (!parsed) return say(400, "error unmarshalling raft message");
+    if (!parsed->message) return say(204);
+    if (transport_.is_removed(parsed->message->from)) {
+      return say(403, "cannot process message from removed member");
+    }
+    if (Peer* const peer = transport_.find(parsed->message->from))
+      peer->count_received(body_.size());
+    const Context& context = transport_.context();
+    context.traffic.received.count(*parsed->message, std::chrono::steady_clock::now());
+    context.listener.receive(*std::move(parsed->message));
+    say(204);
+  }
+  void on_cancelled() override {}
+
+ private:
+  void say(int status, std::string text = {}) {
+    respond(*exchange_, transport_.context().me, status, std::move(text));
+  }
+
+  net::ExchangePtr exchange_;
+  Transport& transport_;
+  std::string body_;
+};
+
+}  // namespace
+
+net::ResponderPtr open_message(net::ExchangePtr exchange, Transport& transport) {
+  return new MessageHandler{std::move(exchange), transport};
+}
+
+}  // namespace quorate::peer

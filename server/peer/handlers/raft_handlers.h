@@ -1,0 +1,31 @@
+// What other members ask this one for: /raft, /raft/stream/..., /raft/snapshot. All else on the
+// peer port is for others to answer.
+#pragma once
+
+#include "server/net/http.h"
+#include "server/peer/transport.h"
+
+namespace quorate::peer {
+
+// Thread: main. Outlives its connections.
+class RaftHandlers final : public net::Application {
+ public:
+  RaftHandlers(Transport& transport, net::Application& others)
+      : transport_{transport}, others_{others} {}
+
+  net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
+
+ private:
+  [[nodiscard]] net::ResponderPtr open_position(const net::RequestHead& head,
+                                                net::ExchangePtr exchange) const;
+  [[nodiscard]] net::ResponderPtr open_stream(const net::RequestHead& head,
+                                              net::ExchangePtr exchange);
+  [[nodiscard]] net::ResponderPtr open_post(const net::RequestHead& head,
+                                            net::ExchangePtr exchange);
+  [[nodiscard]] std::optional<Refusal> check(const net::RequestHead& head) const;
+
+  Transport& transport_;
+  net::Application& others_;
+};
+
+}  // namespace quorate::peer

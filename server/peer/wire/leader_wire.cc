@@ -1,0 +1,113 @@
+#include "server/peer/wire/leader_wire.h"
+
+#include "common/wire.h"
+
+namespace quorate::peer {
+namespace {
+
+// What the members' part says, and what etcd's members call it among themselves.
+constexpr std::string_view kNoLearner = "etcdserver: can only promote a learner member";
+constexpr std::string_view kNoLearnerInside = "membership: can only promote a learner member";
+constexpr std::string_view kNotInSync =
+    "etcdserver: can only promote a learner member which is in sync with leader";
+
+Error malformed_response() {
+  return {Code::unavailable, "malformed answer"};
+}
+
+// The only field of a message, which is one itself.
+Result<std::string_view> unwrap(std::string_view body) {
+  wire::Reader reader{body};
+  std::string_view inner;
+  while (const auto field = reader.next()) {
+    if (field->number == 1) inner = field->bytes;
+  }
+  if (!reader.is_sound()) return malformed_response();
+  return inner;
+}
+
+}  // namespace
+
+std::string renewed_response(LeaseId id, std::int64_t ttl) {
+  std::string body;
+  wire::append_number(2, id.value(), body);
+  wire::append_number(3, ttl, body);
+  return body;
+}
+
+Result<std::int64_t> parse_renewed(std::string_view body) {
+  wire::Reader reader{body};
+  std::int64_t ttl = 0;
+  while (const auto field = reader.next()) {
+    if (field->number == 3) ttl = static_cast<std::int64_t>(field->value);
+  }
+  if (!reader.is_sound()) return malformed_response();
+  return ttl;
+}
+
+std::string lease_question(LeaseId id) {
+  std::string inner;
+  wire::append_number(1, id.value(), inner);
+  std::string body;
+  wire::append_bytes(1, inner, body);
+  return body;
+}
+
+Result<LeaseAsked> parse_lease_question(std::string_view body) {
+  const auto inner = unwrap(body);
+  if (!inner) return inner.error();
+  LeaseAsked asked;
+  wire::Reader reader{*inner};
+  while (const auto field = reader.next()) {
+    if (field->number == 1) asked.id = LeaseId{static_cast<std::int64_t>(field->value)};
+    if (field->number == 2) asked.wants_keys = field->value != 0;
+  }
+  if (!reader.is_sound()) return malformed_response();
+  return asked;
+}
+
+std::string lease_response(const LeaseAsked& asked, const replica::LeaseView& lease) {
+  std::string inner;
+  wire::append_bytes(1, {}, inner);  // a header, which the member fills that was asked
+  wire::append_number(2, asked.id.value(), inner);
+  wire::append_number(3, lease.remaining.value_or(-1), inner);
+  wire::append_number(4, lease.granted, inner);
+  if (asked.wants_keys) {
+    for (const std::string& key : lease.keys) wire::append_bytes(5, key, inner);
+  }
+  std::string body;
+  wire::append_bytes(1, inner, body);
+  return body;
+}
+
+Result<replica::LeaseView> parse_lease(std::string_view body) {
+  const auto inner = unwrap(body);
+  if (!inner) return inner.error();
+  replica::LeaseView lease{.remaining = 0};
+  wire::Reader reader{*inner};
+  while (const auto field = reader.next()) {
+    const auto value = static_cast<std::int64_t>(field->value);
+    if (field->number == 3) lease.remaining = value;
+    if (field->number == 4) lease.granted = value;
+    if (field->number == 5) lease.keys.emplace_back(field->bytes);
+  }
+  if (!reader.is_sound()) return malformed_response();
+  if (*lease.remaining < 0) lease.remaining.reset();
+  return lease;
+}
+
+PromotionRefusal promotion_refusal(const Error& error) {
+  if (error.code == Code::not_found) return {404, "membership: ID not found"};
+  if (error.message == kNoLearner) return {412, std::string{kNoLearnerInside}};
+  if (error.message == kNotInSync) return {412, error.message};
+  return {500, error.message};
+}
+
+Error promotion_error(int status, const std::string& text) {
+  if (status == 404) return {Code::not_found, "etcdserver: member not found"};
+  if (text == kNoLearnerInside) return {Code::failed_precondition, std::string{kNoLearner}};
+  if (text == kNotInSync) return {Code::failed_precondition, text};
+  return {Code::unavailable, text};
+}
+
+}  // namespace quorate::peer

@@ -1,0 +1,38 @@
+// The bodies of what followers ask their leader, and of its answers: messages of etcdserverpb, and
+// the texts of refusals, which etcd's members compare.
+//
+//   POST /leases             LeaseKeepAliveRequest              LeaseKeepAliveResponse
+//   POST /leases/internal    1: LeaseTimeToLiveRequest          1: LeaseTimeToLiveResponse
+//   POST /members/promote/ID                                    the members as JSON
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/result.h"
+#include "server/peer/wire/peer_headers.h"
+#include "server/replica/peer_port.h"
+
+namespace quorate::peer {
+
+[[nodiscard]] std::string renewed_response(LeaseId id, std::int64_t ttl);
+[[nodiscard]] Result<std::int64_t> parse_renewed(std::string_view body);
+
+[[nodiscard]] std::string lease_question(LeaseId id);
+struct LeaseAsked {
+  LeaseId id;
+  bool wants_keys = false;
+};
+[[nodiscard]] Result<LeaseAsked> parse_lease_question(std::string_view body);
+[[nodiscard]] std::string lease_response(const LeaseAsked& asked, const replica::LeaseView& lease);
+[[nodiscard]] Result<replica::LeaseView> parse_lease(std::string_view body);
+
+// Why a learner was not promoted: status and text, and back.
+struct PromotionRefusal {
+  int status = 0;
+  std::string text;
+};
+[[nodiscard]] PromotionRefusal promotion_refusal(const Error& error);
+[[nodiscard]] Error promotion_error(int status, const std::string& text);
+
+}  // namespace quorate::peer

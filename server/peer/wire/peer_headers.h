@@ -1,0 +1,73 @@
+// How members introduce themselves to each other in HTTP headers, and who is turned away.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/http/message.h"
+#include "common/id.h"
+#include "common/result.h"
+#include "server/net/headers.h"
+#include "server/peer/wire/frames.h"
+
+namespace quorate::peer {
+
+// This member as others see it.
+struct Identity {
+  MemberId member;
+  ClusterId cluster;
+  std::string version;      // "3.5.30"; exactly three numbers: etcd ends at anything else
+  std::string min_version;  // the oldest it works with
+  std::vector<std::string> peer_urls;
+  // Of its table's file: a member with the same one can take that as the whole state. Empty: it
+  // takes only etcd's file. This header is ours; etcd's members pass over it.
+  std::string backend_format{};
+};
+inline constexpr const char* kBackendFormat = "X-Quorate-Table-Format";
+
+// Whether "3.5.1" is at least "3.4.0". Releases of one minor version always work together, so only
+// the first two numbers count. False for what is no version.
+[[nodiscard]] bool is_at_least(std::string_view version, std::string_view least);
+
+// What every request to another member carries.
+[[nodiscard]] http::Headers peer_headers_of(const Identity& me);
+
+// An answer that ends the matter, as etcd words it.
+struct Refusal {
+  int status = 0;
+  std::string_view text;  // without the end of the line
+};
+inline constexpr Refusal kIncompatible{412, "incompatible version"};
+inline constexpr Refusal kOtherCluster{412, "cluster ID mismatch"};
+inline constexpr Refusal kUnknownStream{404, "invalid path"};
+inline constexpr Refusal kMalformedSender{404, "invalid from"};
+inline constexpr Refusal kUnknownSender{404, "error sender not found"};
+inline constexpr Refusal kRemovedSender{410, "removed member"};
+inline constexpr Refusal kNotForMe{412, "to field mismatch"};
+
+// Checks versions and clusters; nothing when all is well.
+[[nodiscard]] std::optional<Refusal> check_peer_headers(const Identity& me,
+                                                        const net::Headers& headers);
+// The addresses under which the sender can be reached; empty when it names none that can be used.
+[[nodiscard]] std::vector<std::string> peer_urls_of(const net::Headers& headers);
+
+// What the sender's Identity says of its table; empty for members of etcd.
+[[nodiscard]] std::string_view backend_format_of(const net::Headers& headers);
+
+// What an answer that is none means: "cluster ID mismatch".
+[[nodiscard]] Error refusal_of(const Identity& me, const http::ResponseHead& head);
+
+// As the log names it: "stream Message".
+[[nodiscard]] std::string_view name_of(StreamKind kind);
+inline constexpr std::string_view kStreamPath = "/raft/stream/";
+[[nodiscard]] std::string stream_path(StreamKind kind, MemberId me);
+struct StreamAsked {
+  StreamKind kind = StreamKind::message;
+  MemberId from;
+};
+// Requires: the path begins with kStreamPath.
+[[nodiscard]] boost::system::result<StreamAsked, Refusal> parse_stream_path(std::string_view path);
+
+}  // namespace quorate::peer

@@ -1,0 +1,30 @@
+// The keyspace of version 2 as replicated state, and the cluster's entries in it.
+#include <utility>
+
+#include "common/ensure.h"
+#include "server/replica/apply/cluster_keys.h"
+#include "server/replica/apply/state_machine.h"
+
+namespace quorate::replica {
+
+Result<Applied> StateMachine::run(const Work& work, const V2CommandPtr& request) {
+  if (const auto published = published_by(*request)) {
+    return std::visit([&](const auto& each) { return run(work, each); }, *published);
+  }
+  return applied(v2_store_.apply(*request));
+}
+
+void StateMachine::complete_v2_store() {
+  if (v2_store_.tree().find("/0/members") != nullptr) return;
+  for (const auto& member : members_.list()) {
+    enter({added_key(member)});
+    if (!member.name.empty()) enter({published_key(member)});
+  }
+  if (!cluster_version_.empty()) enter({version_key(cluster_version_)});
+}
+
+void StateMachine::enter(std::vector<v2store::Command> commands) {
+  for (const auto& command : commands) (void)v2_store_.apply(command);
+}
+
+}  // namespace quorate::replica

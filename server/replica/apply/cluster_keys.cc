@@ -1,0 +1,115 @@
+#include "server/replica/apply/cluster_keys.h"
+
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+#include "common/json/string_literal.h"
+#include "common/text/hex.h"
+#include "server/v2/store/path.h"
+
+namespace quorate::replica {
+namespace {
+
+using v2store::Operation;
+
+constexpr std::string_view kMembers = "/0/members/";
+constexpr std::string_view kRemoved = "/0/removed_members/";
+constexpr std::string_view kVersion = "/0/version";
+constexpr std::string_view kRaftAttributes = "/raftAttributes";
+constexpr std::string_view kAttributes = "/attributes";
+
+std::string member_key(MemberId id, std::string_view attribute = {}) {
+  return std::string{kMembers}.append(to_hex(id)).append(attribute);
+}
+
+v2store::Command write(Operation operation, std::string key, std::string_view value) {
+  return {.operation = operation, .key = std::move(key), .value = SharedBytes{value}};
+}
+
+void append_strings(const std::vector<std::string>& strings, std::string& out) {
+  out += '[';
+  for (const std::string& each : strings) {
+    if (out.back() != '[') out += ',';
+    json::append_string(each, out);
+  }
+  out += ']';
+}
+
+// {"peerURLs":["http://a:2380"],"isLearner":true}
+std::string raft_attributes(const membership::Member& member) {
+  std::string out = R"({"peerURLs":)";
+  append_strings(member.peer_urls, out);
+  return out + (member.is_learner ? R"(,"isLearner":true})" : "}");
+}
+
+// {"name":"a","clientURLs":["http://a:2379"]}, without what is empty
+std::string attributes(const membership::Member& member) {
+  std::string out = "{";
+  if (!member.name.empty()) json::append_string(member.name, out += R"("name":)");
+  if (!member.client_urls.empty()) {
+    if (out != "{") out += ',';
+    append_strings(member.client_urls, out += R"("clientURLs":)");
+  }
+  return out + '}';
+}
+
+std::optional<Published> published_member(std::string_view hex_id, std::string_view json) {
+  const auto id = parse_hex(hex_id);
+  const auto object = nlohmann::json::parse(json, nullptr, false);
+  if (!id || !object.is_object()) return {};
+  membershippb::ClusterMemberAttrSetRequest request;
+  request.set_member_id(*id);
+  auto& attributes = *request.mutable_member_attributes();
+  if (const auto name = object.find("name"); name != object.end() && name->is_string()) {
+    attributes.set_name(name->get<std::string>());
+  }
+  if (const auto urls = object.find("clientURLs"); urls != object.end() && urls->is_array()) {
+    for (const auto& url : *urls) {
+      if (url.is_string()) attributes.add_client_urls(url.get<std::string>());
+    }
+  }
+  return request;
+}
+
+}  // namespace
+
+v2store::Command added_key(const membership::Member& member) {
+  return write(Operation::create, member_key(member.id, kRaftAttributes), raft_attributes(member));
+}
+
+v2store::Command changed_key(const membership::Member& member) {
+  return write(Operation::update, member_key(member.id, kRaftAttributes), raft_attributes(member));
+}
+
+v2store::Command published_key(const membership::Member& member) {
+  return write(Operation::set, member_key(member.id, kAttributes), attributes(member));
+}
+
+std::vector<v2store::Command> keys_of_removal(MemberId id) {
+  v2store::Command removal{.operation = Operation::remove, .key = member_key(id)};
+  removal.is_directory = true;
+  removal.is_recursive = true;
+  return {std::move(removal),
+          write(Operation::create, std::string{kRemoved}.append(to_hex(id)), "")};
+}
+
+v2store::Command version_key(std::string_view version) {
+  return write(Operation::set, std::string{kVersion}, version);
+}
+
+std::optional<Published> published_by(const v2store::Command& command) {
+  if (command.operation != Operation::set || !command.key.starts_with("/0/")) return {};
+  if (command.key == kVersion) {
+    membershippb::ClusterVersionSetRequest request;
+    request.set_ver(std::string{command.value.view()});
+    return request;
+  }
+  const std::string_view key = command.key;
+  if (!key.starts_with(kMembers) || !key.ends_with(kAttributes)) return {};
+  const auto id_size = key.size() - kMembers.size() - kAttributes.size();
+  if (key.size() < kMembers.size() + kAttributes.size()) return {};
+  return published_member(key.substr(kMembers.size(), id_size), command.value.view());
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,33 @@
+// The cluster as etcd 3.4 keeps it in the keyspace of version 2: members and version are nodes
+// there. Each change of them counts in that keyspace's index, which clients see.
+//
+//   /0/members/<hex id>/raftAttributes   {"peerURLs":["http://a:2380"]}
+//   /0/members/<hex id>/attributes       {"name":"a","clientURLs":["http://a:2379"]}
+//   /0/removed_members/<hex id>
+//   /0/version                           3.5.0
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "proto/membership.pb.h"
+#include "server/membership/members.h"
+#include "server/v2/store/command.h"
+
+namespace quorate::replica {
+
+[[nodiscard]] v2store::Command added_key(const membership::Member& member);
+[[nodiscard]] v2store::Command changed_key(const membership::Member& member);
+[[nodiscard]] v2store::Command published_key(const membership::Member& member);
+[[nodiscard]] std::vector<v2store::Command> keys_of_removal(MemberId id);
+[[nodiscard]] v2store::Command version_key(std::string_view version);
+
+// Members of etcd 3.4 and 3.5 publish themselves and set the version by writing these nodes. What
+// such a write means; nothing if it is any other.
+using Published =
+    std::variant<membershippb::ClusterMemberAttrSetRequest, membershippb::ClusterVersionSetRequest>;
+[[nodiscard]] std::optional<Published> published_by(const v2store::Command& command);
+
+}  // namespace quorate::replica

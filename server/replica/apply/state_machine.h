@@ -1,0 +1,148 @@
+// The replicated state machine: what applied commands make of the state. The same commands in the
+// same order give the same state, answers and rows on every member.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/clock.h"
+#include "common/log/log.h"
+#include "server/lease/lessor.h"
+#include "server/membership/downgrade.h"
+#include "server/membership/members.h"
+#include "server/mvcc/store.h"
+#include "server/replica/apply/access.h"
+#include "server/replica/apply/alarms.h"
+#include "server/replica/apply/command.h"
+#include "server/replica/apply/outcome.h"
+#include "server/replica/apply/restored.h"
+#include "server/replica/config.h"
+#include "server/replica/ports.h"
+#include "server/replica/status.h"
+#include "server/v2/store/store.h"
+
+namespace raftpb {
+class ConfChange;
+}
+
+namespace quorate::replica {
+
+// Thread: main.
+class StateMachine {
+ public:
+  struct Options {
+    mvcc::Store::Memory memory;
+    std::int64_t lease_ttl_min = 0;
+    std::chrono::seconds lease_checkpoint_interval{};
+    std::size_t learners_max = 1;
+    bool marks_entries = false;  // see EntryMark
+    // Nothing before this revision can be read any more: its rows may be walked and dropped.
+    std::function<void(Revision at, Revision before)> compacted;
+    auth::Store::PasswordHash hash_password;
+  };
+  // Clock and tokens outlive the machine; the clock is for the leader's view of leases only, never
+  // for what is replicated.
+  StateMachine(Options options, auth::TokenProvider& tokens, const Clock& clock, Log log);
+  // This state takes the place of everything there was. On an error, at most the keyspace of
+  // version 2 has changed. Returns the revision of a compaction that was begun and not finished.
+  [[nodiscard]] Result<std::optional<Revision>> restore_state(const Restored& restored);
+
+  // A command on its way through: made once, applied when no row is missing. Views into `command`,
+  // which outlives it.
+  struct Work {
+    using Waiting = auth::Store::Waiting;
+    Work(const Command& work, Index entry, Waiting waits);
+    const Command& command;
+    Index index;  // of its entry
+    Waiting waiting;
+    std::optional<mvcc::TxnOp> txn;
+  };
+  // Rows that must be held by the table before the command can be applied.
+  [[nodiscard]] std::vector<RowNumber> needed_rows(const Work& work) const;
+  [[nodiscard]] Result<Applied> apply(const Work& work);
+  [[nodiscard]] Status change_members(const raftpb::ConfChange& change);
+
+  [[nodiscard]] mvcc::Store& store() { return store_; }
+  [[nodiscard]] const mvcc::Store& store() const { return store_; }
+  [[nodiscard]] v2store::Store& v2_store() { return v2_store_; }
+  [[nodiscard]] const v2store::Store& v2_store() const { return v2_store_; }
+  [[nodiscard]] lease::Lessor& leases() { return leases_; }
+  [[nodiscard]] const lease::Lessor& leases() const { return leases_; }
+  [[nodiscard]] const Access& access() const { return access_; }
+  [[nodiscard]] const membership::Members& members() const { return members_; }
+  [[nodiscard]] const std::string& cluster_version() const { return cluster_version_; }
+  [[nodiscard]] const membership::Downgrade& downgrade() const { return downgrade_; }
+  [[nodiscard]] const Alarms& alarms() const { return alarms_; }
+  [[nodiscard]] Counters& counters() { return counters_; }
+  [[nodiscard]] const Counters& counters() const { return counters_; }
+
+  // What was changed and not yet given to the table's file. Users, roles and the keyspace's part
+  // come with take_batch().
+  [[nodiscard]] BackendBatch& batch() { return batch_; }
+  [[nodiscard]] bool has_changes() const {
+    return !batch_.is_empty() || has_access_changes_ || v2_store_.has_changes();
+  }
+  [[nodiscard]] BackendBatch take_batch();
+  void change_bucket(Bucket bucket, std::string key, std::optional<std::string> value);
+
+ private:
+  Result<Applied> run(const Work& work, const PutView& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::DeleteRangeRequest& request);
+  Result<Applied> run(const Work& work, const TxnPtr& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::CompactionRequest& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::LeaseGrantRequest& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::LeaseRevokeRequest& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::AlarmRequest& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::LeaseCheckpointRequest& request);
+  Result<Applied> run(const Work& work, const etcdserverpb::InternalAuthenticateRequest& request);
+  template <ChangesAccess Change>
+  Result<Applied> run(const Work& /*work*/, const Change& request) {
+    if (const Status status = access_.store().apply(request); !status) return status.error();
+    has_access_changes_ = true;
+    return applied();
+  }
+  Result<Applied> run(const Work& work, const membershippb::ClusterVersionSetRequest& request);
+  Result<Applied> run(const Work& work, const membershippb::ClusterMemberAttrSetRequest& request);
+  Result<Applied> run(const Work& work, const membershippb::DowngradeInfoSetRequest& request);
+  Result<Applied> run(const Work& work, const V2CommandPtr& request);
+  [[nodiscard]] Status check_alarms(const Request& request) const;
+  void mark(const Work& work);
+  void raise(const Alarm& alarm);
+  void count_rows(std::size_t from);
+  void save_member(MemberId id);
+  void enter(std::vector<v2store::Command> commands);
+  void say_capabilities() const;
+  [[nodiscard]] Applied applied(Outcome outcome = Nothing{}) const {
+    return {store_.revision(), std::move(outcome)};
+  }
+
+  void restore(const mvcc::Row& row);
+  void take(PreparedRows& prepared);
+  [[nodiscard]] Status restore_access(const std::vector<BucketChange>& rows);
+  // Members and version are entered, as when they change, if they are missing: an older version
+  // wrote the file, or it came out of a snapshot.
+  void complete_v2_store();
+  void save(lease::RecordChange change);
+  void save_access();
+
+  Options options_;
+  const Clock& clock_;
+  Log log_;
+  lease::Lessor leases_;
+  Access access_;
+  mvcc::Store store_;
+  v2store::Store v2_store_;
+  membership::Members members_;
+  std::string cluster_version_;
+  membership::Downgrade downgrade_;
+  Alarms alarms_;
+  Counters counters_;
+  BackendBatch batch_;
+  bool has_access_changes_ = false;
+};
+
+}  // namespace quorate::replica

@@ -1,0 +1,31 @@
+#include "server/replica/apply/txn_ptr.h"
+
+#include <algorithm>
+
+#include "common/parse_message.h"
+
+namespace quorate::replica {
+namespace {
+
+using etcdserverpb::TxnRequest;
+
+struct Parsed {
+  explicit Parsed(const google::protobuf::ArenaOptions& options)
+      : arena{options}, request{google::protobuf::Arena::CreateMessage<TxnRequest>(&arena)} {}
+
+  google::protobuf::Arena arena;
+  TxnRequest* request;
+};
+
+}  // namespace
+
+TxnPtr parse_txn(std::string_view wire) {
+  // Parsed, small operations take about twice what they take on the wire.
+  google::protobuf::ArenaOptions options;
+  options.start_block_size = std::clamp<std::size_t>(2 * wire.size(), 512, 32 * 1024);
+  const auto parsed = std::make_shared<Parsed>(options);
+  if (!parse_message(wire, *parsed->request)) return nullptr;
+  return {parsed, parsed->request};
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,195 @@
+#include "server/replica/corrupt/history_check.h"
+
+#include <utility>
+
+#include "common/text/comma_list.h"
+#include "common/text/hex.h"
+#include "server/replica/errors.h"
+
+namespace quorate::replica {
+namespace {
+
+// A voter without a position is of an older version. After so many attempts it counts as one that
+// cannot compare.
+constexpr int kBlindAttemptsMax = 3;
+
+// Requires: earlier.applied <= later.applied.
+bool can_follow(const Position& earlier, const Position& later) {
+  return earlier.revision <= later.revision && earlier.compacted <= later.compacted;
+}
+
+}  // namespace
+
+void HistoryCheck::start(Callback<void()> passed) {
+  follow_members();
+  if (!core_.config.checks_history_at_start || voters_.empty()) return passed();
+  core_.log.info("starting initial corruption check",
+                 {{"local-member-id", to_hex(core_.config.id)}});
+  passed_ = std::move(passed);
+  at_start_ = core_.consensus.position();
+  start_tick_ = core_.ticks.now();
+  report_tick_ = core_.ticks.deadline();
+}
+
+void HistoryCheck::end_turn() {
+  if (!passed_) return;
+  follow_members();
+  for (auto& [id, voter] : voters_) advance(id, voter);
+  if (decide(tally()) || core_.ticks.now() < report_tick_) return;
+  report_tick_ = core_.ticks.deadline();
+  core_.log.warn("this member serves no clients until a majority has confirmed its history",
+                 {{"same", names_at(Step::same)},
+                  {"different", names_at(Step::different)},
+                  {"still-hashing", names_at(Step::hashing)}});
+}
+
+void HistoryCheck::follow_members() {
+  std::map<MemberId, Voter> before = std::exchange(voters_, {});
+  for (const auto& member : core_.machine.members().list()) {
+    if (!member.is_learner && member.id != core_.config.id) voters_[member.id] = before[member.id];
+  }
+}
+
+// ---- The verdict
+
+HistoryCheck::Tally HistoryCheck::tally() const {
+  const auto* const me = core_.machine.members().find(core_.config.id);
+  Tally out;
+  out.same = me != nullptr && !me->is_learner ? 1 : 0;
+  out.voters = voters_.size() + out.same;
+  for (const auto& [id, voter] : voters_) {
+    const bool is_slow = core_.ticks.now() - voter.since_tick > core_.config.request_timeout_ticks;
+    if (voter.step == Step::same) ++out.same;
+    if (voter.step == Step::different) ++out.different;
+    if (voter.step == Step::incomparable) ++out.incomparable;
+    if (voter.step == Step::hashing && !is_slow) ++out.hashing;
+    if (voter.step < Step::same && !voter.has_failed) ++out.untried;
+  }
+  return out;
+}
+
+bool HistoryCheck::decide(const Tally& tally) {
+  const bool is_complete = tally.same + tally.different + tally.incomparable == tally.voters;
+  const bool is_unopposed = tally.different == 0 && tally.untried == 0 &&
+                            tally.same + tally.incomparable >= tally.majority();
+  const bool is_outvoted = tally.voters - tally.different < tally.majority();
+  if (tally.same >= tally.majority() || is_unopposed) {
+    pass(tally);
+  } else if (is_outvoted || is_complete) {
+    !is_outvoted&& tally.same > tally.different ? pass(tally) : fail();
+  }
+  return !passed_;
+}
+
+void HistoryCheck::pass(const Tally& tally) {
+  if (tally.same >= tally.majority()) {
+    core_.log.info("initial corruption checking passed; no corruption",
+                   {{"local-member-id", to_hex(core_.config.id)}});
+  } else {
+    core_.log.info("skipped the initial corruption check: other members run another version",
+                   {{"members", names_at(Step::incomparable)}});
+  }
+  voters_.clear();
+  std::exchange(passed_, nullptr)();
+}
+
+void HistoryCheck::fail() {
+  passed_ = nullptr;
+  core_.consensus.halt(
+      "found data inconsistency with peers: the history of this member differs from that of " +
+      join_commas(names_at(Step::different)) +
+      ". Either the members were not restored from the same snapshot, or a data directory is "
+      "damaged. If the data of the others is right: " +
+      std::string{kHowToReplaceMember} +
+      ". If the data of this member is right: stop all members, and restore all from the same "
+      "snapshot. --experimental-initial-corrupt-check=false skips this check");
+}
+
+std::vector<std::string> HistoryCheck::names_at(Step step) const {
+  std::vector<std::string> names;
+  for (const auto& [id, voter] : voters_) {
+    if (voter.step != step) continue;
+    const std::string& name = core_.machine.members().find(id)->name;
+    names.push_back(name.empty() ? to_hex(id) : name);
+  }
+  return names;
+}
+
+// ---- The steps with one voter
+
+void HistoryCheck::advance(MemberId id, Voter& voter) {
+  if (voter.step == Step::catching_up) return hash(id, voter);
+  if (voter.step >= Step::same || core_.ticks.now() < voter.due_tick) return;
+  voter.step == Step::pausing ? probe(id, voter) : retry(voter);
+}
+
+void HistoryCheck::probe(MemberId id, Voter& voter) {
+  enter(voter, Step::probing, core_.config.request_timeout_ticks);
+  voter.attempt = core_.ids.next();
+  peers_.probe(id, [this, id, attempt = voter.attempt](const auto& position) {
+    if (Voter* const asked = find(id, attempt)) probed(*asked, position);
+  });
+}
+
+void HistoryCheck::probed(Voter& voter, const Result<std::optional<Position>>& position) {
+  if (!position) return retry(voter);
+  voter.position = *position;
+  if (!voter.position) return enter(voter, Step::catching_up);
+  if (voter.position->applied < at_start_.applied) {
+    voter.has_failed = core_.ticks.now() > start_tick_ + core_.config.request_timeout_ticks;
+    return enter(voter, Step::pausing, 1);
+  }
+  enter(voter, can_follow(at_start_, *voter.position) ? Step::catching_up : Step::different);
+}
+
+void HistoryCheck::hash(MemberId id, Voter& voter) {
+  const Position own = core_.consensus.position();
+  const Position theirs = voter.position.value_or(own);
+  if (own.applied < theirs.applied) return;
+  if (!can_follow(theirs, own)) return enter(voter, Step::different);
+  if (const Tally now = tally(); now.same + now.hashing >= now.majority()) return;
+  enter(voter, Step::hashing, core_.config.hash_timeout_ticks());
+  voter.first_hash.reset();
+  // For the revision of a compaction, a member names the hash from before it, if it still has that.
+  const Revision at = theirs.revision == own.compacted ? Revision{} : theirs.revision;
+  const auto take = [this, id, attempt = voter.attempt](const Result<KvHash>& hash) {
+    if (Voter* const asked = find(id, attempt)) hashed(*asked, hash);
+  };
+  peers_.ask_hash(id, at, take);
+  hasher_.find(at, take);
+}
+
+void HistoryCheck::hashed(Voter& voter, const Result<KvHash>& hash) {
+  if (hash && !voter.first_hash) {
+    voter.first_hash = *hash;
+    return;
+  }
+  // A compaction between the two readings makes the hashes differ.
+  if (hash && hash->at == voter.first_hash->at && hash->compacted == voter.first_hash->compacted) {
+    return enter(voter, hash->value == voter.first_hash->value ? Step::same : Step::different);
+  }
+  retry(voter);
+  const bool has_no_hash = !hash && hash.error().code == Code::unimplemented;
+  if (has_no_hash || (!voter.position && ++voter.blind_attempts >= kBlindAttemptsMax)) {
+    enter(voter, Step::incomparable);
+  }
+}
+
+void HistoryCheck::enter(Voter& voter, Step step, std::uint64_t ticks) const {
+  voter.step = step;
+  voter.since_tick = core_.ticks.now();
+  voter.due_tick = voter.since_tick + ticks;
+}
+
+void HistoryCheck::retry(Voter& voter) const {
+  voter.has_failed = true;
+  voter.attempt = {};
+  enter(voter, Step::pausing, core_.config.read_retry_ticks);
+}
+
+HistoryCheck::Voter* HistoryCheck::find(MemberId id, RequestId attempt) {
+  const auto found = voters_.find(id);
+  return found != voters_.end() && found->second.attempt == attempt ? &found->second : nullptr;
+}
+
+}  // namespace quorate::replica

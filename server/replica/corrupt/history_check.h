@@ -1,0 +1,89 @@
+// A starting member compares its history with that of the other voters before it serves clients.
+// Raft cannot see such a difference: members that were restored from different snapshots have the
+// same log.
+//
+// With each voter, the check has two steps:
+//   1. Compare positions. A member that has applied more cannot have an older revision.
+//   2. Compare the hashes of the history, up to the voter's revision.
+//
+// The member serves when a majority of the voters has its history, and halts when no majority can.
+// Step 2 reads the whole history on both sides, so only as many voters take it as a majority needs.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "server/replica/core.h"
+#include "server/replica/corrupt/kv_hasher.h"
+
+namespace quorate::replica {
+
+// Thread: main.
+class HistoryCheck {
+ public:
+  // The arguments must outlive this check.
+  HistoryCheck(const Core& core, KvHasher& hasher, PeerPort& peers)
+      : core_{core}, hasher_{hasher}, peers_{peers} {}
+
+  // Requires: the member has caught up with the cluster since its start.
+  void start(Callback<void()> passed);
+  void end_turn();
+
+ private:
+  enum class Step : std::uint8_t {
+    pausing,      // until `due_tick`
+    probing,      // waits for its position
+    catching_up,  // with that position
+    hashing,
+    // The verdicts.
+    same,
+    different,
+    incomparable,  // its version cannot tell
+  };
+  struct Voter {
+    Step step = Step::pausing;
+    RequestId attempt{};           // responses to earlier attempts are ignored
+    std::uint64_t since_tick = 0;  // of the step
+    std::uint64_t due_tick = 0;
+    bool has_failed = false;
+    int blind_attempts = 0;  // to compare hashes without a position
+    std::optional<Position> position{};
+    std::optional<KvHash> first_hash{};  // of the two, whichever came first
+  };
+  struct Tally {
+    std::size_t voters = 0;
+    std::size_t same = 0;  // this member included
+    std::size_t different = 0;
+    std::size_t incomparable = 0;
+    std::size_t untried = 0;  // no verdict and no failure yet
+    std::size_t hashing = 0;  // and not slow at it
+
+    [[nodiscard]] std::size_t majority() const { return voters / 2 + 1; }
+  };
+
+  void follow_members();
+  [[nodiscard]] Tally tally() const;
+  [[nodiscard]] bool decide(const Tally& tally);
+  void advance(MemberId id, Voter& voter);
+  void probe(MemberId id, Voter& voter);
+  void probed(Voter& voter, const Result<std::optional<Position>>& position);
+  void hash(MemberId id, Voter& voter);
+  void hashed(Voter& voter, const Result<KvHash>& kv_hash);
+  void enter(Voter& voter, Step step, std::uint64_t ticks = 0) const;
+  void retry(Voter& voter) const;
+  [[nodiscard]] Voter* find(MemberId id, RequestId attempt);
+  [[nodiscard]] std::vector<std::string> names_at(Step step) const;
+  void pass(const Tally& tally);
+  void fail();
+
+  Core core_;
+  KvHasher& hasher_;
+  PeerPort& peers_;
+  Callback<void()> passed_;           // null: no check is under way
+  std::map<MemberId, Voter> voters_;  // the others
+  Position at_start_;
+  std::uint64_t start_tick_ = 0;
+  std::uint64_t report_tick_ = 0;
+};
+
+}  // namespace quorate::replica

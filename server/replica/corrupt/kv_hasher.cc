@@ -1,0 +1,72 @@
+#include "server/replica/corrupt/kv_hasher.h"
+
+#include <utility>
+
+namespace quorate::replica {
+
+class KvHasher::Reading final : public HistoryConsumer {
+ public:
+  Reading(KvHasher& owner, Revision at, KvHashed done)
+      : owner_{owner},
+        hash_{mvcc::HistoryHash::of_compaction(owner.store_, at, owner.store_.compacted())},
+        done_{std::move(done)} {}
+  ~Reading() override {
+    if (read_) read_->cancel();
+  }
+  Reading(const Reading&) = delete;
+  Reading& operator=(const Reading&) = delete;
+
+  void start(std::list<Reading>::iterator place) {
+    place_ = place;
+    read_ = owner_.make_read_(*this);
+    read_->start();
+  }
+
+ private:
+  Wants on_rows(std::span<const mvcc::RowPtr> rows) override {
+    for (const auto& row : rows) {
+      if (hash_.add(*row)) continue;
+      on_end();
+      return Wants::nothing;
+    }
+    return Wants::more;
+  }
+  void on_end() override {
+    finish(KvHash{hash_.at(), hash_.compacted(), owner_.store_.revision(), hash_.value()});
+  }
+  void on_failed(const Error& error) override { finish(error); }
+  void finish(const Result<KvHash>& hash) {
+    KvHashed done = std::move(done_);
+    owner_.readings_.erase(place_);  // destroys this
+    done(hash);
+  }
+
+  KvHasher& owner_;
+  mvcc::HistoryHash hash_;
+  KvHashed done_;
+  std::shared_ptr<HistoryRead> read_;
+  std::list<Reading>::iterator place_;
+};
+
+KvHasher::KvHasher(const mvcc::Store& store, CompactionHashes& compactions,
+                   CompactionHashes::MakeRead make_read)
+    : store_{store}, compactions_{compactions}, make_read_{std::move(make_read)} {}
+
+KvHasher::~KvHasher() = default;
+
+void KvHasher::find(Revision at, KvHashed done) {
+  compactions_.find(
+      at, [this, at, done = std::move(done)](const std::optional<CompactionHash>& kept) mutable {
+        if (!kept) return read(at, std::move(done));
+        done(KvHash{kept->at, kept->before, store_.revision(), kept->value});
+      });
+}
+
+void KvHasher::read(Revision at, KvHashed done) {
+  const Result<Revision> found = store_.read_revision(at);
+  if (!found) return done(found.error());
+  const auto place = readings_.emplace(readings_.end(), *this, *found, std::move(done));
+  place->start(place);
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,270 @@
+#include "server/replica/lease_coordinator.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "server/replica/errors.h"
+
+namespace quorate::replica {
+namespace {
+
+// Timers looked at in one turn: some 3 ms of the main thread.
+constexpr std::size_t kTimersPerTurn = 2000;
+
+// Heartbeats without an entry applied, though there are some, after which the disk or the cluster
+// stands still. Less than Timekeeper::kRetryAfter.
+constexpr std::uint64_t kStandstillTicks = 10;
+
+constexpr std::size_t kOrphansPerTick = 500;
+
+}  // namespace
+
+void LeaseCoordinator::tick() {
+  running_at_ = core_.clock.now();
+  wake();
+}
+
+// This process, or its machine, may have stood still so long that another member leads.
+bool LeaseCoordinator::was_stopped() const {
+  return core_.clock.now() - running_at_ > core_.config.election_timeout / 3;
+}
+
+// A leader's first entry comes after all of earlier terms. Only from then on are ends counted.
+void LeaseCoordinator::term_began(Term term) {
+  const raft::Node& node = core_.consensus.node();
+  const bool is_ours = node.role() == raft::Role::leader && term == node.term();
+  if (!is_ours || expiry().is_primary()) return;
+  // So long the last leader may have gone on renewing: that is when it finds out at the latest.
+  expiry().promote(core_.clock.now(), 2 * core_.config.election_timeout);
+}
+
+void LeaseCoordinator::leadership_lost() {
+  expiry().demote();
+}
+
+// Revokes are proposed in our own term and never forwarded: a leader that was replaced can end
+// nothing.
+void LeaseCoordinator::end_turn() {
+  const bool stands_still = is_standing_still();
+  respond_to_renewals();
+  give_up_look_ups();
+  if (!std::exchange(is_awake_, false) || !expiry().is_primary()) return;
+  // What is asked for now must leave in this turn. If it waited, the lead could be lost meanwhile:
+  // another leader would get it, under whom the clients have renewed their leases.
+  if (!core_.consensus.may_propose()) return;
+  // What was asked for is in the log: asking again would only make that longer.
+  if (stands_still) return;
+  const auto due = expiry().poll(core_.clock.now(), kTimersPerTurn);
+  for (const LeaseId id : due.revokes) revoke(id);
+  if (!due.checkpoints.empty()) checkpoint(due.checkpoints, {}, 0);
+  delete_orphans();
+}
+
+// A key whose lease is gone has expired. The deletion goes through the log as a plain transaction,
+// so members of earlier releases apply it in the same way.
+void LeaseCoordinator::delete_orphans() {
+  const lease::LeaseTable::Orphans& orphans = core_.machine.leases().lease_table().orphans();
+  if (orphans.empty() || orphans_under_way_ > 0 || core_.ticks.now() < orphans_retry_tick_) return;
+  std::vector<std::string> keys;
+  for (auto it = orphans.begin(); it != orphans.end() && keys.size() < kOrphansPerTick; ++it) {
+    keys.push_back(it->first);
+  }
+  core_.log.warn("deleting keys whose lease no longer exists",
+                 {{"keys", std::uint64_t{orphans.size()}}, {"first-key", keys.front()}});
+  for (const std::string& key : keys) delete_orphan(key);
+}
+
+// The comparison spares a key that a client puts anew in the meantime.
+void LeaseCoordinator::delete_orphan(const std::string& key) {
+  const auto state = core_.machine.store().index().find(key);
+  if (!state) return core_.machine.leases().attachments().detach(key);
+  auto request = std::make_shared<etcdserverpb::TxnRequest>();
+  etcdserverpb::Compare& unchanged = *request->add_compare();
+  unchanged.set_key(key);
+  unchanged.set_target(etcdserverpb::Compare::MOD);
+  unchanged.set_mod_revision(state->mod_revision.value());
+  request->add_success()->mutable_request_delete_range()->set_key(key);
+  const std::string wire = request->SerializeAsString();
+  ++orphans_under_way_;
+  core_.consensus.propose(core_.machine.access().root(), TxnPtr{std::move(request)}, wire,
+                          [this](const Command&, const Result<Applied>& result) {
+                            --orphans_under_way_;
+                            if (!result) orphans_retry_tick_ = core_.ticks.deadline();
+                          });
+}
+
+bool LeaseCoordinator::is_standing_still() {
+  const raft::Node& node = core_.consensus.node();
+  if (applied_ != node.applied_index()) {
+    applied_ = node.applied_index();
+    applied_tick_ = core_.ticks.now();
+  }
+  return node.last_index() > applied_ && core_.ticks.now() - applied_tick_ > kStandstillTicks;
+}
+
+void LeaseCoordinator::revoke(LeaseId id) {
+  etcdserverpb::LeaseRevokeRequest request;
+  request.set_id(id.value());
+  core_.consensus.propose_own(core_.machine.access().root(), std::move(request),
+                              [this, id](const Command&, const Result<Applied>& result) {
+                                if (result) {
+                                  ++core_.machine.counters().leases_expired;
+                                } else {
+                                  expiry().revoke_failed(id);
+                                }
+                              });
+}
+
+void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoints,
+                                  LeaseRenewed done, std::int64_t ttl) {
+  etcdserverpb::LeaseCheckpointRequest request;
+  for (const auto& each : checkpoints) {
+    auto* checkpoint = request.add_checkpoints();
+    checkpoint->set_id(each.id.value());
+    checkpoint->set_remaining_ttl(each.remaining);
+  }
+  core_.consensus.propose_own(
+      {}, std::move(request),
+      [done = std::move(done), ttl](const Command&, const Result<Applied>& result) mutable {
+        if (!done) return;
+        if (!result) return done(result.error());
+        done(ttl);
+      });
+}
+
+// ---- Keep-alives
+
+void LeaseCoordinator::renew(LeaseId id, LeaseRenewed done) {
+  renew({id, core_.ticks.deadline(), std::move(done)});
+}
+
+void LeaseCoordinator::renew(Renewal renewal) {
+  if (!expiry().is_primary()) {
+    ask_leader(renewal);
+    renewals_.push_back(std::move(renewal));
+    return;
+  }
+  if (was_stopped()) return confirm_with_read_index(std::move(renewal));
+  const auto renewed = expiry().renew(renewal.id, core_.clock.now());
+  switch (renewed.state) {
+    case lease::Renewal::State::unknown:
+      return confirm_with_read_index(std::move(renewal));
+    case lease::Renewal::State::ended:
+      renewals_.push_back(std::move(renewal));
+      return;
+    case lease::Renewal::State::renewed:
+      break;
+  }
+  ++core_.machine.counters().leases_renewed;
+  if (!renewed.must_clear_checkpoint) return renewal.done(renewed.ttl);
+  // A leader that came next would count by the checkpoint.
+  checkpoint({{renewal.id, 0}}, std::move(renewal.done), renewed.ttl);
+}
+
+// Whoever asks may know of a grant that this member has yet to apply, or that another leader has
+// written meanwhile. Its lease must not be taken for ended.
+void LeaseCoordinator::confirm_with_read_index(Renewal renewal) {
+  core_.consensus.confirm_read([this, renewal = std::move(renewal)](const Status& status) mutable {
+    if (!status) return renewals_.push_back(std::move(renewal));  // the next tick tries again
+    running_at_ = core_.clock.now();
+    const bool is_gone =
+        expiry().is_primary() && !core_.machine.leases().lease_table().find(renewal.id);
+    if (is_gone) return renewal.done(std::int64_t{0});
+    renew(std::move(renewal));
+  });
+}
+
+void LeaseCoordinator::ask_leader(Renewal& renewal) {
+  const MemberId leader = core_.consensus.node().leader();
+  const bool is_asked = renewal.question != RequestId{};
+  if (is_asked || leader == MemberId{} || leader == core_.config.id) return;
+  renewal.question = core_.ids.next();
+  peers_.renew_lease(leader, renewal.id,
+                     [this, question = renewal.question](const Result<std::int64_t>& ttl) {
+                       leader_responded(question, ttl);
+                     });
+}
+
+void LeaseCoordinator::leader_responded(RequestId question, const Result<std::int64_t>& ttl) {
+  const auto asked = std::ranges::find(renewals_, question, &Renewal::question);
+  if (asked == renewals_.end()) return;  // its time was over
+  if (!ttl) {
+    asked->question = {};  // asked again with the next tick
+    return;
+  }
+  LeaseRenewed done = std::move(asked->done);
+  renewals_.erase(asked);
+  done(*ttl);
+}
+
+// Those that wait for a leader, or for a lease that has ended to be gone.
+void LeaseCoordinator::respond_to_renewals() {
+  if (renewals_.empty() || !is_awake_) return;
+  for (auto& each : std::exchange(renewals_, {})) {
+    if (each.deadline_tick <= core_.ticks.now()) {
+      each.done(timed_out());
+    } else {
+      renew(std::move(each));  // waits again if nothing has changed; its deadline stays
+    }
+  }
+}
+
+// ---- What is left of a lease
+
+void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
+  if (expiry().is_primary()) {
+    const auto remaining = expiry().remaining(id, core_.clock.now());
+    return remaining ? done(view(id, remaining)) : confirm_with_read_index(id, std::move(done));
+  }
+  const MemberId leader = core_.consensus.node().leader();
+  if (leader == MemberId{} || leader == core_.config.id) return done(no_leader());
+  const RequestId question = core_.ids.next();
+  look_ups_.push_back({id, core_.ticks.deadline(), std::move(done), question});
+  peers_.look_up_lease(leader, id, [this, question](const Result<LeaseView>& lease) {
+    leader_found(question, lease);
+  });
+}
+
+// As for renewals.
+void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done) {
+  core_.consensus.confirm_read(
+      [this, unknown, done = std::move(done)](const Status& status) mutable {
+        if (!status) return done(status.error());
+        if (!expiry().is_primary()) return done(no_leader());
+        done(view(unknown, expiry().remaining(unknown, core_.clock.now())));
+      });
+}
+
+void LeaseCoordinator::leader_found(RequestId question, const Result<LeaseView>& lease) {
+  const auto asked = std::ranges::find(look_ups_, question, &LookUp::question);
+  if (asked == look_ups_.end()) return;  // its time was over
+  LookUp responded = std::move(*asked);
+  look_ups_.erase(asked);
+  if (!lease) return responded.done(lease.error());
+  responded.done(view(responded.id, lease->remaining));
+}
+
+void LeaseCoordinator::give_up_look_ups() {
+  while (!look_ups_.empty() && look_ups_.front().deadline_tick <= core_.ticks.now()) {
+    LookUp late = std::move(look_ups_.front());
+    look_ups_.pop_front();
+    late.done(timed_out());
+  }
+}
+
+// The leader has the time, this member the rest.
+LeaseView LeaseCoordinator::view(LeaseId id, std::optional<std::int64_t> remaining) const {
+  const auto& lease_table = core_.machine.leases().lease_table();
+  LeaseView lease{.remaining = remaining};
+  if (const auto record = lease_table.find(id)) lease.granted = record->ttl;
+  lease_table.visit_keys(id, [&](std::string_view key) { lease.keys.emplace_back(key); });
+  return lease;
+}
+
+void LeaseCoordinator::stop(const Error& error) {
+  for (auto& each : std::exchange(renewals_, {})) each.done(error);
+  for (auto& each : std::exchange(look_ups_, {})) each.done(error);
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,85 @@
+// The time of leases: the leader ends them, and everybody's keep-alives go to the leader.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "server/replica/core.h"
+#include "server/replica/peer_port.h"
+
+namespace quorate::replica {
+
+// Thread: main.
+class LeaseCoordinator {
+ public:
+  LeaseCoordinator(const Core& core, PeerPort& peers) : core_{core}, peers_{peers} {}
+
+  // ---- What happens
+
+  void tick();
+  // Time passed, or a lease was revoked: the end of this turn looks at what is due.
+  void wake() { is_awake_ = true; }
+  // The first entry of a term was applied, and with it all of earlier terms.
+  void term_began(Term term);
+  void leadership_lost();
+  // Call right before the turn's proposals leave.
+  void end_turn();
+  // Answers everybody who waits.
+  void stop(const Error& error);
+
+  // ---- Requests: as Replica says
+
+  void renew(LeaseId id, LeaseRenewed done);
+  void look_up(LeaseId id, LeaseFound done);
+
+ private:
+  // Waits for the leader, or for a lease that has ended to be revoked.
+  struct Renewal {
+    LeaseId id;
+    std::uint64_t deadline_tick;
+    LeaseRenewed done;
+    RequestId question = {};  // that the leader was asked; none: it was not, or has not answered
+  };
+
+  // Waits for the leader's answer.
+  struct LookUp {
+    LeaseId id;
+    std::uint64_t deadline_tick;
+    LeaseFound done;
+    RequestId question;
+  };
+
+  [[nodiscard]] lease::ExpiryTracker& expiry() const { return core_.machine.leases().expiry(); }
+  [[nodiscard]] bool is_standing_still();
+  [[nodiscard]] bool was_stopped() const;
+  void revoke(LeaseId id);
+  void delete_orphans();
+  void delete_orphan(const std::string& key);
+  void checkpoint(const std::vector<lease::Checkpoint>& checkpoints, LeaseRenewed done,
+                  std::int64_t ttl);
+  void renew(Renewal renewal);
+  void confirm_with_read_index(Renewal renewal);
+  void confirm_with_read_index(LeaseId unknown, LeaseFound done);
+  void ask_leader(Renewal& renewal);
+  void leader_responded(RequestId question, const Result<std::int64_t>& ttl);
+  void respond_to_renewals();
+  void leader_found(RequestId question, const Result<LeaseView>& lease);
+  void give_up_look_ups();
+  [[nodiscard]] LeaseView view(LeaseId id, std::optional<std::int64_t> remaining) const;
+
+  Core core_;
+  PeerPort& peers_;
+  std::deque<Renewal> renewals_;
+  std::deque<LookUp> look_ups_;
+  bool is_awake_ = false;
+  std::chrono::steady_clock::time_point running_at_;  // this process ran then
+  Index applied_;                                     // the last time we looked
+  std::uint64_t applied_tick_ = 0;
+  std::size_t orphans_under_way_ = 0;
+  std::uint64_t orphans_retry_tick_ = 0;  // after a failure
+};
+
+}  // namespace quorate::replica

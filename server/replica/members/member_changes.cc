@@ -1,0 +1,180 @@
+#include "server/replica/members/member_changes.h"
+
+#include <utility>
+
+#include "common/text/hex.h"
+#include "proto/raft.pb.h"
+#include "server/membership/ids.h"
+#include "server/membership/member_json.h"
+#include "server/membership/reconfiguration.h"
+#include "server/replica/errors.h"
+
+namespace quorate::replica {
+namespace {
+
+// Proposed and not yet applied; each waits for the one before.
+constexpr std::size_t kChangesMax = 100;
+
+raftpb::ConfChange make_change(raftpb::ConfChangeType type,
+                               const membership::MemberChange& change) {
+  raftpb::ConfChange out;
+  out.set_type(type);
+  out.set_node_id(change.member.id.value());
+  out.set_context(membership::to_json(change));
+  return out;
+}
+
+}  // namespace
+
+void MemberChanges::add(RequestId call, const std::vector<Url>& peer_urls,
+                        membership::MemberKind kind, Done done) {
+  membership::Member member;
+  member.id = membership::added_member_id(peer_urls, core_.clock.wall());
+  member.peer_urls = url_texts(peer_urls);
+  member.is_learner = kind == membership::MemberKind::learner;
+  // A learner has no vote, so it cannot cost the quorum.
+  if (member.is_learner) {
+    const membership::MemberChange change{member, false, core_.config.learners_max};
+    return propose(call, make_change(raftpb::ConfChangeAddLearnerNode, change), std::move(done));
+  }
+  if (core_.config.strict_reconfig_check) {
+    if (Status status = membership::may_add_voter(members()); !status) return done(status.error());
+  }
+  propose_if_healthy(
+      call, make_change(raftpb::ConfChangeAddNode, {member, false}),
+      [this](const auto& present) { return membership::has_all_voters(members(), present); },
+      std::move(done));
+}
+
+void MemberChanges::remove(RequestId call, MemberId id, Done done) {
+  if (core_.config.strict_reconfig_check) {
+    if (Status status = membership::may_remove(members(), id); !status) {
+      return done(status.error());
+    }
+  }
+  raftpb::ConfChange change;
+  change.set_type(raftpb::ConfChangeRemoveNode);
+  change.set_node_id(id.value());
+  const auto* const known = members().find(id);
+  if (known == nullptr || known->is_learner)
+    return propose(call, std::move(change), std::move(done));
+  propose_if_healthy(
+      call, std::move(change),
+      [this, id](const auto& present) {
+        return membership::has_quorum_without(members(), id, present);
+      },
+      std::move(done));
+}
+
+void MemberChanges::update(RequestId call, MemberId id, std::vector<std::string> peer_urls,
+                           Done done) {
+  membership::Member member;
+  member.id = id;
+  member.peer_urls = std::move(peer_urls);
+  // Applying it replaces all that consensus knows of a member: a learner is to stay one.
+  if (const auto* known = members().find(id)) member.is_learner = known->is_learner;
+  propose(call, make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
+}
+
+void MemberChanges::promote(RequestId call, MemberId id, Done done) {
+  if (core_.consensus.node().role() != raft::Role::leader) {
+    return ask_leader_to_promote(id, std::move(done));
+  }
+  Status status = check_in_sync(id);
+  if (status && core_.config.strict_reconfig_check) status = membership::may_promote(members());
+  if (!status) return done(status.error());
+  membership::Member member;
+  member.id = id;
+  raftpb::ConfChange change = make_change(raftpb::ConfChangeAddNode, {member, true});
+  const auto* const known = members().find(id);
+  if (known == nullptr || !known->is_learner)
+    return propose(call, std::move(change), std::move(done));
+  propose_if_healthy(
+      call, std::move(change),
+      [this, id](const auto& present) {
+        return membership::has_quorum_with(members(), id, present);
+      },
+      std::move(done));
+}
+
+// Only the leader knows how far others are.
+void MemberChanges::ask_leader_to_promote(MemberId id, Done done) {
+  const MemberId leader = core_.consensus.node().leader();
+  if (leader == MemberId{}) return done(no_leader());
+  const RequestId question = core_.ids.next();
+  pending_.add(question, question, std::move(done), core_.ticks.deadline());
+  peers_.promote_member(leader, id, [this, question](Result<std::vector<membership::Member>> all) {
+    if (auto waiting = pending_.take(question)) waiting(std::move(all));
+  });
+}
+
+Status MemberChanges::check_in_sync(MemberId id) const {
+  const raft::Node& node = core_.consensus.node();
+  Index own;
+  std::optional<Index> learner;
+  for (const auto& peer : node.progress()) {
+    if (peer.id == core_.config.id) own = peer.match;
+    if (peer.id == id) learner = peer.match;
+  }
+  if (!learner) return {};
+  return membership::is_in_sync(*learner, own);
+}
+
+void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change,
+                                       RollCall::IsEnough is_safe, Done done) {
+  if (!core_.config.strict_reconfig_check) return propose(call, std::move(change), std::move(done));
+  if (pending_.size() >= kChangesMax) return done(too_many_requests());
+  pending_.add(call, call, std::move(done), core_.ticks.deadline());
+  std::vector<MemberId> all;
+  for (const auto& member : members().list()) all.push_back(member.id);
+  auto decide = [this, call, is_safe, change = std::move(change)](const auto& present) mutable {
+    Done waiting = pending_.take(call);
+    if (!waiting) return;
+    // The cluster loses nothing with a member that does not respond.
+    const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
+                                !present.contains(MemberId{change.node_id()});
+    if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));
+    propose(call, std::move(change), std::move(waiting));
+  };
+  roll_call_.begin(all, std::move(is_safe), std::move(decide));
+}
+
+// Clients compare the error's text with etcd's, so only the log can say more.
+void MemberChanges::refuse_unhealthy(const RollCall::Present& present, Done done) const {
+  std::vector<std::string> absent;
+  for (const auto& member : members().list()) {
+    if (!present.contains(member.id)) absent.push_back(to_hex(member.id));
+  }
+  core_.log.warn(
+      "refused a change of the members that could cost the quorum; first start or remove the "
+      "members that do not respond",
+      {{"not-responding", absent}});
+  done(unhealthy());
+}
+
+void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done) {
+  if (pending_.size() >= kChangesMax) return done(too_many_requests());
+  const RequestId id = core_.ids.next();
+  change.set_id(id.value());
+  core_.consensus.propose_change(id, change.SerializeAsString());
+  pending_.add(id, call, std::move(done), core_.ticks.deadline());
+}
+
+RequestId MemberChanges::withdraw(RequestId call) {
+  respond(call, withdrawn());
+  return pending_.step_of(call);
+}
+
+void MemberChanges::respond(RequestId id, const Status& status) {
+  auto done = pending_.take(id);
+  if (!done) return;
+  if (!status) return done(status.error());
+  done(members().list());
+}
+
+void MemberChanges::tick() {
+  roll_call_.tick();
+  pending_.expire(core_.ticks.now(), timed_out());
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,59 @@
+// Changes of the members that are asked for here. What etcd checks before it proposes one is
+// checked here, in its order; the rest when the change is applied.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/text/url.h"
+#include "server/replica/core.h"
+#include "server/replica/members/pending_changes.h"
+#include "server/replica/members/roll_call.h"
+#include "server/replica/peer_port.h"
+
+namespace raftpb {
+class ConfChange;
+}
+
+namespace quorate::replica {
+
+// Thread: main.
+class MemberChanges {
+ public:
+  using Done = PendingChanges::Done;
+
+  MemberChanges(const Core& core, PeerPort& peers)
+      : core_{core}, peers_{peers}, roll_call_{core, peers} {}
+
+  // Each is answered with all members once it is applied. `call` is a new id for withdraw().
+  void add(RequestId call, const std::vector<Url>& peer_urls, membership::MemberKind kind,
+           Done done);
+  void remove(RequestId call, MemberId id, Done done);
+  void update(RequestId call, MemberId id, std::vector<std::string> peer_urls, Done done);
+  void promote(RequestId call, MemberId id, Done done);
+  // The caller has gone. A change that still waits for its roll call fails here. Returns the id
+  // under which the change was proposed, or `call` if there is no such proposal.
+  [[nodiscard]] RequestId withdraw(RequestId call);
+
+  // The change with this id was applied or refused; nothing happens if nobody waits for it here.
+  void respond(RequestId id, const Status& status);
+  void tick();
+  void stop(const Error& error) { pending_.fail_all(error); }
+
+ private:
+  void ask_leader_to_promote(MemberId id, Done done);
+  [[nodiscard]] Status check_in_sync(MemberId id) const;
+  // `is_safe` says whether the members that respond are enough for this change.
+  void propose_if_healthy(RequestId call, raftpb::ConfChange change, RollCall::IsEnough is_safe,
+                          Done done);
+  void refuse_unhealthy(const RollCall::Present& present, Done done) const;
+  void propose(RequestId call, raftpb::ConfChange change, Done done);
+  [[nodiscard]] const membership::Members& members() const { return core_.machine.members(); }
+
+  Core core_;
+  PeerPort& peers_;
+  RollCall roll_call_;
+  PendingChanges pending_;
+};
+
+}  // namespace quorate::replica

@@ -1,0 +1,62 @@
+#include "server/replica/members/start_guard.h"
+
+#include <algorithm>
+
+#include "common/text/hex.h"
+#include "server/replica/errors.h"
+
+namespace quorate::replica {
+namespace {
+
+// The serving voters may reach this member, but not each other. After so many request timeouts,
+// this member stands for election all the same.
+constexpr std::uint64_t kTimeoutsMax = 4;
+
+}  // namespace
+
+void StartGuard::tick() {
+  if (core_.consensus.position().is_serving) return;
+  for (const MemberId id : core_.consensus.node().conf_state().voters) {
+    if (id != core_.config.id && asked_.insert(id).second) ask(id);
+  }
+}
+
+void StartGuard::ask(MemberId voter) {
+  const raft::HardState own = core_.consensus.node().hard_state();
+  peers_.probe(voter, [this, voter, own](const Result<std::optional<Position>>& response) {
+    asked_.erase(voter);
+    if (!response || !*response) return;
+    const Position& position = **response;
+    // A leader holds every entry that was committed up to its term (Raft §5.4.3).
+    if (position.leads != Term{} && position.leads >= own.term && position.last < own.commit) {
+      return core_.consensus.halt(sentence_about(raft::LogConflict::foreign_entries));
+    }
+    if (!position.has_first_entry && core_.consensus.node().is_founding()) found_data(voter);
+    if (!position.is_serving) return;
+    serves_until_tick_[voter] = core_.ticks.now() + core_.config.raft.election_ticks;
+  });
+}
+
+void StartGuard::found_data(MemberId holder) {
+  if (data_until_tick_ == 0) {
+    core_.log.info("another member holds data; this empty member waits for a copy",
+                   {{"remote-peer-id", to_hex(holder)}});
+  }
+  data_until_tick_ = core_.ticks.deadline();
+}
+
+bool StartGuard::must_wait() const {
+  const raft::Node& node = core_.consensus.node();
+  if (node.role() == raft::Role::leader || core_.consensus.position().is_serving) return false;
+  return (node.is_founding() && core_.ticks.now() < data_until_tick_) || does_majority_serve();
+}
+
+bool StartGuard::does_majority_serve() const {
+  const std::uint64_t now = core_.ticks.now();
+  if (now >= kTimeoutsMax * core_.config.request_timeout_ticks) return false;
+  const auto serving = std::ranges::count_if(serves_until_tick_,
+                                             [now](const auto& each) { return now < each.second; });
+  return static_cast<std::size_t>(serving) > core_.consensus.node().conf_state().voters.size() / 2;
+}
+
+}  // namespace quorate::replica

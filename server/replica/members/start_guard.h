@@ -1,0 +1,39 @@
+// Keeps a starting member from forcing its history on the others. Raft trusts the longest log, and
+// cannot see that two logs belong to different histories. So the member asks for the positions of
+// the other voters until it serves, and does not stand for election in two cases:
+//
+// - It is an empty founder, and another founder holds data. Example: member 1 was restored, and
+//   members 2 and 3 start empty. They could elect one of themselves and serve an empty store.
+// - A majority serves without it. Example: members 1 and 2 were restored and serve, and member 3
+//   starts with its old data. It has the longest log, and would replay it over the restored data.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "server/replica/core.h"
+
+namespace quorate::replica {
+
+// Thread: main.
+class StartGuard {
+ public:
+  // The arguments must outlive this guard.
+  StartGuard(const Core& core, PeerPort& peers) : core_{core}, peers_{peers} {}
+
+  void tick();
+  [[nodiscard]] bool must_wait() const;
+
+ private:
+  void ask(MemberId voter);
+  void found_data(MemberId holder);
+  [[nodiscard]] bool does_majority_serve() const;
+
+  Core core_;
+  PeerPort& peers_;
+  std::set<MemberId> asked_;           // and yet to respond
+  std::uint64_t data_until_tick_ = 0;  // another founder counts as holding data until then
+  std::map<MemberId, std::uint64_t> serves_until_tick_;  // likewise
+};
+
+}  // namespace quorate::replica

@@ -1,0 +1,37 @@
+// Proposals that other members have forwarded and that Raft would drop right now, mostly because
+// the leadership is being transferred. Their clients would wait for a timeout.
+//
+// The deadlines of those clients are not known here. So a proposal is held only briefly.
+#pragma once
+
+#include <deque>
+#include <vector>
+
+#include "common/clock.h"
+#include "server/raft/types.h"
+
+namespace quorate::replica {
+
+// Thread: main.
+class HeldProposals {
+ public:
+  static constexpr std::size_t kBytesMax = std::size_t{64} << 20;
+
+  // Drops the message if kBytesMax are held already. Requires: deadlines ascend.
+  void add(raft::Message message, Clock::Steady deadline);
+  void drop_expired(Clock::Steady now);
+  [[nodiscard]] std::vector<raft::Message> take_all();
+  [[nodiscard]] bool is_empty() const { return held_.empty(); }
+
+ private:
+  struct Held {
+    raft::Message message;
+    Clock::Steady deadline;
+    std::size_t bytes;
+  };
+
+  std::deque<Held> held_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace quorate::replica

@@ -1,0 +1,93 @@
+#include "server/replica/propose/quota.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/replica/apply/space.h"
+#include "server/replica/errors.h"
+
+namespace quorate::replica {
+namespace {
+
+// The log has each change, then SQLite's write-ahead file, then the table.
+constexpr std::uint64_t kCopies = 3;
+
+}  // namespace
+
+bool Quota::take_disk_space(std::uint64_t cost) {
+  if (cost == 0) return true;
+  if (disk_space_ / kCopies < cost) return false;
+  disk_space_ -= cost * kCopies;
+  return true;
+}
+
+bool Quota::is_below_quota(std::int64_t stored_bytes, std::uint64_t more_bytes) const {
+  const std::int64_t quota = core_.config.quota_bytes;
+  const auto stored = static_cast<std::uint64_t>(std::max<std::int64_t>(stored_bytes, 0));
+  return quota < 0 || stored + more_bytes < static_cast<std::uint64_t>(quota);
+}
+
+// The quota limits the part of the file in use, not its length as in etcd: empty pages take new
+// rows before the file grows, and go back to the file system in the background. Rows on their way
+// to the file count already, or a burst would pass because the file has yet to grow.
+//
+// The events of version 2 never count, because no client can delete them. Its nodes do not count
+// while authentication is on, because their writers need no login of version 3.
+bool Quota::has_space_for(std::uint64_t cost) const {
+  if (cost == 0) return true;
+  const BackendSize size = flusher_.size();
+  const std::int64_t exempt =
+      size.event_bytes + (core_.machine.access().is_on() ? size.node_bytes : 0);
+  return is_below_quota(size.used_bytes - exempt, core_.machine.store().unflushed_bytes() + cost);
+}
+
+Status Quota::admit(const v2store::Command& request) {
+  const std::uint64_t cost = space_cost(request);
+  if (cost == 0) return {};
+  const auto grows = [&] { return !fits_in_place(request, core_.machine.v2_store().tree()); };
+  const bool has_disk_space = leaves_disk_to_version_3(cost) && take_disk_space(cost);
+  if (!has_disk_space && grows()) return no_disk_space();
+  const BackendSize size = flusher_.size();
+  const bool has_space =
+      is_below_quota(size.used_bytes - size.event_bytes, flusher_.unflushed_bytes() + cost);
+  if (!has_space && grows()) return no_space();
+  return {};
+}
+
+// The disk may be smaller than the quota. While authentication is on, version 2 grows only as long
+// as it leaves as much room as it takes.
+bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
+  if (!core_.machine.access().is_on()) return true;
+  const BackendSize size = flusher_.size();
+  const auto taken = static_cast<std::uint64_t>(size.node_bytes + size.event_bytes);
+  return taken + cost * kCopies < disk_space_;
+}
+
+// Inner transactions get past needs_space(); not here.
+bool Quota::is_held_back(const Request& request) const {
+  return core_.machine.alarms().is_raised(etcdserverpb::NOSPACE) && !needs_space(request) &&
+         space_cost(request) > 0;
+}
+
+// Raises the alarm before refusing, so that clients see why.
+void Quota::refuse(Request refused, CommandDone done) {
+  const MemberId self = core_.config.id;
+  // Its bytes are the caller's, who may be gone by the time of the answer.
+  if (auto* put = std::get_if<PutView>(&refused)) *put = {};
+  Command command{{}, std::move(refused), {}};
+  if (core_.machine.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
+  refused_.push_back({std::move(command), std::move(done)});
+  if (refused_.size() > 1) return;  // the alarm is on its way
+  etcdserverpb::AlarmRequest request;
+  request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
+  request.set_memberid(self.value());
+  request.set_alarm(etcdserverpb::NOSPACE);
+  core_.consensus.propose_own({}, std::move(request),
+                              [this](const Command&, const Result<Applied>&) {
+                                // Without the alarm the next one over the quota tries again.
+                                for (auto& each : std::exchange(refused_, {}))
+                                  each.done(each.command, no_space());
+                              });
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,187 @@
+#include "server/replica/read/range_read.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/mvcc/arrange.h"
+#include "server/replica/errors.h"
+#include "server/replica/read/rows.h"
+
+namespace quorate::replica {
+namespace {
+
+// Of a page of 1,000 keys every reader gets a part.
+constexpr std::size_t kKeysPerSlice = 250;
+// Before any row was seen each may be as large as a request.
+constexpr std::size_t kKeysOfFirstSlice = 16;
+constexpr std::size_t kBytesPerRangeSlice = std::size_t{1} << 20;
+// From memory, without waiting for a turn: what a thousand reads of one turn may take each.
+constexpr std::size_t kBytesAtOnce = std::size_t{128} << 10;
+// Two readers stay busy while the third slice is taken.
+constexpr std::size_t kSlicesAhead = 4;
+
+}  // namespace
+
+RangeRead::RangeRead(const ReadContext& context, RangeQuery query, RangeConsumer& consumer)
+    : context_{context},
+      query_{std::move(query)},
+      consumer_{&consumer},
+      keys_per_slice_{kKeysOfFirstSlice} {
+  query_.op.range = mvcc::KeyRange::of(query_.key, query_.range_end);
+}
+
+// Answers in another order than that of the keys, or filtered by what only rows tell.
+bool RangeRead::is_arranged() const {
+  return mvcc::needs_all_rows(query_.op) || query_.op.target != mvcc::SortTarget::key;
+}
+
+// The index has all but the values.
+bool RangeRead::needs_no_values() const {
+  return query_.op.is_keys_only && query_.op.target != mvcc::SortTarget::value;
+}
+
+void RangeRead::start() {
+  const auto self = shared_from_this();  // the taker may let go of it when it is done
+  const auto at = context_.store.read_revision(query_.op.at);
+  if (!at) return fail(at.error());
+  pin_ = context_.pins.take();
+  scan_ = std::make_unique<mvcc::RangeScan>(context_.store.scan(query_.op, *at));
+  consumer_->on_begin(context_.store.revision(), *at);
+  if (consumer_ == nullptr) return;
+  fill();
+}
+
+void RangeRead::resume() {
+  const auto self = shared_from_this();
+  is_paused_ = false;
+  deliver();
+}
+
+void RangeRead::cancel() {
+  consumer_ = nullptr;
+}
+
+RangeQuery RangeRead::take_back() {
+  cancel();
+  return std::move(query_);
+}
+
+// Keeps slices ahead of the taker. One slice a turn: other work goes on in between.
+void RangeRead::fill() {
+  is_scheduled_ = false;
+  if (consumer_ == nullptr) return;
+  if (pin_.is_void()) return fail(state_replaced());
+  if (!is_scanned_ && slices_.size() < slices_ahead()) fetch_slice();
+  deliver();
+}
+
+std::size_t RangeRead::slices_ahead() const {
+  return has_seen_rows_ ? kSlicesAhead : 1;
+}
+
+void RangeRead::fetch_slice() {
+  std::vector<RowNumber> numbers;
+  std::vector<mvcc::RowPtr> known;  // without values
+  const bool needs_values = !needs_no_values();
+  const auto take = [&](const mvcc::Found& found) {
+    numbers.push_back(found.row);
+    if (needs_values) return;
+    if (auto row = context_.store.row_without_value(found)) known.push_back(std::move(row));
+  };
+  is_scanned_ = scan_->advance(context_.store.index(), keys_per_slice_, take);
+  const std::size_t slice = first_slice_ + slices_.size();
+  slices_.emplace_back();
+  if (!needs_values && known.size() == numbers.size()) return arrived(slice, std::move(known));
+  context_.warmer.used();
+  const Rows rows{context_.store, context_.file};
+  if (auto found = rows.find_in_memory(numbers, kBytesAtOnce)) {
+    arrived(slice, std::move(*found));
+  } else {
+    fetch_in_turn(slice, std::move(numbers));
+  }
+}
+
+void RangeRead::fetch_in_turn(std::size_t slice, std::vector<RowNumber> numbers) {
+  context_.gate.enter([self = shared_from_this(), slice, numbers = std::move(numbers)] {
+    if (self->pin_.is_void()) self->fail(state_replaced());
+    if (self->consumer_ == nullptr || !self->consumer_->has_capacity())
+      return self->context_.gate.leave();
+    const Rows rows{self->context_.store, self->context_.file};
+    const std::size_t looked_up =
+        rows.fetch(numbers, [self, slice](Result<std::vector<mvcc::RowPtr>> read) {
+          self->arrived(slice, std::move(read));
+          // The next one in another turn: rows from memory are here at once.
+          self->context_.tasks.later([&gate = self->context_.gate] { gate.leave(); });
+        });
+    self->context_.warmer.looked_up(looked_up, self->context_.store_bytes);
+  });
+}
+
+void RangeRead::learn_row_size(std::span<const mvcc::RowPtr> rows) {
+  if (rows.empty()) return;
+  std::size_t bytes = 0;
+  for (const auto& row : rows) bytes += row->footprint();
+  keys_per_slice_ =
+      std::clamp(kBytesPerRangeSlice / (bytes / rows.size()), kKeysOfFirstSlice, kKeysPerSlice);
+  has_seen_rows_ = true;
+}
+
+void RangeRead::arrived(std::size_t slice, Result<std::vector<mvcc::RowPtr>> rows) {
+  if (consumer_ == nullptr) return;
+  if (!rows) return fail(rows.error());
+  learn_row_size(*rows);
+  Slice& target = slices_[slice - first_slice_];
+  target.rows = std::move(*rows);
+  target.is_ready = true;
+  if (!is_scheduled_) deliver();
+}
+
+void RangeRead::deliver() {
+  while (consumer_ != nullptr && !is_paused_ && !slices_.empty() && slices_.front().is_ready) {
+    auto rows = std::move(slices_.front().rows);
+    slices_.pop_front();
+    ++first_slice_;
+    deliver_rows(rows);
+  }
+  if (consumer_ == nullptr || is_paused_) return;
+  if (is_scanned_ && slices_.empty()) return finish();
+  if (!is_scanned_ && !is_scheduled_ && slices_.size() < slices_ahead()) {
+    is_scheduled_ = true;
+    context_.tasks.later([self = shared_from_this()] { self->fill(); });
+  }
+}
+
+void RangeRead::deliver_rows(std::vector<mvcc::RowPtr>& rows) {
+  if (is_arranged()) {
+    all_.insert(all_.end(), std::make_move_iterator(rows.begin()),
+                std::make_move_iterator(rows.end()));
+    return;
+  }
+  std::span<const mvcc::RowPtr> part{rows};
+  // The scan goes one row past the limit to learn whether there are more.
+  const std::int64_t limit = query_.op.limit;
+  if (limit > 0 && delivered_ + static_cast<std::int64_t>(part.size()) > limit) {
+    has_more_ = true;
+    part = part.first(static_cast<std::size_t>(limit - delivered_));
+  }
+  if (part.empty()) return;
+  delivered_ += static_cast<std::int64_t>(part.size());
+  if (!consumer_->on_rows(part)) is_paused_ = true;
+}
+
+void RangeRead::finish() {
+  pin_ = {};
+  if (is_arranged()) {
+    has_more_ = mvcc::arrange(query_.op, all_);
+    consumer_->on_rows(all_);
+    if (consumer_ == nullptr) return;  // it has cancelled
+  }
+  std::exchange(consumer_, nullptr)->on_done(scan_->count(), has_more_);
+}
+
+void RangeRead::fail(const Error& error) {
+  pin_ = {};
+  if (consumer_ != nullptr) std::exchange(consumer_, nullptr)->on_failed(error);
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,62 @@
+// Reads under way hold what they look at: physical compaction waits for those that began before it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+
+namespace quorate::replica {
+
+// What the pins and those who look at them share.
+struct Readers {
+  void release(std::uint64_t of);
+
+  std::uint64_t epoch = 0;
+  std::uint64_t valid_from = 0;                     // epochs before are of a state that is gone
+  std::map<std::uint64_t, std::uint64_t> by_epoch;  // how many of each, never 0
+  std::function<void()> cleared;
+};
+
+// Holds the history as of when it was taken. A read that was given up may keep it until after the
+// replica has gone. Thread: main.
+class ReadPin {
+ public:
+  ReadPin() = default;
+  ReadPin(ReadPin&& other) noexcept = default;
+  ReadPin& operator=(ReadPin&& other) noexcept {
+    std::swap(readers_, other.readers_);
+    std::swap(epoch_, other.epoch_);
+    return *this;
+  }
+  ~ReadPin();
+  // The state that was read is gone: what was found in it means nothing in the present one.
+  [[nodiscard]] bool is_void() const;
+
+ private:
+  friend class ReadPins;
+  ReadPin(std::shared_ptr<Readers> readers, std::uint64_t epoch)
+      : readers_{std::move(readers)}, epoch_{epoch} {}
+  std::shared_ptr<Readers> readers_;
+  std::uint64_t epoch_ = 0;
+};
+
+// Thread: main.
+class ReadPins {
+ public:
+  [[nodiscard]] ReadPin take();
+  // Reads from now on belong to a new epoch: they see the compaction and need not be waited for.
+  std::uint64_t begin_epoch() { return ++readers_->epoch; }
+  // True when no read that began before this epoch is under way.
+  [[nodiscard]] bool is_clear_before(std::uint64_t epoch) const;
+  // All pins taken until now are void.
+  void make_void() { readers_->valid_from = begin_epoch(); }
+  // Called whenever the oldest epoch has lost its last reader.
+  void on_cleared(std::function<void()> callback) { readers_->cleared = std::move(callback); }
+
+ private:
+  std::shared_ptr<Readers> readers_ = std::make_shared<Readers>();
+};
+
+}  // namespace quorate::replica

@@ -1,0 +1,38 @@
+// Stands between the replica and its backend, and keeps them apart while a snapshot replaces the
+// backend's file. Rows have other numbers in the new file, so no read may span the replacement.
+#pragma once
+
+#include "server/replica/ports.h"
+
+namespace quorate::replica {
+
+// Thread: main.
+class BackendGate final : public BackendPort {
+ public:
+  // The arguments must outlive this gate.
+  BackendGate(BackendPort& backend, TaskPort& tasks) : backend_{backend}, tasks_{tasks} {}
+
+  // New reads fail from now on. `idle` is called when the earlier reads have ended.
+  // Requires: nothing is written or dropped until open().
+  void close(Callback<void()> idle);
+  void open() { is_closed_ = false; }
+
+  void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override;
+  void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) override;
+  void read(std::vector<RowNumber> rows, RowsRead done) override;
+  void scan(const HistoryPart& part, RowsRead done) override;
+  void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
+
+ private:
+  // `start` begins the read, and takes its callback.
+  template <class Done, class Start>
+  void pass(Done done, Start start);
+
+  BackendPort& backend_;
+  TaskPort& tasks_;
+  bool is_closed_ = false;
+  std::size_t reads_ = 0;  // under way
+  Callback<void()> idle_;
+};
+
+}  // namespace quorate::replica

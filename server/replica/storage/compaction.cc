@@ -1,0 +1,69 @@
+#include "server/replica/storage/compaction.h"
+
+#include <utility>
+
+namespace quorate::replica {
+namespace {
+// Some 100 us of the main thread a slice.
+constexpr std::size_t kWorkPerSlice = 1000;
+}  // namespace
+
+Compaction::Compaction(mvcc::Store& store, CompactionHashes& hashes, ReadPins& pins,
+                       TaskPort& tasks, Drop drop, Finished finished)
+    : store_{store},
+      hashes_{hashes},
+      pins_{pins},
+      tasks_{tasks},
+      drop_{std::move(drop)},
+      finished_{std::move(finished)} {
+  pins_.on_cleared([this] {
+    if (is_waiting_) tasks_.later([this] { wait_or_walk(); });
+  });
+}
+
+void Compaction::start(Revision at, Revision before) {
+  add({at, before});
+}
+
+void Compaction::resume(Revision at) {
+  add({at, std::nullopt});
+}
+
+void Compaction::add(const Task& task) {
+  next_ = task;
+  if (!is_running()) begin_next();
+}
+
+void Compaction::begin_next() {
+  current_ = std::exchange(next_, std::nullopt);
+  if (!current_) return;
+  epoch_ = pins_.begin_epoch();
+  from_.clear();
+  const auto wait = [this] {
+    is_waiting_ = true;
+    tasks_.later([this] { wait_or_walk(); });
+  };
+  if (!current_->before) return wait();
+  hashes_.add(current_->at, *current_->before, wait);
+}
+
+void Compaction::wait_or_walk() {
+  if (!is_waiting_ || !pins_.is_clear_before(epoch_)) return;
+  is_waiting_ = false;
+  walk();
+}
+
+void Compaction::walk() {
+  auto rest = store_.index().compact_slice(from_, current_->at, kWorkPerSlice, dropped_);
+  if (rest) {
+    from_ = std::move(*rest);
+    tasks_.later([this] { walk(); });
+    return;
+  }
+  drop_(std::exchange(dropped_, {}), [this] {
+    finished_(current_->at);
+    begin_next();
+  });
+}
+
+}  // namespace quorate::replica

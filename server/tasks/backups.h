@@ -1,0 +1,67 @@
+// Makes the backups that --backup-dir and the flags beside it ask for.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+
+#include "common/clock.h"
+#include "common/executor.h"
+#include "common/log/log.h"
+#include "common/sys/worker_thread.h"
+#include "server/backup/open_history.h"
+#include "server/config/config.h"
+#include "server/datadir/data_dir.h"
+#include "server/metrics/storage_metrics.h"
+#include "server/tasks/archiver.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate {
+
+namespace replica {
+class Replica;
+}
+
+// Thread: main. The files belong to a thread of their own.
+class Backups {
+ public:
+  // The backend of `data`, the metrics, the executor and the clock must outlive this object.
+  // Requires: `data` still has its log.
+  Backups(const config::Config& config, const datadir::DataDir& data, metrics::Backup& metrics,
+          Executor& executor, const Clock& clock, Log log);
+  ~Backups();  // gives up a snapshot that is under way
+
+  // The port to which the replica must write.
+  [[nodiscard]] replica::BackendPort& backend() { return archiver_ ? *archiver_ : backend_; }
+
+  void tick(replica::Replica& replica);  // about every second
+  // Before the replica stops: the archive gets the last changes.
+  void finish(replica::Replica& replica);
+
+ private:
+  void open();
+  void opened(Result<backup::OpenHistory> history);
+  void make(backup::Occasion occasion);  // on the thread
+  void made(const Result<backup::SnapshotInfo>& snapshot, const Status& cleaned);
+  void failed(const Error& error, std::chrono::nanoseconds retry_after);
+
+  config::BackupConfig config_;
+  std::string backend_path_;
+  backup::HistorySettings history_;
+  replica::BackendPort& backend_;
+  metrics::Backup& metrics_;
+  Executor& executor_;
+  const Clock& clock_;
+  Log log_;
+
+  wal::PosixDisk disk_;
+  std::optional<backup::BackupFolder> folder_;  // nothing: not opened yet
+  std::optional<Archiver> archiver_;
+  Clock::Steady due_;       // of the next scheduled snapshot
+  Clock::Steady retry_at_;  // nothing is tried before, after a failure
+  bool is_busy_ = false;
+  std::atomic<bool> is_cancelled_{false};
+  std::optional<WorkerThread> thread_;  // nothing: there are no backups to make
+};
+
+}  // namespace quorate

@@ -1,0 +1,46 @@
+#include "server/tasks/leader_step_down.h"
+
+#include "common/text/hex.h"
+
+namespace quorate {
+namespace {
+
+// Where all disks are bad, the lead does not go round and round.
+constexpr std::chrono::minutes kPause{1};
+// Members that stop together may hand the leadership back and forth.
+constexpr int kTransfersBeforeStopMax = 2;
+
+}  // namespace
+
+bool LeaderStepDown::before_stop() {
+  if (timeout_.is_armed()) {
+    const MemberId leader = replica_.raft_status().leader;
+    if (leader == MemberId{} || leader == replica_.config().id) return false;
+    timeout_.disarm();
+  }
+  const MemberId heir = peers_.heir();
+  if (heir == MemberId{} || transfers_before_stop_ == kTransfersBeforeStopMax) return true;
+  ++transfers_before_stop_;
+  // A transfer that has failed is not repeated.
+  timers_.arm(timeout_, election_timeout_,
+              [this] { transfers_before_stop_ = kTransfersBeforeStopMax; });
+  replica_.move_leader(heir, [](const Status&) {});
+  return false;
+}
+
+void LeaderStepDown::look_at_disk(std::chrono::nanoseconds log_waits, bool is_full) {
+  const bool stalls = log_waits > 2 * election_timeout_;
+  if (!stalls && !is_full) return;
+  if (given_away_ && clock_.now() - *given_away_ < kPause) return;
+  const MemberId heir = peers_.heir();
+  if (heir == MemberId{}) return;
+  given_away_ = clock_.now();
+  log_.warn(stalls ? "the log's disk stands still; another member shall lead"
+                   : "the disk of the data directory is nearly full; another member shall lead",
+            {{"log-waits", log_waits}, {"transferee", to_hex(heir)}});
+  replica_.move_leader(heir, [log = log_](const Status& moved) {
+    if (!moved) log.warn("the lead could not be given away", {{"error", moved.error().message}});
+  });
+}
+
+}  // namespace quorate

@@ -1,0 +1,179 @@
+#include "server/tasks/sampler.h"
+
+#include <fstream>
+#include <utility>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "common/sys/heap.h"
+#include "common/text/hex.h"
+#include "server/config/machine.h"
+
+namespace quorate {
+namespace {
+
+// Counters only grow: what is missing is added.
+void raise(metrics::Counter& counter, std::uint64_t value) {
+  counter.add(value - counter.value());
+}
+
+void sample_raft(const replica::Replica& replica, metrics::Server& out) {
+  const auto raft = replica.raft_status();
+  const auto* self = replica.members().find(replica.config().id);
+  out.has_leader.set(raft.leader == MemberId{} ? 0 : 1);
+  out.is_leader.set(raft.role == raft::Role::leader ? 1 : 0);
+  out.is_learner.set(self != nullptr && self->is_learner ? 1 : 0);
+  out.proposals_committed.set(static_cast<double>(raft.commit.value()));
+  out.proposals_applied.set(static_cast<double>(raft.applied.value()));
+  out.proposals_pending.set(static_cast<double>(replica.proposals_pending()));
+  raise(out.leader_changes_seen, replica.counters().leader_changes);
+  raise(out.proposals_failed, replica.counters().proposals_failed);
+  raise(out.slow_apply, replica.counters().slow_applies);
+  raise(out.slow_read_indexes, replica.read_index_queue().retries());
+  raise(out.read_indexes_failed, replica.read_index_queue().timeouts());
+}
+
+// What was raised once stays on the page, as 0 when it is over.
+void sample_alarms(const replica::Replica& replica, metrics::Server& out) {
+  std::vector<std::vector<std::string>> known;
+  out.alarms.for_each([&](const auto& labels, const auto&) { known.push_back(labels); });
+  for (const auto& labels : known) out.alarms.with(labels).set(0);
+  for (const auto& alarm : replica.machine().alarms().list(etcdserverpb::NONE)) {
+    out.alarms.with({to_hex(alarm.member), etcdserverpb::AlarmType_Name(alarm.type)}).set(1);
+  }
+}
+
+void sample_store(const replica::Replica& replica, metrics::Mvcc& out) {
+  const auto& counters = replica.counters();
+  raise(out.put, counters.puts);
+  raise(out.del, counters.deletes);
+  raise(out.range, counters.ranges);
+  raise(out.txn, counters.txns);
+  raise(out.db_compaction_keys, counters.rows_compacted);
+  out.total_put_size.set(static_cast<double>(counters.put_bytes));
+  out.keys.set(static_cast<double>(replica.store().index().live_keys()));
+  out.current_revision.set(static_cast<double>(replica.store().revision().value()));
+  out.compact_revision.set(static_cast<double>(replica.store().compacted().value()));
+  out.db_total_size.set(static_cast<double>(replica.backend_size().allocated_bytes));
+  out.db_total_size_in_use.set(static_cast<double>(replica.backend_size().used_bytes));
+  out.db_compaction_last.set(static_cast<double>(counters.last_compaction.count()));
+}
+
+void sample_watches(const replica::Replica& replica, metrics::Mvcc& out) {
+  const auto stats = replica.watch_stats();
+  out.watch_stream.set(static_cast<double>(stats.streams));
+  out.watcher.set(static_cast<double>(stats.watchers));
+  out.slow_watcher.set(static_cast<double>(stats.slow_watchers));
+  out.pending_events.set(static_cast<double>(stats.pending_events));
+  raise(out.events, stats.events_sent);
+}
+
+void sample_leases(const replica::Counters& counters, metrics::Metrics& out) {
+  raise(out.lease.granted, counters.leases_granted);
+  raise(out.lease.revoked, counters.leases_revoked);
+  raise(out.lease.renewed, counters.leases_renewed);
+  raise(out.server.lease_expired, counters.leases_expired);
+  out.lease.ttl.mirror(counters.lease_ttls.counts, static_cast<double>(counters.lease_ttls.total));
+}
+
+// The statistics are stored, and replaced with a leader's state: these counters may jump.
+void sample_v2_store(const v2store::Store& tree, metrics::Store& out) {
+  using enum v2store::Counter;
+  const auto show = [&](auto& family, const char* action, auto success, auto failure) {
+    raise(family.with({action}), tree.statistics().at(success) + tree.statistics().at(failure));
+  };
+  show(out.reads, "get", gets_success, gets_fail);
+  show(out.writes, "set", sets_success, sets_fail);
+  show(out.writes, "create", create_success, create_fail);
+  show(out.writes, "update", update_success, update_fail);
+  show(out.writes, "delete", delete_success, delete_fail);
+  show(out.writes, "compareAndSwap", compare_and_swap_success, compare_and_swap_fail);
+  show(out.writes, "compareAndDelete", compare_and_delete_success, compare_and_delete_fail);
+  raise(out.expires, tree.statistics().at(expire_count));
+  raise(out.watch_requests, tree.watchers().requests());
+  out.watchers.set(static_cast<double>(tree.watchers().size()));
+}
+
+const char* state_name(raft::Role role) {
+  switch (role) {
+    case raft::Role::leader:
+      return "StateLeader";
+    case raft::Role::candidate:
+      return "StateCandidate";
+    case raft::Role::pre_candidate:
+      return "StatePreCandidate";
+    case raft::Role::follower:
+      break;
+  }
+  return "StateFollower";
+}
+
+// The command line as the kernel has it: the arguments, each ended by a zero byte.
+// --discovery-user may be "user:password". A flag begins with one dash or two.
+bool is_secret_flag(std::string_view word) {
+  if (!word.starts_with('-')) return false;
+  word.remove_prefix(word.starts_with("--") ? 2 : 1);
+  return word == "discovery-password" || word == "discovery-user";
+}
+
+// Clients read it without a login, so passwords are left out.
+nlohmann::ordered_json command_line() {
+  nlohmann::ordered_json words = nlohmann::ordered_json::array();
+  std::ifstream file{"/proc/self/cmdline"};
+  bool is_secret = false;  // the word before was such a flag
+  for (std::string word; std::getline(file, word, '\0');) {
+    const std::string flag = word.substr(0, word.find('='));
+    if (std::exchange(is_secret, is_secret_flag(word))) {
+      word = "(hidden)";
+    } else if (flag != word && is_secret_flag(flag)) {
+      word = flag + "=(hidden)";
+    }
+    words.push_back(word);
+  }
+  return words;
+}
+
+}  // namespace
+
+void sample(const replica::Replica& replica, metrics::Metrics& metrics) {
+  // "3.5.0" shows as "3.5".
+  const std::string& version = replica.cluster_version();
+  if (!version.empty()) {
+    metrics.server.cluster_version.with({version.substr(0, version.rfind('.'))}).set(1);
+  }
+  sample_raft(replica, metrics.server);
+  sample_alarms(replica, metrics.server);
+  sample_store(replica, metrics.mvcc);
+  sample_watches(replica, metrics.mvcc);
+  sample_leases(replica.counters(), metrics);
+  sample_v2_store(replica.machine().v2_store(), metrics.v2_store);
+  metrics.server.auth_revision.set(
+      static_cast<double>(replica.access().store().revision().value()));
+}
+
+std::string debug_variables(const replica::Replica& replica) {
+  const auto raft = replica.raft_status();
+  const HeapUse heap = heap_use();
+  nlohmann::ordered_json status;
+  status["id"] = to_hex(replica.config().id);
+  status["term"] = raft.term.value();
+  status["vote"] = to_hex(raft.vote);
+  status["commit"] = raft.commit.value();
+  status["lead"] = to_hex(raft.leader);
+  status["raftState"] = state_name(raft.role);
+  status["applied"] = raft.applied.value();
+  status["progress"] = nlohmann::ordered_json::object();
+  status["leadtransferee"] = "0";
+  nlohmann::ordered_json stats;
+  stats["Alloc"] = heap.used_bytes;
+  stats["Sys"] = heap.obtained_bytes;
+  const auto dump = [](const nlohmann::ordered_json& json) {
+    return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  };
+  return "{\n\"cmdline\": " + dump(command_line()) +
+         ",\n\"file_descriptor_limit\": " + std::to_string(config::file_descriptors_max()) +
+         ",\n\"memstats\": " + dump(stats) + ",\n\"raft.status\": " + dump(status) + "\n}\n";
+}
+
+}  // namespace quorate

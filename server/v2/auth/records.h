@@ -1,0 +1,67 @@
+// Users and roles of the v2 API: JSON in the keyspace, under /2, and nearly the same JSON towards
+// clients. They have nothing to do with the users of version 3.
+//
+//   /2/closed      true; see guests.h
+//   /2/enabled     true
+//   /2/users/ann   {"user":"ann","password":"$2a$10$..","roles":["ops"]}
+//   /2/roles/ops   {"role":"ops","permissions":{"kv":{"read":["/app/*"],"write":["/app/*"]}}}
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate::v2store {
+
+// A list in JSON, or null. etcd keeps them apart: giving a new user no roles is an update if its
+// record had null.
+using NameList = std::optional<std::vector<std::string>>;
+
+struct UserRecord {
+  std::string name{};
+  std::string password{};  // bcrypt's hash; in requests the password itself
+  NameList roles{};
+
+  [[nodiscard]] bool has_role(std::string_view role) const;
+  friend bool operator==(const UserRecord&, const UserRecord&) = default;
+};
+
+// Patterns of keys: "/a" is that key alone, "/a*" all that begin so.
+struct Permissions {
+  NameList read{};
+  NameList write{};
+
+  [[nodiscard]] bool is_empty() const;  // neither list has anything in it
+  friend bool operator==(const Permissions&, const Permissions&) = default;
+};
+
+struct RoleRecord {
+  std::string name{};
+  Permissions permissions{};
+
+  friend bool operator==(const RoleRecord&, const RoleRecord&) = default;
+};
+
+// What clients send to make or change one.
+struct UserRequest {
+  UserRecord user{};
+  NameList grant{};
+  NameList revoke{};
+};
+struct RoleRequest {
+  RoleRecord role{};
+  Permissions grant{};
+  Permissions revoke{};
+};
+
+// Without the password if that is empty.
+void append_json(const UserRecord& user, std::string& out);
+void append_json(const RoleRecord& role, std::string& out);
+
+// By the rules of Go's encoding/json: the first value in the text counts, names of fields may be in
+// any case, unknown ones are passed over. Nothing if that gives no such record.
+[[nodiscard]] std::optional<UserRequest> parse_user(std::string_view json);
+[[nodiscard]] std::optional<RoleRequest> parse_role(std::string_view json);
+
+}  // namespace quorate::v2store

@@ -1,0 +1,40 @@
+// Who sends a request: HTTP's Basic login (RFC 7617), or the name in a client's certificate.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/callback.h"
+#include "server/net/http.h"
+#include "server/v2/auth/records.h"
+#include "server/v2/http/context.h"
+
+namespace quorate::v2 {
+
+struct Credentials {
+  explicit Credentials(const net::RequestHead& head)
+      : authorization{head.headers->find("authorization")}, common_name{head.peer->common_name} {}
+  Credentials(std::string authorization_in, std::string common_name_in)
+      : authorization{std::move(authorization_in)}, common_name{std::move(common_name_in)} {}
+  std::string authorization;  // as it came; empty: none
+  std::string common_name;    // of a verified certificate
+};
+
+struct Visitor {
+  std::optional<v2store::UserRecord> user;  // of version 2
+  bool is_v3_root = false;  // has the role root in version 3, and may do everything here too
+
+  [[nodiscard]] bool is_guest() const { return !user && !is_v3_root; }
+  [[nodiscard]] bool may_administer() const;
+};
+
+// Nothing: the login is wrong, and the client is not served as a guest either. The users of each
+// version count only while its authentication is on. Root of version 3 may also send its token.
+using LoggedIn = Callback<void(std::optional<Visitor>)>;
+void log_in(Context& context, const Credentials& credentials, LoggedIn done);
+[[nodiscard]] bool has_authentication(const Context& context);  // of version 2
+// Calls back with true if the credentials are those of a user with the role root.
+void check_root(Context& context, const Credentials& credentials, Callback<void(bool)> done);
+
+}  // namespace quorate::v2

@@ -1,0 +1,40 @@
+// Events and nodes as clients of the v2 API see them, and as they stand in etcd's snapshots:
+//
+//   {"action":"set","node":{"key":"/a","value":"2","modifiedIndex":5,"createdIndex":5},
+//    "prevNode":{"key":"/a","value":"1","modifiedIndex":4,"createdIndex":4}}
+//
+// Fields stand in etcd's order, and those that are zero are left out. `top` is taken off the front
+// of every key: "/1" for clients, nothing for snapshots.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "server/v2/store/event.h"
+#include "server/v2/store/failure.h"
+#include "server/v2/store/node.h"
+
+namespace quorate::v2store {
+
+void append_event(const Event& event, std::string_view top, std::string& out);
+
+// What a directory's listing shows besides the nodes right below.
+enum class Listing : std::uint8_t { children, everything_below };
+
+// The event with action "get". Hidden nodes are left out of listings, not when asked for by name.
+void append_get_event(const Node& node, Listing listing, Clock::Wall now, std::string_view top,
+                      std::string& out);
+
+// About how long these two texts are. Escapes make them longer.
+[[nodiscard]] std::size_t text_bytes(const Event& event);
+[[nodiscard]] std::size_t text_bytes(const Node& node, Listing listing);
+
+// {"errorCode":100,"message":"Key not found","cause":"/a","index":5}
+void append_failure(const Failure& failure, std::string_view top, std::string& out);
+
+// Whole seconds left, rounded up; negative when the end is past. As etcd counts.
+[[nodiscard]] std::int64_t seconds_left(Clock::Wall expires, Clock::Wall now);
+
+}  // namespace quorate::v2store

@@ -1,0 +1,79 @@
+// One client that waits for events: what it wants, and what it has not been told yet.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/intrusive/list.hpp>
+
+#include "server/v2/store/event.h"
+
+namespace quorate::v2store {
+
+class Watchers;
+
+struct WatchRequest {
+  std::string key{};          // with its namespace; the node need not exist
+  bool is_recursive = false;  // what is below counts, too
+  bool is_stream = false;     // goes on after the first event
+  EventIndex since{};         // the first index of interest; 0: from now on
+};
+
+// The answering half. It may destroy its watch, or any other, in any call.
+class WatchPort {
+ public:
+  virtual ~WatchPort() = default;
+  // False: the client reads slowly; nothing more comes until Watch::resume().
+  virtual bool on_event(const EventPtr& event) = 0;
+  // Events were lost because the client read too slowly: end its stream. It can ask again with the
+  // index behind the last event it got, and learns then what to do.
+  virtual void on_lost() = 0;
+};
+
+// Made by Keyspace::watch(); destroying it ends it. Thread: main.
+class Watch {
+ public:
+  ~Watch();
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
+
+  // The port takes events from now on, some perhaps before this returns. Call it once the client
+  // has been sent the head of its answer, and whenever on_event() had returned false.
+  void resume();
+
+  // The keyspace's when the watch began.
+  [[nodiscard]] EventIndex begun_at() const { return begun_at_; }
+
+ private:
+  friend class Watchers;
+  template <class Tag>
+  using Hook = boost::intrusive::list_member_hook<
+      boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+  using SamePath = Hook<struct SamePathTag>;
+  using Due = Hook<struct DueTag>;
+
+  Watch(Watchers& owner, WatchPort& port, const WatchRequest& request, EventIndex begun_at)
+      : owner_{owner},
+        port_{port},
+        since_{request.since},
+        begun_at_{begun_at},
+        is_recursive_{request.is_recursive},
+        is_stream_{request.is_stream} {}
+
+  SamePath same_path_;  // linked while it waits for events
+  Due due_;             // linked while it is about to be told some
+  // Valid while it waits for events.
+  const std::string* path_ = nullptr;
+  Watchers& owner_;
+  WatchPort& port_;
+  EventIndex since_;
+  EventIndex begun_at_;
+  std::vector<EventIndex> untold_;  // ascending
+  bool is_recursive_;
+  bool is_stream_;
+  bool is_paused_ = true;
+};
+
+}  // namespace quorate::v2store

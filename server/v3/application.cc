@@ -1,0 +1,106 @@
+#include "server/v3/application.h"
+
+#include <string>
+#include <utility>
+
+#include "server/http/clean_path.h"
+#include "server/http/redirect.h"
+#include "server/http/text_handler.h"
+#include "server/net/websocket/websocket.h"
+#include "server/v3/gateway/gateway_call.h"
+#include "server/v3/gateway/gateway_websocket.h"
+#include "server/v3/handlers/handlers.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3 {
+namespace {
+
+constexpr std::string_view kCommonNameUnused =
+    "CommonName of client sending a request against gateway will be ignored and not used as "
+    "expected\n";
+
+// In the clear, HTTP/2 is gRPC. With TLS every client may choose HTTP/2, so the content decides.
+bool is_grpc(const net::RequestHead& head) {
+  if (head.version != net::HttpVersion::http2) return false;
+  if (!head.peer->is_tls) return true;
+  return head.headers->find("content-type").find("application/grpc") != std::string_view::npos;
+}
+
+net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view authority) {
+  const std::string host{http::host_of(authority)};
+  return http::open_text_handler(
+      std::move(exchange), 421,
+      "\netcd received your request, but the Host header was unrecognized.\n\n"
+      "To fix this, choose one of the following options:\n"
+      "- Enable TLS, then any HTTPS request will be allowed.\n"
+      "- Add the hostname you want to use to the whitelist in settings.\n"
+      "  - e.g. etcd --host-whitelist \"" +
+          host +
+          "\"\n\nThis requirement has been added to help prevent \"DNS Rebinding\" attacks "
+          "(CVE-2018-5702).\n\n");
+}
+
+}  // namespace
+
+net::ResponderPtr Application::open(const net::RequestHead& head, net::ExchangePtr exchange) {
+  if (must_wait(head)) return early_.hold(head, std::move(exchange));
+  return open_now(head, std::move(exchange));
+}
+
+bool Application::must_wait(const net::RequestHead& head) const {
+  const Services& services = context_.services;
+  if (services.phase != Phase::starting || services.lasting.is_ending()) return false;
+  const auto needs_leader =
+      head.headers->find(is_grpc(head) ? "hasleader" : "grpc-metadata-hasleader");
+  if (needs_leader == "true" && !services.has_leader()) return false;  // it fails at once
+  return !is_monitor_path(head.path);
+}
+
+net::ResponderPtr Application::open_now(const net::RequestHead& head, net::ExchangePtr exchange) {
+  if (is_grpc(head)) return open_grpc(context_, head, std::move(exchange));
+  if (!head.peer->is_tls && !policy_.accepts_host(head.authority)) {
+    return open_misdirected(std::move(exchange), head.authority);
+  }
+  // "OPTIONS *" asks about the server, not about a page that a script of another origin may read.
+  if (head.path == "*") return open_http(head, std::move(exchange));
+  return open_http(head, http::with_cors(std::move(exchange),
+                                         policy_.allowed_origin(head.headers->find("origin"))));
+}
+
+net::ResponderPtr Application::open_http(const net::RequestHead& head, net::ExchangePtr exchange) {
+  if (head.method == "OPTIONS") return http::open_handler(std::move(exchange), 200, {}, {});
+  if (head.method == "CONNECT") {
+    return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
+  }
+  const auto path = http::unescape_path(head.path);
+  if (!path) return http::open_text_handler(std::move(exchange), 400, "400 Bad Request");
+  if (policy_.has_gateway && is_gateway_root(*path)) {
+    return http::open_redirect(std::move(exchange), head, *path + "/");
+  }
+  if (!http::is_clean_path(*path)) {
+    return http::open_redirect(std::move(exchange), head, http::clean_path(*path));
+  }
+  net::RequestHead routed = head;
+  routed.path = *path;
+  if (policy_.has_gateway && is_gateway_path(*path)) {
+    const Services& services = context_.services;
+    // Better refused than served as somebody else than the certificate says.
+    if (services.has_certificate_users && services.replica.access().is_on() &&
+        !head.peer->common_name.empty()) {
+      return http::open_text_handler(std::move(exchange), 400, std::string{kCommonNameUnused});
+    }
+    if (net::asks_for_websocket(head)) {
+      return open_gateway_websocket(context_, routed, std::move(exchange));
+    }
+    return open_gateway(context_, routed, std::move(exchange));
+  }
+  if (context_.services.phase == Phase::starting && !is_monitor_path(*path)) {
+    return http::open_text_handler(std::move(exchange), 503, still_starting().message + "\n");
+  }
+  if (auto handler = open_status_handler(context_.services, handlers_, routed, exchange))
+    return handler;
+  if (auto handler = handlers_.more ? handlers_.more(routed, exchange) : nullptr) return handler;
+  return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,42 @@
+// Decides what a request on the client port is: gRPC, the JSON gateway, or a page.
+#pragma once
+
+#include <utility>
+
+#include "server/http/policy.h"
+#include "server/net/http.h"
+#include "server/v3/early_requests.h"
+#include "server/v3/handlers/handlers.h"
+#include "server/v3/rpc/grpc_call.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3 {
+
+// Thread: main. Outlives the connections.
+class Application final : public net::Application {
+ public:
+  Application(const GrpcContext& context, http::Policy policy, HandlerSources handlers)
+      : context_{context}, policy_{std::move(policy)}, handlers_{std::move(handlers)} {
+    context_.services.budget.set_load(load());
+  }
+
+  net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
+  [[nodiscard]] const HandlerSources& handlers() const { return handlers_; }
+  // The member is ready, or stops before it became ready: the requests that wait for it go on.
+  void release_early_requests() { early_.release(); }
+
+ private:
+  [[nodiscard]] bool must_wait(const net::RequestHead& head) const;
+  net::ResponderPtr open_now(const net::RequestHead& head, net::ExchangePtr exchange);
+  net::ResponderPtr open_http(const net::RequestHead& head, net::ExchangePtr exchange);
+
+  GrpcContext context_;
+  http::Policy policy_;
+  HandlerSources handlers_;
+  EarlyRequests early_{context_.services.request_budget,
+                       [this](const net::RequestHead& head, net::ExchangePtr exchange) {
+                         return open_now(head, std::move(exchange));
+                       }};
+};
+
+}  // namespace quorate::v3

@@ -1,0 +1,160 @@
+#include "server/v3/gateway/gateway_stream.h"
+
+#include <limits>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <google/protobuf/message.h>
+
+#include "common/ensure.h"
+#include "common/grpc/frame.h"
+#include "common/json/gateway_error.h"
+#include "common/json/message_json.h"
+#include "server/v3/gateway/gateway_reply.h"
+#include "server/v3/rpc/dispatch.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3 {
+namespace {
+
+class StreamCall final : public GatewayCall {
+ public:
+  using GatewayCall::GatewayCall;
+
+  void send(Reply reply) override {
+    if (!is_open()) return;
+    std::string line = "{\"result\":";
+    if (!append_response(std::move(reply), line)) return;
+    line += "}\n";
+    begin();
+    exchange().write(std::move(line));
+  }
+
+  void send_frames(std::vector<std::string> chunks, std::size_t /*messages*/) override {
+    grpc::FrameSplitter splitter{std::numeric_limits<std::uint32_t>::max()};
+    for (const auto& chunk : chunks) {
+      const Status is_sound =
+          splitter.feed(chunk, [this](const grpc::Frame& frame) { send(Reply{frame.message}); });
+      ENSURE(is_sound);
+    }
+  }
+
+  void finish() override {
+    if (!is_open()) return;
+    // Without a message there is nothing to say of its form.
+    if (!std::exchange(is_begun_, true)) exchange().begin(200, {kGatewayJson});
+    exchange().finish({});
+    close(Code::ok);
+  }
+
+  void fail(const Error& error) override {
+    if (!is_open()) return;
+    if (is_begun_) {
+      exchange().write(gateway_stream_error_body(error));
+      exchange().finish({});
+    } else {
+      respond_error(error,
+                    is_rejected_ ? gateway_error_body(error) : gateway_stream_error_body(error));
+    }
+    close(error.code);
+  }
+
+  // The request cannot be read. The gateway says so itself, in the form of a unary call's error.
+  void reject(const Error& error) {
+    is_rejected_ = true;
+    end(error);
+  }
+
+ private:
+  void begin() {
+    if (std::exchange(is_begun_, true)) return;
+    exchange().begin(200, {kGatewayJson, kGatewayGrpc});
+  }
+
+  bool is_begun_ = false;
+  bool is_rejected_ = false;
+};
+
+class StreamResponder final : public net::Responder {
+ public:
+  StreamResponder(const GrpcContext& context, const Route& route, const net::RequestHead& head,
+                  const net::ExchangePtr& exchange)
+      : context_{context},
+        method_{route.method},
+        call_{new StreamCall{route, exchange, gateway_context(head)}},
+        values_{context.message_bytes_max * 4} {
+    context_.services.lasting.add_stream(*call_, method_);
+    if (const Status set = call_->set_deadline(head.headers->find("grpc-timeout")); !set) {
+      call_->reject(set.error());
+    } else if (method_.kind == MethodKind::bidi_stream) {
+      if (const Status served = admit(method_, context_.services, *call_, {}); served) {
+        stream_ = method_.open(context_.services, call_);
+      } else {
+        call_->end(served.error());
+      }
+    }
+  }
+
+  void on_body(std::string_view bytes) override {
+    if (!call_->is_open()) return;
+    values_.append(bytes);
+    take_values();
+  }
+  void on_end() override {
+    values_.finish();
+    take_values();
+  }
+  void on_writable() override { call_->writable(); }
+  void on_cancelled() override { call_->gone(); }
+
+ private:
+  void take_values() {
+    while (call_->is_open() && !is_ended_) {
+      std::unique_ptr<google::protobuf::Message> request{method_.request().New()};
+      const auto next = values_.next(*request);
+      if (!next) return refuse(next.error());
+      if (*next == JsonStream::Next::more) return;
+      if (*next == JsonStream::Next::end) return end_of_values();
+      is_begun_ = true;
+      take(request->SerializeAsString());
+    }
+  }
+
+  // What cannot be read ends a stream as its end would, unless it is the very first: so etcd.
+  void refuse(const Error& error) {
+    if (is_begun_ && stream_ != nullptr) {
+      is_ended_ = true;
+      return stream_->on_half_close();
+    }
+    call_->reject({stream_ == nullptr ? Code::invalid_argument : Code::unknown, error.message});
+  }
+
+  // A server's stream has one request; an empty body stands for an empty one.
+  void take(const std::string& message) {
+    if (stream_ != nullptr) return stream_->on_message(message);
+    if (!std::exchange(is_handled_, true)) dispatch(method_, context_.services, call_, message);
+  }
+  void end_of_values() {
+    if (stream_ != nullptr) return stream_->on_half_close();
+    take({});
+  }
+
+  const GrpcContext& context_;
+  const Method& method_;
+  boost::intrusive_ptr<StreamCall> call_;
+  JsonStream values_;
+  std::unique_ptr<StreamHandler> stream_;
+  bool is_handled_ = false;
+  bool is_begun_ = false;  // a request was read
+  bool is_ended_ = false;  // nothing more is
+};
+
+}  // namespace
+
+net::ResponderPtr open_gateway_stream(const GrpcContext& context, const Route& route,
+                                      const net::RequestHead& head, net::ExchangePtr exchange) {
+  return new StreamResponder{context, route, head, exchange};
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,31 @@
+#include "server/v3/rpc/call.h"
+
+#include <charconv>
+
+#include "common/text/utf8.h"
+#include "server/replica/replica.h"
+
+namespace quorate::v3 {
+
+ClientVersion client_version_of(std::string_view text) {
+  if (text.empty()) return ClientVersion::before_3_6;
+  std::pair<unsigned, unsigned> version;
+  const char* const end = text.data() + text.size();
+  const char* const dot = std::from_chars(text.data(), end, version.first).ptr;
+  if (dot != end && *dot == '.') std::from_chars(dot + 1, end, version.second);
+  if (!is_utf8(text)) return ClientVersion::invalid;
+  return version >= std::pair{3u, 6u} ? ClientVersion::since_3_6 : ClientVersion::before_3_6;
+}
+
+void Call::own_last_proposal(replica::Replica& replica) {
+  // A refusal has ended the call already, and the next request may have been proposed since.
+  if (!is_open()) return;
+  replica_ = &replica;
+  proposal_ = replica.last_proposed();
+}
+
+void Call::withdraw_proposal() {
+  if (replica_ != nullptr) std::exchange(replica_, nullptr)->withdraw(proposal_);
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,126 @@
+// One RPC as a service sees it, whichever way it came in: gRPC or the JSON gateway.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/intrusive/list.hpp>
+
+#include "common/error.h"
+#include "common/id.h"
+#include "server/auth/identify.h"
+#include "server/net/http.h"
+#include "server/v3/rpc/reply.h"
+#include "server/v3/rpc/request_stats.h"
+
+namespace quorate::replica {
+class Replica;
+}
+
+namespace quorate::v3 {
+
+// What the metadata "client-api-version" says.
+enum class ClientVersion : std::uint8_t { before_3_6, since_3_6, invalid };
+[[nodiscard]] ClientVersion client_version_of(std::string_view text);
+
+// What came with a call besides its message.
+struct CallContext {
+  auth::Via via = auth::Via::grpc;
+  std::string token;          // metadata "token", else "authorization"
+  bool needs_leader = false;  // metadata "hasleader: true"
+  ClientVersion version = ClientVersion::before_3_6;
+  std::string common_name;  // of the client's verified certificate
+  std::string remote;       // the client's address, for the log
+};
+
+// Membership in LastingCalls.
+using LastingHook =
+    boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+
+// Thread: its loop. Answers are harmless once the client is gone.
+class Call : public net::Counted<Call>, public LastingHook {
+ public:
+  virtual ~Call() = default;
+
+  [[nodiscard]] const CallContext& context() const { return context_; }
+
+  // For the log, in case the answer takes long. Unary calls only, until they are answered.
+  std::unique_ptr<RequestStats> stats;
+
+  // The answer of a unary call; any number of messages of a stream.
+  virtual void send(Reply reply) = 0;
+  // Whole gRPC frames of so many messages, made elsewhere; streams only.
+  virtual void send_frames(std::vector<std::string> chunks, std::size_t messages) = 0;
+  // Ends a stream well. Unary calls end with send().
+  virtual void finish() = 0;
+  virtual void fail(const Error& error) = 0;
+  // As fail(), and whoever works on the answer hears that it is not wanted any more.
+  void end(const Error& error) {
+    const boost::intrusive_ptr<Call> self{this};
+    const auto cancel = take_cancelled();
+    fail(error);
+    if (cancel) cancel();
+    withdraw_proposal();
+  }
+
+  // Call right after proposing for this call: the proposal then ends with the call.
+  void own_last_proposal(replica::Replica& replica);
+  // If the proposal has not left this member yet, it fails and never will.
+  void withdraw_proposal();
+
+  // False once it was answered or the client is gone.
+  [[nodiscard]] virtual bool is_open() const = 0;
+  // A stream that sends much stops when this is true and goes on when on_writable is called.
+  [[nodiscard]] virtual bool is_backlogged() const = 0;
+  [[nodiscard]] virtual std::size_t unsent_bytes() const = 0;
+  [[nodiscard]] virtual net::TimerWheel& timers() = 0;
+  // Nobody knows when it will be answered.
+  virtual void will_last() = 0;
+
+  // At most one each, dropped once the call is answered. `cancelled`: the client is gone or its
+  // deadline passed; nothing can be answered then.
+  void on_cancelled(std::function<void()> callback) { cancelled_ = std::move(callback); }
+  void on_writable(std::function<void()> callback) { writable_ = std::move(callback); }
+
+ protected:
+  // Taken before the call is closed, run afterwards.
+  [[nodiscard]] std::function<void()> take_cancelled() {
+    return std::exchange(cancelled_, nullptr);
+  }
+  void notify_writable() {
+    const auto writable = writable_;  // what it does may end the call
+    if (writable) writable();
+  }
+  // It is answered: breaks the circle of a call and the callbacks that hold it.
+  void close_down() {
+    if (stats != nullptr) std::exchange(stats, nullptr)->finish(context_.remote);
+    unlink();
+    cancelled_ = nullptr;
+    writable_ = nullptr;
+  }
+
+  CallContext context_;
+
+ private:
+  std::function<void()> cancelled_;
+  std::function<void()> writable_;
+  replica::Replica* replica_ = nullptr;  // null without a proposal
+  RequestId proposal_;
+};
+using CallPtr = boost::intrusive_ptr<Call>;
+
+// What a service hears of a stream whose client sends more than one message.
+class StreamHandler {
+ public:
+  virtual ~StreamHandler() = default;
+  virtual void on_message(std::string_view message) = 0;  // the view ends with the call
+  virtual void on_half_close() = 0;                       // the client sends no more
+};
+
+}  // namespace quorate::v3

@@ -1,0 +1,87 @@
+#include "server/v3/rpc/request_stats.h"
+
+#include <memory>
+
+#include <google/protobuf/message.h>
+#include <google/protobuf/text_format.h>
+
+#include "common/text/go_text.h"
+#include "common/wire.h"
+#include "proto/rpc.pb.h"
+#include "server/v3/rpc/method.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3 {
+namespace {
+
+using google::protobuf::TextFormat;
+
+constexpr std::size_t kKeptBytes = 1024;
+
+// Prints how long a value is instead of what it is.
+class SizePrinter final : public TextFormat::FastFieldValuePrinter {
+ public:
+  void PrintBytes(const std::string& value, TextFormat::BaseTextGenerator* out) const override {
+    out->PrintString("<" + std::to_string(value.size()) + " bytes>");
+  }
+};
+
+// One line, in which values are hidden.
+std::string text_of(const google::protobuf::Message& message) {
+  TextFormat::Printer printer;
+  printer.SetSingleLineMode(true);
+  const auto hide = [&](const google::protobuf::Descriptor& type) {
+    printer.RegisterFieldValuePrinter(type.FindFieldByName("value"), new SizePrinter);
+  };
+  hide(*etcdserverpb::PutRequest::descriptor());
+  hide(*etcdserverpb::Compare::descriptor());
+  std::string text;
+  printer.PrintToString(message, &text);
+  while (text.ends_with(' ')) text.pop_back();
+  return text;
+}
+
+bool is_about_keys(const Method& method) {
+  return method.service == "etcdserverpb.KV" && method.name != "Compact";
+}
+
+}  // namespace
+
+std::string request_content(const Method& method, std::string_view message,
+                            std::size_t whole_bytes) {
+  if (!is_about_keys(method)) return {};
+  if (message.size() == whole_bytes) {
+    const std::unique_ptr<google::protobuf::Message> request{method.request().New()};
+    if (!request->ParseFromArray(message.data(), static_cast<int>(message.size()))) return {};
+    return text_of(*request);
+  }
+  // The key is the first field of all but transactions.
+  const auto field = wire::Reader{message}.next();
+  const bool has_key = field && field->type == wire::Type::bytes && method.name != "Txn";
+  return (has_key ? "key: " + go_quoted(field->bytes) + " " : "") + "..";
+}
+
+RequestStats::RequestStats(const Services& services, const Method& method, std::string_view message)
+    : services_{services},
+      method_{method},
+      message_bytes_{message.size()},
+      message_{message.substr(0, kKeptBytes)} {}
+
+void RequestStats::finish(std::string_view remote) const {
+  const std::chrono::nanoseconds spent = std::chrono::steady_clock::now() - begun_;
+  const Log& log = services_.log;
+  const bool is_slow = spent > services_.limits.slow_request;
+  if (!is_slow && !log.says(LogLevel::debug)) return;
+  const std::string type = "/" + std::string{method_.service} + "/" + std::string{method_.name};
+  const std::string content = request_content(method_, message_, message_bytes_);
+  const LogFields fields{{"time spent", spent},
+                         {"remote", remote},
+                         {"response type", type},
+                         {"request size", std::uint64_t{message_bytes_}},
+                         {"response count", response_count},
+                         {"response size", std::uint64_t{response_bytes}},
+                         {"request content", content}};
+  is_slow ? log.warn("request stats", fields) : log.debug("request stats", fields);
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,87 @@
+// What the RPC handlers work with.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <string>
+
+#include "common/log/log.h"
+#include "server/auth/password/password_checker.h"
+#include "server/http/request_budget.h"
+#include "server/http/response_budget.h"
+#include "server/replica/errors.h"
+#include "server/replica/maintenance_port.h"
+#include "server/replica/replica.h"
+#include "server/v3/rpc/call.h"
+#include "server/v3/rpc/lasting_calls.h"
+#include "server/v3/rpc/leader_gate.h"
+#include "server/v3/rpc/respond.h"
+
+namespace quorate::v3 {
+
+using replica::too_many_requests;
+
+// As Go's gRPC says it.
+[[nodiscard]] inline Error response_too_large(std::size_t bytes, std::size_t bytes_max) {
+  return {Code::resource_exhausted, "grpc: trying to send message larger than max (" +
+                                        std::to_string(bytes) + " vs. " +
+                                        std::to_string(bytes_max) + ")"};
+}
+
+[[nodiscard]] inline Error still_starting() {
+  return {Code::unavailable,
+          "etcdserver: this member has not caught up with its cluster yet; ask another member"};
+}
+
+// A starting member's data may be old, or not even the cluster's: it serves no call. A stopping
+// member still serves the calls that reach it.
+enum class Phase : std::uint8_t { starting, serving, stopping };
+
+struct ServiceLimits {
+  int txn_ops_max = 128;
+  // Unary requests that take longer are logged.
+  std::chrono::nanoseconds slow_request = std::chrono::milliseconds{300};
+  // For a client that takes nothing of a long answer.
+  std::chrono::nanoseconds response_timeout = std::chrono::seconds{60};
+};
+
+// The users of version 2, as far as version 3 asks about them: see v2_root.h.
+struct V2Users {
+  std::function<bool()> has_authentication = [] { return false; };
+  // Calls back with true for a user with the role root. `login`: an Authorization header.
+  std::function<void(std::string login, std::string common_name, Callback<void(bool)> done)>
+      check_root{};
+};
+
+// Thread: main. Outlives the calls.
+struct Services {
+  replica::Replica& replica;
+  replica::MaintenancePort& maintenance;
+  auth::PasswordChecker& passwords;
+  http::ResponseBudget& budget;
+  http::RequestBudget& request_budget;
+  ServiceLimits limits;
+  std::string server_version;          // what Status reports: the API level served
+  bool has_certificate_users = false;  // --client-cert-auth: certificates name users
+  LastingCalls lasting{};
+  std::size_t snapshots = 0;  // on their way to clients
+  Log log{};
+  Phase phase = Phase::serving;
+  LeaderGate leader_gate{};
+  V2Users v2_users{};
+
+  // Follows each answer to a call that has passed the gate.
+  template <class Value>
+  void leave_leader_gate(const Result<Value>& response) {
+    if (!response && !has_leader()) leader_gate.fail_waiting(response.error());
+    leader_gate.leave();
+  }
+  [[nodiscard]] bool is_leader() const { return replica.node().role() == raft::Role::leader; }
+  [[nodiscard]] bool has_leader() const { return replica.node().leader() != MemberId{}; }
+  [[nodiscard]] Header header() const { return header_at(replica.store().revision()); }
+  [[nodiscard]] Header header_at(Revision revision) const {
+    return {replica.config().cluster, replica.config().id, revision, replica.raft_status().term};
+  }
+};
+
+}  // namespace quorate::v3

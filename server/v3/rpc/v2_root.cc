@@ -1,0 +1,47 @@
+#include "server/v3/rpc/v2_root.h"
+
+#include <utility>
+
+#include "common/json/base64.h"
+
+namespace quorate::v3 {
+namespace {
+
+Error needs_v2_root() {
+  return {Code::permission_denied,
+          "etcdserver: permission denied: authentication of version 2 is on, and this call gives "
+          "access to its data; log in as root of version 2 (--user root)"};
+}
+
+void check_v2_login(Services& services, const CallPtr& call, Callback<void()> go_on) {
+  services.v2_users.check_root(call->context().token, call->context().common_name,
+                               [call, go_on = std::move(go_on)](bool is_root) mutable {
+                                 if (!is_root) return call->fail(needs_v2_root());
+                                 if (call->is_open()) go_on();
+                               });
+}
+
+}  // namespace
+
+bool has_only_v2_authentication(const Services& services) {
+  return !services.replica.access().is_on() && services.v2_users.has_authentication();
+}
+
+std::string basic_login(std::string_view name, std::string_view password) {
+  std::string login = "Basic ";
+  json::append_base64(std::string{name}.append(":").append(password), login);
+  return login;
+}
+
+void require_v2_root(Services& services, const CallPtr& call, Callback<void()> go_on,
+                     std::string_view password_in_request) {
+  if (!has_only_v2_authentication(services)) return go_on();
+  if (password_in_request.empty()) return check_v2_login(services, call, std::move(go_on));
+  services.v2_users.check_root(basic_login(auth::kRoot, password_in_request), {},
+                               [&services, call, go_on = std::move(go_on)](bool is_root) mutable {
+                                 if (is_root) return go_on();
+                                 check_v2_login(services, call, std::move(go_on));
+                               });
+}
+
+}  // namespace quorate::v3

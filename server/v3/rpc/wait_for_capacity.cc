@@ -1,0 +1,30 @@
+#include "server/v3/rpc/wait_for_capacity.h"
+
+#include <memory>
+#include <utility>
+
+#include "server/replica/errors.h"
+
+namespace quorate::v3 {
+
+void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
+                      std::size_t bytes, ResponseBudget::Begin begin) {
+  if (auto share = budget.take(queue, bytes)) return begin(*std::move(share));
+  wait_for_capacity(budget, queue, call, bytes, std::move(begin));
+}
+
+void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
+                       std::size_t bytes, ResponseBudget::Begin begin) {
+  // Shared only because std::function must be able to copy it.
+  std::shared_ptr place = budget.wait(
+      queue, bytes,
+      [call, begin = std::move(begin)](ResponseBudget::Share share) mutable {
+        call->on_cancelled(nullptr);
+        begin(std::move(share));
+      },
+      [call] { call->end(replica::too_many_requests()); });
+  // The place lasts as long as this callback does.
+  call->on_cancelled([place = std::move(place)] {});
+}
+
+}  // namespace quorate::v3

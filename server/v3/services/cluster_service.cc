@@ -1,0 +1,156 @@
+#include "server/v3/services/cluster_service.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/text/comma_list.h"
+#include "common/text/url.h"
+#include "common/text/utf8.h"
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/request.h"
+#include "server/v3/rpc/services.h"
+#include "server/v3/rpc/v2_root.h"
+
+namespace quorate::v3 {
+namespace {
+
+// The header of this service says nothing of the store.
+void fill_cluster_header(const Services& services, etcdserverpb::ResponseHeader& out) {
+  fill_header(services.header_at(Revision{}), out);
+}
+
+// What a member says of itself comes from flags, which may have any bytes. Clients refuse an answer
+// with a text that is no UTF-8.
+void fill_member(const membership::Member& member, etcdserverpb::Member& out) {
+  out.set_id(member.id.value());
+  out.set_name(mend_utf8(member.name));
+  for (const auto& url : member.peer_urls) out.add_peerurls(mend_utf8(url));
+  for (const auto& url : member.client_urls) out.add_clienturls(mend_utf8(url));
+  out.set_islearner(member.is_learner);
+}
+
+using membership::Member;
+using MembersResult = Result<std::vector<Member>>;
+
+Error bad_urls() {
+  return {Code::invalid_argument, "etcdserver: given member URLs are invalid"};
+}
+
+// Sorted, as they are kept and as the member's id is made of them.
+template <class Request>
+Result<std::vector<Url>> parse_peer_urls(const Request& request) {
+  if (request.peerurls().empty()) return bad_urls();
+  std::vector<Url> urls;
+  for (const auto& text : request.peerurls()) {
+    auto url = Url::parse(trimmed(text));
+    if (!url) return bad_urls();
+    urls.push_back(std::move(*url));
+  }
+  std::sort(urls.begin(), urls.end());
+  return urls;
+}
+
+// A change was applied, or was not.
+template <class Response>
+auto respond_with_members(Services& services, const CallPtr& call) {
+  return [&services, call](MembersResult members) {
+    if (!members) return call->fail(members.error());
+    Response response;
+    fill_cluster_header(services, *response.mutable_header());
+    for (const auto& member : *members) fill_member(member, *response.add_members());
+    call->send(Reply{response});
+  };
+}
+
+// The new one is named by itself as well.
+void respond_to_member_add(const Services& services, Call& call, const std::vector<Member>& members,
+                           const std::vector<std::string>& peer_urls) {
+  etcdserverpb::MemberAddResponse response;
+  fill_cluster_header(services, *response.mutable_header());
+  for (const auto& member : members) {
+    if (member.peer_urls == peer_urls) {
+      fill_member(member, *response.mutable_member());
+    }
+    fill_member(member, *response.add_members());
+  }
+  call.send(Reply{response});
+}
+
+void respond_to_member_list(const Services& services, Call& call) {
+  if (!permit(services, call, auth::Action::list_members)) return;
+  etcdserverpb::MemberListResponse response;
+  fill_cluster_header(services, *response.mutable_header());
+  for (const auto& member : services.replica.members().list()) {
+    fill_member(member, *response.add_members());
+  }
+  call.send(Reply{response});
+}
+
+}  // namespace
+
+void cluster_member_add(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::MemberAddRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::change_members)) return;
+  const auto urls = parse_peer_urls(request);
+  if (!urls) return call->fail(urls.error());
+  const auto kind =
+      request.islearner() ? membership::MemberKind::learner : membership::MemberKind::voter;
+  // The leader sends all data to the new address.
+  require_v2_root(services, call, [&services, call, urls = *urls, kind] {
+    services.replica.add_member(
+        urls, kind, [&services, call, peer_urls = url_texts(urls)](MembersResult members) {
+          if (!members) return call->fail(members.error());
+          respond_to_member_add(services, *call, *members, peer_urls);
+        });
+    call->own_last_proposal(services.replica);
+  });
+}
+
+void cluster_member_remove(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::MemberRemoveRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::change_members)) return;
+  services.replica.remove_member(
+      MemberId{request.id()},
+      respond_with_members<etcdserverpb::MemberRemoveResponse>(services, call));
+  call->own_last_proposal(services.replica);
+}
+
+void cluster_member_update(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::MemberUpdateRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::change_members)) return;
+  const auto urls = parse_peer_urls(request);
+  if (!urls) return call->fail(urls.error());
+  require_v2_root(services, call, [&services, call, urls = *urls, id = MemberId{request.id()}] {
+    services.replica.update_member(
+        id, url_texts(urls),
+        respond_with_members<etcdserverpb::MemberUpdateResponse>(services, call));
+    call->own_last_proposal(services.replica);
+  });
+}
+
+void cluster_member_promote(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::MemberPromoteRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::change_members)) return;
+  services.replica.promote_member(
+      MemberId{request.id()},
+      respond_with_members<etcdserverpb::MemberPromoteResponse>(services, call));
+  call->own_last_proposal(services.replica);
+}
+
+void cluster_member_list(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::MemberListRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!request.linearizable()) return respond_to_member_list(services, *call);
+  services.replica.confirm_read([&services, call](Status status) {
+    if (!status) return call->fail(status.error());
+    respond_to_member_list(services, *call);
+  });
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,153 @@
+#include "server/v3/services/concurrency/lock_call.h"
+
+#include <utility>
+
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/services.h"
+#include "server/v3/services/concurrency/election_service.h"
+#include "server/v3/services/concurrency/inner_watch.h"
+#include "server/v3/services/concurrency/queue_requests.h"
+
+namespace quorate::v3 {
+namespace {
+
+using concurrency::Contender;
+using concurrency::QueueScan;
+
+// Held by the call while that is open, and by whatever owes it an answer.
+class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener {
+ public:
+  LockCallRun(Services& services, CallPtr call, concurrency::LockCall lock_call,
+              RespondToWinner response)
+      : services_{services},
+        call_{std::move(call)},
+        contender_{std::move(lock_call)},
+        response_{response} {}
+  ~LockCallRun() override { stop_watching(); }
+
+  void start() {
+    call_->on_cancelled([self = boost::intrusive_ptr<LockCallRun>{this}] {
+      self->stop_watching();
+      // After a stop the client asks another member, and finds its place again. A withdrawal could
+      // delete the key when the client holds the lock already.
+      const concurrency::Next next = self->contender_.leave();
+      if (!self->services_.lasting.is_ending() || !self->is_waiting_) self->run(next);
+    });
+    const Status known = check_caller(services_, *call_, [](const auto& may, const auto& who) {
+      return may.may(who, auth::Action::grant_lease);
+    });
+    if (!known) return call_->fail(as_client_error(known.error()));
+    run(contender_.begin());
+  }
+
+  // ---- WatchListener
+
+  void on_event(const etcdserverpb::ResponseHeader& /*header*/,
+                const mvccpb::Event& /*event*/) override {
+    stop_watching();
+    run(contender_.deleted());
+  }
+  void on_lost(const Error& error) override { run(contender_.failed(error)); }
+
+ private:
+  void run(const concurrency::Next& next) {
+    const boost::intrusive_ptr<LockCallRun> self{this};
+    std::visit([this](const auto& step) { carry_out(step); }, next);
+  }
+
+  void carry_out(const concurrency::Idle& /*step*/) {}
+
+  void carry_out(const concurrency::GrantLease& /*step*/) {
+    grant_session(services_.replica, who(),
+                  [self = boost::intrusive_ptr<LockCallRun>{this}](Result<LeaseId> lease) {
+                    self->run(self->contender_.granted(lease));
+                  });
+    call_->own_last_proposal(services_.replica);
+  }
+
+  void carry_out(const concurrency::TakePlace& step) {
+    const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
+      return may.claim(who, {contender_.lock_call().name, step.key, step.lease});
+    });
+    if (!permitted) return run(contender_.placed(permitted.error()));
+    propose_txn(services_.replica, who(), place_taking(contender_.lock_call(), step),
+                [self = boost::intrusive_ptr<LockCallRun>{this}](Result<replica::Applied> applied) {
+                  self->take_place(applied);
+                });
+    call_->own_last_proposal(services_.replica);
+  }
+  void take_place(const Result<replica::Applied>& applied) {
+    if (!applied) return run(contender_.placed(applied.error()));
+    run(contender_.placed(placed(*applied, contender_.place().key, index())));
+  }
+
+  // Each look is a read in the caller's name, who may have lost the right to it while he waited.
+  void carry_out(const concurrency::LookAhead& step) {
+    const Status permitted = may_follow(services_, *call_, contender_.lock_call().name);
+    if (!permitted) return run(contender_.failed(permitted.error()));
+    const Revision looked_at = services_.replica.store().revision();
+    scan_queue(
+        services_.replica,
+        QueueScan{contender_.lock_call().name, step.before.prev(), QueueScan::Wants::youngest},
+        [self = boost::intrusive_ptr<LockCallRun>{this},
+         looked_at](const std::optional<concurrency::Place>& ahead) {
+          const auto own = self->index().find(self->contender_.place().key);
+          const bool is_there = own && own->create_revision == self->contender_.place().created;
+          self->run(self->contender_.looked({ahead, is_there, looked_at}));
+        });
+  }
+
+  void carry_out(const concurrency::AwaitDeletion& step) {
+    is_waiting_ = true;
+    services_.lasting.add_wait(*call_);
+    watch::CreateRequest request;
+    request.key = step.key;
+    request.start = step.after.next();
+    request.skips_puts = true;
+    watch_ = new InnerWatch{services_.replica, *this};
+    watch_->start(request);
+  }
+
+  void carry_out(const concurrency::Won& step) {
+    response_(services_, *call_, contender_.lock_call(), step);
+  }
+
+  void carry_out(const concurrency::Withdraw& step) {
+    propose_txn(services_.replica, who(), withdrawal(step.place),
+                [](const Result<replica::Applied>&) {});
+  }
+
+  void carry_out(const concurrency::Lost& step) {
+    if (step.withdraw) carry_out(concurrency::Withdraw{*step.withdraw});
+    call_->fail(as_client_error(step.error));
+  }
+
+  // As of now: users may have changed since the call began. Nobody's requests are refused.
+  [[nodiscard]] auth::Identity who() const {
+    const auto caller = caller_of(services_, *call_);
+    return caller ? *caller : auth::Identity{};
+  }
+  void stop_watching() {
+    if (watch_ != nullptr) std::exchange(watch_, nullptr)->stop();
+  }
+  [[nodiscard]] const mvcc::KeyIndex& index() const { return services_.replica.store().index(); }
+
+  Services& services_;
+  CallPtr call_;
+  Contender contender_;
+  RespondToWinner response_;
+  InnerWatchPtr watch_;      // while somebody is ahead
+  bool is_waiting_ = false;  // somebody was found ahead
+};
+
+}  // namespace
+
+void start_lock_call(Services& services, const CallPtr& call, concurrency::LockCall lock_call,
+                     RespondToWinner response) {
+  call->will_last();
+  boost::intrusive_ptr<LockCallRun> run{
+      new LockCallRun{services, call, std::move(lock_call), response}};
+  run->start();
+}
+
+}  // namespace quorate::v3

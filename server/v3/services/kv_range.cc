@@ -1,0 +1,254 @@
+// The reading half of etcdserverpb.KV.
+#include <utility>
+
+#include "common/ensure.h"
+#include "common/wire.h"
+#include "server/replica/apply/translate.h"
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/request.h"
+#include "server/v3/rpc/services.h"
+#include "server/v3/rpc/stall_timeout.h"
+#include "server/v3/rpc/wait_for_capacity.h"
+#include "server/v3/services/check.h"
+#include "server/v3/services/kv_service.h"
+
+namespace quorate::v3 {
+namespace {
+
+using etcdserverpb::RangeRequest;
+
+replica::RangeQuery query_of(RangeRequest& request) {
+  replica::RangeQuery query;
+  query.op = replica::to_op(request);
+  query.key = std::move(*request.mutable_key());
+  query.range_end = std::move(*request.mutable_range_end());
+  return query;
+}
+
+ResponseBudget::Queue queue_of(const RangeRequest& request) {
+  const bool is_short = request.range_end().empty() || request.count_only() || request.limit() == 1;
+  return is_short ? ResponseBudget::Queue::one_row : ResponseBudget::Queue::many_rows;
+}
+
+// A range read under way. Keeps itself alive until it is answered, failed or cancelled.
+class RangeResponder : public net::Counted<RangeResponder>, public replica::RangeConsumer {
+ public:
+  RangeResponder(Services& services, CallPtr call, RangeRequest request)
+      : services_{services},
+        call_{std::move(call)},
+        values_{request.keys_only() ? Values::without : Values::with},
+        queue_{queue_of(request)},
+        query_{query_of(request)},
+        is_serializable_{request.serializable()} {}
+
+  void start() {
+    const boost::intrusive_ptr<RangeResponder> self{this};
+    if (is_serializable_) return enter();
+    services_.replica.confirm_read([self](Status status) {
+      if (!status) return self->on_failed(status.error());
+      self->enter();
+    });
+  }
+
+ protected:
+  [[nodiscard]] bool has_capacity() override { return true; }
+  void end() {
+    call_->on_cancelled(nullptr);
+    call_->on_writable(nullptr);
+    read_ = nullptr;
+    share_ = {};
+    self_ = nullptr;  // last: may destroy this
+  }
+  void on_failed(const Error& error) override {
+    call_->fail(error);
+    end();
+  }
+  // Gives up what was read, to begin anew once there is room for so many bytes.
+  void begin_anew(std::size_t bytes) {
+    query_ = read_->take_back();
+    read_ = nullptr;
+    share_ = {};
+    wait_for_capacity(services_.budget, queue_, call_, bytes, begin_reading());
+    self_ = nullptr;  // the queue holds this now
+  }
+
+  Services& services_;
+  CallPtr call_;
+  Values values_;
+  ResponseBudget::Queue queue_;
+  replica::RangeQuery query_;  // while nothing is read
+  ResponseBudget::Share share_;
+  std::shared_ptr<replica::RangeRead> read_;
+
+ private:
+  void enter() {
+    if (call_->is_open()) reserve_capacity(services_.budget, queue_, call_, 0, begin_reading());
+  }
+  ResponseBudget::Begin begin_reading() {
+    return [self = boost::intrusive_ptr<RangeResponder>{this}](ResponseBudget::Share share) {
+      self->share_ = std::move(share);
+      self->self_ = self;
+      self->read();
+    };
+  }
+  void read() {
+    if (!call_->is_open()) return end();
+    const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
+      return may.range(who, query_.key, query_.range_end);
+    });
+    if (!permitted) return on_failed(permitted.error());
+    read_ = services_.replica.make_range_read(std::move(query_), *this);
+    call_->on_cancelled([self = self_] {
+      self->read_->cancel();
+      self->end();
+    });
+    begin();
+    read_->start();
+  }
+  virtual void begin() = 0;
+
+  bool is_serializable_;
+  boost::intrusive_ptr<RangeResponder> self_;  // while it reads
+};
+
+// One message with everything.
+class UnaryRange final : public RangeResponder {
+ public:
+  using RangeResponder::RangeResponder;
+
+ private:
+  void begin() override { bytes_ = 0; }
+  void on_begin(Revision newest, Revision /*at*/) override {
+    append_header(services_.header_at(newest), reply_.tail());
+  }
+  [[nodiscard]] bool has_capacity() override {
+    if (share_.grow_to(bytes_ + 1)) return true;
+    give_way();
+    return false;
+  }
+  bool on_rows(std::span<const mvcc::RowPtr> rows) override {
+    for (const auto& row : rows) {
+      std::string& tail = reply_.tail();
+      const std::size_t before = tail.size();
+      append_key_value(2, *row, values_, tail);
+      bytes_ += tail.size() - before;
+    }
+    if (share_.grow_to(bytes_)) return true;
+    give_way();
+    return false;
+  }
+  void on_done(std::int64_t count, bool has_more) override {
+    append_range_end(has_more, count, reply_.tail());
+    if (call_->stats != nullptr) call_->stats->response_count = count;
+    call_->send(std::move(reply_));
+    end();
+  }
+
+  // There is no room for more of the answer.
+  void give_way() {
+    const ResponseBudget& budget = services_.budget;
+    const std::size_t most = budget.awaited_bytes_max();
+    if (bytes_ > budget.bytes_max() || awaited_ == most) {
+      read_->cancel();
+      return on_failed(bytes_ > budget.bytes_max() ? response_too_large(bytes_, budget.bytes_max())
+                                                   : too_many_requests());
+    }
+    reply_ = {};
+    awaited_ = std::min(bytes_ * 2, most);
+    begin_anew(awaited_);
+  }
+
+  Reply reply_;
+  std::size_t bytes_ = 0;    // of the rows in the reply
+  std::size_t awaited_ = 0;  // what this has waited for
+};
+
+// Messages of a bounded size, as fast as the client takes them.
+class StreamedRange final : public RangeResponder {
+ public:
+  StreamedRange(Services& services, CallPtr call, const RangeRequest& request)
+      : RangeResponder{services, std::move(call), request},
+        is_sorted_{request.sort_target() != RangeRequest::KEY} {}
+
+ private:
+  void begin() override {
+    call_->on_writable([this] {
+      stall_timeout_.end();
+      if (read_ != nullptr) read_->resume();
+    });
+  }
+  void on_begin(Revision newest, Revision /*at*/) override { newest_ = newest; }
+  bool on_rows(std::span<const mvcc::RowPtr> rows) override {
+    if (is_sorted_ && !take_capacity_for(rows)) return false;
+    for (const auto& row : rows) {
+      append_key_value(2, *row, values_, part_);
+      if (part_.size() >= kPartBytes) send_part();
+    }
+    if (!call_->is_backlogged()) return true;
+    stall_timeout_.begin(*call_, services_.limits.response_timeout);
+    return false;
+  }
+  void on_done(std::int64_t count, bool has_more) override {
+    std::string last;
+    append_header(services_.header_at(newest_), last);
+    last += part_;
+    append_range_end(has_more, count, last);
+    send_response(last);
+    stall_timeout_.end();
+    call_->finish();
+    end();
+  }
+
+  // Sorted rows come all at once, so their messages need as much memory as a single response.
+  bool take_capacity_for(std::span<const mvcc::RowPtr> rows) {
+    std::size_t bytes = 0;
+    for (const auto& row : rows) {
+      bytes += row->key().size() + (values_ == Values::with ? row->value().size() : 0);
+    }
+    if (share_.grow_to(bytes)) return true;
+    const std::size_t most = services_.budget.bytes_max();
+    read_->cancel();
+    on_failed(bytes > most ? response_too_large(bytes, most) : too_many_requests());
+    return false;
+  }
+
+  void send_part() {
+    send_response(part_);
+    part_.clear();
+  }
+  void send_response(std::string_view response) {
+    Reply reply;
+    wire::append_bytes(1, response, reply.tail());
+    call_->send(std::move(reply));
+  }
+
+  static constexpr std::size_t kPartBytes = 64 * 1024;
+  bool is_sorted_;  // by something else than the key
+  Revision newest_;
+  std::string part_;  // kvs of the next message
+  StallTimeout stall_timeout_;
+};
+
+template <class Response>
+void start_range(Services& services, const CallPtr& call, RangeRequest request) {
+  boost::intrusive_ptr<Response> result{new Response{services, call, std::move(request)}};
+  result->start();
+}
+
+}  // namespace
+
+void kv_range(Services& services, const CallPtr& call, std::string_view message) {
+  RangeRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (const Status status = check(request); !status) return call->fail(status.error());
+  start_range<UnaryRange>(services, call, std::move(request));
+}
+
+void kv_range_stream(Services& services, const CallPtr& call, std::string_view message) {
+  RangeRequest request;
+  if (!parse_or_fail_stream(message, *call, request)) return;
+  if (const Status status = check_stream(request); !status) return call->fail(status.error());
+  start_range<StreamedRange>(services, call, std::move(request));
+}
+
+}  // namespace quorate::v3

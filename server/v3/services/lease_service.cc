@@ -1,0 +1,106 @@
+#include "server/v3/services/lease_service.h"
+
+#include <utility>
+
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/request.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3 {
+namespace {
+
+using replica::Applied;
+using replica::Command;
+
+void send_time_to_live(const Services& services, Call& call,
+                       const etcdserverpb::LeaseTimeToLiveRequest& request,
+                       replica::LeaseView lease) {
+  etcdserverpb::LeaseTimeToLiveResponse response;
+  fill_header(services.header(), *response.mutable_header());
+  response.set_id(request.id());
+  response.set_ttl(lease.remaining.value_or(-1));
+  response.set_grantedttl(lease.granted);
+  if (request.keys()) {
+    for (std::string& key : lease.keys) response.add_keys(std::move(key));
+  }
+  call.send(Reply{response});
+}
+
+void respond_with_time_to_live(Services& services, const CallPtr& call,
+                               const etcdserverpb::LeaseTimeToLiveRequest& request) {
+  const LeaseId id{request.id()};
+  using Shows = auth::Authorizer::Shows;
+  const Status permitted = check_caller(services, *call, [&](const auto& may, const auto& who) {
+    return may.lease_time_to_live(who, id, Shows{request.keys()});
+  });
+  if (!permitted) return call->fail(permitted.error());
+  services.leader_gate.enter(call, [&services, call, request, id] {
+    services.replica.look_up_lease(id,
+                                   [&services, call, request](Result<replica::LeaseView> lease) {
+                                     services.leave_leader_gate(lease);
+                                     if (!lease) return call->fail(lease.error());
+                                     send_time_to_live(services, *call, request, *std::move(lease));
+                                   });
+  });
+}
+
+}  // namespace
+
+void lease_grant(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::LeaseGrantRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::grant_lease)) return;
+  if (request.id() == 0) request.set_id(services.replica.unused_lease_id().value());
+  const std::string wire = request.SerializeAsString();
+  propose(services, call, std::move(request), wire,
+          [&services, call](const Command&, Result<Applied> applied) {
+            if (!applied) return call->fail(applied.error());
+            const auto& granted = std::get<lease::Record>(applied->outcome);
+            etcdserverpb::LeaseGrantResponse response;
+            fill_header(services.header_at(applied->revision), *response.mutable_header());
+            response.set_id(granted.id.value());
+            response.set_ttl(granted.ttl);
+            call->send(Reply{response});
+          });
+}
+
+void lease_revoke(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::LeaseRevokeRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::revoke_lease)) return;
+  propose(services, call, std::move(request), message,
+          [&services, call](const Command&, Result<Applied> applied) {
+            if (!applied) return call->fail(applied.error());
+            etcdserverpb::LeaseRevokeResponse response;
+            fill_header(services.header_at(applied->revision), *response.mutable_header());
+            call->send(Reply{response});
+          });
+}
+
+void lease_time_to_live(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::LeaseTimeToLiveRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  services.replica.confirm_read([&services, call, request](Status status) {
+    if (!status) return call->fail(status.error());
+    respond_with_time_to_live(services, call, request);
+  });
+}
+
+void lease_leases(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::LeaseLeasesRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  services.replica.confirm_read([&services, call](Status status) {
+    if (!status) return call->fail(status.error());
+    const Status permitted = check_caller(
+        services, *call, [](const auto& may, const auto& who) { return may.lease_list(who); });
+    if (!permitted) return call->fail(permitted.error());
+    etcdserverpb::LeaseLeasesResponse response;
+    fill_header(services.header(), *response.mutable_header());
+    for (const LeaseId id : services.replica.machine().leases().list()) {
+      response.add_leases()->set_id(id.value());
+    }
+    call->send(Reply{response});
+  });
+}
+
+}  // namespace quorate::v3

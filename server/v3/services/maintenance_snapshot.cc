@@ -1,0 +1,112 @@
+// Snapshot of etcdserverpb.Maintenance: the whole store as a file of etcd's, in a stream.
+#include <memory>
+#include <utility>
+
+#include "common/wire.h"
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/request.h"
+#include "server/v3/rpc/services.h"
+#include "server/v3/rpc/stall_timeout.h"
+#include "server/v3/rpc/v2_root.h"
+#include "server/v3/services/maintenance_service.h"
+
+namespace quorate::v3 {
+namespace {
+
+using replica::SnapshotStream;
+
+// Each needs as much room on the disk as the store.
+constexpr std::size_t kSnapshotsMax = 4;
+// What etcd sends in one message.
+constexpr std::size_t kBlobBytes = 32 * 1024;
+
+// Keeps itself alive until the last piece is sent or the client is gone.
+class SnapshotHandler final : public net::Counted<SnapshotHandler> {
+ public:
+  SnapshotHandler(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
+
+  void start() {
+    self_ = this;
+    ++services_.snapshots;
+    call_->on_cancelled([this] { end(); });
+    call_->on_writable([this] {
+      stall_timeout_.end();
+      if (std::exchange(is_paused_, false)) ask();
+    });
+    // What was answered before the snapshot was asked for must be in it.
+    services_.replica.when_written([self = boost::intrusive_ptr{this}] {
+      if (self->self_ == nullptr) return;
+      self->stream_ = self->services_.maintenance.open_snapshot();
+      self->ask();
+    });
+  }
+
+ private:
+  void ask() {
+    stream_->next([self = boost::intrusive_ptr{this}](Result<SnapshotStream::Chunk> chunk) {
+      if (self->self_ != nullptr) self->take(chunk);
+    });
+  }
+
+  void take(const Result<SnapshotStream::Chunk>& chunk) {
+    if (!chunk) {
+      call_->fail(chunk.error());
+      return end();
+    }
+    if (chunk->bytes.empty()) {
+      call_->finish();
+      return end();
+    }
+    send(*chunk);
+    is_paused_ = call_->is_backlogged();
+    if (!is_paused_) return ask();
+    stall_timeout_.begin(*call_, services_.limits.response_timeout);
+  }
+
+  void send(const SnapshotStream::Chunk& chunk) {
+    const std::string_view version = services_.replica.config().api_version;
+    for (std::string_view rest = chunk.bytes; !rest.empty();) {
+      const std::string_view blob = rest.substr(0, kBlobBytes);
+      rest.remove_prefix(blob.size());
+      Reply reply;
+      std::string& message = reply.tail();
+      wire::append_number(2, chunk.remaining + rest.size(), message);
+      message.reserve(message.size() + wire::bytes_size(3, blob.size()) +
+                      wire::bytes_size(4, version.size()));
+      wire::append_bytes(3, blob, message);
+      wire::append_bytes(4, version, message);
+      call_->send(std::move(reply));
+    }
+  }
+
+  void end() {
+    if (self_ == nullptr) return;
+    --services_.snapshots;
+    stream_.reset();
+    stall_timeout_.end();
+    call_->on_cancelled(nullptr);
+    self_ = nullptr;  // last: may destroy this
+  }
+
+  Services& services_;
+  CallPtr call_;
+  std::unique_ptr<SnapshotStream> stream_;
+  bool is_paused_ = false;
+  StallTimeout stall_timeout_;
+  boost::intrusive_ptr<SnapshotHandler> self_;  // while it runs
+};
+
+}  // namespace
+
+void maintenance_snapshot(Services& services, const CallPtr& call, std::string_view message) {
+  etcdserverpb::SnapshotRequest request;
+  if (!parse_or_fail(message, *call, request)) return;
+  if (!permit(services, *call, auth::Action::snapshot)) return;
+  require_v2_root(services, call, [&services, call] {
+    if (services.snapshots >= kSnapshotsMax) return call->fail(too_many_requests());
+    const boost::intrusive_ptr<SnapshotHandler> response{new SnapshotHandler{services, call}};
+    response->start();
+  });
+}
+
+}  // namespace quorate::v3

@@ -1,0 +1,137 @@
+#include "server/v3/services/watch_service.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/request.h"
+#include "server/v3/rpc/services.h"
+#include "server/watch/request.h"
+
+namespace quorate::v3 {
+namespace {
+
+std::string bytes_of(watch::Chunk& chunk) {
+  if (auto* text = std::get_if<std::string>(&chunk)) return std::move(*text);
+  return std::string{std::get<SharedBytes>(chunk).view()};
+}
+
+// Of the long events, which all streams share until each makes its copy.
+std::size_t shared_bytes(const watch::Frames& frames) {
+  std::size_t bytes = 0;
+  for (const auto& chunk : frames.chunks) {
+    if (const auto* shared = std::get_if<SharedBytes>(&chunk)) bytes += shared->size();
+  }
+  return bytes;
+}
+
+// The client's end of a watch stream. Its watches end when the call does, whoever ends it; the
+// client's half-close changes nothing, as in etcd.
+class Watching final : public net::Counted<Watching>, public watch::StreamPort {
+ public:
+  Watching(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
+
+  void start() {
+    self_ = this;
+    stream_ = services_.replica.open_watch(*this);
+    call_->on_cancelled([this] { end(); });
+    call_->on_writable([this] { stream_->on_writable(); });
+  }
+
+  void take(std::string_view message) {
+    etcdserverpb::WatchRequest request;
+    if (stream_ == nullptr) return;
+    if (!parse_message(message, request)) return fail(stream_unmarshal_error());
+    if (!request.has_create_request() || knows_caller(services_, *call_)) return ask(request);
+    services_.replica.confirm_read(
+        [self = boost::intrusive_ptr<Watching>{this}, request](Status status) {
+          if (self->stream_ == nullptr) return;
+          status ? self->ask(request) : self->fail(status.error());
+        });
+  }
+
+  // ---- watch::StreamPort
+
+  [[nodiscard]] bool is_backlogged() const override {
+    return place_ != nullptr || call_->is_backlogged();
+  }
+  void send(watch::Frames frames) override {
+    constexpr auto kQueue = http::ResponseBudget::Queue::many_rows;
+    const std::size_t bytes = shared_bytes(frames);
+    if (bytes == 0 || services_.budget.take(kQueue, bytes)) return send_copy(std::move(frames));
+    place_ = services_.budget.wait(
+        kQueue, bytes,
+        [this, frames = std::move(frames)](http::ResponseBudget::Share /*share*/) mutable {
+          on_capacity(std::move(frames));
+        },
+        [this] { fail(too_many_requests()); });
+  }
+  // The stream lives until this turn of the loop is over: it is in the middle of something.
+  void fail(const Error& error) override {
+    call_->fail(error);
+    services_.replica.later([self = boost::intrusive_ptr<Watching>{this}] { self->end(); });
+  }
+
+ private:
+  void ask(const etcdserverpb::WatchRequest& request) {
+    std::visit([this](const auto& asked) { ask(asked); }, watch::to_request(request));
+  }
+  void ask(std::monostate) {}
+  // As etcd has it, a watch goes on that was permitted once, whatever becomes of the permission.
+  void ask(const watch::CreateRequest& request) {
+    const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
+      return may.watch(who, request.key, request.range_end);
+    });
+    stream_->create(request, permitted);
+  }
+  void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
+  void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
+
+  void send_copy(watch::Frames frames) {
+    std::vector<std::string> chunks;
+    chunks.reserve(frames.chunks.size());
+    for (auto& chunk : frames.chunks) chunks.push_back(bytes_of(chunk));
+    call_->send_frames(std::move(chunks), frames.messages);
+  }
+  void on_capacity(watch::Frames frames) {
+    const boost::intrusive_ptr<Watching> self{this};
+    place_ = nullptr;
+    send_copy(std::move(frames));
+    if (stream_ != nullptr) stream_->on_writable();
+  }
+
+  void end() {
+    place_ = nullptr;
+    stream_ = nullptr;
+    self_ = nullptr;  // last: may destroy this
+  }
+
+  Services& services_;
+  CallPtr call_;
+  std::unique_ptr<watch::WatchStream> stream_;
+  std::unique_ptr<http::ResponseBudget::Place> place_;  // while long events wait for memory
+  boost::intrusive_ptr<Watching> self_;                 // while the call is open
+};
+
+class WatchHandler final : public StreamHandler {
+ public:
+  WatchHandler(Services& services, const CallPtr& call) : watching_{new Watching{services, call}} {
+    watching_->start();
+  }
+  void on_message(std::string_view message) override { watching_->take(message); }
+  void on_half_close() override {}
+
+ private:
+  boost::intrusive_ptr<Watching> watching_;
+};
+
+}  // namespace
+
+std::unique_ptr<StreamHandler> open_watch(Services& services, const CallPtr& call) {
+  return std::make_unique<WatchHandler>(services, call);
+}
+
+}  // namespace quorate::v3

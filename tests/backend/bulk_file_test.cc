@@ -1,0 +1,34 @@
+#include "server/backend/vfs/bulk_file.h"
+
+#include <doctest/doctest.h>
+
+#include "server/backend/sqlite.h"
+#include "tests/common/temp_dir.h"
+
+using namespace quorate;
+using namespace quorate::backend;
+
+TEST_CASE("a bulk file is sound even if SQLite reads and writes all over it") {
+  const TempDir dir;
+  const std::string path = dir.file("table.db");
+  {
+    BulkFile file{path};
+    Database database{path, file};
+    database.execute("PRAGMA journal_mode = OFF; PRAGMA cache_size = 10");
+    database.execute("CREATE TABLE t (n INTEGER PRIMARY KEY, filling TEXT)");
+    // Each number up to 5002 once, in leaps: 5003 is a prime.
+    database.execute(
+        "WITH RECURSIVE i(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM i WHERE x < 5002) "
+        "INSERT INTO t SELECT x * 1234 % 5003, printf('%900d', x * 1234 % 5003) FROM i");
+  }
+  Database written{path, Database::Access::read};
+  CHECK(written.text("PRAGMA integrity_check") == "ok");
+  CHECK(written.number("SELECT count(*) FROM t WHERE filling = printf('%900d', n)") == 5002);
+}
+
+TEST_CASE("a commit to a bulk file fails if its last write does") {
+  BulkFile file{"/dev/full"};
+  Database database{"table.db", file};
+  database.execute("PRAGMA journal_mode = OFF");
+  CHECK_THROWS_WITH(database.execute("CREATE TABLE t (n)"), "table.db: database or disk is full");
+}

@@ -1,0 +1,45 @@
+#include "server/backend/snapshot/unnamed_file.h"
+
+#include <filesystem>
+#include <string>
+
+#include <doctest/doctest.h>
+
+#include "tests/common/temp_dir.h"
+
+namespace quorate::backend {
+namespace {
+
+TEST_CASE("what is appended can be read, and the directory shows nothing of it") {
+  const TempDir dir;
+  UnnamedFile file;
+  REQUIRE(file.create_in(dir.path()).has_value());
+  REQUIRE(file.append("hello, ").has_value());
+  REQUIRE(file.append("world").has_value());
+  std::string text(5, '\0');
+  REQUIRE(file.read(7, text).has_value());
+  CHECK(text == "world");
+  CHECK(std::filesystem::is_empty(dir.path()));
+}
+
+TEST_CASE("a read beyond the end says that the end is lost") {
+  const TempDir dir;
+  UnnamedFile file;
+  REQUIRE(file.create_in(dir.path()).has_value());
+  REQUIRE(file.append("short").has_value());
+  std::string text(6, '\0');
+  const Status status = file.read(0, text);
+  REQUIRE(status.has_error());
+  CHECK(status.error().code == Code::data_loss);
+}
+
+TEST_CASE("a directory that is not there is an error with the system's words") {
+  const TempDir dir;
+  UnnamedFile file;
+  const Status status = file.create_in(dir.path() / "missing");
+  REQUIRE(status.has_error());
+  CHECK(status.error().message == "creating a temporary file failed: No such file or directory");
+}
+
+}  // namespace
+}  // namespace quorate::backend

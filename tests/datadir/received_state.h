@@ -1,0 +1,52 @@
+// A member's directory into which the leader's state comes.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "common/sys/event_loop.h"
+#include "server/datadir/data_dir.h"
+#include "server/datadir/snapshot/snapshot_receiver.h"
+#include "tests/common/temp_dir.h"
+
+namespace quorate::datadir::testing {
+
+inline const raft::SnapshotMeta kPlace{Index{50}, Term{3}, {.voters = {MemberId{1}, MemberId{2}}}};
+
+// A table of that place, as another member sends it: the keys a, a, a, b, b, or many more.
+[[nodiscard]] std::string sqlite_snapshot(const raft::SnapshotMeta& place = kPlace,
+                                          int more_keys = 0);
+
+[[nodiscard]] FirstCluster first_cluster();
+[[nodiscard]] inline FirstCluster unasked() {
+  throw std::runtime_error{"there is a log"};
+}
+
+class Directory {
+ public:
+  DataDir open(std::function<FirstCluster()> first = unasked) {
+    const Settings settings{
+        .layout = place, .wal_segment_bytes = 1 << 20, .first_cluster = std::move(first)};
+    return open_data_dir(settings, loop, clock_, Log{});
+  }
+  void append(DataDir& data, raft::Persist batch);
+  // The log begins behind the state: from now on only that counts.
+  void begin_behind_state(DataDir& data);
+  Status receive(std::string_view image, replica::SnapshotFormat form,
+                 const std::string& document = {});
+
+  const TempDir dir;
+  const Layout place{dir.path() / "data", {}};
+  std::atomic<bool> is_cancelled = false;
+  EventLoop loop;
+
+ private:
+  SystemClock clock_;
+};
+
+[[nodiscard]] std::vector<std::string> keys_of(const DataDir& data);
+
+}  // namespace quorate::datadir::testing

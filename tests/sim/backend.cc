@@ -1,0 +1,114 @@
+#include "tests/sim/backend.h"
+
+#include <utility>
+
+#include "tests/sim/failure.h"
+
+namespace quorate::sim {
+
+using replica::BackendWritten;
+
+void Backend::begin_process(Index log_start, Term its_term) {
+  storage_->open(log_start, its_term);
+  // As the server does, so that it may cut the log.
+  storage_->checkpoint();
+  durable_ = image().applied;
+}
+
+void Backend::end_process() {
+  writes_.clear();
+  reads_.clear();
+  loaded_ = nullptr;
+  storage_->close();
+}
+
+void Backend::cut_power() {
+  storage_->cut_power();
+}
+
+Time Backend::delay() {
+  return Time{rng_.between(speed_.sync_min.count(), speed_.sync_max.count())};
+}
+
+BackendWritten Backend::written() const {
+  return {image().last_row(), durable_, {}, {}};
+}
+
+// ---- Writes: one after the other
+
+void Backend::write(replica::BackendBatch batch, Callback<void(const BackendWritten&)> written) {
+  begin({std::move(batch), {}, std::move(written)});
+}
+
+void Backend::drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) {
+  begin({{}, rows.take_first(rows.size()), std::move(done)});
+}
+
+void Backend::begin(Write write) {
+  claim(!loaded_, "nothing is written while a snapshot is loaded");
+  writes_.push_back(std::move(write));
+  if (writes_.size() == 1) later_(delay(), [this] { finish_write(); });
+}
+
+void Backend::finish_write() {
+  Write write = std::move(writes_.front());
+  writes_.pop_front();
+  if (!writes_.empty()) later_(delay(), [this] { finish_write(); });
+  if (write.dropped.empty()) {
+    storage_->write(std::move(write.batch));
+  } else {
+    storage_->drop(write.dropped);
+  }
+  if (rng_.chance(1, 8)) later_(delay(), [this] { checkpoint(); });
+  write.done(written());
+}
+
+void Backend::checkpoint() {
+  storage_->checkpoint();
+  durable_ = image().applied;
+  checkpointed_(written());
+}
+
+// The file is replaced first, and the replica hears of it only when the keys are indexed.
+void Backend::load(const raft::SnapshotMeta& snapshot,
+                   Callback<void(Result<replica::Restored>)> loaded) {
+  claim(writes_.empty() && reads_.empty(), "a snapshot replaces a backend that is idle");
+  loaded_ = std::move(loaded);
+  later_(delay(), [this, snapshot] {
+    replica::Restored state = storage_->install(snapshot);
+    durable_ = state.applied;
+    later_(Time{rng_.between(1'000, 500'000)},
+           [this, state = std::move(state)] { std::exchange(loaded_, nullptr)(state); });
+  });
+}
+
+// ---- Reads: what is there when they end
+
+template <class Response>
+void Backend::begin_read(std::function<Response()> read, Callback<void(Result<Response>)> done) {
+  claim(!loaded_, "nothing is read while a snapshot is loaded");
+  reads_.emplace_back([read = std::move(read), done = std::move(done)]() mutable { done(read()); });
+  later_(delay(), [this] { finish_read(); });
+}
+
+void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
+  begin_read<std::vector<mvcc::RowPtr>>(
+      [this, rows = std::move(rows)] { return storage_->read(rows); }, std::move(done));
+}
+
+void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
+  begin_read<std::vector<mvcc::RowPtr>>([this, part] { return storage_->scan(part); },
+                                        std::move(done));
+}
+
+void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
+  begin_read<RowNumber>([this, main] { return storage_->locate(main); }, std::move(done));
+}
+
+void Backend::finish_read() {
+  auto read = std::move(reads_.front());
+  reads_.pop_front();
+  read();
+}
+
+}  // namespace quorate::sim

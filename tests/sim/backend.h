@@ -1,0 +1,77 @@
+// The table's file of a simulated member: writes take their time, and what is written is safe only
+// after a checkpoint.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <vector>
+
+#include "common/rng.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/storage.h"
+
+namespace quorate::sim {
+
+class Backend final : public replica::BackendPort, public replica::SnapshotPort {
+ public:
+  // Runs the work after so long, in a turn of the member, unless that has ended by then.
+  using Later = std::function<void(Time, std::function<void()>)>;
+  using Checkpointed = std::function<void(const replica::BackendWritten&)>;
+
+  Backend(std::unique_ptr<Storage> storage, Rng rng, Later later, Checkpointed checkpointed)
+      : storage_{std::move(storage)},
+        rng_{rng},
+        later_{std::move(later)},
+        checkpointed_{std::move(checkpointed)} {}
+
+  void set_speed(const DiskSpeed& speed) { speed_ = speed; }
+  [[nodiscard]] const Image& image() const { return storage_->image(); }
+  [[nodiscard]] Storage& storage() { return *storage_; }
+
+  // The process starts, and its log begins behind this entry.
+  void begin_process(Index log_start, Term its_term);
+  // The process ends; nobody hears any more of what was under way.
+  void end_process();
+  // The machine as well: what came after the last checkpoint is gone.
+  void cut_power();
+
+  // ---- SnapshotPort
+  void load(const raft::SnapshotMeta& snapshot,
+            Callback<void(Result<replica::Restored>)> loaded) override;
+
+  // ---- BackendPort
+  void write(replica::BackendBatch batch,
+             Callback<void(const replica::BackendWritten&)> written) override;
+  void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
+  void read(std::vector<RowNumber> rows, RowsRead done) override;
+  void scan(const replica::HistoryPart& part, RowsRead done) override;
+  void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
+
+ private:
+  struct Write {
+    replica::BackendBatch batch;
+    std::vector<RowNumber> dropped;  // instead of a batch
+    Callback<void(const replica::BackendWritten&)> done;
+  };
+
+  void begin(Write write);
+  void finish_write();
+  void finish_read();
+  template <class Response>
+  void begin_read(std::function<Response()> read, Callback<void(Result<Response>)> done);
+  void checkpoint();
+  [[nodiscard]] Time delay();
+  [[nodiscard]] replica::BackendWritten written() const;
+
+  std::unique_ptr<Storage> storage_;
+  Rng rng_;
+  Later later_;
+  Checkpointed checkpointed_;
+  DiskSpeed speed_;
+  Index durable_;  // applied at the last checkpoint
+  std::deque<Write> writes_;
+  std::deque<Callback<void()>> reads_;
+  Callback<void(Result<replica::Restored>)> loaded_;  // while a snapshot is loaded
+};
+
+}  // namespace quorate::sim

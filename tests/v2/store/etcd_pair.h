@@ -1,0 +1,59 @@
+// A running etcd 3.4 and a keyspace of ours that are asked the same.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tests/peers/etcd_process.h"
+#include "tests/peers/http_client.h"
+#include "tests/v2/store/requests.h"
+
+namespace quorate::v2store {
+
+// False, and said so, where tests have no etcd to ask.
+[[nodiscard]] bool has_etcd();
+
+// A request as a client writes it: PUT /a value=1&prevExist=true
+struct ClientRequest {
+  std::string method{};
+  std::string key{};  // "/a/b", not encoded
+  std::vector<std::pair<std::string, std::string>> parameters{};
+
+  [[nodiscard]] std::optional<std::string> find(const std::string& name) const;
+  [[nodiscard]] bool is_set(const std::string& name) const { return find(name) == "true"; }
+  [[nodiscard]] std::string target() const;  // the path, encoded
+  [[nodiscard]] std::string form() const;    // the parameters, encoded
+};
+
+class EtcdPair {
+ public:
+  explicit EtcdPair(const std::vector<std::string>& more_flags = {});
+
+  // The answers of both, which must be the same but for what depends on the time. etcd's clock
+  // counts: what ends at a certain moment there ends at the same one here.
+  struct Responses {
+    std::string theirs{};
+    std::string ours{};
+  };
+  Responses ask(const ClientRequest& request);
+
+  [[nodiscard]] test::EtcdProcess& etcd() { return etcd_; }
+  void wait_until_ready();  // after a start
+  [[nodiscard]] test::HttpClient connect() const { return test::HttpClient{etcd_.endpoint()}; }
+  [[nodiscard]] StartedV2Store& ours() { return ours_; }
+  [[nodiscard]] test::HttpClient& theirs() { return client_; }
+
+ private:
+  std::string respond(const ClientRequest& request, const std::string& theirs);
+
+  test::EtcdProcess etcd_;
+  test::HttpClient client_;
+  StartedV2Store ours_{};
+};
+
+// Without "ttl":99, which depends on the moment of the answer.
+[[nodiscard]] std::string without_ttl(std::string text);
+
+}  // namespace quorate::v2store

@@ -1,0 +1,62 @@
+#include "server/v3/rpc/gunzip.h"
+
+#include <zlib.h>
+
+#include <doctest/doctest.h>
+
+using namespace quorate;
+using quorate::v3::gunzip;
+
+namespace {
+
+std::string gzip(std::string_view text) {
+  z_stream stream{};
+  constexpr int kGzip = 16;
+  REQUIRE(::deflateInit2(&stream, 9, Z_DEFLATED, MAX_WBITS + kGzip, 8, Z_DEFAULT_STRATEGY) == Z_OK);
+  std::string out(::deflateBound(&stream, text.size()), '\0');
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
+  stream.avail_in = static_cast<uInt>(text.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  REQUIRE(::deflate(&stream, Z_FINISH) == Z_STREAM_END);
+  out.resize(stream.total_out);
+  ::deflateEnd(&stream);
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("what was compressed comes back, up to the limit and no further") {
+  for (const std::size_t size : {0u, 1u, 4095u, 4096u, 4097u, 1'000'000u}) {
+    CAPTURE(size);
+    const std::string text(size, 'x');
+    const auto found = gunzip(gzip(text), size);
+    REQUIRE(found.has_value());
+    CHECK(*found == text);
+  }
+  // A thousandth of a megabyte that becomes more than is allowed.
+  const auto bomb = gunzip(gzip(std::string(1'000'000, 'x')), 999'999);
+  REQUIRE_FALSE(bomb.has_value());
+  CHECK(bomb.error().code == Code::resource_exhausted);
+}
+
+TEST_CASE("several parts are one text (RFC 1952 §2.2)") {
+  CHECK(*gunzip(gzip("one ") + gzip("") + gzip("two"), 100) == "one two");
+}
+
+TEST_CASE("what is cut or damaged anywhere is refused") {
+  std::string text;
+  for (int i = 0; i < 200; ++i) text += std::to_string(i * i);
+  const std::string file = gzip(text);
+  for (std::size_t size = 0; size < file.size(); ++size) {
+    CAPTURE(size);
+    const auto found = gunzip(file.substr(0, size), text.size());
+    REQUIRE_FALSE(found.has_value());
+    CHECK(found.error().code == Code::internal);
+  }
+  std::string damaged = file;
+  damaged[file.size() / 2] ^= 1;
+  CHECK_FALSE(gunzip(damaged, text.size()).has_value());
+  CHECK_FALSE(gunzip(file + "x", text.size()).has_value());
+  CHECK_FALSE(gunzip("no gzip at all", 100).has_value());
+}

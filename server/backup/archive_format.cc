@@ -45,7 +45,7 @@ bool is_sealed(std::string_view bytes) {
   return crc32c(0, bytes.substr(0, at)) == get_little_endian<std::uint32_t>(bytes.data() + at);
 }
 
-// A compaction is archived when it is ordered. The restored member carries it out.
+// A compaction is archived when it is scheduled. The restored member carries it out.
 bool is_archived(const replica::BucketChange& change) {
   if (change.bucket == Bucket::meta) return change.key == "scheduledCompactRev" && change.value;
   return change.bucket != Bucket::members && change.bucket != Bucket::members_removed &&

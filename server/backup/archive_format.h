@@ -9,15 +9,15 @@
 //            payload
 //
 // A block holds the log entries after "index before" up to "last index". Blocks may overlap; a
-// reader skips the revisions and entries that it has. A block without entries says that nothing
-// changed until its time. The payload is a protobuf message:
+// reader skips the revisions and entries that it has already read. A block without entries says
+// that nothing changed until its time. The payload is a protobuf message:
 //
 //   1 row, repeated      1 key and 2 value, as in the bucket `key` of a snapshot
 //   2 entry, repeated    only for entries that changed something other than rows
-//       1 index   2 revision before the entry   3 index of version 2 after the entry
+//       1 index   2 revision before the entry   3 index of the v2 store after the entry
 //       4 change, repeated: 1 bucket, 2 key, 3 value (missing: the key was deleted)
-//       5 node of version 2, repeated, as in the bucket `v2` of a snapshot
-//       6 path of a deleted node of version 2, repeated; fields 5 and 6 apply in their order
+//       5 node of the v2 store, repeated, as in the bucket `v2` of a snapshot
+//       6 path of a deleted v2 node, repeated; fields 5 and 6 apply in their order
 #pragma once
 
 #include <cstdint>

@@ -104,7 +104,7 @@ class Walk {
   Walk(wal::Disk& disk, const Point& from, TakeBlock take)
       : disk_{disk}, take_{take}, end_{from, {}, {}} {}
 
-  // Damage is no gap if a later segment has the same entries.
+  // Damage does not count as a gap if a later segment has the same entries.
   Status read(const Segment& segment) {
     const Status status = read_blocks(segment);
     if (status || status.error().code != Code::data_loss || is_over_) return status;
@@ -184,7 +184,7 @@ Result<std::vector<Segment>> list_segments(wal::Disk& disk, const std::filesyste
     if (!item.is_file || !number) continue;
     Segment segment{archive / item.name, *number, item.bytes};
     const Status read = read_beginning(disk, segment);
-    // A walk reports the damage, if the segment lies on its way.
+    // Keep a damaged segment in the list. A walk that reaches it reports the damage.
     if (read || read.error().code == Code::data_loss) {
       segments.push_back(std::move(segment));
     } else if (read.error().code != Code::not_found) {
@@ -197,7 +197,8 @@ Result<std::vector<Segment>> list_segments(wal::Disk& disk, const std::filesyste
 
 Result<WalkEnd> walk_archive(wal::Disk& disk, const std::vector<Segment>& segments,
                              const Point& from, TakeBlock take) {
-  // An idle member begins several segments at the same index. Their times all count.
+  // An idle member begins several segments at the same index. Start with the first of these,
+  // because each one records times at which that state was current.
   std::size_t first = 0;
   for (std::size_t at = 0; at < segments.size(); ++at) {
     const std::optional<Index>& after = segments[at].after;

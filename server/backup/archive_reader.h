@@ -15,7 +15,7 @@ struct Segment {
   std::filesystem::path path;
   std::uint64_t number = 0;
   std::uint64_t bytes = 0;
-  // Nothing if the segment has no readable beginning.
+  // The "index before" of the first block. Nothing if the segment has no readable beginning.
   std::optional<Index> after{};
   Index whole_since{};
 };
@@ -28,22 +28,22 @@ struct Segment {
 
 // The archive has changes that cannot be reached, because earlier ones are missing or damaged.
 struct Gap {
-  Index beyond;     // an entry behind the gap
-  std::string why;  // a clause
+  Index beyond;     // the index of an entry after the gap
+  std::string why;  // a clause for an error message
 };
 
 struct WalkEnd {
-  Point reached;                       // by the blocks that were taken
-  std::optional<Clock::Wall> refused;  // the time of the block that was not taken
+  Point reached;                       // the end of the last accepted block
+  std::optional<Clock::Wall> refused;  // the time of the block that `take` refused
   std::optional<Gap> gap;
 };
 
-// Gets a block and the point before it. False ends the walk without that block.
+// Receives a block and the point before it. Returns false to refuse the block and end the walk.
 using TakeBlock =
     FunctionRef<Result<bool>(const Point& before, const BlockHead& head, std::string_view payload)>;
 
-// Passes on each block that continues the state at `from`, until the archive ends or has a gap. An
-// incomplete block at the end of a segment is the trace of a crash, and no gap.
+// Calls `take` with each block that continues the state at `from`, until the archive ends or has a
+// gap. An incomplete block at the end of a segment comes from a crash, and is not a gap.
 [[nodiscard]] Result<WalkEnd> walk_archive(wal::Disk& disk, const std::vector<Segment>& segments,
                                            const Point& from, TakeBlock take);
 

@@ -59,7 +59,7 @@ Status ArchiveWriter::write(const EncodedBlock& block) {
   return {};
 }
 
-// The header of a segment vouches for the segments before it, so these are synced first.
+// A segment's header claims that the earlier segments have no gap, so sync them first.
 Status ArchiveWriter::begin_segment(Index whole_since) {
   if (Status synced = sync_segment(); !synced) return synced;
   file_.reset();
@@ -80,7 +80,7 @@ Status ArchiveWriter::sync() {
 Status ArchiveWriter::sync_segment() {
   if (!file_) return {};
   if (Status synced = file_->sync(); !synced) return synced;
-  // Writes to a deleted file succeed, so look whether the file still has its name.
+  // Writes to a deleted file succeed, so check that the file still exists.
   if (const auto named = disk_.open(segment_path(archive_, number_), wal::Disk::Access::read);
       !named) {
     if (named.error().code == Code::not_found) synced_run_.reset();
@@ -94,8 +94,8 @@ Status ArchiveWriter::sync_segment() {
   return {};
 }
 
-// After a failed write or sync, the content of the file is unknown. A new segment goes on from the
-// last sync.
+// After a failed write or sync, the content of the file is unknown. A new segment continues from
+// the last successful sync.
 Status ArchiveWriter::unless_failed(Status status) {
   if (status) return status;
   if (file_ && !is_file_synced_once_ && disk_.remove(segment_path(archive_, number_))) --number_;

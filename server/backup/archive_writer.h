@@ -26,7 +26,7 @@ class ArchiveWriter {
   ArchiveWriter(wal::Disk& disk, std::filesystem::path archive, std::uint64_t segment_bytes)
       : disk_{disk}, archive_{std::move(archive)}, segment_bytes_{segment_bytes} {}
 
-  // The newest part without a gap. Nothing if the archive is empty.
+  // The newest part of the archive that has no gap. Nothing if the archive is empty.
   [[nodiscard]] const std::optional<ArchiveRun>& run() const { return run_; }
 
   // A block that the archive has already is skipped. After a failure of either call, the caller
@@ -59,7 +59,7 @@ class ArchiveWriter {
   std::optional<ArchiveRun> synced_run_;
 };
 
-// Removes the segments that hold nothing behind the entry `index`. The newest segment stays.
+// Removes the segments that hold no entry after `index`. The newest segment stays.
 [[nodiscard]] Status trim_archive(wal::Disk& disk, const std::filesystem::path& archive,
                                   Index index);
 

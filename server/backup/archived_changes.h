@@ -1,4 +1,4 @@
-// The changes from a plan's snapshot to the plan's end, as a restore takes them.
+// Reads the changes between a plan's snapshot and the plan's end from the archive, for a restore.
 #pragma once
 
 #include "server/backup/restore_plan.h"

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::size_t kWriteBytes = 256 * 1024;
-// The log may share the disk. One sync of the whole file would hold up its writes for seconds.
+// The log may share the disk. One sync of the whole file would block the log's writes for seconds.
 constexpr std::size_t kSyncBytes = 8 * kWriteBytes;
 
 std::string time_in_name(Clock::Wall time) {
@@ -31,7 +31,7 @@ std::string time_in_name(Clock::Wall time) {
   return {text, std::strftime(text, sizeof text, "%Y%m%dT%H%M%SZ", &parts)};
 }
 
-// So that the next read comes from the disk.
+// Drops the file from the page cache, so that the next read comes from the disk.
 void forget_cached(const fs::path& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
@@ -95,7 +95,7 @@ Result<BackupFolder::Content> BackupFolder::content() const {
   if (!snapshots) return snapshots.error();
   Content content;
   for (SnapshotInfo& each : *snapshots) {
-    // A copy that somebody has given another name is theirs.
+    // A file with another name is a user's copy. Leave it alone.
     const std::string name = each.path.filename().string();
     const bool has_own_name = name.starts_with(prefix()) && name.ends_with("Z.db") &&
                               name.size() == prefix().size() + time_in_name({}).size() + 3;
@@ -142,7 +142,8 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion
   return info;
 }
 
-// Another cluster, or a clock that was wrong, may have taken the name. The next second serves then.
+// The name may be taken, by another cluster or because the clock was wrong. Then try the next
+// second.
 Result<fs::path> BackupFolder::publish(const fs::path& part, Clock::Wall time) const {
   for (;; time += std::chrono::seconds{1}) {
     const fs::path path = path_ / (prefix() + time_in_name(time) + ".db");

@@ -29,7 +29,7 @@ class BackupFolder {
   }
 
   struct Content {
-    std::vector<SnapshotInfo> own;  // the oldest state first, whatever the clock said
+    std::vector<SnapshotInfo> own;  // ordered by log index, not by time; the oldest first
     // Snapshots with this member's name that belong to another history, or to none.
     std::size_t foreign_count = 0;
     std::uint64_t foreign_bytes = 0;
@@ -37,12 +37,13 @@ class BackupFolder {
   [[nodiscard]] Result<Content> content() const;
 
   // Writes the backend's present state to a new file, reads the file back from the disk and checks
-  // it, and only then names it. Fails soon after any thread sets `is_cancelled`.
+  // it, and only then gives it its final name. Fails soon after any thread sets `is_cancelled`.
   Result<SnapshotInfo> add(const std::string& backend_path, Occasion occasion, const Clock& clock,
                            const std::atomic<bool>& is_cancelled) const;
 
-  // Keeps the newest `count` scheduled snapshots, up to `count` later ones that follow gaps, and
-  // the archive since the oldest of them. So a series of gaps does not shorten the time covered.
+  // Keeps the newest `count` scheduled snapshots, up to `count` later snapshots that were made
+  // after gaps, and the archive since the oldest kept snapshot. The two kinds are counted
+  // separately, so that a series of gaps does not shorten the time covered.
   [[nodiscard]] Status keep_newest(std::size_t count) const;
 
  private:

@@ -31,13 +31,13 @@ struct Catalog {
 struct Span {
   Point first;
   Point last;
-  std::optional<Gap> gap{};  // that ends the span
+  std::optional<Gap> gap{};  // the gap that ends the span, if any
 };
 
 // Reads and checks the whole archive of the history.
 [[nodiscard]] Result<std::vector<Span>> spans_of(const History& history);
 
-// "2026-12-24 14:05:00 +0100": in the local time zone, and without the parts of a second.
+// "2026-12-24 14:05:00 +0100": in the local time zone, in whole seconds.
 [[nodiscard]] std::string local_time(Clock::Wall time);
 // history 3f9a0c12e4b1 of member "default" in cluster cdf818194e3a8c32
 [[nodiscard]] std::string describe(const Origin& origin);

@@ -1,4 +1,4 @@
-# The backups that the server makes by itself, and the way back from them.
+# The server's automatic backups, and restoring from them.
 backup_lib = static_library(
   'backup',
   'archive_format.cc',

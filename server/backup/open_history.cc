@@ -17,7 +17,7 @@ Result<std::string> read_id(wal::Disk& disk, const std::filesystem::path& path) 
   return is_history(text) ? text : std::string{};
 }
 
-// A crash in the middle leaves no id, and the next start makes another one.
+// A crash during this call leaves no id, and the next start makes a new one.
 Status write_id(wal::Disk& disk, const std::filesystem::path& path, const std::string& id) {
   const auto file = disk.open(path, wal::Disk::Access::create);
   if (!file) return file.error();

@@ -1,4 +1,4 @@
-// Finds out at a start which backups in --backup-dir continue in this data directory.
+// Decides at start-up which history in --backup-dir this data directory continues.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,7 @@ namespace quorate::backup {
 struct HistorySettings {
   std::filesystem::path folder;
   std::filesystem::path id_file;  // in the data directory
-  Origin origin;                  // without its history
+  Origin origin;                  // with an empty `history`
   Index last_index;               // of the member's log at the start
   bool has_archive = false;
 };
@@ -20,7 +20,7 @@ struct HistorySettings {
 struct OpenHistory {
   BackupFolder folder;
   BackupFolder::Content content;
-  std::unique_ptr<ArchiveWriter> archive;  // null unless it was asked for
+  std::unique_ptr<ArchiveWriter> archive;  // null unless `has_archive` was set
 };
 
 // A new history begins if the data directory has no id, or if it is a copy: the backups with its id

@@ -9,7 +9,8 @@
 namespace quorate::backup {
 namespace {
 
-// A member that runs with a leader archives more often than this. Clocks of members differ by less.
+// A member that has a leader writes a block more often than this. We assume that the clocks of
+// members differ by less than this.
 constexpr std::chrono::seconds kLongSilence{30};
 
 // How near one history comes to the wanted state.
@@ -29,8 +30,8 @@ std::string describe(const Wanted& wanted) {
   return wanted.time ? "the state of " + local_time(*wanted.time) : "the newest state";
 }
 
-// A snapshot with exactly the wanted revision may hold later changes of leases, users and version
-// 2. So it is the second choice, after a snapshot from which the archive leads there.
+// A snapshot with exactly the wanted revision may hold later changes to leases, users and the v2
+// store. So the first choice is an earlier snapshot, from which the archive leads to that revision.
 std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted& wanted) {
   const SnapshotInfo* before = nullptr;
   const SnapshotInfo* exact = nullptr;
@@ -59,7 +60,8 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
   return Reach{&history, &base, std::move(*end), is_wanted};
 }
 
-// One for each history that begins early enough.
+// Returns one Reach for each history that begins early enough. If any history reaches the wanted
+// state, those that fall short are left out.
 Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& wanted) {
   std::vector<Reach> reaches;
   for (const History& history : catalog.histories) {
@@ -79,7 +81,8 @@ Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& want
 }
 
 // Members of one cluster have the same data. Two histories of one member, or of two clusters, may
-// differ in everything. So may a history that changed long after the furthest one had ended.
+// differ in everything. Two histories may also differ if the one with the lower index went on long
+// after the other had ended.
 bool may_differ(const Reach& one, const Reach& other) {
   const Origin& first = one.history->origin;
   const Origin& second = other.history->origin;
@@ -117,7 +120,7 @@ Error nothing_before(const Catalog& catalog, const Wanted& wanted) {
   return {Code::out_of_range, text};
 }
 
-// The reason why a later state than the chosen one is lost, if one is.
+// If a state later than the chosen one is needed but lost, returns the reason.
 std::optional<std::string> loss_behind(const Reach& chosen, const std::vector<Reach>& reaches,
                                        const std::optional<Gap>& bad_snapshot,
                                        const Wanted& wanted) {

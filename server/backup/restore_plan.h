@@ -9,12 +9,12 @@
 
 namespace quorate::backup {
 
-// Without a revision and a time, the newest state is wanted. At most one of the two is set.
+// At most one of `revision` and `time` is set. With neither, the newest state is wanted.
 struct Wanted {
-  std::optional<Revision> revision{};  // the state right after the change that made it
+  std::optional<Revision> revision{};  // the state right after this revision was written
   std::optional<Clock::Wall> time{};
-  std::string history{};     // its id, or the beginning of its id; empty: any
-  bool ignores_gap = false;  // an earlier state will do if the wanted one is lost
+  std::string history{};     // the history's id, or a prefix of it; empty: any
+  bool ignores_gap = false;  // accept an earlier state if the wanted one is lost
 };
 
 struct RestorePlan {
@@ -27,8 +27,8 @@ struct RestorePlan {
   std::vector<std::string> warnings{};  // sentences
 };
 
-// Checks the hash of the snapshot that it chooses, and falls back on an older one if that fails.
-// Errors say what the directory holds instead, and how to get it.
+// Checks the hash of the chosen snapshot, and falls back on an older snapshot if the check fails.
+// An error says which state the directory holds instead, and how to restore that state.
 [[nodiscard]] Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted);
 
 }  // namespace quorate::backup

@@ -120,7 +120,7 @@ bool is_history(std::string_view text) {
 }
 
 std::string random_history() {
-  // The highest bit gives the number all of its digits.
+  // Set the highest bit, so that to_hex() returns all 16 digits.
   return to_hex(random_seed() | std::uint64_t{1} << 63).substr(16 - kHistoryDigits);
 }
 

@@ -1,5 +1,6 @@
-// What a snapshot in --backup-dir says about itself. The label is the bucket `backup` of the file,
-// so it survives copying and renaming. Restores, of etcd too, ignore that bucket.
+// The label of a snapshot in --backup-dir: its origin and its time. The label is the bucket
+// `backup` of the file, so it survives copying and renaming. Our restore and etcd's both ignore
+// that bucket.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +16,7 @@ inline constexpr std::string_view kLabelBucket = "backup";
 
 // The data directory that backups come from.
 struct Origin {
-  // A random id. A data directory that is new, restored or taken back in time has another one.
+  // A random id. A data directory gets a new id when it is created, restored or rolled back.
   std::string history;
   std::string name;  // of the member
   ClusterId cluster;
@@ -24,7 +25,7 @@ struct Origin {
 
 enum class Occasion : std::uint8_t {
   schedule,
-  gap,  // the archive needed a snapshot to go on from
+  gap,  // the archive had a gap, and needed a snapshot to continue from
 };
 
 [[nodiscard]] boltfile::PairList make_label(const Origin& origin, Occasion occasion,

@@ -74,7 +74,7 @@ Status check_founders(const Layout& place, const raft::Restored& raft, const Ros
 }
 
 Status check_buckets(const std::vector<replica::BucketChange>& buckets) {
-  // SQLite keeps a text and a blob of the same bytes apart.
+  // SQLite treats a text and a blob with the same bytes as different keys.
   std::set<std::string_view> leases;
   for (const auto& pair : buckets) {
     if (pair.bucket == replica::Bucket::lease && !leases.insert(pair.key).second) {

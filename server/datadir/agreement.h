@@ -1,5 +1,5 @@
-// Checks at the start that the log, the table and the flags belong together. A person or a disk can
-// break each of these rules, so the errors are sentences.
+// Checks at start-up that the log, the backend and the flags belong together. A person or a disk
+// can break each of these rules, so the errors are messages for the operator.
 #pragma once
 
 #include <optional>
@@ -13,12 +13,12 @@
 
 namespace quorate::datadir {
 
-// The next step when a member's files cannot be used. It follows a sentence without a full stop.
+// Advice for when a member's files cannot be used. Append it to a sentence without a full stop.
 inline constexpr std::string_view kReplaceAdvice =
     ". If you cannot put the right files back, remove this member from its cluster and add it "
     "again with an empty data directory; for a single member, restore a snapshot";
 
-// The next step when a directory is etcd's.
+// Advice for when a directory belongs to etcd.
 inline constexpr std::string_view kMoveFromEtcdAdvice =
     "To move its data, stop the clients, run `quoratectl snapshot save FILE` against etcd, and "
     "then "
@@ -28,23 +28,24 @@ inline constexpr std::string_view kMoveFromEtcdAdvice =
 // Nothing if the log does not reach that entry.
 [[nodiscard]] std::optional<Term> term_at(const raft::Restored& raft, Index index);
 
-// The log's terms and its commit index are those that Raft can have written.
+// Checks that Raft could have written the log's terms and its commit index.
 [[nodiscard]] Status check_log(const Layout& place, const raft::Restored& raft);
 
-// The log continues the table, whose last entry is `raft.applied` of `table_term`.
+// Checks that the log continues the backend. The backend's last entry has the index `raft.applied`
+// and the term `backend_term`.
 [[nodiscard]] Status check_continuation(const Layout& place, const raft::Restored& raft,
                                         Term backend_term);
 
-// The table knows the members that the log began with.
+// Checks that the backend knows the members that the log's first entries added.
 [[nodiscard]] Status check_founders(const Layout& place, const raft::Restored& raft,
                                     const Roster& roster);
 
-// The small tables hold nothing twice, and no revision that cannot be counted on from. The error
-// says only what is damaged.
+// Checks that no lease is stored twice, and that the compacted revision is far from overflowing.
+// The error says what is damaged, but does not name the file.
 [[nodiscard]] Status check_buckets(const std::vector<replica::BucketChange>& buckets);
 
-// `self` has the id of the directory, and the name and the peer URLs of the flags. Fails if those
-// are another member's: two processes would then vote under one id.
+// `self` has the member id from the directory, and the name and peer URLs from the flags. Fails if
+// the flags describe another member: two processes would then vote under one id.
 [[nodiscard]] Status check_not_copied(const Layout& place, const membership::Member& self,
                                       const Roster& roster);
 

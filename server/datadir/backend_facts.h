@@ -1,4 +1,4 @@
-// Questions that a start asks the table's file directly. They throw backend::SqliteError.
+// Queries that start-up runs directly on the backend's file. They throw backend::SqliteError.
 #pragma once
 
 #include <filesystem>
@@ -8,14 +8,14 @@
 
 namespace quorate::datadir {
 
-// The cluster that last used the table. Nothing if the table is new, restored or of an older
+// The cluster that last used the backend. Nothing if the backend is new, restored or from an older
 // version.
 [[nodiscard]] std::optional<ClusterId> cluster_of_backend(const std::filesystem::path& backend);
-// Does not throw. It does nothing while the disk is full or another program holds a lock: the next
-// start tries again.
+// Records the cluster in the backend. Does not throw. Does nothing if the disk is full or another
+// program holds a lock: the next start tries again.
 void note_cluster(const std::filesystem::path& backend, ClusterId cluster);
 
-// True if clients of version 2 have stored keys, users or roles.
+// True if v2 clients have stored keys, users or roles.
 [[nodiscard]] bool has_v2_content(const std::filesystem::path& backend);
 
 }  // namespace quorate::datadir

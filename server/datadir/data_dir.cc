@@ -35,7 +35,7 @@ void insist_on(const Status& checked) {
   if (!checked) refuse_files(checked.error().message);
 }
 
-// A full disk and a lock are not mended by replacing the member.
+// Replacing the member does not help with a full disk or a lock, so these errors get no advice.
 [[noreturn]] void refuse_backend(const backend::SqliteError& error) {
   if (error.cause() == backend::SqliteError::Cause::other) refuse_files(error.what());
   throw error;
@@ -58,7 +58,7 @@ void make_dir(const fs::path& dir, const Log& log) {
   }
 }
 
-// An etcd member's files are not ours to touch.
+// Never touch an etcd member's files.
 void refuse_foreign(const Layout& layout) {
   std::error_code error;
   if (!fs::exists(layout.etcd_backend, error)) return;
@@ -120,7 +120,8 @@ class Opening {
 
   // ---- A new member
 
-  // The log comes first: a table without one is refused, so nothing may end the process between.
+  // Create the log before the backend. A backend without a log is refused, so in the other order a
+  // crash between the two steps would leave a directory that cannot start.
   void begin() {
     const FirstCluster cluster = settings_.first_cluster();
     out_.identity = cluster.identity();
@@ -233,15 +234,15 @@ class Opening {
     return member;
   }
 
-  // The process may have ended between writing to the log that it begins behind a state that was
-  // received, and taking that over.
+  // Finishes installing a received snapshot. The process may have ended after it recorded the
+  // snapshot in the log, but before it replaced the backend.
   void take_received(Index index, Term term) const {
     const fs::path received = received_backend(paths_, index, term);
     std::error_code error;
     if (fs::exists(received, error)) backend::replace_backend(received, paths_.backend);
   }
 
-  // The process ended between creating the log and writing what it begins with.
+  // The last process ended after it created the log, but before it wrote the first entries.
   void begin_again() {
     const FirstCluster cluster = settings_.first_cluster();
     if (cluster.identity() != out_.identity) {
@@ -285,7 +286,8 @@ class Opening {
     say_identity("forcing restart member");
   }
 
-  // The members that were added since the last forced start would be thrown out while they run.
+  // Refuses a flag that was left on by mistake. It would remove the members that were added since
+  // the last forced start, while they are running.
   void refuse_forgotten_flag(const Roster& roster) const {
     const auto forced_at = read_forced_mark(paths_);
     const bool was_forced = forced_at && (*forced_at <= out_.raft.start_index ||
@@ -306,7 +308,7 @@ class Opening {
               {{"error", marked.error().message}});
   }
 
-  // The id of a removed member never comes back: members that join later refuse to talk to it.
+  // A removed member's id cannot be used again: members that join later would refuse to talk to it.
   MemberId unused_id(const Roster& roster) const {
     for (auto time = clock_.wall();; time += std::chrono::seconds{1}) {
       const MemberId id = membership::added_member_id(settings_.peer_urls, time);

@@ -1,4 +1,4 @@
-// The data directory: opened, and on the first start made.
+// Opens the data directory, and creates it on the first start.
 #pragma once
 
 #include <cstdint>
@@ -27,17 +27,17 @@ struct Settings {
   bool syncs = true;           // false: --unsafe-no-fsync
   bool is_left_alone = false;  // --force-new-cluster
   std::size_t readers = 1;
-  // Asked only when nothing is there yet. May throw std::runtime_error with a sentence.
+  // Called only if the directory has no data yet. May throw std::runtime_error with a message.
   std::function<FirstCluster()> first_cluster;
   std::string name{};            // --name
   std::vector<Url> peer_urls{};  // --initial-advertise-peer-urls
-  // The stage of --v2-deprecation if it forbids data of version 2; otherwise empty.
+  // The stage of --v2-deprecation if that stage forbids v2 data; otherwise empty.
   std::string v2_forbidden_by{};
   std::string initial_cluster{};  // --initial-cluster
   std::string cluster_token{};    // --initial-cluster-token
 };
 
-// The opened files and what they said.
+// The opened files and their contents.
 struct DataDir {
   std::unique_ptr<wal::PosixDisk> disk;
   std::unique_ptr<wal::DiskLock> lock;
@@ -45,16 +45,16 @@ struct DataDir {
   std::unique_ptr<wal::Wal> wal;
   wal::Identity identity;
   raft::Restored raft;
-  replica::Restored state;  // its rows come out of `table`, once
-  // What the log of a new member begins with, or what --force-new-cluster adds to it. To be
-  // appended, and durable before anything else happens.
+  replica::Restored state;  // its rows are read from `backend`, only once
+  // The first entries of a new member's log, or the entries that --force-new-cluster adds. The
+  // caller must append them, and wait until they are durable before it does anything else.
   std::optional<raft::Persist> bootstrap;
 };
 
-// What a replica adopts of a table that was loaded.
+// Converts a loaded backend into the state that a replica restores.
 [[nodiscard]] replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend);
 
-// Throws std::runtime_error with a sentence that says what to do; what was there is untouched then.
+// Throws std::runtime_error with a message that says what to do. Existing data is then untouched.
 [[nodiscard]] DataDir open_data_dir(const Settings& settings, Executor& executor,
                                     const Clock& clock, const Log& log);
 

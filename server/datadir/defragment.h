@@ -6,7 +6,7 @@
 
 namespace quorate::datadir {
 
-// The errors name the file; a directory in use is refused.
+// Refuses a directory that is in use. Errors name the file.
 Status defragment(const Layout& place);
 
 }  // namespace quorate::datadir

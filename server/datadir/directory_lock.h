@@ -5,7 +5,7 @@
 
 namespace quorate::datadir {
 
-// Creates no file and needs no right to write. A directory without a LOCK has no server.
+// Creates no file and needs no write permission. If the directory has no LOCK, no server uses it.
 class DirectoryLock {
  public:
   explicit DirectoryLock(const std::filesystem::path& lock_file);
@@ -13,7 +13,7 @@ class DirectoryLock {
   DirectoryLock(const DirectoryLock&) = delete;
   DirectoryLock& operator=(const DirectoryLock&) = delete;
 
-  // True if a server has the directory. Then this object holds nothing.
+  // True if a server uses the directory. Then this object holds no lock.
   [[nodiscard]] bool is_in_use() const { return is_in_use_; }
 
  private:

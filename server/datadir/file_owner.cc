@@ -23,7 +23,7 @@ std::optional<FileOwner> service_owner(const fs::path& path) {
   return FileOwner{found.st_uid, found.st_gid};
 }
 
-// A directory comes after its content, so the new owner cannot change it during the walk.
+// Change a directory after its content, so that the new owner cannot modify it during the walk.
 Status give_to(const FileOwner& owner, const fs::path& path) {
   std::error_code error;
   if (fs::is_directory(fs::symlink_status(path, error))) {

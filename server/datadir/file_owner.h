@@ -1,4 +1,5 @@
-// Root works on the files of a service that runs as another user. That user must own the results.
+// When root works on the files of a service that runs as another user, that user must own the
+// results.
 #pragma once
 
 #include <filesystem>

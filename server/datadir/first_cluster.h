@@ -1,5 +1,5 @@
-// What a cluster begins with: its members, their ids, and the log that adds them. Every member
-// works out the same from --initial-cluster and --initial-cluster-token; so does etcd.
+// A new cluster's members, their ids, and the log entries that add them. Every member computes the
+// same values from --initial-cluster and --initial-cluster-token, as etcd does.
 #pragma once
 
 #include <string_view>
@@ -14,18 +14,17 @@ namespace quorate::datadir {
 
 class FirstCluster {
  public:
-  // `name`: the member whose log it is. Requires: the cluster has it.
+  // `name` is the local member. Requires: `cluster` contains that name.
   FirstCluster(const membership::InitialCluster& cluster, std::string_view name,
                std::string_view token);
-  // That of others, which this member joins: its log is empty, and their leader sends what is in
-  // it.
+  // For a member that joins an existing cluster. Its log starts empty, and the leader fills it.
   explicit FirstCluster(const wal::Identity& joining) : identity_{joining} {}
 
   [[nodiscard]] const wal::Identity& identity() const { return identity_; }
   [[nodiscard]] const std::vector<membership::Member>& members() const { return members_; }
   [[nodiscard]] raft::ConfState conf() const;
-  // The log's first entries, all committed, one for each member. Without any there is still
-  // something to write: a log that nothing was ever written to has yet to begin.
+  // The log's first entries, all committed, one for each member. A joining member has no entries,
+  // but gets an empty hard state: a log counts as begun only after something was written to it.
   [[nodiscard]] raft::Persist log() const;
 
  private:

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// By the name of a whole received table; the configuration is not filled in.
+// Parses the file name of a completely received snapshot. The result has an empty `conf`.
 std::optional<raft::SnapshotMeta> snapshot_named(const Layout& place, const fs::path& file) {
   const std::string name = file.stem().string();
   const auto dash = name.find('-');

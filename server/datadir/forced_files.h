@@ -12,14 +12,14 @@
 
 namespace quorate::datadir {
 
-// A file that says that the last start was forced, and at which entry the log ended then. With it
-// a start can tell that the flag was left on.
+// This file records that the last start was forced, and the log's last index at that time. The next
+// start uses it to notice that the flag was left on.
 [[nodiscard]] std::filesystem::path forced_mark(const Layout& place);
 [[nodiscard]] std::optional<Index> read_forced_mark(const Layout& place);
 [[nodiscard]] Status write_forced_mark(wal::Disk& disk, const Layout& place, Index last);
 
-// The record that makes the log begin behind the newest whole snapshot that was received. Nothing
-// if there is no snapshot with entries that the log lacks. Throws backend::SqliteError.
+// Returns the record that makes the log start after the newest completely received snapshot.
+// Nothing if no such snapshot has entries that the log lacks. Throws backend::SqliteError.
 [[nodiscard]] std::optional<raft::Persist> record_of_received(const Layout& place,
                                                               const raft::Restored& raft);
 

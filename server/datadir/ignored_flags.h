@@ -1,4 +1,4 @@
-// The --initial-* flags count only while a data directory is empty. Later they can contradict it.
+// The --initial-* flags apply only to an empty data directory. Later they may contradict its data.
 #pragma once
 
 #include "common/log/log.h"
@@ -7,8 +7,8 @@
 
 namespace quorate::datadir {
 
-// Logs a warning for each flag that describes another cluster than the data does. `roster` is that
-// at the end of the log.
+// Logs a warning for each flag that describes a different cluster than the data does. `roster` is
+// the roster at the end of the log.
 void warn_of_ignored_flags(const Settings& settings, const DataDir& data, const Roster& roster,
                            const Log& log);
 

@@ -1,10 +1,10 @@
 // Where a member's files are.
 //
 //   DIR/LOCK                  held by the process that uses the directory
-//   DIR/member/table.db       the state, as of some entry of the log (server/backend/schema.h)
-//   DIR/member/wal/ or        the log: everything since (server/wal/format.h)
+//   DIR/member/table.db       the backend: the state up to some log entry (server/backend/schema.h)
+//   DIR/member/wal/ or        the log: all entries since then (server/wal/format.h)
 //     the --wal-dir
-//   DIR/member/received/      states that the leader sends (snapshot_receiver.h)
+//   DIR/member/received/      snapshots from the leader (snapshot/snapshot_receiver.h)
 //   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
 #pragma once
 
@@ -13,7 +13,7 @@
 namespace quorate::datadir {
 
 struct Layout {
-  // `wal_dir`: empty = in the data directory.
+  // An empty `wal_dir` puts the log in the data directory.
   Layout(const std::filesystem::path& data_dir, const std::filesystem::path& wal_dir)
       : root{data_dir},
         lock{root / "LOCK"},
@@ -31,10 +31,10 @@ struct Layout {
   std::filesystem::path received;
   std::filesystem::path backup_history;
   std::filesystem::path wal;
-  std::filesystem::path etcd_backend;  // there only if the directory is an etcd member's
+  std::filesystem::path etcd_backend;  // exists only in an etcd member's directory
 };
 
-// True if a member ran in this directory before, of quorate or of etcd.
+// True if a Quorate or etcd member ran in this directory before.
 [[nodiscard]] bool has_data(const Layout& layout);
 
 // True if the log's directory holds a log.

@@ -12,7 +12,7 @@ namespace {
 
 using membership::Member;
 
-// Makes conf changes and follows their effect.
+// Creates conf change entries and applies each one to the roster.
 class ForcedChanges {
  public:
   ForcedChanges(Roster& roster, Term term, Index last)
@@ -39,8 +39,8 @@ class ForcedChanges {
   [[nodiscard]] std::vector<raft::Entry> take() { return std::move(entries_); }
 
  private:
-  // The member that `self` replaces may still have its address, and may be the last voter, which
-  // cannot be removed first. It gets an address at which nobody listens.
+  // The member that `self` replaces may still have the same peer URL. That member may be the last
+  // voter, so it cannot be removed first. Give it a URL at which nobody listens.
   void free_urls_of(const Member& self) {
     for (Member& other : roster_.members.list()) {
       if (std::ranges::find_first_of(other.peer_urls, self.peer_urls) == other.peer_urls.end()) {
@@ -74,7 +74,7 @@ Result<raft::Persist> leave_alone(const Member& self, Roster roster, const raft:
   if (roster.members.size() == 0) {
     return Error{Code::failed_precondition, "this member has not received any data yet"};
   }
-  // A term of their own keeps these entries apart from those that founded the cluster.
+  // A new term distinguishes these entries from the entries that founded the cluster.
   const Term term = raft.hard_state.term.next();
   const Index last{raft.start_index.value() + raft.entries.size()};
   ForcedChanges changes{roster, term, last};

@@ -1,4 +1,4 @@
-# The data directory: the log and the table together.
+# The data directory: the log and the backend together.
 datadir_lib = static_library(
   'datadir',
   'agreement.cc',

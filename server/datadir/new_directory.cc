@@ -45,14 +45,15 @@ fs::path real_path(const fs::path& path) {
   return with_ending(real.empty() ? whole.lexically_normal() : real, "");
 }
 
-// What a volume holds when it is new, or after `member` was deleted. The server keeps the
-// certificates of --auto-tls in fixtures, and earlier releases built in member.part.
+// True for names that a new volume has, or that remain after `member` was deleted. The server keeps
+// the certificates of --auto-tls in `fixtures`. Earlier releases built in `member.part`.
 bool is_no_data(const std::string& name) {
   return name == "lost+found" || name == "LOCK" || name == "fixtures" || name == "member.part" ||
          name.ends_with(kUnfinishedEnding) || name.starts_with(kScratchPrefix);
 }
 
-// True if the directory is missing or holds no data. One of the two places may lie in the other.
+// True if the directory is missing or holds no data. The data directory and the log's directory may
+// lie inside each other.
 bool is_free(const fs::path& dir, const Layout& place) {
   std::error_code error;
   if (!fs::exists(fs::symlink_status(dir, error))) return true;
@@ -68,7 +69,7 @@ bool is_free(const fs::path& dir, const Layout& place) {
   return !error;
 }
 
-// Fails if there is something at `to`, where the file system can do that.
+// Fails if `to` exists, provided that the file system supports RENAME_NOREPLACE.
 Status rename_to_free_place(const fs::path& from, const fs::path& to) {
   if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return {};
   if (errno == EINVAL && ::rename(from.c_str(), to.c_str()) == 0) return {};
@@ -81,7 +82,8 @@ Status rename_durably(const fs::path& from, const fs::path& to) {
   return renamed ? disk.sync_dir(parent_of(to)) : renamed;
 }
 
-// A directory that is there may be a mount point, which no other directory can replace.
+// Moves the files one by one into the parent. The parent may be a mount point, which a rename
+// cannot replace.
 Status move_files_up(const fs::path& from) {
   wal::PosixDisk disk;
   const auto files = disk.list(from);
@@ -229,7 +231,7 @@ Status move_late_log(const Layout& place) {
   wal::PosixDisk disk;
   std::error_code ignored;
   if (!fs::exists(place.backend, ignored)) return {};
-  // Under this name the log is known to belong to the table, even if some files have moved.
+  // This name marks the log as belonging to the backend, even after some files have moved out.
   const fs::path moving = place.wal / "log.quorate.moving";
   if (!wal::Wal::exists(disk, place.wal)) {
     const std::pair<fs::path, fs::path> moves[] = {

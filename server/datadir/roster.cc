@@ -46,7 +46,8 @@ bool change_members(const raftpb::ConfChange& change, membership::Members& membe
   }
   if (parsed->is_promotion) return members.promote(id).has_value();
   member.is_learner = change.type() == raftpb::ConfChangeAddLearnerNode;
-  // Without a limit in the entry, a learner too many is harmless: removing it then does nothing.
+  // If the entry has no limit, accept the learner. One extra learner is harmless: a later entry
+  // that removes it does nothing.
   const std::size_t learners_max = parsed->learners_max.value_or(members.size() + 1);
   return members.add(std::move(member), learners_max).has_value();
 }

@@ -14,15 +14,15 @@ struct Roster {
   raft::ConfState conf;
   membership::Members members;
 
-  // Does to both what the replica does when it applies the entry. Other entries than conf changes,
-  // and conf changes that the replica would refuse, change nothing.
+  // Changes both fields as the replica does when it applies the entry. Ignores entries that are not
+  // conf changes, and conf changes that the replica would refuse.
   void apply(const raft::Entry& entry);
 };
 
 // The voters that the first entries of a cluster's log add. Empty if the log begins later.
 [[nodiscard]] std::vector<MemberId> founders_in(const std::vector<raft::Entry>& entries);
 
-// The roster at `raft.applied`. `areas` are the small tables. The error says what is damaged.
+// The roster at `raft.applied`, read from the backend's buckets. The error says what is damaged.
 [[nodiscard]] Result<Roster> read_roster(const raft::Restored& raft,
                                          const std::vector<replica::BucketChange>& buckets);
 

@@ -36,8 +36,8 @@ Status copy_backend(const std::filesystem::path& from, const std::filesystem::pa
   return copied;
 }
 
-// The table first: the log reaches back to before the table's state, so its copy has everything
-// that the table's copy lacks, unless the server has dropped some of it meanwhile.
+// Copy the backend first. The log starts before the backend's applied index, so the log's copy has
+// every entry that the backend's copy lacks, unless the server drops a segment meanwhile.
 Status copy_once(const Layout& from, const Layout& to) {
   wal::PosixDisk disk;
   const auto oldest = oldest_segment(disk, from.wal);

@@ -1,4 +1,4 @@
-// A copy of a data directory while its server runs.
+// Copies a data directory while its server runs.
 #pragma once
 
 #include "common/result.h"
@@ -6,8 +6,8 @@
 
 namespace quorate::datadir {
 
-// What the server has acknowledged before the call is in the copy, which appears whole, durable, or
-// not at all. The server notices nothing of it.
+// The copy contains every write that the server acknowledged before the call. The copy appears
+// complete and durable, or not at all. The server is not affected.
 Status copy_running(const Layout& from, const Layout& to);
 
 }  // namespace quorate::datadir

@@ -16,7 +16,7 @@ Error copy_error(const fs::path& path, int number) {
   return {Code::unavailable, "copying " + path.string() + ": " + go_errno(number)};
 }
 
-// A file's content, or a directory's entries (fsync(2)).
+// Syncs a file's content, or a directory's entries (fsync(2)).
 Status bring_to_disk(const fs::path& path) {
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0) return copy_error(path, errno);
@@ -26,12 +26,13 @@ Status bring_to_disk(const fs::path& path) {
   return {};
 }
 
-// Copies the content of one directory into another, which it makes if that is missing.
+// Copies the content of one directory into another. Creates the target if it is missing.
 class TreeCopy {
  public:
   TreeCopy(const Layout& source, std::optional<FileOwner> owner) : source_{source}, owner_{owner} {}
 
-  // Leaves out what is there already, and the source's `member` and log: their places differ.
+  // Skips files that exist in the target. Also skips the source's `member` and log directories,
+  // which the caller copies separately.
   Status copy(const fs::path& from, const fs::path& to) const {
     std::error_code error;
     if (!fs::exists(to, error)) fs::create_directory(to, from, error);
@@ -55,7 +56,7 @@ class TreeCopy {
 
   Status copy_entry(const fs::directory_entry& entry, const fs::path& to) const {
     std::error_code error;
-    // A table that is a link must be copied, or the copy would share it with the original.
+    // Follow a link to a file. Otherwise the copy could share its backend with the original.
     if (entry.is_symlink(error) && !entry.is_regular_file(error)) {
       fs::copy_symlink(entry.path(), to, error);
     } else if (entry.is_directory(error)) {

@@ -1,4 +1,4 @@
-// A copy of a data directory that no server uses.
+// Copies a data directory that no server uses.
 #pragma once
 
 #include "common/result.h"
@@ -6,8 +6,8 @@
 
 namespace quorate::datadir {
 
-// The table and the log appear together and durable, or not at all. Other files of the directory
-// follow them. Requires: the caller holds a DirectoryLock on `from`.
+// The backend and the log appear together and durable, or not at all. The directory's other files
+// are copied afterwards. Requires: the caller holds a DirectoryLock on `from`.
 Status copy_stopped(const Layout& from, const Layout& to);
 
 }  // namespace quorate::datadir

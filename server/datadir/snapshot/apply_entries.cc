@@ -29,7 +29,7 @@ class NoTokens final : public auth::TokenProvider {
   void forget_all() override {}
 };
 
-// The rows of a compaction stay in the table. A server that opens it drops them.
+// Compacted rows stay in the backend. The server deletes them when it opens the backend.
 replica::StateMachine::Options offline_machine_options() {
   replica::StateMachine::Options options;
   options.compacted = [](Revision, Revision) {};

@@ -1,4 +1,4 @@
-// Applies entries of a log to a table, without a server.
+// Applies log entries to a backend, without a server.
 #pragma once
 
 #include <filesystem>
@@ -10,10 +10,11 @@
 
 namespace quorate::datadir {
 
-// Applies all entries of `log` that the table at `table` lacks. `origin` names the files in errors.
-// An error of `go_on` ends the work. Failures of the table throw SqliteError.
+// Applies all entries of `log` that the file `backend` lacks. `origin` names the files in errors.
+// An error from `go_on` stops the work. Backend failures throw SqliteError. The result is not
+// synced.
 //
-// Requires: nobody else uses the table. It is not durable afterwards.
+// Requires: nobody else uses the backend.
 Status apply_entries(const std::filesystem::path& backend, raft::Restored log, const Layout& origin,
                      FunctionRef<Status()> go_on);
 

@@ -51,7 +51,7 @@ void BackendFiller::grew_by(std::size_t bytes) {
   bytes_ += bytes;
   if (bytes_ < kFillBytes) return;
   write();
-  // Or the disk would need room for everything twice.
+  // Without checkpoints, the disk would need space for everything twice.
   if (backend_.wants_checkpoint()) (void)backend_.checkpoint();
 }
 

@@ -1,4 +1,4 @@
-// Fills the small tables and the keyspace of a new table, in batches of a limited size.
+// Fills the buckets and the v2 store of a new backend, in batches of a limited size.
 #pragma once
 
 #include <cstddef>
@@ -13,18 +13,18 @@ namespace quorate::datadir {
 // Thread: one thread. Failures throw SqliteError.
 class BackendFiller {
  public:
-  // The table will say that it is at this entry of the log.
+  // `applied` and `term` become the backend's last applied entry.
   BackendFiller(const std::filesystem::path& backend, Index applied, Term term);
 
   void add(replica::BucketChange change);
 
-  // Before the first node or event, and whenever the index moves on.
+  // Call before the first node or event, and whenever the v2 index advances.
   void begin_v2_store(v2store::EventIndex index, v2store::EventIndex history_begin,
                       const v2store::Statistics& statistics);
   void add(v2store::NodeChange node);
   void add(v2store::EventPtr event);
 
-  // Once, at the end. The table is durable then.
+  // Call once, at the end. Ensures: the backend is durable.
   void finish();
 
  private:
@@ -33,7 +33,7 @@ class BackendFiller {
 
   backend::BackendWriter backend_;
   replica::BackendBatch batch_;
-  std::size_t bytes_ = 0;  // of memory that the batch takes
+  std::size_t bytes_ = 0;  // the memory that the batch uses
 };
 
 }  // namespace quorate::datadir

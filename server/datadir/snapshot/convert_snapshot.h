@@ -1,4 +1,4 @@
-// A state that came as etcd's file becomes a table.
+// Converts a snapshot in etcd's format into a backend.
 #pragma once
 
 #include <filesystem>
@@ -10,9 +10,9 @@
 
 namespace quorate::datadir {
 
-// `document`: what came with the image; see v2/store/document/document.h. `go_on` is asked now and
-// then; an error of its own ends the work. The table is durable afterwards, but not yet its
-// directory. Failures of the table throw SqliteError.
+// `document` is the v2 store that came with the snapshot; see v2/store/document/document.h. `go_on`
+// is called periodically, and an error from it stops the work. Afterwards the backend's file is
+// durable, but its directory entry is not. Backend failures throw SqliteError.
 Status convert_snapshot(const std::filesystem::path& snapshot_data, const std::string& document,
                         const raft::SnapshotMeta& snapshot, const std::filesystem::path& backend,
                         FunctionRef<Status()> go_on);

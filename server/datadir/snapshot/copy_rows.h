@@ -1,4 +1,4 @@
-// The history of all keys on its way from a snapshot file into a table.
+// Copies the history of all keys from a snapshot file into a backend.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,9 @@
 
 namespace quorate::datadir {
 
-// Copies the rows up to revision `until`, or all. Returns the last one: its number is 0 if there
-// are none. `progress` is called now and then with the bytes of the file that are done; an error of
-// its own ends the copying. `missing` sees every row. Failures of the table throw SqliteError.
+// Copies the rows up to revision `until`, or all rows. Returns the last row; its number is 0 if
+// there are no rows. `progress` is called periodically with the bytes copied so far, and an error
+// from it stops the copy. `missing` is told of every row. Backend failures throw SqliteError.
 Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Revision> until,
                                     backend::RowLoader& rows,
                                     FunctionRef<Status(std::uint64_t bytes)> progress,

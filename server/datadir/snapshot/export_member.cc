@@ -64,7 +64,7 @@ Result<wal::Contents> read_whole_log(const Layout& member) {
   }
 }
 
-// Even a reader of SQLite writes files beside the table, so SQLite gets a copy.
+// SQLite creates files beside the backend even when it only reads, so give it a copy.
 Status copy_closed_backend(const Layout& member, const wal::Contents& log, const fs::path& copy) {
   std::error_code error;
   const fs::path received = received_backend(member, log.start_index, log.start_term);

@@ -1,4 +1,4 @@
-// A snapshot file made of a stopped member's data directory.
+// Makes a snapshot file from a stopped member's data directory.
 #pragma once
 
 #include <filesystem>
@@ -10,9 +10,9 @@
 
 namespace quorate::datadir {
 
-// Passes the file to `sink` piece by piece, with its hash at the end. An error of `go_on` or of
-// `sink` ends the work. The member's files are only read; a copy of its table lies in a directory
-// below `scratch` during the call. A directory that a server holds is refused.
+// Passes the file to `sink` chunk by chunk, with its hash at the end. An error from `go_on` or
+// `sink` stops the work. The member's files are only read. During the call, a copy of the backend
+// lies in a directory below `scratch`. Refuses a directory that a server uses.
 //
 // The snapshot has the effect of every entry of the log, as with --force-new-cluster: the member
 // may have died before it noted that the last acknowledged writes were committed.

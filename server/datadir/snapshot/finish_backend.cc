@@ -42,7 +42,8 @@ class OpenFile {
   int descriptor_;
 };
 
-// Its head came last, and the sum behind it.
+// The stream ends with the file's head and the checksum. Moves the head to the front, and cuts both
+// off the end.
 bool put_head_in_place(int file) {
   const off_t end = ::lseek(file, 0, SEEK_END) - static_cast<off_t>(kBackendHashBytes);
   const off_t size = end - static_cast<off_t>(kBackendHeadBytes);
@@ -79,7 +80,7 @@ Status finish_backend(const std::filesystem::path& backend, std::uint32_t hash,
   const OpenFile file{backend};
   if (file.descriptor() < 0) return backend_failed("cannot open", backend);
   if (!put_head_in_place(file.descriptor())) return backend_failed("cannot write", backend);
-  // The disk has its time while the processor reads.
+  // Sync on another thread while this thread checks the file.
   auto synced = std::async(std::launch::async, [&]() -> Status {
     return ::fsync(file.descriptor()) == 0 ? Status{} : backend_failed("cannot sync", backend);
   });

@@ -1,4 +1,4 @@
-// A state that came as another member's table file.
+// Turns a received snapshot in SQLite's format into a usable backend.
 #pragma once
 
 #include <atomic>
@@ -10,10 +10,10 @@
 
 namespace quorate::datadir {
 
-// The file has what backend/snapshot/sqlite_snapshot.h draws, behind room for the table's head;
-// `sum` is that of all that came. Afterwards it is a table, checked and durable, but not yet its
-// directory. Once `is_cancelled`, by any thread, this soon fails. Failures of the table throw
-// SqliteError.
+// The file holds kBackendHeadBytes of free space, followed by the stream that
+// backend/snapshot/sqlite_snapshot.h describes. `hash` is the CRC-32C of the whole stream.
+// Afterwards the file is a checked and durable backend, but its directory entry is not durable yet.
+// Fails soon after any thread sets `is_cancelled`. Backend failures throw SqliteError.
 Status finish_backend(const std::filesystem::path& backend, std::uint32_t hash,
                       const raft::SnapshotMeta& snapshot, const std::atomic<bool>& is_cancelled);
 

@@ -65,7 +65,7 @@ class Import {
     return import_.name.empty() ? import_.snapshot.string() : import_.name;
   }
   [[nodiscard]] Revision compacted() const;
-  // Every member's log begins behind the entries that would have added the members.
+  // Every member's log starts after the entries that would have added the members.
   [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
   static constexpr Term kTerm{1};
 
@@ -74,7 +74,7 @@ class Import {
   const Log& log_;
   std::unique_ptr<NewDirectory> directory_;
   std::optional<SnapshotFile> snapshot_;
-  std::stop_source is_stopped_;     // for whoever checks the hash
+  std::stop_source is_stopped_;     // stops the thread that checks the hash
   std::vector<BucketChange> meta_;  // how far the keys are compacted
   MissingLeases missing_;
 };
@@ -89,7 +89,7 @@ Status Import::run() {
   auto snapshot = SnapshotFile::open(import_.snapshot, import_.hash_check);
   if (!snapshot) return snapshot.error();
   snapshot_.emplace(std::move(*snapshot));
-  std::future<Status> hash;  // a second processor has nothing else to do
+  std::future<Status> hash;  // computed in parallel with the copy
   if (import_.hash_check == HashCheck::on) {
     hash = std::async(std::launch::async,
                       [this] { return snapshot_->check_hash(is_stopped_.get_token()); });
@@ -97,7 +97,7 @@ Status Import::run() {
   const Status copied = copy();
   if (!copied && copied.error().code == Code::cancelled) is_stopped_.request_stop();
   const Status sound = hash.valid() ? hash.get() : Status{};
-  // Then what was found damaged may only have been half written.
+  // Check this first: if the file changed, any damage that was found may be an unfinished write.
   if (const Status unchanged = snapshot_->check_unchanged(); !unchanged) return unchanged;
   if (!sound) return sound;
   if (!copied) return copied;
@@ -189,7 +189,7 @@ Status Import::copy_later_changes(BackendFiller& backend) const {
   if (import_.later == nullptr) return {};
   return import_.later->others(
       [&](BucketChange change) {
-        // The skipped revisions are compacted further than any later compaction.
+        // skip_revisions() scheduled a compaction beyond every archived one. Do not overwrite it.
         if (change.bucket != Bucket::meta || import_.revisions_skipped == 0) {
           backend.add(std::move(change));
         }
@@ -200,7 +200,8 @@ Status Import::copy_later_changes(BackendFiller& backend) const {
       });
 }
 
-// As etcd does it: a change of no key, and everything before it is to be compacted.
+// As etcd does: add a row with an empty key at the new revision, and schedule a compaction up to
+// it.
 void Import::skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows) {
   const Revision newest{last.revision.main.value() + import_.revisions_skipped};
   mvcc::Row::Fields fields;
@@ -228,7 +229,7 @@ Status Import::read_leases() {
   return read ? parsed : read;
 }
 
-// Changing the keys instead would change their history and its hash.
+// Removing the lease from the keys instead would change their history and its hash.
 void Import::grant_missing_leases(BackendFiller& backend) const {
   for (const LeaseId id : missing_.leases()) {
     lease::RecordChange record = lease::stored({id, kRegrantedTtl});
@@ -236,14 +237,14 @@ void Import::grant_missing_leases(BackendFiller& backend) const {
   }
 }
 
-// ---- The small tables
+// ---- The buckets
 
 Status Import::copy_buckets(BackendFiller& backend) const {
   const auto add = [&](BucketChange pair) { backend.add(std::move(pair)); };
   for (const BucketChange& pair : meta_) add(pair);
   for (const Bucket bucket : backend::kBuckets) {
     if (bucket == Bucket::meta) continue;
-    // These are the new cluster's own. It finds out its version when it starts.
+    // The new cluster has its own members, and determines its version when it starts.
     if (bucket == Bucket::members || bucket == Bucket::members_removed || bucket == Bucket::cluster)
       continue;
     if (const Status read = read_bucket(snapshot_->file(), bucket, add); !read) return read;
@@ -251,7 +252,7 @@ Status Import::copy_buckets(BackendFiller& backend) const {
   return {};
 }
 
-// The keys of version 2, which only our own snapshots have. The root comes first, with the index.
+// Only our own snapshots have the v2 store. The root node comes first, and carries the v2 index.
 Status Import::copy_v2_store(BackendFiller& backend) const {
   const auto bucket = snapshot_->file().bucket(v2store::kBucket);
   if (!bucket) return damaged(bucket.error());
@@ -265,7 +266,7 @@ Status Import::copy_v2_store(BackendFiller& backend) const {
     if (!node) return damaged(node.error());
     if (is_root) {
       const v2store::EventIndex index = node->state->modified;
-      backend.begin_v2_store(index, index.next(), {});  // no event comes along
+      backend.begin_v2_store(index, index.next(), {});  // the event history is not restored
     } else {
       backend.add(std::move(*node));
     }
@@ -295,7 +296,7 @@ Status Import::write_log() const {
   return wal::write_new_log(disk, clock_, options, import_.cluster.identity(), begin);
 }
 
-// ---- What a person must know about the result
+// ---- Warnings for the operator
 
 void Import::warn_of_leases() const {
   if (missing_.keys().empty()) return;
@@ -317,7 +318,7 @@ void Import::warn_of_content() const {
         "--revision does not apply to version 2, which has no history: its keys and users are as "
         "they were when the snapshot was made");
   }
-  // We write a file in one go. etcd's file has seen many transactions.
+  // Our snapshot files have a fixed transaction id. A file with another id comes from etcd.
   if (has_v2 || file.transaction() == boltfile::FileWriter::Options{}.transaction) return;
   log_.warn(
       "this file is etcd's, and etcd keeps the keys and users of version 2 elsewhere: they were "

@@ -1,5 +1,5 @@
-// A data directory made of a snapshot file: the way back from backend/snapshot/etcd_snapshot.h, and
-// from etcd.
+// Restores a data directory from a snapshot file, written by etcd or by
+// backend/snapshot/etcd_snapshot.h.
 #pragma once
 
 #include <cstdint>
@@ -20,17 +20,18 @@
 
 namespace quorate::datadir {
 
-// A key can name a lease that the snapshot lacks. That lease is granted again for so many seconds.
+// A key can name a lease that the snapshot lacks. That lease is granted again with this TTL, in
+// seconds.
 inline constexpr std::int64_t kRegrantedTtl = 60;
 
-// Changes that followed a snapshot. Each function passes them on in their order.
+// The changes that followed a snapshot. Each function delivers them in order.
 class LaterChanges {
  public:
   virtual ~LaterChanges() = default;
 
-  [[nodiscard]] virtual std::uint64_t bytes() const = 0;  // an estimate, for the progress
+  [[nodiscard]] virtual std::uint64_t bytes() const = 0;  // an estimate, for progress reports
   virtual Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const = 0;
-  // A node comes with the index that version 2 had after its change.
+  // Each node comes with the index that the v2 store had after the change.
   virtual Status others(
       FunctionRef<void(replica::BucketChange)> take_change,
       FunctionRef<void(v2store::NodeChange, v2store::EventIndex)> take_node) const = 0;
@@ -40,25 +41,25 @@ struct SnapshotImport {
   std::filesystem::path snapshot;
   HashCheck hash_check = HashCheck::on;
   Layout place;
-  FirstCluster cluster;  // that begins with this state, and the member whose directory it is
-  // The keys as they were at this revision. Everything else is as in the snapshot: it has no
-  // history.
+  FirstCluster cluster;  // the new cluster, and the member that will use the directory
+  // Restore the keys as they were at this revision. All other data has no history, and is restored
+  // as it is in the snapshot.
   std::optional<Revision> at{};
-  // The history goes on so many revisions later, and counts as compacted up to there: for clients
-  // that may have seen newer revisions than the snapshot's.
+  // Raise the revision by this amount, and mark all earlier revisions as compacted. This protects
+  // clients that have seen newer revisions than the snapshot's.
   std::int64_t revisions_skipped = 0;
-  // Called now and then: bytes done of all there is to do. False stops the import, and nothing is
-  // left behind.
+  // Called periodically with the bytes done and the total. Returning false stops the import and
+  // removes its files.
   std::function<bool(std::uint64_t done, std::uint64_t whole)> progress{};
-  // What messages call the snapshot, if `snapshot` is only a temporary file.
+  // The snapshot's name in messages, if `snapshot` is only a temporary file.
   std::string name{};
-  // Applied on top of the snapshot; null: none. Excludes `at`.
+  // Applied on top of the snapshot; may be null. Cannot be combined with `at`.
   const LaterChanges* later = nullptr;
 };
 
-// Leases, users, roles and alarms come along; the members are those of the new cluster. The
-// directory appears whole, durable, or not at all. Memory does not grow with the keys. The log gets
-// a warning for everything that differs from what a person may expect.
+// Restores leases, users, roles and alarms too. The members are those of the new cluster. The
+// directory appears complete and durable, or not at all. Memory use does not grow with the number
+// of keys. Logs a warning for each result that may surprise the operator.
 Status import_snapshot(const SnapshotImport& import, const Clock& clock, const Log& log);
 
 }  // namespace quorate::datadir

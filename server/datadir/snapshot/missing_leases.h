@@ -1,5 +1,5 @@
-// Finds the keys of a history that end up with a lease that no longer exists. A restore to an
-// earlier revision brings such keys back, because leases have no history.
+// Finds the keys whose newest row names a lease that no longer exists. A restore to an earlier
+// revision brings such keys back, because leases have no history.
 #pragma once
 
 #include <map>

@@ -18,7 +18,7 @@ Status read_bucket(const boltfile::File& file, replica::Bucket bucket_id,
                    FunctionRef<void(replica::BucketChange)> take) {
   const auto bucket = file.bucket(backend::bucket_name(bucket_id));
   if (!bucket) return damaged_bucket(bucket.error());
-  if (!*bucket) return {};  // of a version that did not have it
+  if (!*bucket) return {};  // the file's version did not have this bucket
   auto cursor = (*bucket)->cursor();
   for (;;) {
     const auto pair = cursor.next();

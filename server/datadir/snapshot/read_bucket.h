@@ -1,4 +1,4 @@
-// The small tables on their way from a snapshot file into a table.
+// Reads a bucket from a snapshot file.
 #pragma once
 
 #include "common/boltfile/file.h"
@@ -8,8 +8,8 @@
 
 namespace quorate::datadir {
 
-// Calls `take` with all pairs of one of them. Of meta only how far the keys are compacted: the rest
-// is about the log of the member that has written the file.
+// Calls `take` with each pair of the bucket. From `meta` it takes only the compaction revisions:
+// the other keys describe the log of the member that wrote the file.
 Status read_bucket(const boltfile::File& file, replica::Bucket bucket,
                    FunctionRef<void(replica::BucketChange)> take);
 

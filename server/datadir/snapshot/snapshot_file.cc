@@ -49,7 +49,7 @@ Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashC
   }
   auto file = boltfile::File::open(path);
   if (!file) {
-    // What a damaged file lacks most is its hash.
+    // If the file is damaged, a wrong hash is the more useful error.
     const Status sound = check == HashCheck::on ? out.check_hash() : Status{};
     if (!sound) return sound.error();
     return Error{file.error().code,
@@ -87,7 +87,7 @@ Status SnapshotFile::lock() const {
                    "of it with `snapshot save`"};
 }
 
-// Fills `into`; the file had so many bytes when it was looked at.
+// Fills `into`. Requires: the range lies within the size that look() saw.
 Status SnapshotFile::read(std::uint64_t offset, std::span<char> into) const {
   while (!into.empty()) {
     const auto size = ::pread(descriptor_, into.data(), into.size(), static_cast<off_t>(offset));

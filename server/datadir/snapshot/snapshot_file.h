@@ -1,4 +1,4 @@
-// A snapshot file as it comes from outside: made by `snapshot save`, or an etcd member's own
+// A snapshot file that the user supplies: the output of `snapshot save`, or an etcd member's
 // member/snap/db.
 #pragma once
 
@@ -18,8 +18,8 @@ enum class HashCheck : std::uint8_t { on, off };
 
 class SnapshotFile {
  public:
-  // The errors have etcd's texts where it has one. With HashCheck::on a file without a hash is
-  // refused; whether the hash is right, check_hash() says.
+  // Errors use etcd's text where etcd has one. HashCheck::on refuses a file without a hash; call
+  // check_hash() to verify the hash.
   static Result<SnapshotFile> open(const std::filesystem::path& path, HashCheck check);
   ~SnapshotFile();
   SnapshotFile(SnapshotFile&& other) noexcept
@@ -31,10 +31,10 @@ class SnapshotFile {
 
   [[nodiscard]] const boltfile::File& file() const { return *file_; }
   [[nodiscard]] bool has_hash() const;
-  // Reads all of the file and compares the SHA-256 at its end, unless it is stopped. Thread: any
-  // thread. Requires: HashCheck::on.
+  // Reads the whole file and verifies the SHA-256 at its end. `stop` cancels the check.
+  // Thread: any thread. Requires: HashCheck::on.
   [[nodiscard]] Status check_hash(const std::stop_token& stop = {}) const;
-  // An error if somebody wrote to the file, or put another in its place, since it was opened.
+  // Fails if the file was modified or replaced since it was opened.
   [[nodiscard]] Status check_unchanged() const;
 
  private:

@@ -24,7 +24,7 @@ void SnapshotLoader::load(const raft::SnapshotMeta& snapshot,
                      std::move(index));
 }
 
-// Runs on the thread.
+// Runs on `thread_`.
 Result<replica::Restored> SnapshotLoader::read(backend::Loaded buckets) const try {
   remove_received(layout_, buckets.applied);
   replica::Restored state = restored_of(std::move(buckets), backend_);

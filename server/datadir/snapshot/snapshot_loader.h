@@ -1,5 +1,5 @@
-// Puts a snapshot that SnapshotReceiver has finished in the place of the backend's file, and reads
-// it. The keys are indexed on another thread: a million of them take about a second.
+// Replaces the backend's file with a snapshot that SnapshotReceiver has finished, and loads it. The
+// keys are indexed on another thread: a million keys take about a second.
 #pragma once
 
 #include <optional>

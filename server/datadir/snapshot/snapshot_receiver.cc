@@ -33,7 +33,7 @@ Error receiving_failed(const char* what, const fs::path& path) {
   return {code, std::string{what} + " " + path.string() + ": " + go_errno(errno)};
 }
 
-// The index of a whole table, or of a file that SQLite has put beside it, by its name.
+// Parses the index from the name of a finished snapshot, or of a file that SQLite put beside it.
 std::optional<Index> index_in(const fs::path& file) {
   const std::string name = file.filename().string();
   const auto dash = name.find('-');
@@ -79,7 +79,7 @@ Status SnapshotReceiver::begin() {
   const fs::path path = came_as();
   snapshot_data_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (snapshot_data_ < 0) return receiving_failed("cannot create", path);
-  // A table's head comes last.
+  // Leave space for the file's head, which arrives last.
   if (form_ == replica::SnapshotFormat::sqlite)
     ::lseek(snapshot_data_, backend::kBackendHeadBytes, SEEK_SET);
   return check_space();
@@ -100,7 +100,7 @@ Status SnapshotReceiver::append(std::string_view chunk) {
   unchecked_bytes_ += chunk.size();
   if (unchecked_bytes_ >= kBytesPerSpaceCheck) {
     if (const Status space = check_space(); !space) return space;
-    // The disk begins with what shall stay; the sync at the end then finds little left.
+    // Start writing to the disk now, so that the final sync has little left to do.
     if (form_ == replica::SnapshotFormat::sqlite)
       ::sync_file_range(snapshot_data_, 0, 0, SYNC_FILE_RANGE_WRITE);
   }
@@ -116,8 +116,9 @@ Status SnapshotReceiver::append(std::string_view chunk) {
 
 Status SnapshotReceiver::finish() {
   if (directory_.empty()) return Error{Code::data_loss, "the snapshot is empty"};
-  // The file stays open until it is synced: a write that failed meanwhile is told only to those who
-  // have it open. It is closed before anybody else uses the table: see backend/kept_file.h.
+  // Keep the file open until it is synced: the kernel reports a failed write only to descriptors
+  // that were open at the time. Close it before anybody else uses the backend: see
+  // backend/kept_file.h.
   try {
     if (const Status made = make_backend(); !made) return made;
   } catch (const backend::SqliteError& error) {

@@ -1,12 +1,12 @@
-// A state that the leader sends, on its way into this member: it becomes a table beside the
-// member's own, until the member takes that over.
+// Receives a snapshot from the leader and stores it as a second backend file. SnapshotLoader later
+// replaces the member's backend with that file.
 //
-//   member/received/ANY/                 while it comes
-//   member/received/TERM-INDEX.db        whole and durable
+//   member/received/ANY/                 during the transfer
+//   member/received/TERM-INDEX.db        complete and durable
 //
-// The log decides. What a crash can leave:
-//   the log does not begin behind this entry  nobody needs the table: the next start removes it
-//   it does                                   the next start puts it in place of the member's own
+// After a crash, the log decides what the next start does with TERM-INDEX.db:
+//   the log starts right after that entry  the file replaces the member's backend
+//   otherwise                              the file is removed
 #pragma once
 
 #include <atomic>
@@ -23,20 +23,20 @@
 
 namespace quorate::datadir {
 
-// Thread: one thread. Memory does not grow with the state.
+// Thread: one thread. Memory use does not grow with the snapshot.
 class SnapshotReceiver {
  public:
-  // `document`: what came with etcd's file; see v2/store/document/document.h. Once `is_cancelled`,
-  // by any thread, it soon fails; that outlives it.
+  // `document` is the v2 store that comes with etcd's format; see v2/store/document/document.h.
+  // Calls fail soon after any thread sets `is_cancelled`. The flag must outlive this receiver.
   SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot, replica::SnapshotFormat form,
                    std::string document, const std::atomic<bool>& is_cancelled);
-  ~SnapshotReceiver();  // removes what is not finished
+  ~SnapshotReceiver();  // removes an unfinished snapshot
   SnapshotReceiver(const SnapshotReceiver&) = delete;
   SnapshotReceiver& operator=(const SnapshotReceiver&) = delete;
 
-  // The next piece of the image.
+  // Adds the next chunk of the snapshot.
   [[nodiscard]] Status append(std::string_view chunk);
-  // There are no more. Afterwards the table is there, and stays after a power cut.
+  // Call after the last chunk. Ensures: the file at received_backend() exists and is durable.
   [[nodiscard]] Status finish();
 
  private:
@@ -54,14 +54,14 @@ class SnapshotReceiver {
   std::filesystem::path directory_;  // empty: not begun
   int snapshot_data_ = -1;
   std::uint64_t unchecked_bytes_ = 0;
-  std::uint32_t hash_ = 0;  // CRC-32C of all that came
+  std::uint32_t hash_ = 0;  // CRC-32C of all received bytes
 };
 
-// Where the state at this point of the log is, if it was received.
+// The path of the received snapshot with this index and term. The file may not exist.
 [[nodiscard]] std::filesystem::path received_backend(const Layout& place, Index index, Term term);
-// Removes all that a member whose state is at `index` does not need.
+// Removes the received snapshots up to and including `index`.
 void remove_received(const Layout& place, Index index);
-// The same when nothing is being received.
+// Removes all received snapshots, finished or not. Requires: none is being received.
 void remove_all_received(const Layout& place);
 
 }  // namespace quorate::datadir

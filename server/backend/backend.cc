@@ -19,8 +19,8 @@ struct Reader {
   Reader(const std::string& path, std::size_t number)
       : rows{std::in_place, path}, thread{"reader-" + std::to_string(number)} {}
   std::optional<RowReader> rows;  // empty only while the file is replaced
-  std::size_t under_way = 0;      // main thread: requests not yet answered
-  WorkerThread thread;            // last: ends before what it works on
+  std::size_t under_way = 0;      // main thread: unfinished requests
+  WorkerThread thread;            // last: stops before the other members are destroyed
 };
 
 }  // namespace
@@ -33,7 +33,7 @@ struct Backend::State {
     }
   }
 
-  // `ask`: takes a RowReader, gives an Answer. The least busy reader does it.
+  // Runs `ask` on the least busy reader. `ask` takes a RowReader and returns a Response.
   template <class Response, class Ask>
   void read(Ask ask, Callback<void(Result<Response>)> done) {
     Reader& reader = **std::min_element(
@@ -49,7 +49,7 @@ struct Backend::State {
     });
   }
 
-  // The reader's side.
+  // Runs on a reader's thread.
   template <class Response, class Ask>
   static Result<Response> guarded_read(Ask&& ask) {
     try {

@@ -1,4 +1,4 @@
-// The table on disk: SQLite, written behind by one thread and read by others.
+// The backend: an SQLite file that one thread writes in the background and other threads read.
 #pragma once
 
 #include <chrono>
@@ -17,34 +17,35 @@ namespace quorate::backend {
 
 struct Options {
   std::string path;         // of the SQLite file; its -wal and -shm lie beside it
-  std::size_t readers = 1;  // threads, each with a connection of its own
+  std::size_t readers = 1;  // reader threads, each with its own connection
   bool syncs = true;        // false: --unsafe-no-fsync
-  // The write-ahead file is copied into the table once it has grown so far.
+  // A checkpoint copies the write-ahead file into the main file once it has this many new bytes.
   std::size_t checkpoint_bytes = 16 << 20;
 };
 
-// What a file said when it was opened.
+// The content of the backend when it was opened, without the rows and the v2 store.
 struct Loaded {
-  std::vector<replica::BucketChange> buckets;  // every small table's content; values always set
+  std::vector<replica::BucketChange> buckets;  // all pairs of all buckets; values are always set
   Index applied;                               // 0 in a new file
   Term term;
 };
 
-// Thread: main. What it does happens on threads of its own.
+// Thread: main. The work itself runs on the backend's own threads.
 class Backend final : public replica::BackendPort, public replica::MaintenancePort {
  public:
-  // Opens or creates. Throws std::runtime_error with a sentence when the file cannot be used.
+  // Opens or creates the file. Throws std::runtime_error if the file cannot be used.
   Backend(const Options& options, Executor& executor, Log log);
-  ~Backend() override;  // finishes what was asked, then checkpoints
+  ~Backend() override;  // finishes pending work, then checkpoints
 
   // For start-up, before anything is written.
   [[nodiscard]] Loaded load();
-  // The table at `path` takes the place of this one. Requires: no read, write or drop is under way,
+  // Replaces the backend with the file at `path`. Requires: no read, write or drop is under way,
   // and none begins before `done` is called.
   void take_over(std::string path, Callback<void(Loaded)> done);
-  // What goes with what was loaded: all rows, without values; those of each key in order.
+  // Call after load() or take_over(). Passes all rows without their values; each key's rows come in
+  // order.
   void load_rows(const std::function<void(const mvcc::Row&)>& take);
-  // The keyspace of version 2. An error means that its rows are damaged.
+  // An error means that the v2 store's tables are damaged.
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
   [[nodiscard]] replica::BackendSize size();
 
@@ -64,11 +65,12 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   [[nodiscard]] std::unique_ptr<replica::SnapshotStream> open_snapshot() override;
   void defragment() override;
   [[nodiscard]] bool is_defragmenting() const;
-  // Called on the main thread with what it took, each time one was finished.
+  // Called on the main thread with the duration of each finished snapshot or defragmentation.
   void on_snapshot(std::function<void(std::chrono::nanoseconds)> callback);
   void on_defragmented(std::function<void(std::chrono::nanoseconds)> callback);
 
-  // Time passed (about a second). An idle file gets its checkpoint and gives back empty pages.
+  // Call about once a second. An idle backend checkpoints and returns free pages to the file
+  // system.
   void tick();
 
  private:

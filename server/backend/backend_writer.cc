@@ -15,7 +15,7 @@ constexpr std::string_view kTerm = "term";
 constexpr std::int64_t kCountMax = std::int64_t{1} << 60;
 // Empty pages that are always kept for new rows.
 constexpr std::int64_t kSparePages = 64;
-// How long the file's writer may wait for readers to leave the write-ahead file.
+// How long the writer waits for readers to leave the write-ahead file.
 constexpr std::chrono::milliseconds kReaderTimeout{50};
 
 std::string upsert(const char* table) {
@@ -56,8 +56,8 @@ struct BackendWriter::Statements {
   V2Tables v2_store;
   Statement pages;
   Statement free_pages;
-  std::vector<std::unique_ptr<Statement>> puts;      // by area
-  std::vector<std::unique_ptr<Statement>> removals;  // by area
+  std::vector<std::unique_ptr<Statement>> puts;      // by bucket
+  std::vector<std::unique_ptr<Statement>> removals;  // by bucket
 };
 
 BackendWriter::BackendWriter(const Options& options)
@@ -69,7 +69,7 @@ BackendWriter::BackendWriter(const Options& options)
   if (database_.text("PRAGMA journal_mode = WAL") != "wal") {
     throw SqliteError{options.path + ": this file system does not support shared memory files"};
   }
-  // NORMAL syncs at checkpoints only: what a power cut takes is replayed from the log.
+  // NORMAL syncs only at checkpoints. Commits that a power cut loses are replayed from the log.
   database_.execute(options.syncs ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = OFF");
   database_.execute("PRAGMA cache_size = -2048");
   // Debian's SQLite overwrites what is deleted with zeros, which writes each empty page once more.
@@ -97,8 +97,8 @@ Loaded BackendWriter::load() {
     }
   }
   applied_ = loaded.applied;
-  // Whatever an earlier process left in the write-ahead file becomes durable now, so that the log
-  // may be cut up to here. Pages it copied into the table may not be durable either.
+  // Make everything durable that an earlier process left in the write-ahead file, so that the log
+  // can be released up to here. Pages that it copied into the main file may not be durable either.
   checkpoint_if_there_is_space();
   if (syncs_) {
     sync_write_ahead(database_);
@@ -108,7 +108,7 @@ Loaded BackendWriter::load() {
   return loaded;
 }
 
-// A full disk keeps the table from growing, but not from being read.
+// On a full disk the backend cannot grow, but it must still be readable.
 void BackendWriter::checkpoint_if_there_is_space() {
   try {
     (void)database_.checkpoint();
@@ -164,7 +164,7 @@ void BackendWriter::copy_from(const std::string& path) {
   }
   last_row_ = {};
   v2_store_pages_.reset();
-  // All of it went through the write-ahead file, which is as long as the table now.
+  // The whole copy went through the write-ahead file, which is now as large as the backend.
   if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
 }
 
@@ -186,7 +186,7 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
   return written;
 }
 
-// Neighbours go together: one by one they would take twice as long.
+// Deletes each run of consecutive rows with one statement. Row by row would take twice as long.
 replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
   Transaction transaction{database_, Transaction::Kind::write};
   for (std::size_t at = 0; at < rows.size();) {
@@ -216,8 +216,8 @@ const V2StorePages& BackendWriter::v2_store_pages() {
   return *v2_store_pages_;
 }
 
-// The pages that hold rows. SQLite's pointer maps do not: each has five bytes for every page that
-// follows it, up to the next map.
+// The pages that hold data. SQLite's pointer maps do not count. A map has five bytes for each page
+// between itself and the next map.
 std::int64_t BackendWriter::data_pages() {
   const std::int64_t all = pages();
   const std::int64_t pointer_maps = (all - 2) / static_cast<std::int64_t>(page_bytes_ / 5 + 1) + 1;
@@ -252,7 +252,7 @@ void BackendWriter::save_applied(Index applied, Term term) {
   save.bind_text(1, kTerm).bind(2, static_cast<std::int64_t>(term.value())).run();
 }
 
-// The write-ahead file begins anew with the first commit after everything was copied.
+// SQLite restarts the write-ahead file at the first commit after a complete checkpoint.
 void BackendWriter::committed(std::size_t write_ahead_pages) {
   if (write_ahead_pages < write_ahead_pages_) copied_pages_ = 0;
   write_ahead_pages_ = write_ahead_pages;
@@ -271,7 +271,7 @@ bool BackendWriter::wants_checkpoint_between_slices() const {
 }
 
 replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeout) {
-  // Half of the time it took to write what is copied now: so the writer keeps up.
+  // Spread the writes over half of the time since the last checkpoint, so that the writer keeps up.
   const std::chrono::nanoseconds half = (std::chrono::steady_clock::now() - checkpoint_ended_) / 2;
   const auto time_to_spread = std::max(half, timeout);
   const bool is_complete =
@@ -279,7 +279,7 @@ replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeo
   durable_ = applied_;
   copied_pages_ = write_ahead_pages_;
   log_bytes_ = 0;
-  // Under many readers one of them always looks at the file, and it would never begin anew.
+  // With many readers, one is always using the write-ahead file, so SQLite would never restart it.
   if (is_complete && write_ahead_bytes() > 2 * checkpoint_bytes_) truncate_write_ahead();
   checkpoint_ended_ = std::chrono::steady_clock::now();
   return state();

@@ -1,4 +1,4 @@
-// The one writer of the table's file.
+// The only writer of the backend's file.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@
 
 namespace quorate::backend {
 
-// Thread: the store's thread. Failures throw SqliteError.
+// Thread: the writer thread. Failures throw SqliteError.
 class BackendWriter {
  public:
   explicit BackendWriter(const Options& options);
@@ -28,40 +28,40 @@ class BackendWriter {
   void load_rows(const std::function<void(mvcc::RowPtr)>& take);
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
 
-  // Nobody else uses the file any more, and nobody can; of this writer only the end may follow.
-  // False: somebody does, and nothing has changed.
+  // Locks out all other connections. Afterwards this writer may only be destroyed. Returns false,
+  // and changes nothing, if another connection has the file open.
   [[nodiscard]] bool retire();
-  // Everything gives way to what the table at `path` holds; to be loaded then. Others may read
-  // meanwhile.
+  // Replaces all content with the content of the backend at `path`. Call load() afterwards. Other
+  // connections may read meanwhile.
   void copy_from(const std::string& path);
 
-  // All batches as one transaction.
+  // Writes all batches in one transaction.
   [[nodiscard]] replica::BackendWritten write(const std::vector<replica::BackendBatch>& batches);
-  // Deletes rows, ascending, as one transaction.
+  // Deletes the rows in one transaction. Requires: the numbers ascend.
   replica::BackendWritten drop(std::span<const RowNumber> rows);
 
-  // True when so much was committed since the last checkpoint that the write-ahead file, or the log
-  // that is kept until then, would grow too long.
+  // True if the write-ahead file or the Raft log has grown enough since the last checkpoint. The
+  // log cannot be released until a checkpoint.
   [[nodiscard]] bool wants_checkpoint() const;
-  // The same while rows are dropped or pages given back, which shall not take much room themselves.
+  // The same with a lower limit, for compaction and vacuuming, which should use little extra space.
   [[nodiscard]] bool wants_checkpoint_between_slices() const;
   [[nodiscard]] bool is_synced() const { return durable_ == applied_; }
-  // Makes what was written durable; returns the state then. `patience`: nobody waits for the end of
-  // it, so the disk may have so much time.
+  // Makes all writes durable and returns the new state. Pass a `timeout` if nobody waits for the
+  // result: the disk writes may then be spread over that time.
   replica::BackendWritten checkpoint(std::chrono::nanoseconds timeout = {});
-  // Gives the write-ahead file's room back to the file system, unless readers still need it.
+  // Returns the write-ahead file's space to the file system, unless readers still need the file.
   void truncate_write_ahead();
   [[nodiscard]] std::size_t write_ahead_bytes() const { return write_ahead_pages_ * page_bytes_; }
 
-  // About a second passed; `idle`: rows have stopped coming.
+  // Call about once a second. `idle`: no new rows are arriving.
   enum class Pace : std::uint8_t { busy, idle };
   void tick(Pace pace);
-  // Empty pages beyond those that new rows will soon fill.
+  // The number of free pages beyond those that new rows will soon need.
   [[nodiscard]] std::int64_t surplus_pages();
   [[nodiscard]] std::int64_t empty_pages();
-  [[nodiscard]] std::int64_t pages();  // in all
-  // Gives some empty pages back to the file system: what a batch of rows can wait for. The file
-  // becomes shorter with the next checkpoint.
+  [[nodiscard]] std::int64_t pages();  // used and free
+  // Returns some free pages to the file system, few enough that a batch can wait for it. The file
+  // shrinks at the next checkpoint.
   void vacuum_slice();
   static constexpr std::int64_t kPagesPerSlice = 256;
   [[nodiscard]] replica::BackendSize size();
@@ -88,10 +88,10 @@ class BackendWriter {
   std::size_t page_bytes_ = 0;
   std::chrono::steady_clock::time_point checkpoint_ended_ = std::chrono::steady_clock::now();
   std::size_t write_ahead_pages_ = 0;           // in the write-ahead file
-  std::size_t copied_pages_ = 0;                // of them, at the last checkpoint
-  std::size_t log_bytes_ = 0;                   // of the log since the last checkpoint
-  std::size_t recent_bytes_ = 0;                // of rows, in about the last minute
-  std::optional<V2StorePages> v2_store_pages_;  // counted once, then kept up by each write
+  std::size_t copied_pages_ = 0;                // of those, copied by the last checkpoint
+  std::size_t log_bytes_ = 0;                   // log bytes applied since the last checkpoint
+  std::size_t recent_bytes_ = 0;                // row bytes written in about the last minute
+  std::optional<V2StorePages> v2_store_pages_;  // counted once, then updated by each write
   RowNumber last_row_;
   Index applied_;
   Index durable_;

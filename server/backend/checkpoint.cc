@@ -13,12 +13,14 @@ namespace quorate::backend {
 namespace {
 
 constexpr off_t kSliceBytes = 128 * 1024;
-// A slice with nothing to write takes a microsecond or two; one that was written rests the disk.
+// A slice without dirty pages takes a microsecond or two. A slower slice was written to the disk,
+// and is followed by a pause.
 constexpr std::chrono::microseconds kWritten{50};
 
 using Clock = std::chrono::steady_clock;
 
-// Has the kernel write what it holds of a file. Only a hint: the sync that follows counts.
+// Asks the kernel to write the file's dirty pages. This is only a hint: the later sync makes them
+// durable.
 void write_back(int file, Clock::time_point deadline) {
   struct ::stat status {};
   const off_t end = ::fstat(file, &status) == 0 ? status.st_size : 0;
@@ -34,8 +36,8 @@ void write_back(int file, Clock::time_point deadline) {
   }
 }
 
-// SQLite holds no locks on this file (https://sqlite.org/wal.html, "The WAL-index file"): it may be
-// closed at any time.
+// SQLite holds no locks on the write-ahead file (https://sqlite.org/wal.html, "The WAL-index
+// file"), so closing a descriptor of it is safe.
 void write_back_write_ahead(const std::string& backend_path, Clock::time_point deadline) {
   const int file = ::open((backend_path + "-wal").c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
@@ -55,7 +57,7 @@ void sync(Database& database, int which) {
   }
 }
 
-// SQLite syncs nothing while this lives.
+// Turns SQLite's syncs off while this object lives.
 class WithoutSyncs {
  public:
   explicit WithoutSyncs(Database& database) : database_{database} {

@@ -1,4 +1,4 @@
-// Copying the write-ahead file into the table without the disk being busy for long at a time.
+// Copies the write-ahead file into the main file without keeping the disk busy for long at a time.
 #pragma once
 
 #include <chrono>
@@ -8,22 +8,23 @@
 
 namespace quorate::backend {
 
-// SQLite's own checkpoint makes megabytes durable in one go, and the log's next write waits for all
-// of them: 40 to 75 ms were measured. Here the kernel writes them slice by slice first, with pauses
-// in which others get the disk; the syncs that follow find little left. That ends after
-// `time_to_spread`, since a writer that is slower than its work would hold up everybody.
+// SQLite's own checkpoint syncs megabytes at once, and the log's next write waits for all of them:
+// 40 to 75 ms were measured. This function first has the kernel write the data slice by slice, with
+// pauses in which others can use the disk. The syncs that follow have little left to do. The
+// slicing ends after `time_to_spread`, because a writer that falls behind would delay every client.
 //
-// What it keeps of SQLite's order (https://sqlite.org/wal.html): the write-ahead file is durable
-// before a page of the table changes, and the table is durable before a commit may write over the
-// write-ahead file, because the one writer of the file does nothing else meanwhile.
+// SQLite's order is kept (https://sqlite.org/wal.html). The write-ahead file is durable before a
+// page of the main file changes. The main file is durable before a commit can overwrite the
+// write-ahead file, because the only writer does nothing else during this call.
 //
-// Afterwards everything committed before is durable, in the write-ahead file at least. Returns true
-// when all of it is in the table's file, false when readers still need what the write-ahead file
-// holds. Requires: `database` is the file's only writer. Thread: its thread, which it holds up.
+// Afterwards all earlier commits are durable, at least in the write-ahead file. Returns true if all
+// of them are in the main file, and false if readers still need the write-ahead file.
+// Requires: `database` is the file's only writer. Thread: the writer thread, which this call
+// blocks.
 bool checkpoint_gently(Database& database, const KeptFile& backend,
                        std::chrono::nanoseconds time_to_spread);
 
-// Makes what was copied into the table's file durable.
+// Makes the pages that were copied into the main file durable.
 void sync_backend(Database& database);
 // Makes what was committed to the write-ahead file durable.
 void sync_write_ahead(Database& database);

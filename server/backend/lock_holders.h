@@ -1,12 +1,12 @@
-// Which other processes have a file locked, for messages to people.
+// Names the other processes that have a file locked, for log messages.
 #pragma once
 
 #include <string>
 
 namespace quorate::backend {
 
-// "sqlite3 (process 4711)", several separated by commas; empty when there are none, or none that
-// can be seen from here. Reads /proc/locks (proc(5)) and opens nothing else.
+// Returns "sqlite3 (process 4711)"; several are separated by commas. Empty if there are none, or
+// none is visible to this process. Reads /proc/locks (proc(5)), and never opens `path` itself.
 [[nodiscard]] std::string lock_holders(const std::string& path);
 
 }  // namespace quorate::backend

@@ -1,4 +1,4 @@
-# The table's file: SQLite.
+# The backend: an SQLite file.
 backend_lib = static_library(
   'backend',
   'vfs/bulk_file.cc',

@@ -1,4 +1,4 @@
-// The statements that append rows to the table.
+// The statements that append rows to the backend.
 #pragma once
 
 #include <span>
@@ -8,11 +8,11 @@
 
 namespace quorate::backend {
 
-// Failures throw SqliteError. Some of the rows may be in the table then: roll the transaction back.
+// Failures throw SqliteError. Some rows may have been inserted by then: roll the transaction back.
 class RowInsert {
  public:
   explicit RowInsert(Database& database);
-  // Requires: the numbers ascend, and are greater than all in the table.
+  // Requires: the row numbers ascend, and are greater than all row numbers in the backend.
   void add(std::span<const mvcc::StoredRow> rows);
 
  private:

@@ -9,7 +9,7 @@
 namespace quorate::backend {
 namespace {
 
-// Compares as the texts do, unless it is equal.
+// The first eight bytes as a number. If two such numbers differ, they compare as their texts do.
 std::uint64_t head_of(std::string_view text) {
   std::uint64_t head = 0;
   std::memcpy(&head, text.data(), std::min(text.size(), sizeof head));
@@ -42,7 +42,7 @@ std::size_t RowPipe::shared_prefix() const {
   return shared;
 }
 
-// Eight bytes behind what all keys share decide nearly always: most comparisons touch no row.
+// The eight bytes after the common prefix nearly always decide, so most comparisons touch no row.
 void RowPipe::sort() {
   const std::size_t shared = shared_prefix();
   for (Item& item : filling_) item.head = head_of(item.row->key().substr(shared));

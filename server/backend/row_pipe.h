@@ -1,6 +1,6 @@
-// Rows on their way from the thread that reads them to the one that indexes them, a bounded number
-// at a time: at start-up both have about as much to do. Each batch is sorted by key: neighbours in
-// the index are then found in the processor's cache. The rows of one key stay in order.
+// Passes rows from the thread that reads them to the thread that indexes them, in a bounded queue.
+// At start-up both threads have about the same amount of work. Each batch is sorted by key, so that
+// neighbouring index nodes are in the processor's cache. The rows of one key stay in order.
 #pragma once
 
 #include <condition_variable>
@@ -18,18 +18,18 @@ namespace quorate::backend {
 // Thread: two threads, one at each end.
 class RowPipe {
  public:
-  // ---- The reading end
+  // ---- The producer
   void push(mvcc::RowPtr row);
   void close(std::exception_ptr failure);  // null: everything was read
 
-  // ---- The taking end
+  // ---- The consumer
 
-  // Returns once the other end has closed; throws what it closed with.
+  // Returns after the producer has called close(). Rethrows the producer's failure.
   void take_all(const std::function<void(const mvcc::Row&)>& take);
 
  private:
   struct Item {
-    std::uint64_t head = 0;  // of the key; see sort()
+    std::uint64_t head = 0;  // eight bytes of the key; see sort()
     mvcc::RowPtr row;
   };
   using Batch = std::vector<Item>;
@@ -41,7 +41,7 @@ class RowPipe {
   void hand_over();
   [[nodiscard]] Batch next();  // empty: closed
 
-  Batch filling_;  // the reading end's
+  Batch filling_;  // used only by the producer
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;

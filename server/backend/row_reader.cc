@@ -3,13 +3,13 @@
 namespace quorate::backend {
 namespace {
 
-// As row_of() takes them apart.
+// The columns are in the order that row_of() expects.
 const std::string kSelect =
     "SELECT row, main, sub, key, value, create_revision, version, lease, deleted FROM revisions ";
 const std::string kSelectSpan = kSelect + "WHERE row BETWEEN ?1 AND ?2 ORDER BY row";
 
-// In the order of a JSON array: the table on the left of a CROSS JOIN is the outer loop
-// (https://sqlite.org/optoverview.html, "Manual Control Of Query Plans").
+// Returns rows in the order of a JSON array: the table on the left of a CROSS JOIN is the outer
+// loop (https://sqlite.org/optoverview.html, "Manual Control Of Query Plans").
 const char* const kSelectList =
     "SELECT r.row, r.main, r.sub, r.key, r.value, r.create_revision, r.version, r.lease, r.deleted "
     "FROM json_each(?1) AS wanted CROSS JOIN revisions AS r ON r.row = wanted.value";
@@ -25,7 +25,7 @@ std::size_t run_length(std::span<const RowNumber> numbers) {
   return length;
 }
 
-// How many numbers come before the next that do.
+// How many numbers come before the next run of consecutive numbers.
 std::size_t list_length(std::span<const RowNumber> numbers) {
   std::size_t length = 1;
   while (length < numbers.size() && !is_followed(numbers, length)) ++length;
@@ -92,7 +92,7 @@ std::vector<mvcc::RowPtr> RowReader::scan(const replica::HistoryPart& part) {
   return rows;
 }
 
-// Revisions ascend with their rows: found by halving, without an index of their own.
+// Revisions ascend with the row numbers, so a binary search needs no index on the revision.
 RowNumber RowReader::locate(Revision main) {
   Transaction transaction{database_};
   std::int64_t low = 1;

@@ -1,4 +1,4 @@
-// Reads rows of the table by number, on a connection of its own.
+// Reads rows of the backend by number, on its own connections.
 #pragma once
 
 #include <span>
@@ -16,15 +16,15 @@ class RowReader {
  public:
   explicit RowReader(const std::string& path);
 
-  // In the order asked for. A number that is not in the table throws.
+  // Returns the rows in the order of `numbers`. Throws if a row is missing.
   [[nodiscard]] std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& numbers);
   [[nodiscard]] std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part);
   [[nodiscard]] RowNumber locate(Revision main);
 
  private:
   using Numbers = std::span<const RowNumber>;
-  // Consecutive numbers are read in one go, at a third of the cost; so are many others, which saves
-  // less.
+  // read_run() reads consecutive numbers with one statement, at a third of the cost. read_list()
+  // does the same for scattered numbers, and saves less.
   void read_one(RowNumber row, std::vector<mvcc::RowPtr>& out);
   void read_run(Numbers numbers, std::vector<mvcc::RowPtr>& out);
   void read_list(Numbers numbers, std::vector<mvcc::RowPtr>& out);

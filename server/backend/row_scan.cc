@@ -17,8 +17,8 @@ std::string_view bytes_in(sqlite3_value* column) {
 
 }  // namespace
 
-// The statement has a result for each pause. It names the table's last column first, so that SQLite
-// takes a row's header apart in one go. length() does not read a long value.
+// The statement returns one result for each pause. It names the table's last column first, so that
+// SQLite parses a row's header only once. length() does not read a long value.
 RowScan::RowScan(Database& database, Reads reads) : reads_{reads} {
   const std::string name = reads == Reads::sizes ? "visit_sizes" : "visit_bytes";
   const std::string content = reads == Reads::sizes ? "length(key), length(value)" : "key, value";

@@ -1,4 +1,4 @@
-// A walk through all rows of the table, in their order.
+// Visits all rows of the backend in order.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ namespace quorate::backend {
 // SQLite passes the rows to an SQL function of ours. That takes half as long as stepping to each
 // row and asking for its columns.
 //
-// Thread: that of the connection. Failures throw SqliteError.
+// Thread: the connection's thread. Failures throw SqliteError.
 class RowScan {
  public:
   enum class Reads : std::uint8_t { sizes, bytes };  // of keys and values
@@ -33,10 +33,10 @@ class RowScan {
   enum class Then : std::uint8_t { go_on, pause };
   using Visit = FunctionRef<Then(const Row&)>;
 
-  // Requires: the connection has no other scan that reads the same.
+  // Requires: the connection has no other scan with the same `reads`.
   RowScan(Database& database, Reads reads);
 
-  // Visits the next rows until `visit` pauses or the table ends. Throws what `visit` throws.
+  // Visits the next rows until `visit` pauses or the rows end. Rethrows exceptions from `visit`.
   void resume(Visit visit);
 
  private:
@@ -44,7 +44,7 @@ class RowScan {
   [[nodiscard]] Row row_in(sqlite3_value** columns) const;
 
   Reads reads_;
-  std::optional<Statement> select_;  // none: the table has ended
+  std::optional<Statement> select_;  // empty after the last row
   const Visit* visit_ = nullptr;     // during resume()
   std::exception_ptr failure_;
 };

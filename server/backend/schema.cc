@@ -109,7 +109,8 @@ bool has_own_format(Database& database) {
 
 void prepare_schema(Database& database, const std::string& path) {
   if (database.number("SELECT count(*) FROM sqlite_schema") == 0) {
-    // Deleted pages go back to the file system in the background; only settable before any table.
+    // Lets us return free pages to the file system in the background. Must be set before the first
+    // table is created.
     database.execute("PRAGMA auto_vacuum = INCREMENTAL");
     Transaction transaction{database};
     database.execute(kCreate);

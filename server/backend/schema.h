@@ -1,20 +1,20 @@
-// The table's file, readable with sqlite3:
+// The backend's file, readable with sqlite3:
 //
 //   revisions        every change of every key, in the order it happened
-//     row              counts from 1; what the key index refers to
+//     row              counts from 1; the key index refers to this number
 //     main, sub        the revision: main as clients see it, sub within one transaction
 //     key, value
 //     create_revision, version, lease
 //     deleted          1: the change removed the key; value, create_revision, version are 0 then
 //   latest           a view: the newest value of every key that exists
 //   meta, members, members_removed, cluster, lease, alarm, auth, authUsers, authRoles
-//                    key and value each; names and forms as in etcd's snapshot files, but
-//                    consistent_index and term are plain numbers
-//   v2_nodes         the keyspace of version 2: files and directories (value is NULL) by their
-//                    paths, "/1/app" for the key "/app"; expires is in nanoseconds since 1970
-//   v2_events        its last thousand events, by their index
-//   v2_state         the index of the last event, and what /v2/stats/store counts
-//   v2               a view: the keys of version 2 as text
+//                    the buckets, with the columns key and value; names and encodings as in etcd's
+//                    snapshot files, except that consistent_index and term are plain numbers
+//   v2_nodes         the v2 store: files and directories (value is NULL) by their paths,
+//                    "/1/app" for the key "/app"; expires is in nanoseconds since 1970
+//   v2_events        the v2 store's last thousand events, by their index
+//   v2_state         the index of the last event, and the counters of /v2/stats/store
+//   v2               a view: the v2 keys as text
 #pragma once
 
 #include <cstdint>
@@ -26,19 +26,19 @@ namespace quorate::backend {
 
 class Database;
 
-// Formats 1 and 2 had fewer tables. A program that knows only those must not open a file whose
-// alarms, or whose keys of version 2, it would overlook.
+// Formats 1 and 2 had fewer tables. A program that knows only those formats must not open this one:
+// it would overlook the alarms or the v2 keys.
 inline constexpr std::int64_t kFormat = 3;
 
-// Creates the tables in an empty file; checks that they are ours in any other. Throws
-// std::runtime_error with a sentence that names the file.
+// Creates the tables in an empty file. Checks that any other file is ours, and upgrades an older
+// format. Throws std::runtime_error with a message that names the file.
 void prepare_schema(Database& database, const std::string& path);
 
-// True if nothing has to be added to it.
+// True if the file is ours and has the current format.
 [[nodiscard]] bool has_own_format(Database& database);
 
 [[nodiscard]] const char* bucket_name(replica::Bucket bucket);
-// Ids and messages are bytes; all other keys can be read.
+// The keys of `lease` and `alarm` are binary. The keys of the other buckets are text.
 [[nodiscard]] bool has_byte_keys(replica::Bucket bucket);
 inline constexpr replica::Bucket kBuckets[] = {
     replica::Bucket::meta,    replica::Bucket::members,    replica::Bucket::members_removed,

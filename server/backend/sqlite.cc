@@ -10,9 +10,9 @@
 namespace quorate::backend {
 namespace {
 
-// Once, before the first connection: each is used by one thread at a time, and nobody asks for the
-// statistics that would make all of them share a mutex. Refused, and no harm, when somebody else in
-// the process has used SQLite before.
+// Runs once, before the first connection. Each connection is used by one thread at a time, and we
+// do not need the memory statistics, which would make all connections share a mutex. If other code
+// in the process has used SQLite before, these calls fail harmlessly.
 bool configure() {
   sqlite3_config(SQLITE_CONFIG_MULTITHREAD);
   sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
@@ -20,7 +20,7 @@ bool configure() {
 }
 
 SqliteError::Cause cause_of(int code) {
-  switch (code & 0xff) {  // the rest says more, but not another cause
+  switch (code & 0xff) {  // the primary result code
     case SQLITE_BUSY:
       return SqliteError::Cause::busy;
     case SQLITE_FULL:
@@ -47,8 +47,8 @@ Database::Database(const std::string& path, Access access) : path_{path} {
     open(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     return;
   }
-  // Another file may get the name between opening and the first lock. With it SQLite would find the
-  // other file's write-ahead file.
+  // The file may be replaced between the open and the first lock. SQLite would then use the new
+  // file's write-ahead file with the old file, so open again.
   const char* const files = access == Access::scan ? scan_files() : nullptr;
   for (open(SQLITE_OPEN_READONLY, files); has_moved(); open(SQLITE_OPEN_READONLY, files)) {
     sqlite3_close(handle_);
@@ -66,7 +66,7 @@ void Database::open(int mode, const char* files) {
   throw SqliteError{path_ + ": " + why};
 }
 
-// The first read takes the lock. What it finds wrong is said to whoever reads next.
+// The first read takes the lock. Its errors are ignored here: the next read reports them.
 bool Database::has_moved() const {
   sqlite3_exec(handle_, "PRAGMA schema_version", nullptr, nullptr, nullptr);
   int has_moved = 0;
@@ -114,8 +114,8 @@ std::string Database::text(const char* sql) {
   return statement.step() ? std::string{statement.bytes(0)} : std::string{};
 }
 
-// https://sqlite.org/pragma.html#pragma_journal_mode: nobody leaves WAL mode while others have the
-// file open, and every connection counts that has read it once.
+// SQLite refuses to leave WAL mode while another connection has the file open and has read it at
+// least once (https://sqlite.org/pragma.html#pragma_journal_mode).
 bool Database::lock_out_others() {
   execute("PRAGMA locking_mode = EXCLUSIVE");
   const char* const leave = "PRAGMA journal_mode = DELETE";
@@ -123,7 +123,7 @@ bool Database::lock_out_others() {
   const bool is_busy = cause_of(sqlite3_extended_errcode(handle_)) == SqliteError::Cause::busy;
   if (!is_busy) refuse();
   execute("PRAGMA locking_mode = NORMAL");
-  (void)number("PRAGMA schema_version");  // only now it takes effect
+  (void)number("PRAGMA schema_version");  // the new locking mode takes effect at the next read
   return false;
 }
 
@@ -165,7 +165,7 @@ Statement::~Statement() {
   sqlite3_finalize(handle_);
 }
 
-// A value that is too long is refused here, and would be stored as NULL if nobody looked.
+// Binding a value that is too long fails. Without this check, NULL would be stored instead.
 void Statement::check(int code) const {
   if (code != SQLITE_OK) database_.refuse();
 }
@@ -219,9 +219,9 @@ std::string_view Statement::bytes(int position) const {
   return {data, static_cast<std::size_t>(size)};
 }
 
-// In one step: between two, somebody else could write, and the copy would begin anew.
-// https://sqlite.org/c3ref/backup_finish.html: a lock that could not be had is no failure to
-// finish(), which then gives up what was copied.
+// Copies in one step: a write by another connection between two steps would restart the copy. If
+// the step could not get a lock, sqlite3_backup_finish() discards the copy but reports no error
+// (https://sqlite.org/c3ref/backup_finish.html), so check the step's result too.
 void copy_database(Database& from, Database& to) {
   sqlite3_backup* const copy = sqlite3_backup_init(to.handle(), "main", from.handle(), "main");
   if (copy == nullptr) to.refuse();

@@ -1,4 +1,4 @@
-// SQLite's handles as owners. Its header stays in this folder.
+// Classes that own SQLite's handles. Only this folder includes sqlite3.h.
 #pragma once
 
 #include <atomic>
@@ -16,7 +16,7 @@ struct sqlite3_stmt;
 
 namespace quorate::backend {
 
-// Call it before any function of SQLite that needs no connection.
+// Call before any SQLite function that needs no connection.
 void set_up_sqlite();
 
 class VirtualFile;
@@ -24,21 +24,21 @@ class VirtualFile;
 // A connection. Thread: one thread at a time. Every failure throws SqliteError.
 //
 // Any call can find the file locked, in WAL mode too (https://sqlite.org/wal.html, "Sometimes
-// queries return SQLITE_BUSY"): by a shell that checkpoints, or that recovers after a crash. Calls
-// wait `kTimeout` for the lock before they fail with Cause::busy.
+// queries return SQLITE_BUSY"): an sqlite3 shell may be checkpointing, or recovering after a crash.
+// Calls wait `kTimeout` for the lock before they fail with Cause::busy.
 class Database {
  public:
   enum class Access : std::uint8_t {
     read,
-    scan,  // reads much of the table, in its order (scan_files.h)
+    scan,  // reads much of the file sequentially (vfs/scan_files.h)
     write,
   };
   static constexpr std::chrono::milliseconds kTimeout{5000};
 
-  // Unless it writes, it takes part in the file's locks at once: from then on no other file takes
-  // the place of this one (replace_backend.h) before this connection is closed.
+  // A read or scan connection locks the file at once. So the file cannot be replaced
+  // (snapshot/replace_backend.h) until the connection is closed.
   Database(const std::string& path, Access access);
-  // A new database in `file`, which outlives it. Errors name `path`.
+  // Creates a database in `file`, which must outlive this connection. Errors name `path`.
   Database(const std::string& path, VirtualFile& file);
   ~Database();
   Database(const Database&) = delete;
@@ -51,24 +51,24 @@ class Database {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[noreturn]] void refuse() const;  // throws the newest error
 
-  // Makes a new database of all that this one holds now. Others may write to it meanwhile.
+  // Copies this database to a new file at `path`. Others may write to this database meanwhile.
   void copy_to(const std::string& path);
 
-  // Once `is_cancelled`, by any thread, calls soon fail; it outlives the connection.
+  // Calls fail soon after any thread sets `is_cancelled`. The flag must outlive the connection.
   void stop_when(const std::atomic<bool>& is_cancelled);
 
   // How long calls wait for a lock.
   void set_busy_timeout(std::chrono::milliseconds time);
 
-  // Ends the write-ahead file and keeps everybody else out for as long as this connection lives.
-  // False, and nothing has changed: somebody else has the file open.
+  // Leaves WAL mode and locks out all other connections for as long as this one lives. Returns
+  // false, and changes nothing, if another connection has the file open.
   bool lock_out_others();
 
-  // After each commit, with the number of pages in the write-ahead file. SQLite makes no
-  // checkpoints by itself then.
+  // `callback` runs after each commit, with the number of pages in the write-ahead file. This turns
+  // off SQLite's automatic checkpoints.
   void on_commit(std::function<void(std::size_t pages)> callback);
-  // Copies the write-ahead file into the database file without waiting for readers. False: they
-  // still need some of it.
+  // Copies the write-ahead file into the database file without waiting for readers. Returns false
+  // if readers still need part of the write-ahead file.
   bool checkpoint();
   // Makes the write-ahead file empty. False when readers still need it.
   // Requires: everything was copied, and the database file is durable.
@@ -114,16 +114,16 @@ class Statement {
   sqlite3_stmt* handle_ = nullptr;
 };
 
-// Everything in `to` gives way to what `from` holds, as one transaction: pages are copied as they
-// are, and other connections to `to` see the change with their next transaction.
+// Replaces the content of `to` with the content of `from`, in one transaction. Pages are copied
+// unchanged. Other connections to `to` see the change in their next transaction.
 // Requires: no statement of `to` is being stepped.
 void copy_database(Database& from, Database& to);
 
 // Rolls back unless committed.
 class Transaction {
  public:
-  // `write` takes the file's lock for writing at once: a transaction that asked for it later could
-  // find that somebody else has written meanwhile, and then waiting would not help.
+  // `write` takes the write lock at once. A transaction that asked for the lock later could find
+  // that another connection has written meanwhile, and then waiting would not help.
   enum class Kind : std::uint8_t { read, write };
   explicit Transaction(Database& database, Kind kind = Kind::read) : database_{database} {
     database_.execute(kind == Kind::write ? "BEGIN IMMEDIATE" : "BEGIN");

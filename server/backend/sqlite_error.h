@@ -1,4 +1,4 @@
-// How work on the table's file fails.
+// The exception for failures of the backend's file.
 #pragma once
 
 #include <cstdint>
@@ -7,12 +7,12 @@
 
 namespace quorate::backend {
 
-// What SQLite said, behind the name of the file.
+// The message is the file's name, followed by SQLite's error text.
 class SqliteError : public std::runtime_error {
  public:
   enum class Cause : std::uint8_t {
-    busy,  // another process holds a lock: the same may succeed later
-    full,  // the disk has no room: likewise
+    busy,  // another process holds a lock; a retry may succeed
+    full,  // the disk is full; a retry may succeed
     other,
   };
   explicit SqliteError(const std::string& sentence, Cause cause = Cause::other)

@@ -11,7 +11,7 @@ namespace {
 
 constexpr off_t kBytes = off_t{1} << 20;
 
-// False when the disk has no room, or the file system cannot tell.
+// False if the disk is full, or the file system cannot allocate space in advance.
 bool allocate(const std::filesystem::path& path) {
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   if (file < 0) return false;
@@ -26,7 +26,7 @@ StartReserve::StartReserve(const std::filesystem::path& backend)
     : path_{backend.parent_path() / "reserve"} {
   const auto space = disk_space(backend.parent_path());
   if (!space || space->free_bytes >= kBytes) return;
-  std::error_code ignored;  // without the file there is nothing to give
+  std::error_code ignored;  // the file may be missing
   std::filesystem::remove(path_, ignored);
 }
 

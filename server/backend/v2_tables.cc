@@ -26,7 +26,7 @@ quorate::Clock::Wall time_at(const Statement& row, int column) {
   return quorate::Clock::Wall{std::chrono::nanoseconds{row.column(column)}};
 }
 
-// A directory's value is NULL, and so is the end of what does not end.
+// A directory's value is NULL. So is the expiry time of a node without a TTL.
 void bind_value(Statement& statement, int position, const NodeState& state) {
   if (state.is_directory) {
     statement.bind_null(position);
@@ -43,7 +43,7 @@ void bind_expiry(Statement& statement, int position, const NodeState& state) {
 }
 
 Status load_nodes(Database& database, v2store::Store& v2_store) {
-  // In this order a directory comes before what is in it.
+  // Ordering by path puts a directory before its children.
   Statement rows{database,
                  "SELECT path, value, created_index, modified_index, expires FROM v2_nodes "
                  "ORDER BY path"};
@@ -112,7 +112,7 @@ V2Tables::V2Tables(Database& database)
                   "INSERT INTO v2_state(name, number) VALUES (?1, ?2) "
                   "ON CONFLICT(name) DO UPDATE SET number = excluded.number"} {}
 
-// Of a node that was set again and again only the last row counts, whatever was removed meanwhile.
+// If a node was set several times, write only its last change. Removals are all applied in order.
 void V2Tables::write_nodes(const std::vector<v2store::NodeChange>& changes) {
   std::unordered_map<std::string_view, const v2store::NodeChange*> last;
   for (const auto& change : changes) last[change.key] = &change;
@@ -147,7 +147,7 @@ void V2Tables::put(const v2store::NodeChange& change) {
 
 void V2Tables::remove(const std::string& key) {
   remove_node_.bind_blob(1, key).run();
-  // '0' is the character behind '/'.
+  // '0' is the character after '/'.
   const std::string first = key + '/';
   const std::string behind = key + '0';
   remove_below_.bind_blob(1, first).bind_blob(2, behind).run();

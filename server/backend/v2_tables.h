@@ -1,4 +1,4 @@
-// The keyspace of version 2 in the table's file; schema.h says what its tables hold.
+// The v2 store in the backend's file. schema.h describes its tables.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@ struct V2StorePages {
   std::int64_t nodes = 0;
   std::int64_t events = 0;
 };
-// Reads both tables whole.
+// Reads both tables completely.
 [[nodiscard]] V2StorePages count_v2_store_pages(Database& database);
 
-// Thread: the store's thread. Failures throw SqliteError.
+// Thread: the writer thread. Failures throw SqliteError.
 class V2Tables {
  public:
   explicit V2Tables(Database& database);
@@ -40,11 +40,11 @@ class V2Tables {
   Statement save_state_;
 };
 
-// Out of four columns that begin at `first`: value, created and modified index, end.
+// Reads four columns, starting at `first`: value, created index, modified index and expiry time.
 [[nodiscard]] v2store::NodeState node_state(const Statement& row, int first);
 
-// Replaces everything in `keyspace` by what the file holds. An error says that its rows are
-// damaged. Tables that nothing was written to give an empty keyspace.
+// Replaces the content of `v2_store` with the file's content. An error means that the tables are
+// damaged. Empty tables give an empty v2 store.
 [[nodiscard]] Status load_v2_store(Database& database, v2store::Store& v2_store);
 
 }  // namespace quorate::backend

@@ -1,4 +1,4 @@
-// Two stages of a pipeline: the caller fills one buffer while a thread works on those before it.
+// A pipeline of two stages: the caller fills one buffer while a thread processes the earlier ones.
 #pragma once
 
 #include <cstddef>
@@ -12,15 +12,15 @@
 
 namespace quorate::backend {
 
-// The buffers go round, so memory is bounded. If the work throws, the thread skips all later
-// buffers, and a later call here throws the same, once. Thread: one thread at a time.
+// The buffers are reused, so memory is bounded. If `work` throws, the thread skips all later
+// buffers, and one later call rethrows the exception. Thread: one thread at a time.
 template <class Buffer>
 class WorkRing {
  public:
   WorkRing(const std::string& thread_name, std::size_t buffers, std::function<void(Buffer&)> work)
       : work_{std::move(work)}, slots_(buffers), thread_{thread_name} {}
 
-  // The caller's buffer, as the work left it.
+  // The buffer to fill next. It still holds whatever `work` left in it.
   [[nodiscard]] Buffer& filling() { return slots_[filling_].buffer; }
 
   // Gives that buffer to the thread, and waits until the next one is free.
@@ -36,7 +36,7 @@ class WorkRing {
     slots_[filling_].await();
   }
 
-  // Waits for all that was handed over.
+  // Waits until the thread has processed every buffer.
   void drain() {
     for (Slot& slot : slots_) slot.await();
   }
@@ -44,7 +44,7 @@ class WorkRing {
  private:
   struct Slot {
     Buffer buffer;
-    std::future<void> done;  // valid while the buffer is the thread's
+    std::future<void> done;  // valid while the thread owns the buffer
 
     void await() {
       if (done.valid()) done.get();
@@ -54,8 +54,8 @@ class WorkRing {
   std::function<void(Buffer&)> work_;
   std::vector<Slot> slots_;
   std::size_t filling_ = 0;
-  bool has_failed_ = false;  // the thread's
-  WorkerThread thread_;      // last: ends before what it works on
+  bool has_failed_ = false;  // used only by `thread_`
+  WorkerThread thread_;      // last: stops before the other members are destroyed
 };
 
 }  // namespace quorate::backend

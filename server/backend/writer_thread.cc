@@ -18,22 +18,22 @@ using Clock = std::chrono::steady_clock;
 using Pace = BackendWriter::Pace;
 using std::chrono::milliseconds;
 
-// Without a batch for so many ticks the table counts as idle.
+// The backend counts as idle after this many ticks without a batch.
 constexpr int kIdleTicks = 5;
 constexpr int kLongIdleTicks = 60;
-// Of each second, spent on giving pages back.
+// The time in each second that may be spent on returning free pages.
 constexpr milliseconds kBusyHousekeeping{50};
 constexpr milliseconds kIdleHousekeeping{500};
-// Pages are given back once a sixteenth of the file is surplus, and a megabyte.
+// Pages are returned once the surplus is at least a sixteenth of the file and a megabyte.
 constexpr std::int64_t kSurplusShare = 16;
 constexpr std::int64_t kSurplusPagesMin = 256;
-// A write-ahead file of so many bytes says that a reader does not let go of it.
+// A write-ahead file of this size means that a reader is holding a transaction open.
 constexpr std::size_t kLongWriteAheadBytes = std::size_t{256} << 20;
 // Rows deleted in one transaction: some milliseconds.
 constexpr std::size_t kRowsPerSlice = 2000;
-// What a checkpoint between slices may take, so that it leaves the disk to the log.
+// A checkpoint between slices may spread over this time, so that the log can use the disk.
 constexpr milliseconds kTimeout{300};
-// Between two attempts, when another process or a full disk is in the way.
+// The pause between two attempts when another process holds the lock or the disk is full.
 constexpr milliseconds kPause{500};
 constexpr int kFailuresPerWarning = 20;
 
@@ -104,7 +104,7 @@ void WriterThread::take_over(std::string path, std::function<void()> loaded,
 }
 
 void WriterThread::defragment() {
-  if (std::exchange(is_defragmenting_, true)) return;  // that is what is being done
+  if (std::exchange(is_defragmenting_, true)) return;  // already running
   log_.info("starting defragment");
   thread_.post([this] {
     insist([&] { defragment_slice({writer_->empty_pages(), Clock::now()}); });
@@ -113,9 +113,9 @@ void WriterThread::defragment() {
 
 void WriterThread::tick() {
   const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
-  // Hardly anything is left to do then, and waking the thread costs as much as the work.
+  // After a long idle time little work is left, and waking the thread costs as much as the work.
   if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0) return;
-  if (std::exchange(is_keeping_house_, true)) return;  // still busy with the last second's
+  if (std::exchange(is_keeping_house_, true)) return;  // the last tick's work is unfinished
   thread_.post([this, pace] {
     keep_house(pace);
     executor_.post([this] { is_keeping_house_ = false; });
@@ -152,8 +152,8 @@ void WriterThread::wait_after(const SqliteError& error, int failures) {
   std::this_thread::sleep_for(kPause);
 }
 
-// To rename the file is the cheapest way. While somebody else has the old one open, a shell for
-// example, it is copied instead. May be tried again after any failure.
+// Renaming the file is cheapest. If another connection has the old file open, an sqlite3 shell for
+// example, the content is copied instead. Safe to retry after any failure.
 void WriterThread::replace(const std::string& path) {
   if (std::filesystem::exists(path)) {
     if (!writer_->retire()) return writer_->copy_from(path);
@@ -207,7 +207,8 @@ void WriterThread::keep_house(Pace pace) {
   });
 }
 
-// Begins when it is worth it, and goes on until nothing is left: each end costs a checkpoint.
+// Starts only when the surplus is large, and then continues until none is left, because each run
+// ends with a checkpoint.
 void WriterThread::give_back(std::chrono::nanoseconds time_max) {
   const auto deadline = Clock::now() + time_max;
   if (!is_giving_back_) {
@@ -227,7 +228,7 @@ void WriterThread::rest() {
 }
 
 void WriterThread::drop_slice(Dropping rest) {
-  // In the order of the file: each of its pages is then written once, not once for each row.
+  // Delete in file order, so that each page is written once and not once for each row.
   const std::vector<RowNumber> slice = rest.rows.take_first(kRowsPerSlice);
   replica::BackendWritten state;
   const bool is_done = insist([&] { state = writer_->drop(slice); });
@@ -241,19 +242,19 @@ void WriterThread::drop_slice(Dropping rest) {
   });
 }
 
-// One slice, then whatever was asked meanwhile, then the next one.
+// Runs one slice. Work that was queued meanwhile runs before the next slice.
 void WriterThread::defragment_slice(Defragmentation rest) {
   if (rest.pages <= 0 || writer_->empty_pages() == 0) return end_defragment(rest);
   writer_->vacuum_slice();
   rest.pages -= BackendWriter::kPagesPerSlice;
   if (writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
-  // By way of the main thread, which alone knows whether the thread still takes work.
+  // Go through the main thread: only it knows whether the writer thread still accepts work.
   executor_.post(
       [this, rest] { thread_.post([this, rest] { insist([&] { defragment_slice(rest); }); }); });
 }
 
 void WriterThread::end_defragment(const Defragmentation& ended) {
-  checkpoint();  // only now the file is shorter
+  checkpoint();  // the file shrinks only at a checkpoint
   writer_->truncate_write_ahead();
   executor_.post([this, took = Clock::now() - ended.begun] {
     is_defragmenting_ = false;

@@ -1,5 +1,5 @@
-// The thread that writes the table: batches as they come, checkpoints, and room for the file
-// system.
+// The thread that writes the backend. It commits batches, runs checkpoints, and returns free pages
+// to the file system.
 #pragma once
 
 #include <atomic>
@@ -20,38 +20,39 @@
 
 namespace quorate::backend {
 
-// Thread: main, but for what is marked as the writer's side. A write that fails for good
-// stops the process. One that another process or a full disk prevents is tried again until it
-// succeeds: the log holds all of it, and whoever adds to the log watches how much is not yet in the
-// table.
+// Thread: main, except for the members marked as the writer's side.
+//
+// A permanent write failure stops the process. A write that fails because of another process's lock
+// or a full disk is retried until it succeeds. Nothing is lost meanwhile: the log holds all the
+// data, and the replica watches how far the backend is behind the log.
 class WriterThread {
  public:
   using Written = Callback<void(const replica::BackendWritten&)>;
   using Told = std::function<void(const replica::BackendWritten&)>;
   using Took = std::function<void(std::chrono::nanoseconds)>;
 
-  // Opens or creates the table. `home` outlives this.
+  // Opens or creates the backend. `executor` must outlive this object.
   WriterThread(const Options& options, Executor& executor, Log log);
-  ~WriterThread();  // writes what was asked for, then makes it durable
+  ~WriterThread();  // finishes pending writes, then makes them durable
 
   // For start-up, before anything is written.
   [[nodiscard]] BackendWriter& writer() { return *writer_; }
-  // Runs `work` on the thread and waits for it; throws what it throws.
+  // Runs `work` on the thread and waits for it. Rethrows its exceptions.
   void run(FunctionRef<void(BackendWriter&)> work);
   void post(Callback<void()> work) { thread_.post(std::move(work)); }
 
-  // What comes while a transaction is being written becomes the next one.
+  // Batches that arrive during a transaction are committed together in the next transaction.
   void write(replica::BackendBatch batch, Written written);
   // Deletes rows in slices between batches.
   void drop(mvcc::RowSet rows, Written done);
-  // The table at `path` takes the place of this one. `loaded` is called on the thread, before
-  // `done`. Requires: nothing is being written or dropped. This process reads the table only
-  // elsewhere.
+  // Replaces the backend with the file at `path`. `loaded` is called on the writer thread, before
+  // `done`. Requires: no write or drop is under way. The caller closes its own read connections
+  // first; if any connection remains, the file is copied instead of renamed.
   void take_over(std::string path, std::function<void()> loaded, Callback<void(Loaded)> done);
-  // Gives all empty pages back, in slices between batches.
+  // Returns all free pages to the file system, in slices between batches.
   void defragment();
   [[nodiscard]] bool is_defragmenting() const { return is_defragmenting_; }
-  // About a second passed.
+  // Call about once a second.
   void tick();
 
   // See Backend.
@@ -69,13 +70,13 @@ class WriterThread {
     Written done;
   };
   struct Defragmentation {
-    std::int64_t pages;  // still to be given back; new ones are left to the next time
+    std::int64_t pages;  // left to return; pages freed later wait for the next time
     std::chrono::steady_clock::time_point begun;
   };
 
   // ---- The writer's side
   template <class Work>
-  bool insist(Work&& work);  // false: closing, and it could not be done
+  bool insist(Work&& work);  // retries; false if it gave up while closing
   void wait_after(const SqliteError& error, int failures);
   void write_waiting();
   void replace(const std::string& path);
@@ -92,14 +93,14 @@ class WriterThread {
   Log log_;
   Options options_;
   std::string path_;
-  StartReserve reserve_;  // before the writer, which may need its room to open the table
-  std::optional<BackendWriter> writer_;  // empty only while one takes the place of another
-  bool has_given_up_ = false;            // the writer's: so while closing
-  bool is_giving_back_ = false;          // the writer's
-  std::size_t write_ahead_warned_ = 0;   // the writer's: bytes
+  StartReserve reserve_;  // before the writer, which may need the space to open the backend
+  std::optional<BackendWriter> writer_;  // empty only while the file is replaced
+  bool has_given_up_ = false;            // the writer's side; set only while closing
+  bool is_giving_back_ = false;          // the writer's side
+  std::size_t write_ahead_warned_ = 0;   // the writer's side; the size at the last warning
 
-  // Guards `waiting_`, which the main thread fills while the writer writes: a queue of tasks would
-  // make a transaction of each batch.
+  // Guards `waiting_`, which the main thread fills while the writer writes. With a queue of tasks
+  // instead, each batch would become its own transaction.
   std::mutex mutex_;
   Waiting waiting_;
   std::atomic<bool> is_closing_ = false;
@@ -110,7 +111,7 @@ class WriterThread {
   bool is_defragmenting_ = false;
   bool is_keeping_house_ = false;
   int idle_ticks_ = 0;
-  WorkerThread thread_{"store"};  // last: ends before what it works on
+  WorkerThread thread_{"store"};  // last: stops before the other members are destroyed
 };
 
 }  // namespace quorate::backend

@@ -6,16 +6,17 @@
 namespace quorate::backend {
 namespace {
 
-// An end that takes less is not waited for while the table's past is held. Only the waiting counts:
-// on a busy machine the making end is the slow one, and a file would slow it down further.
+// The producer does not wait for a slower consumer while it holds its read transaction. Only time
+// spent waiting counts: on a busy machine the producer is the slow side, and a file would slow it
+// down further.
 constexpr std::chrono::seconds kHeadStart{1};
 constexpr std::chrono::nanoseconds kTimeoutPerByte{50};  // 20 MB a second
 constexpr std::chrono::nanoseconds kTimeoutMax = std::chrono::seconds{10};
-// Between looks at the disk, while there is no room for a file.
+// How often to check the disk while it has no space for the file.
 constexpr std::chrono::milliseconds kLookInterval{250};
 
-// True if three quarters of the room for data are gone. On a disk that had none, half of the bytes
-// that are kept for the log count instead.
+// True if three quarters of the space for data are gone, or half of the space that is reserved for
+// the log. The second test covers a disk that had no space for data to begin with.
 bool is_running_out(const DiskSpace& first, const DiskSpace& now) {
   return now.bytes() < first.bytes() / 4 ||
          now.free_bytes < std::min(first.free_bytes, first.kept_bytes) / 2;
@@ -57,7 +58,7 @@ Result<bool> ChunkOutlet::pass_on(std::string_view chunk) {
   return true;
 }
 
-// Opens the file if the rest of the image leaves half of the disk's room to the clients' writes.
+// Opens the file if the rest of the snapshot leaves half of the free space for clients' writes.
 Status ChunkOutlet::look_at_disk() {
   const auto space = space_of_(directory_);
   if (!space) return {};
@@ -72,7 +73,7 @@ Status ChunkOutlet::look_at_disk() {
 }
 
 Status ChunkOutlet::finish(std::size_t chunk_bytes) {
-  const std::uint64_t begin = sent_;  // of the file, in the image
+  const std::uint64_t begin = sent_;  // the offset in the snapshot at which the file begins
   while (sent_ < size_) {
     Chunk chunk;
     chunk.bytes.resize(std::min<std::uint64_t>(chunk_bytes, size_ - sent_));

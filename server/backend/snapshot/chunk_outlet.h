@@ -1,10 +1,10 @@
-// An image of the table on its way from the thread that makes it to a home that sends it: given on
-// while it is made, if the other end takes it fast enough. The rest goes to a file, as fast as the
-// disk takes it, and waits there: as long as an image is made, the table's past is held, and the
-// write-ahead file cannot be used anew.
+// Passes a snapshot from the thread that produces it to the thread that sends it. Chunks are passed
+// on directly as long as the consumer keeps up. Otherwise the rest goes to a temporary file, as
+// fast as the disk allows. The producer must finish quickly, because it holds a read transaction,
+// and SQLite cannot restart the write-ahead file until that transaction ends.
 //
-// If the disk has no room for that file, the image is made at the pace of the other end. The
-// write-ahead file then grows with every write. The image is given up before that fills the disk.
+// If the disk has no space for the temporary file, the producer runs at the consumer's pace. The
+// write-ahead file then grows with every write. The snapshot is aborted before the disk is full.
 #pragma once
 
 #include <chrono>
@@ -32,39 +32,39 @@ class ChunkOutlet {
 
   using SpaceOf = std::function<std::optional<DiskSpace>(const std::filesystem::path&)>;
 
-  // The file lies in `directory`, without a name.
+  // The temporary file is created in `directory`, without a name.
   ChunkOutlet(
       std::filesystem::path directory, Executor& taking_executor,
       SpaceOf space_of = [](const std::filesystem::path& path) { return disk_space(path); })
       : directory_{std::move(directory)}, space_of_{std::move(space_of)}, pipe_{taking_executor} {}
 
-  // ---- The making end
+  // ---- The producer
 
-  // So much will come. From now on, the other end has to be fast.
+  // Announces the snapshot's size. From now on the consumer's speed is measured.
   void begin(std::uint64_t bytes);
   [[nodiscard]] Status add(std::string_view chunk);
-  // All was made: gives on what was kept, in pieces of so many bytes.
+  // Call after the last add(). Sends the temporary file's content in chunks of `chunk_bytes`.
   [[nodiscard]] Status finish(std::size_t chunk_bytes);
-  // What comes behind the image, or the error that ends it.
+  // Sends data that follows the snapshot, or the error that ends it.
   void push(Result<Chunk> part) { (void)pipe_.push(part); }
 
-  // ---- The taking end: see ChunkPipe
+  // ---- The consumer: see ChunkPipe
 
   void take(Callback<void(Result<Chunk>)> done) { pipe_.take(std::move(done)); }
   void close() { pipe_.close(); }
 
  private:
-  // False: the other end is slow, and the rest of the image goes to the file.
+  // False: the consumer is slow, and the rest of the snapshot goes to the file.
   [[nodiscard]] Result<bool> pass_on(std::string_view chunk);
   [[nodiscard]] Status look_at_disk();
 
   std::filesystem::path directory_;
   SpaceOf space_of_;
-  std::optional<DiskSpace> first_space_;  // when the other end was first found to be slow
-  std::chrono::nanoseconds timeout_{};    // how much longer the making end will wait
+  std::optional<DiskSpace> first_space_;  // when the consumer was first found to be slow
+  std::chrono::nanoseconds timeout_{};    // how much longer the producer will wait
   std::uint64_t size_ = 0;
   std::uint64_t sent_ = 0;
-  UnnamedFile file_;  // of what was not sent while the image was made
+  UnnamedFile file_;  // the chunks that the consumer was too slow to take
   ChunkPipe pipe_;
 };
 

@@ -26,12 +26,12 @@ void ChunkPipe::take(Callback<void(Chunk)> done) {
   }
   hand_over(std::move(chunks_.front()), std::move(done));
   chunks_.pop_front();
-  // Half of the room at once: fewer turns for the other end.
+  // Wake the producer only when the queue is half empty, so that it wakes less often.
   if (chunks_.size() == kChunksMax / 2) has_capacity_.notify_one();
 }
 
 void ChunkPipe::close() {
-  Callback<void(Chunk)> dropped;  // outside of the lock: it may own things
+  Callback<void(Chunk)> dropped;  // destroyed after the lock is released: it may own objects
   const std::lock_guard lock{mutex_};
   dropped = std::exchange(consumer_, nullptr);
   is_closed_ = true;

@@ -1,5 +1,5 @@
-// A snapshot between the thread that makes it and the home that sends it: a bounded number of
-// pieces, so that both ends work at the same time.
+// A bounded queue of chunks between the thread that produces a snapshot and the thread that sends
+// it, so that both work at the same time.
 #pragma once
 
 #include <chrono>
@@ -23,17 +23,17 @@ class ChunkPipe {
 
   explicit ChunkPipe(Executor& taking_executor) : executor_{taking_executor} {}
 
-  // ---- The making end
+  // ---- The producer
 
   enum class Outcome : std::uint8_t { taken, full, closed };
-  // Waits for room until `latest`. The piece is moved from only if it is taken.
+  // Waits for capacity until `latest`. Moves from `chunk` only if the outcome is `taken`.
   [[nodiscard]] Outcome push(Chunk& chunk, Instant latest = Instant::max());
 
-  // ---- The taking end
+  // ---- The consumer
 
-  // The next piece, once there is one. Called back on this end's home, one at a time.
+  // Calls `done` on the consumer's executor with the next chunk. Only one call may be pending.
   void take(Callback<void(Chunk)> done);
-  // Nobody takes any more.
+  // The consumer wants no more chunks.
   void close();
 
  private:
@@ -45,7 +45,7 @@ class ChunkPipe {
   std::mutex mutex_;  // guards what follows
   std::condition_variable has_capacity_;
   std::deque<Chunk> chunks_;
-  Callback<void(Chunk)> consumer_;  // waits for a piece; there is none then
+  Callback<void(Chunk)> consumer_;  // a pending take(); set only while `chunks_` is empty
   bool is_closed_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Destroys objects on another thread. The end of a snapshot joins a thread and frees a large file,
+// Destroys objects on another thread. Destroying a snapshot joins a thread and frees a large file,
 // which can take seconds.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace quorate::backend {
 
-// Thread: the main thread. Its own thread begins with the first object.
+// Thread: main. The worker thread starts with the first object.
 class Disposer {
  public:
   // Requires: the destructor of the object may run on any thread.

@@ -17,7 +17,7 @@ namespace {
 
 using boltfile::PairSource;
 
-// Etcd must find every one of them.
+// etcd requires all of these buckets.
 constexpr std::array kEtcdBuckets{"alarm", "auth",  "authRoles", "authUsers",       "cluster",
                                   "key",   "lease", "members",   "members_removed", "meta"};
 constexpr std::string_view kRows = "key";
@@ -88,7 +88,7 @@ class RowSource final : public PairSource {
   std::size_t given_bytes_ = 0;
 };
 
-// Of meta: these two we keep as numbers.
+// The backend stores these two keys of `meta` as numbers.
 bool is_number(std::string_view key) {
   return key == "consistent_index" || key == "term";
 }
@@ -135,7 +135,7 @@ std::unique_ptr<PairSource> source_of(Database& database, std::string_view bucke
     if (bucket_name(bucket_id) == bucket)
       return std::make_unique<BucketSource>(database, bucket_id);
   }
-  return std::make_unique<boltfile::PairList>();  // of what this version does not have
+  return std::make_unique<boltfile::PairList>();  // a bucket that this version does not have
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ EtcdSnapshot::EtcdSnapshot(const std::string& backend_path, const std::atomic<bo
     : is_cancelled_{is_cancelled},
       database_{backend_path, Database::Access::scan},
       transaction_{database_} {
-  // The moment is that of the first read.
+  // A transaction sees the state at its first read, so read now.
   (void)database_.number("SELECT count(*) FROM meta");
 }
 

@@ -1,10 +1,9 @@
-// The table as etcd's file has it: the same content in the same buckets.
+// Writes the backend as a snapshot in etcd's format: the same content in the same buckets.
 //
-//   key                    the rows: revisions, see mvcc/stored_form.h
-//   meta, lease, ...       the small tables of the same names; the two numbers of meta as 8 bytes,
-//                          big-endian
-//   v2                     the keyspace of version 2, if it has any keys; see
-//   v2/store/stored_node.h
+//   key                the rows of the table `revisions`; see mvcc/stored_form.h
+//   meta, lease, ...   the buckets of the same names; consistent_index and term as 8 bytes,
+//                      big-endian
+//   v2                 the v2 store, if it has any keys; see v2/store/stored_node.h
 #pragma once
 
 #include <atomic>
@@ -18,18 +17,18 @@
 
 namespace quorate::backend {
 
-// Thread: one thread. What it gives is of the moment when it was made. Failures throw SqliteError.
+// Sees the backend as it was at construction. Thread: one thread. Failures throw SqliteError.
 class EtcdSnapshot {
  public:
-  // Once `is_cancelled`, by any thread, the writer soon fails; it outlives the image.
+  // The writer fails soon after any thread sets `is_cancelled`. The flag must outlive this object.
   EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled);
 
   [[nodiscard]] SnapshotMeta place() { return meta_of(database_); }
-  // The keyspace of version 2 with the members in it, as members hand it to each other.
+  // The v2 store, including the members, in the form that members send to each other.
   [[nodiscard]] Result<std::string> document();
 
-  // Walks the table for the first time. Once. The file gets the `extra` buckets too; their sources
-  // must outlive the writer.
+  // Makes the first of two passes over the backend. Call only once. The file gets the `extra`
+  // buckets too; their sources must outlive the writer.
   [[nodiscard]] Result<boltfile::FileWriter> plan(
       std::vector<boltfile::FileWriter::BucketSource> extra = {});
 

@@ -7,7 +7,7 @@
 namespace quorate::backend {
 namespace {
 
-// Of a batch.
+// The limits of one batch, and the number of batches.
 constexpr std::size_t kLoadBytes = 512 << 10;
 constexpr std::size_t kLoadRows = 4096;
 constexpr std::size_t kLoadBatches = 4;
@@ -19,7 +19,7 @@ RowLoader::RowLoader(const std::string& path)
       database_{path, file_},
       ring_{"load-rows", kLoadBatches, std::bind_front(&RowLoader::insert, this)} {
   database_.execute("PRAGMA journal_mode = OFF");
-  database_.execute("PRAGMA synchronous = NORMAL");  // the file writes its last stretch on a sync
+  database_.execute("PRAGMA synchronous = NORMAL");  // BulkFile flushes only on a sync
   database_.execute("PRAGMA locking_mode = EXCLUSIVE");
   database_.execute("PRAGMA cache_size = -512");
   prepare_schema(database_, path);
@@ -29,7 +29,7 @@ RowLoader::RowLoader(const std::string& path)
 
 void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value) {
   const std::size_t bytes = key.size() + value.size();
-  if (bytes > kLoadBytes) {  // a copy would only take memory
+  if (bytes > kLoadBytes) {  // insert directly: a copy would only waste memory
     drain();
     const mvcc::StoredRow row{fields, key, value};
     return insert_->add({&row, 1});

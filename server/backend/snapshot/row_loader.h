@@ -1,4 +1,4 @@
-// Fills a new table with many rows, several times as fast as the writer of a running server.
+// Fills a new backend with many rows, several times as fast as the writer of a running server.
 #pragma once
 
 #include <optional>
@@ -14,17 +14,17 @@
 
 namespace quorate::backend {
 
-// There is no journal: after a crash or a failure the file is worth nothing, and must be removed.
-// Thread: one thread; SQLite works on another meanwhile. Failures throw SqliteError, at the latest
+// There is no journal: after a crash or a failure the file is unusable, and must be removed.
+// Thread: one thread; the inserts run on a second thread. Failures throw SqliteError, at the latest
 // from finish().
 class RowLoader {
  public:
-  // Requires: there is no such file, or an empty one.
+  // Requires: the file is missing or empty.
   explicit RowLoader(const std::string& path);
 
   // Requires: numbers and revisions ascend.
   void add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value);
-  // Once, at the end. The file is whole and durable then.
+  // Call once, at the end. Ensures: the file is complete and durable.
   void finish();
 
  private:
@@ -42,7 +42,7 @@ class RowLoader {
   Database database_;
   std::optional<Transaction> transaction_;
   std::optional<RowInsert> insert_;
-  WorkRing<Batch> ring_;  // last: ends before what it works on
+  WorkRing<Batch> ring_;  // last: stops before the other members are destroyed
 };
 
 }  // namespace quorate::backend

@@ -1,4 +1,4 @@
-// Which state a table holds.
+// Reads which log entry and configuration a backend is at.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace quorate::backend {
 
-// The point of the log that it stands for, and who takes part then: confState, as in etcd's file.
+// The last applied entry, and the members at that entry: confState, encoded as in etcd's file.
 struct SnapshotMeta {
   Index applied;
   Term term;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kCopyChunkBytes = 128 * 1024;
 
-// SQLite's failures as values.
+// Converts an SqliteError into an Error.
 template <class Work>
 auto guarded(Work&& work) -> decltype(work()) {
   try {
@@ -24,7 +24,7 @@ auto guarded(Work&& work) -> decltype(work()) {
 
 }  // namespace
 
-// What is copied: one of the forms, piece by piece.
+// A snapshot in one of the two formats, read chunk by chunk.
 class SnapshotSource::Snapshot {
  public:
   virtual ~Snapshot() = default;
@@ -104,7 +104,7 @@ void SnapshotSource::run(Callback<void(Status)> begun) {
   executor_.post([opened, begun = std::move(begun)]() mutable { begun(opened); });
   if (!opened) return;
   Status given = guarded([&] { return give(*snapshot); });
-  snapshot.reset();  // the table's past is free again
+  snapshot.reset();  // ends the read transaction
   if (given) given = outlet_.finish(kCopyChunkBytes);
   if (!given) outlet_.push(given.error());
 }

@@ -1,4 +1,4 @@
-// The whole state on its way to another member, in a form that this one takes.
+// Produces a snapshot for another member, in a format that the other member accepts.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@
 
 namespace quorate::backend {
 
-// Thread: the main thread; the work is done on a thread of its own.
+// Thread: main. The work runs on the source's own thread.
 class SnapshotSource {
  public:
   SnapshotSource(std::string backend_path, replica::SnapshotFormat form, Executor& executor);
@@ -22,20 +22,20 @@ class SnapshotSource {
   SnapshotSource(const SnapshotSource&) = delete;
   SnapshotSource& operator=(const SnapshotSource&) = delete;
 
-  // First of all. What follows stands for the moment at which it begins.
+  // Call first. The snapshot shows the backend at the moment when the thread opens it.
   void begin(Callback<void(Status)> begun);
   // Tells the thread to end, and does not wait for it. Any thread may then destroy this object.
   void cancel();
-  // Nobody looks at the table afterwards, and nothing comes any more.
+  // Cancels and waits for the thread. Afterwards the backend is not read, and no more chunks come.
   void stop();
 
-  // ---- Once begun
+  // ---- After begin() has succeeded
 
   [[nodiscard]] const SnapshotMeta& place() const { return place_; }
-  // The keyspace of version 2, for which etcd's file has no place. The table's own file has it.
+  // The v2 store, which etcd's format sends separately. Empty for the SQLite format.
   [[nodiscard]] const std::string& document() const { return document_; }
-  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // of the image
-  // The next piece of the image. Requires: the one before has come.
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // the size of the snapshot
+  // Delivers the next chunk. Requires: the previous chunk was delivered.
   void next(Callback<void(Result<std::string>)> done);
 
  private:
@@ -56,8 +56,8 @@ class SnapshotSource {
   std::string document_;
   std::uint64_t bytes_ = 0;
   ChunkOutlet outlet_;
-  bool is_stopped_ = false;              // home's
-  WorkerThread thread_{"snapshot-out"};  // last: ends before what it works on
+  bool is_stopped_ = false;              // main thread only
+  WorkerThread thread_{"snapshot-out"};  // last: stops before the rest is destroyed
 };
 
 }  // namespace quorate::backend

@@ -11,9 +11,9 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// The main thread takes one piece in each turn of its loop. Busy clients make the turns long, and
-// so slow the snapshot down. Larger pieces would take more of the disk from those clients; smaller
-// ones cost more wake-ups.
+// The main thread takes one chunk in each turn of its loop. Busy clients make the turns long, and
+// so slow the snapshot down. Larger chunks would take more disk bandwidth from those clients;
+// smaller chunks cost more wake-ups.
 constexpr std::size_t kChunkBytes = 128 * 1024;
 
 class DisposedSpool final : public replica::SnapshotStream {

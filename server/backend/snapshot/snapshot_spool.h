@@ -1,4 +1,4 @@
-// A snapshot on its way to a client: etcd's file, and its hash behind it.
+// Streams a snapshot to a client: a file in etcd's format, followed by its hash.
 #pragma once
 
 #include <atomic>
@@ -16,10 +16,10 @@
 
 namespace quorate::backend {
 
-// Thread: the main thread; the work is done on a thread of its own.
+// Thread: main. The work runs on the spool's own thread.
 class SnapshotSpool final : public replica::SnapshotStream {
  public:
-  // `done` hears, on `home`, how long all of it took.
+  // `done` is called on `executor` with the snapshot's duration.
   using Done = std::function<void(std::chrono::nanoseconds took)>;
   SnapshotSpool(std::string backend_path, Executor& executor, Done done);
   ~SnapshotSpool() override;
@@ -42,11 +42,11 @@ class SnapshotSpool final : public replica::SnapshotStream {
 
   boltfile::Sha256 hash_;
   ChunkOutlet outlet_;
-  bool is_begun_ = false;            // home's
-  WorkerThread thread_{"snapshot"};  // last: ends before what it works on
+  bool is_begun_ = false;            // main thread only
+  WorkerThread thread_{"snapshot"};  // last: stops before the other members are destroyed
 };
 
-// A spool that can be dropped without waiting. The disposer must outlive the stream.
+// Returns a spool whose destructor does not block. The disposer must outlive the stream.
 [[nodiscard]] std::unique_ptr<replica::SnapshotStream> open_spool(std::string backend_path,
                                                                   Executor& executor,
                                                                   Disposer& disposer,

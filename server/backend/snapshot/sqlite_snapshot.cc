@@ -19,8 +19,9 @@ SqliteSnapshot::SqliteSnapshot(const std::string& backend_path)
     : backend_{backend_path, Database::Access::scan},
       moment_{backend_},
       sink_{[this](std::uint64_t offset, std::string_view bytes) { return take(offset, bytes); }} {
-  // The moment is that of the first read. https://sqlite.org/c3ref/backup_finish.html: a copy
-  // begins anew when somebody writes to its source, but a transaction keeps what this one sees.
+  // The transaction sees the state at its first read. A backup normally restarts when somebody
+  // writes to its source, but not inside a transaction
+  // (https://sqlite.org/c3ref/backup_finish.html).
   file_bytes_ = static_cast<std::uint64_t>(backend_.number("PRAGMA page_count")) *
                 static_cast<std::uint64_t>(backend_.number("PRAGMA page_size"));
   head_.resize(std::min<std::uint64_t>(file_bytes_, kBackendHeadBytes));
@@ -44,7 +45,7 @@ std::string_view SqliteSnapshot::next() {
   return chunk_;
 }
 
-// A copy that failed fails again when it is asked for more.
+// After a failure, every later call fails too.
 void SqliteSnapshot::copy_some() {
   const int step = sqlite3_backup_step(copy_, kPagesPerStep);
   if (step == SQLITE_OK && sink_.flush()) return;
@@ -54,7 +55,7 @@ void SqliteSnapshot::copy_some() {
                     sqlite3_errstr(step == SQLITE_OK ? SQLITE_IOERR : step)};
 }
 
-// SQLite leaves out the one page that holds its locks, behind the first GiB: it is all zeros.
+// SQLite skips its lock page, which lies at 1 GiB. That page is all zeros, so fill the gap.
 bool SqliteSnapshot::take(std::uint64_t offset, std::string_view bytes) {
   if (offset + bytes.size() <= kBackendHeadBytes) {
     if (offset + bytes.size() > head_.size()) return false;

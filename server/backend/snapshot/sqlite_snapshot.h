@@ -1,10 +1,11 @@
-// The table's file as it is at one moment, for a member that keeps its own in the same format:
+// Streams the backend's file as it is at one moment, for a member that uses the same format:
 //
 //   the file from its 65,537th byte on
 //   its first 65,536 bytes, or all of a shorter file
 //   CRC-32C of both, 4 bytes, the lowest first
 //
-// SQLite writes the first page last. A file that lacks it is no database for anybody.
+// The head comes last because SQLite writes the first page last. Without that page, no program
+// mistakes an incomplete file for a database.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +22,9 @@ struct sqlite3_backup;
 
 namespace quorate::backend {
 
-inline constexpr std::size_t kBackendHeadBytes = 65'536;  // a page has at most so many
+inline constexpr std::size_t kBackendHeadBytes = 65'536;  // SQLite's largest page size
 inline constexpr std::size_t kBackendHashBytes = 4;
-// CRC-32C of anything with its own CRC-32C behind it.
+// The CRC-32C of any data followed by its own CRC-32C is this constant.
 inline constexpr std::uint32_t kWholeBackendHash = 0x48674bc7;
 
 // Thread: one thread. Failures throw SqliteError.
@@ -36,7 +37,7 @@ class SqliteSnapshot {
 
   [[nodiscard]] SnapshotMeta place() { return meta_of(backend_); }
   [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendHashBytes; }
-  // The next piece, of some 128 KiB. Valid until the next call. Empty behind the end.
+  // The next chunk, of about 128 KiB. Valid until the next call. Empty after the end.
   [[nodiscard]] std::string_view next();
 
  private:
@@ -49,7 +50,7 @@ class SqliteSnapshot {
   std::uint64_t file_bytes_ = 0;
   std::string head_;
   std::string chunk_;
-  std::uint64_t end_ = kBackendHeadBytes;  // of what has come behind the head
+  std::uint64_t end_ = kBackendHeadBytes;  // the file offset after the last page that was received
   std::uint32_t hash_ = 0;
   PageSink sink_;
   sqlite3_backup* copy_ = nullptr;  // null: all was copied

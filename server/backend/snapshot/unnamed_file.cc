@@ -24,7 +24,7 @@ Status UnnamedFile::create_in(const std::filesystem::path& directory) {
   descriptor_ = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (is_open()) return {};
   if (errno != EOPNOTSUPP && errno != EISDIR) return system_error("creating");
-  // A file system that cannot: a crash between the two calls leaves an empty file.
+  // The file system lacks O_TMPFILE. A crash between mkostemp() and unlink() leaves an empty file.
   std::string path = directory / "unnamed-XXXXXX";
   descriptor_ = ::mkostemp(path.data(), O_CLOEXEC);
   if (!is_open()) return system_error("creating");

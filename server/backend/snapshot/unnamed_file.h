@@ -11,7 +11,7 @@
 
 namespace quorate::backend {
 
-// Thread: any one thread at a time. Errors are Code::unknown with the system's words.
+// Thread: one thread at a time. Errors are Code::unknown with the system's message.
 class UnnamedFile {
  public:
   UnnamedFile() = default;
@@ -22,7 +22,7 @@ class UnnamedFile {
   [[nodiscard]] bool is_open() const { return descriptor_ >= 0; }
   [[nodiscard]] Status create_in(const std::filesystem::path& directory);
   [[nodiscard]] Status append(std::string_view bytes);
-  // Fills all of `into`. Code::data_loss: the file ends before.
+  // Fills all of `into`. Code::data_loss: the file is too short.
   [[nodiscard]] Status read(std::uint64_t offset, std::span<char> into) const;
 
  private:

@@ -6,7 +6,7 @@
 namespace quorate::backend {
 namespace {
 
-// '1' is the character behind '0'.
+// Skips /0, which holds the cluster's members.
 constexpr const char* kNodesSql =
     "SELECT path, value, created_index, modified_index, expires FROM v2_nodes "
     "WHERE path >= CAST('/1' AS BLOB) ORDER BY path";
@@ -36,7 +36,7 @@ Result<std::optional<boltfile::PairSource::Entry>> V2Source::Walk::next(
 V2Source::V2Source(Database& database, const std::atomic<bool>& is_cancelled)
     : is_cancelled_{is_cancelled}, sizes_{database}, pairs_{database} {}
 
-// The directory of all keys is always there.
+// The directory /1 always exists, so it does not count.
 bool V2Source::has_nodes(Database& database) {
   return database.number(
              "SELECT count(*) FROM (SELECT 1 FROM v2_nodes "

@@ -1,4 +1,4 @@
-// The nodes of version 2 as snapshots have them: see v2/store/stored_node.h.
+// Supplies the v2 store's nodes for a snapshot's bucket `v2`; see v2/store/stored_node.h.
 #pragma once
 
 #include <atomic>
@@ -15,14 +15,14 @@ class V2Source final : public boltfile::PairSource {
  public:
   V2Source(Database& database, const std::atomic<bool>& is_cancelled);
 
-  // Whether there is anything to store.
+  // True if the v2 store has any node that a snapshot must include.
   [[nodiscard]] static bool has_nodes(Database& database);
 
   Result<std::optional<Size>> next_size() override;
   Result<std::optional<Entry>> next() override;
 
  private:
-  // One of the two walks.
+  // One of the two passes: the first reads sizes, the second reads pairs.
   struct Walk {
     explicit Walk(Database& database);
     Result<std::optional<Entry>> next(const std::atomic<bool>& is_cancelled);

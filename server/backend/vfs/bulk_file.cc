@@ -80,8 +80,8 @@ void BulkFile::fail(int code) {
 void BulkFile::write_out(Stretch& stretch) {
   for (const auto& [offset, page] : stretch.late) write_at(offset, page);
   write_at(stretch.begin, stretch.bytes);
-  // Only a hint: the disk begins now, and sync() finds little left. Most late pages belong to the
-  // last few stretches, so those wait.
+  // Start writing to the disk now, so that sync() has little left to do. Leave out the last few
+  // stretches, because most late pages belong to them.
   constexpr std::uint64_t kLagBytes = 8 * kStretchBytes;
   if (stretch.begin > kLagBytes) {
     ::sync_file_range(descriptor_, 0, static_cast<off_t>(stretch.begin - kLagBytes),

@@ -1,4 +1,4 @@
-// The file of a table that is filled once, from its beginning to its end.
+// The file of a new backend, which is written once from beginning to end.
 #pragma once
 
 #include <atomic>
@@ -11,9 +11,9 @@
 
 namespace quorate::backend {
 
-// SQLite writes a page at a time, and those calls would take half of its time. This gathers the
-// pages into stretches of a megabyte, which another thread writes. After a failed write every call
-// fails, at the latest sync().
+// SQLite writes one page at a time, and those system calls would take half of its time. This class
+// gathers the pages into stretches of a megabyte, which another thread writes. After a failed write
+// every call fails, at the latest sync().
 class BulkFile final : public VirtualFile {
  public:
   // Makes an empty file. Requires: no connection has it open while this object exists.
@@ -28,7 +28,7 @@ class BulkFile final : public VirtualFile {
   struct Stretch {
     std::uint64_t begin = 0;  // nothing was written from here on
     std::string bytes;        // zeros stand for pages that will come later
-    // Pages before `begin`, by offset: SQLite keeps the branches of its tree until they are full.
+    // Pages before `begin`, by offset. SQLite writes an interior B-tree page only when it is full.
     std::map<std::uint64_t, std::string> late;
   };
 

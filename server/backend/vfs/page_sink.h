@@ -1,5 +1,5 @@
-// A database that is no file. SQLite's backup API copies a table into another database; this one
-// hands the pages on instead of keeping them.
+// A database without a file. SQLite's backup API copies only into another database; this database
+// passes the pages to a callback instead of storing them.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@ namespace quorate::backend {
 // Thread: one thread. Opening throws SqliteError.
 class PageSink final : VirtualFile {
  public:
-  // Each page comes once, and they ascend, but for the first one: SQLite changes its counters when
-  // the copy is finished, and writes it then. False: the copy fails.
+  // Receives each page once, in ascending order. The exception is the first page: SQLite updates
+  // its counters at the end of the copy, and writes it last. Returning false fails the copy.
   using Take = std::function<bool(std::uint64_t offset, std::string_view bytes)>;
   explicit PageSink(Take take);
 
   [[nodiscard]] sqlite3* handle() const { return database_.handle(); }
-  // SQLite keeps pages for a while. Afterwards all that were copied have been handed on.
+  // Passes on all pages that SQLite still holds in its cache.
   [[nodiscard]] bool flush();
 
  private:

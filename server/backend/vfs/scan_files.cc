@@ -8,22 +8,22 @@
 namespace quorate::backend {
 namespace {
 
-// SQLite's own files are made for calls with one page, and that is the largest page
-// (https://sqlite.org/limits.html). Of 128 KB they would read nothing.
+// SQLite's default VFS is made for reads of one page, and this is the largest page size
+// (https://sqlite.org/limits.html). A read of 128 KB would return nothing.
 constexpr int kScanBytes = 64 * 1024;
 
-// SQLite reaches files by plain functions (https://sqlite.org/vfs.html). It reserves the memory for
-// this and, behind it, for the system's own file, which does the work.
+// A file of the VFS (https://sqlite.org/vfs.html). SQLite allocates the memory for this struct and,
+// right after it, for the default VFS's file, which does the I/O.
 //
-// What was read ahead stays right until the transaction ends: the pages that others change
-// meanwhile are taken from the write-ahead file (https://sqlite.org/wal.html). Each transaction
-// begins with a lock, and that forgets the bytes.
+// The read-ahead buffer stays valid until the transaction ends, because other connections write
+// their changes to the write-ahead file (https://sqlite.org/wal.html). Each transaction begins by
+// taking a lock, which clears the buffer.
 struct ScanFile {
-  sqlite3_file base;       // first: SQLite knows only this
-  std::uint64_t read_end;  // of the last call
-  std::uint64_t begin;     // of what was read ahead, in the file
-  std::size_t size;        // of it; 0: there is nothing
-  char* bytes;             // room for kScanBytes, SQLite's
+  sqlite3_file base;       // must be first: SQLite knows only this member
+  std::uint64_t read_end;  // where the last read ended
+  std::uint64_t begin;     // the file offset of the read-ahead buffer
+  std::size_t size;        // valid bytes in the buffer
+  char* bytes;             // the buffer: kScanBytes from sqlite3_malloc
 
   sqlite3_file* real() { return reinterpret_cast<sqlite3_file*>(this + 1); }
   [[nodiscard]] bool holds(std::uint64_t offset, std::size_t count) const {
@@ -44,8 +44,8 @@ bool read_ahead(ScanFile& file, std::uint64_t offset) {
   return read == SQLITE_OK;
 }
 
-// Reads ahead only while the pages asked for lie close together. Long values lie between those that
-// say how long they are.
+// Reads ahead only while the requested pages lie close together. A scan of sizes skips the pages of
+// long values, and reading those would be wasted.
 int read_scanned(sqlite3_file* base, void* into, int count, sqlite3_int64 place) {
   ScanFile& file = scan_file(base);
   const auto offset = static_cast<std::uint64_t>(place);
@@ -105,12 +105,12 @@ const Methods kScanMethods{
 int open_scanned(sqlite3_vfs* files, const char* name, sqlite3_file* base, int flags,
                  int* flags_out) {
   auto* const system = static_cast<sqlite3_vfs*>(files->pAppData);
-  // The write-ahead file is the system's alone.
+  // Only the main file gets read-ahead. The default VFS handles the write-ahead file.
   if ((flags & SQLITE_OPEN_MAIN_DB) == 0) {
     return system->xOpen(system, name, base, flags, flags_out);
   }
   ScanFile& file = scan_file(base);
-  file.base.pMethods = nullptr;  // not to be closed, unless it is open
+  file.base.pMethods = nullptr;  // SQLite must not close the file if opening fails
   const int opened = system->xOpen(system, name, file.real(), flags, flags_out);
   if (opened != SQLITE_OK) return opened;
   file.bytes = static_cast<char*>(sqlite3_malloc(kScanBytes));

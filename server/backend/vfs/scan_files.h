@@ -1,10 +1,10 @@
-// SQLite reads a page at a time. If a table is not in the system's memory, work that goes through
-// all of it then waits for the disk again and again. This way to the file reads 64 KB at once.
+// An SQLite VFS that reads 64 KB at a time. SQLite normally reads one page at a time, so a scan of
+// a backend that is not in the page cache would wait for the disk again and again.
 #pragma once
 
 namespace quorate::backend {
 
-// The name to open a database by (sqlite3_open_v2, "zVfs"), only to read it.
+// The VFS name for sqlite3_open_v2 ("zVfs"). Use it only for read-only connections.
 [[nodiscard]] const char* scan_files();
 
 }  // namespace quorate::backend

@@ -11,7 +11,7 @@ namespace quorate::backend {
 namespace {
 
 struct OpenedFile {
-  sqlite3_file base;  // first: SQLite knows only this
+  sqlite3_file base;  // must be first: SQLite knows only this member
   VirtualFile* target;
   sqlite3_int64 size;
 };
@@ -30,7 +30,7 @@ int result_of(Work work) {
   }
 }
 
-// The file consists of whole pages, so a read lies inside of it or behind it.
+// The file consists of whole pages, so a read lies either inside the file or past its end.
 int virtual_read(sqlite3_file* file, void* into, int size, sqlite3_int64 offset) {
   const std::span space{static_cast<char*>(into), static_cast<std::size_t>(size)};
   if (offset >= opened(file).size) {
@@ -105,7 +105,7 @@ int look_for_file(sqlite3_vfs* /*files*/, const char* /*name*/, int /*what*/, in
 VirtualFile::VirtualFile()
     : name_{"virtual-" + std::to_string(reinterpret_cast<std::uintptr_t>(this))} {
   set_up_sqlite();
-  vfs_ = std::make_unique<sqlite3_vfs>(*sqlite3_vfs_find(nullptr));  // for time and chance
+  vfs_ = std::make_unique<sqlite3_vfs>(*sqlite3_vfs_find(nullptr));  // for time and randomness
   vfs_->pNext = nullptr;
   vfs_->szOsFile = sizeof(OpenedFile);
   vfs_->zName = name_.c_str();

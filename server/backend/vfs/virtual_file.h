@@ -11,8 +11,9 @@ struct sqlite3_vfs;
 
 namespace quorate::backend {
 
-// It begins empty and only grows. It has no locks and no journal: the connection must set
-// journal_mode = OFF, and must be closed first. Thread: that of the connection.
+// The file begins empty and only grows. It has no locks and no journal, so the connection must set
+// journal_mode = OFF. Close the connection before destroying the file.
+// Thread: the connection's thread.
 class VirtualFile {
  public:
   VirtualFile();

@@ -1,11 +1,11 @@
 // The files of a log's directory:
 //
 //   0000002a.wal   segment 42; the log is all of them, in order, without gaps
-//   spare-0        written in advance, or a segment no longer needed: of the spares only the size
-//   spare-1        matters
+//   spare-0        a future segment: preallocated, or recycled from an old one. Only the size of a
+//   spare-1        spare matters
 //   LOCK           locked while a log is open
 //
-// Everything else is somebody else's and never touched.
+// The log never touches any other file.
 #pragma once
 
 #include <cstdint>

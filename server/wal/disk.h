@@ -1,14 +1,12 @@
-// The few file operations the log stands on, as an interface: the machine's files (posix_disk.h),
-// or in tests a disk that forgets what was not synced, tears writes and fails.
+// The file operations that the log needs, as an interface. posix_disk.h implements it with real
+// files. Tests use a disk that forgets unsynced data, tears writes and fails.
 //
-// What the log takes for granted about a disk:
-//   - A sector of 512 bytes changes as a whole: after a power cut it holds the old or the new
-//   bytes.
-//   - What was written before a sync that succeeded stays; what was not synced may be there or not,
+// The log assumes this about a disk:
+//   - A sector of 512 bytes changes atomically: after a power cut it holds the old or the new data.
+//   - Data written before a successful sync is durable. Unsynced data may or may not survive,
 //     sector by sector, in any order.
-//   - A directory entry (a new file, a rename, a removal) stays once its directory was synced;
-//   before
-//     that a rename has happened or not, but never half.
+//   - A directory entry (a new file, a rename, a removal) is durable once its directory was synced.
+//     Before that, a rename either has happened or has not, but never halfway.
 #pragma once
 
 #include <cstddef>
@@ -58,13 +56,13 @@ class Disk {
   virtual Result<std::unique_ptr<DiskFile>> open(const std::filesystem::path& path,
                                                  Access access) = 0;
   virtual Result<std::vector<DirItem>> list(const std::filesystem::path& dir) = 0;  // by name
-  // Fine when it exists. The parent has to exist.
+  // Succeeds if the directory exists. The parent must exist.
   virtual Status make_dir(const std::filesystem::path& dir) = 0;
   virtual Status rename(const std::filesystem::path& from, const std::filesystem::path& to) = 0;
   virtual Status remove(const std::filesystem::path& path) = 0;
   // Makes the directory's entries durable.
   virtual Status sync_dir(const std::filesystem::path& dir) = 0;
-  // Creates the file if it is missing. Code::failed_precondition: somebody else holds it.
+  // Creates the file if it is missing. Code::failed_precondition: somebody else holds the lock.
   virtual Result<std::unique_ptr<DiskLock>> lock(const std::filesystem::path& path) = 0;
 };
 

@@ -96,7 +96,7 @@ bool parse(const SharedBytes& data, T& message) {
 
 std::string request_hint(const SharedBytes& data) {
   etcdserverpb::InternalRaftRequest request;
-  if (data.empty()) return "nothing";  // with this a leader begins its term
+  if (data.empty()) return "nothing";  // a new leader's first entry
   if (!parse(data, request)) return "unreadable";
   const auto& reflection = *request.GetReflection();
   std::vector<const FieldDescriptor*> fields;

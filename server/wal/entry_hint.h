@@ -1,4 +1,4 @@
-// What an entry is about, in a few words.
+// Summarizes a log entry in a few words.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace quorate::wal {
 
-// One line: the request's name with its keys, ids and numbers ("put key=\"a\" value=3B"), or what a
-// conf change does. Never a value or a password; strings are cut and escaped, so that any bytes can
-// be shown.
+// Returns one line: the request's name with its keys, ids and numbers ("put key=\"a\" value=3B"),
+// or the effect of a conf change. Never shows a value or a password. Strings are truncated and
+// escaped, so any bytes are safe to print.
 std::string entry_hint(const raft::Entry& entry);
 
 }  // namespace quorate::wal

@@ -48,7 +48,7 @@ void put_state(ByteSink& to, const raft::HardState& state) {
   put(to, state.commit.value());
 }
 
-// One record for the entries from the front that share a term; returns how many those are.
+// Writes one record for the leading entries that share a term, and returns their number.
 std::size_t put_run(ByteSink& to, std::span<const raft::Entry> entries) {
   const auto& first = entries.front();
   std::size_t count = 0;
@@ -100,8 +100,8 @@ class Counter final : public ByteSink {
 
 // ---- Reading
 
-// Takes numbers and bytes from the front; once something was missing all else is empty too, so
-// that one look at `is_whole` at the end is enough.
+// Takes numbers and bytes from the front. After one read past the end, all later reads are empty
+// too, so one call of is_exact() at the end is enough.
 class Cursor {
  public:
   explicit Cursor(std::string_view bytes) : rest_{bytes} {}

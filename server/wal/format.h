@@ -80,7 +80,7 @@ void encode_stamp(const Stamp& stamp, char* to);                    // kStampByt
 [[nodiscard]] bool is_blank_stamp(const char* from);                // never written
 [[nodiscard]] std::optional<Stamp> decode_stamp(const char* from);  // nothing if unreadable
 
-// The last entry a log holds and the hard state: what a head repeats.
+// The log's last entry and its hard state. A segment's head repeats them.
 struct LogEnd {
   raft::HardState hard_state;
   Index last_index;
@@ -101,7 +101,7 @@ struct Head {
 using EntryRun = std::vector<raft::Entry>;
 using Record = std::variant<Head, EntryRun, raft::HardState, raft::SnapshotMeta>;
 
-// Where encoded bytes go, piece by piece.
+// Receives encoded bytes, chunk by chunk.
 class ByteSink {
  public:
   virtual ~ByteSink() = default;
@@ -111,10 +111,11 @@ class ByteSink {
 void encode(const Head& head, ByteSink& to);
 // A snapshot first, then the entries, then the hard state.
 void encode(const raft::Persist& batch, ByteSink& to);
-// What encode() will append.
+// The number of bytes that encode() will append.
 [[nodiscard]] std::uint64_t encoded_bytes(const raft::Persist& batch);
 
-// The records of one group. The bytes are hostile: the error says what is wrong with them.
+// Decodes the records of one group. The bytes are untrusted; the error says what is wrong with
+// them.
 Result<std::vector<Record>> decode_records(std::string_view bytes);
 
 // How many sectors a group with that many bytes of records takes.

@@ -12,7 +12,7 @@ namespace quorate::wal {
 namespace {
 
 constexpr std::size_t kSectorsOfPage = kPageBytes / kSectorBytes;
-// A larger buffer, left by a larger group, is given back.
+// A buffer that has grown beyond this is freed before the next group.
 constexpr std::size_t kPagesKeptMax = (std::size_t{8} << 20) / kPageBytes;
 
 }  // namespace

@@ -10,8 +10,8 @@
 
 namespace quorate::wal {
 
-// The kernel writes pages: whole ones need not be read first, as parts of a recycled segment that
-// is no longer in memory would have to be (measured: 188 us against 130 us a write).
+// The kernel writes whole pages. To write part of a page of a recycled segment that is no longer
+// cached, it must read the page first (measured: 188 us a write, against 130 us for a whole page).
 inline constexpr std::size_t kPageBytes = 4096;
 
 // Thread: wal thread. The buffer is aligned to pages and kept from group to group.
@@ -21,12 +21,12 @@ class GroupBuilder final : public ByteSink {
   // are written again, unchanged. Requires: whole sectors, less than a page.
   void begin(std::string_view before);
   void append(std::string_view bytes) override;
-  // Completes the group of segment `sequence`: its crc continues from `chain` and is returned.
+  // Completes the group for segment `sequence`. Returns its crc, which continues from `chain`.
   std::uint32_t seal(std::uint32_t sequence, std::uint32_t chain);
 
-  // Whole pages, `before` included, blank sectors behind the end. Valid until begin().
+  // Whole pages: `before`, the group, and blank sectors after it. Valid until begin().
   [[nodiscard]] std::string_view pages() const;
-  // Of the group alone, without `before`.
+  // The sectors of the group alone, without `before`.
   [[nodiscard]] std::uint64_t sectors() const { return end_sector_ - first_sector_; }
   // The sectors on the last page, to begin the next group with. Empty when the page is full.
   [[nodiscard]] std::string_view last_page() const;
@@ -41,8 +41,8 @@ class GroupBuilder final : public ByteSink {
 
   std::vector<Page> pages_;
   std::size_t first_sector_ = 0;  // of the group
-  std::size_t end_sector_ = 0;    // behind its last one
-  std::size_t in_sector_ = 0;     // content bytes used of the last one
+  std::size_t end_sector_ = 0;    // one past the group's last sector
+  std::size_t in_sector_ = 0;     // content bytes used in the last sector
   std::uint64_t record_bytes_ = 0;
 };
 

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::size_t kChunkBytes = std::size_t{1} << 20;
 
-// Where the last whole group ends. What stands behind it may change at any moment, what is before
-// it never does, as long as the segment has its name.
+// Returns where the last whole group ends. The bytes after that offset may change at any moment.
+// The bytes before it never change, as long as the segment keeps its name.
 Result<std::uint64_t> end_of(Disk& disk, const std::filesystem::path& dir, std::uint32_t sequence) {
   auto reader = SegmentReader::open(disk, dir, sequence);
   if (!reader) return reader.error();

@@ -7,12 +7,12 @@
 
 namespace quorate::wal {
 
-// Everything that was durable before the call is in the copy, which ends with a whole group and is
+// The copy contains everything that was durable before the call. It ends with a whole group, and is
 // durable itself. Changes nothing in `from`.
 //
-// The server drops old segments and uses their files again. So the copy is worth nothing, whatever
-// this returns, if the oldest segment of before is no longer there afterwards. And a group may be
-// read while it is written, and look damaged: then try again.
+// The server drops old segments and reuses their files. So the caller must check that the oldest
+// segment still exists afterwards; if not, the copy is invalid, whatever this function returned. A
+// group that is read while it is being written may look damaged: then try again.
 //
 // Requires: the parent of `to` exists, and `to` holds no log.
 Status copy_live_log(Disk& disk, const std::filesystem::path& from,

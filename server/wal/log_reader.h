@@ -9,14 +9,14 @@
 
 namespace quorate::wal {
 
-// Reads forward and changes nothing; after an error it is of no more use. Errors as in
+// Reads forward and changes nothing. Do not use the reader after an error. Errors are as in
 // SegmentReader.
 class LogReader {
  public:
   // Code::not_found: the directory holds no segment.
   static Result<LogReader> open(Disk& disk, const std::filesystem::path& dir);
 
-  // Heads included. Nothing at the end of the log.
+  // Returns the next group, including segment heads. Nothing at the end of the log.
   Result<std::optional<Group>> next();
 
   // The segment the last group came from.

@@ -1,4 +1,4 @@
-// A log written at once, for a data directory that nobody uses yet.
+// Writes a log synchronously, for a data directory that no server uses yet.
 #pragma once
 
 #include "common/clock.h"

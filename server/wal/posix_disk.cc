@@ -54,7 +54,7 @@ Result<Descriptor> open_descriptor(const fs::path& path, int flags) {
   return Descriptor{fd};
 }
 
-// What the kernel asks of a write that goes past its page cache, on disks with large sectors too.
+// The alignment that O_DIRECT needs, on disks with large sectors too.
 constexpr std::uintptr_t kDirectBytes = 4096;
 
 bool is_whole_pages(std::uint64_t offset, std::string_view bytes) {
@@ -66,9 +66,9 @@ class PosixFile final : public DiskFile {
  public:
   PosixFile(Descriptor fd, fs::path path) : fd_{std::move(fd)}, path_{std::move(path)} {}
 
-  // Whole pages then go straight to the disk: nobody reads them from memory again, and one write
-  // and its sync take 160 instead of 210 us, 34 instead of 55 of them the processor's (measured).
-  // File systems that cannot have all of it in memory as ever.
+  // After this call, writes of whole pages bypass the page cache, since nobody reads them again. A
+  // write and its sync take 160 instead of 210 us, and 34 instead of 55 us of processor time
+  // (measured). File systems without O_DIRECT keep using the page cache.
   void write_directly() {
     const int fd = ::open(path_.c_str(), O_RDWR | O_DIRECT | O_CLOEXEC);
     if (fd >= 0) direct_.emplace(fd);

@@ -1,4 +1,4 @@
-// The machine's files.
+// The Disk interface on the real file system.
 #pragma once
 
 #include "server/wal/disk.h"
@@ -14,7 +14,7 @@ class PosixDisk final : public Disk {
   Status rename(const std::filesystem::path& from, const std::filesystem::path& to) override;
   Status remove(const std::filesystem::path& path) override;
   Status sync_dir(const std::filesystem::path& dir) override;
-  // flock(2): gone with the process, however that ends.
+  // Uses flock(2), so the lock ends with the process, even after a crash.
   Result<std::unique_ptr<DiskLock>> lock(const std::filesystem::path& path) override;
 };
 

@@ -35,7 +35,7 @@ Result<TailExtent> read_all(LogReader& reader, Recovered& into) {
   return extent;
 }
 
-// What was read may not have been synced: by a log that did not care (Sync::off).
+// The segments may be unsynced, if the last process ran with Sync::off.
 Status sync_all(Disk& disk, const std::filesystem::path& dir,
                 const std::vector<SegmentFile>& segments) {
   for (const auto& segment : segments) {

@@ -1,4 +1,4 @@
-// From the files of a log to its contents and a writer that can go on.
+// Reads a log's files, and returns its contents and the state from which a writer continues.
 #pragma once
 
 #include <filesystem>
@@ -14,8 +14,8 @@ struct Recovered {
   Contents contents;
 };
 
-// Reads and checks all segments, settles the tail and makes all that was read durable. Errors as
-// in Wal::open; nothing was changed when the log is damaged.
+// Reads and checks all segments, repairs the tail, and makes everything that was read durable.
+// Errors are as in Wal::open. A damaged log is left unchanged.
 Result<Recovered> recover(Disk& disk, const std::filesystem::path& dir);
 
 }  // namespace quorate::wal

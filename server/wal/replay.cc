@@ -31,7 +31,7 @@ LogEnd Replay::end() const {
   return end;
 }
 
-// The first head says what was before the log; the others repeat what the log itself said.
+// The first head describes the dropped segments. Each later head must match the log so far.
 Status Replay::apply(const Head& head) {
   if (is_begun_) {
     if (head.identity != contents_.identity) return refusal("it belongs to another member");
@@ -47,8 +47,8 @@ Status Replay::apply(const Head& head) {
   return {};
 }
 
-// Entries may rewrite some of a segment that was dropped later on. Such a segment was released to
-// its end, so the log is not asked for the first of them: it can stand for what was before.
+// A run may overwrite entries of a segment that was later dropped. That segment was released up to
+// its end, so nobody will ask for the run's first entry. That entry becomes the log's start.
 Status Replay::apply(EntryRun& run) {
   const auto first = run.front().index;
   auto& entries = contents_.entries;

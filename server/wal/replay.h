@@ -1,4 +1,4 @@
-// Makes a log's contents from its records, in order, and refuses what no log can say.
+// Builds a log's contents from its records, in order. Refuses records that contradict each other.
 #pragma once
 
 #include "server/wal/contents.h"
@@ -6,12 +6,12 @@
 
 namespace quorate::wal {
 
-// Errors are sentences about the group at hand, without its place; Code::data_loss.
+// Errors are Code::data_loss. They describe the current group, but do not say where it is.
 class Replay {
  public:
   Status apply(std::vector<Record> records);
 
-  // The newest state said so far.
+  // The last entry and the hard state after the records applied so far.
   [[nodiscard]] LogEnd end() const;
   // Requires: a head was applied.
   [[nodiscard]] Contents take() { return std::move(contents_); }
@@ -23,7 +23,7 @@ class Replay {
   Status apply(raft::SnapshotMeta& snapshot);
 
   bool is_begun_ = false;
-  bool starts_at_snapshot_ = false;  // otherwise where the segments before were dropped
+  bool starts_at_snapshot_ = false;  // false: the log starts where older segments were dropped
   Contents contents_;
 };
 

@@ -8,7 +8,7 @@
 namespace quorate::wal {
 namespace {
 
-// Written and synced in half a millisecond here: how long an append may wait for it.
+// A slice takes about half a millisecond to write and sync. An append may have to wait that long.
 constexpr std::uint64_t kSliceBytes = std::uint64_t{256} << 10;
 
 }  // namespace
@@ -79,7 +79,7 @@ Result<bool> SegmentPreallocator::prepare(std::uint64_t bytes) {
   }
   if (growing_->spare.bytes < bytes) {
     if (auto grown = grow(bytes); !grown) {
-      // The part that was written takes room others may need now.
+      // Remove the partial file: others may need its space now.
       const auto partial = path(growing_->spare);
       growing_.reset();
       if (auto removed = disk_.remove(partial); !removed) return removed.error();

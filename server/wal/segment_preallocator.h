@@ -1,6 +1,6 @@
-// Segments-to-be: files written ahead of need, so that an append changes no metadata. A write and
-// fdatasync of 4 KB into such a file took 115 us where the same into a file that was only allocated
-// (fallocate) took 218 us, and 202 us where the file had to grow.
+// Writes spare files before they are needed as segments, so that an append changes no metadata.
+// A 4 KB write and fdatasync took 115 us in such a file, 218 us in a file that was only allocated
+// (fallocate), and 202 us in a file that had to grow.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,8 @@
 
 namespace quorate::wal {
 
-// Thread: wal thread. Safe to be interrupted anywhere: a spare counts for nothing, and one that is
-// too small is removed.
+// Thread: wal thread. A crash at any point is safe: a spare's content is ignored, and a spare that
+// is too small is removed.
 class SegmentPreallocator {
  public:
   SegmentPreallocator(Disk& disk, std::filesystem::path dir, std::vector<SpareFile> found);
@@ -26,21 +26,22 @@ class SegmentPreallocator {
     std::uint64_t bytes = 0;
     std::unique_ptr<DiskFile> file;
   };
-  // A spare of at least `bytes`, no longer one of ours; written now if there is none. What it holds
-  // may still have to be synced.
+  // Gives the caller a spare of at least `bytes`, and writes one now if there is none. The spare's
+  // content may still have to be synced.
   Result<Taken> take(std::uint64_t bytes);
 
   [[nodiscard]] bool has(std::uint64_t bytes) const;
-  // One slice of work towards a spare of `bytes`, synced, so that nothing waits long. True when
+  // Writes and syncs one slice of a spare of `bytes`, so that no append waits long. Returns
   // has(bytes).
   Result<bool> prepare(std::uint64_t bytes);
 
-  // Makes a spare of a segment whose file has `bytes`, or removes it if spares should have more (or
-  // not as many), or there are enough. Durable when it returns.
+  // Turns a segment of size `bytes` into a spare. Removes it instead if it is smaller than
+  // `bytes_wanted`, at least twice as large, or if there are enough spare files. Durable when this
+  // returns.
   Status recycle(const std::filesystem::path& segment, std::uint64_t bytes,
                  std::uint64_t bytes_wanted);
 
-  // Removes those of more than `bytes`, durably.
+  // Removes the spare files that are larger than `bytes`, durably.
   Status remove_larger(std::uint64_t bytes);
 
   [[nodiscard]] std::uint64_t disk_bytes() const;

@@ -121,7 +121,7 @@ Result<std::optional<Group>> SegmentReader::next() {
 
 Result<std::uint64_t> SegmentReader::torn_bytes() {
   std::uint64_t torn_end = position_;
-  std::uint64_t sectors = 0;  // of the torn group; 0 until its first or its last sector tells
+  std::uint64_t sectors = 0;  // of the torn group; 0 until its first or last sector is seen
   for (std::uint64_t number = position_;; ++number) {
     auto found = sector(number);
     if (!found) return found.error();

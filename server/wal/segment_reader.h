@@ -20,27 +20,27 @@ struct Group {
   std::vector<Record> records;
 };
 
-// Reads forward and changes nothing. Memory: a window on the file and the group at hand, which is
-// never larger than what the file really holds. Errors: Code::data_loss with file and offset, or
-// what the disk says.
+// Reads forward and changes nothing. Holds a window of the file and the current group in memory;
+// the group is never larger than the file's real content. Errors are Code::data_loss with file and
+// offset, or the disk's own errors.
 class SegmentReader {
  public:
   // Checks the head. The first group next() returns is the one with the head.
   static Result<SegmentReader> open(Disk& disk, const std::filesystem::path& dir,
                                     std::uint32_t sequence);
 
-  // Nothing at the end of what is whole; then offset() is that end.
+  // Returns nothing after the last whole group. offset() is then the end of that group.
   Result<std::optional<Group>> next();
 
-  // For the newest segment, at its end: bytes from there to the end of the last sector a torn write
-  // left; 0 if there is none. An error if what follows is not a torn write.
+  // Call at the end of the newest segment. Returns the bytes from offset() to the end of the last
+  // sector of a torn write, or 0 if there is none. Fails if the rest is not a torn write.
   Result<std::uint64_t> torn_bytes();
 
   [[nodiscard]] std::uint64_t offset() const { return position_ * kSectorBytes; }
   [[nodiscard]] const Head& head() const { return head_; }
   [[nodiscard]] std::uint32_t chain() const { return chain_; }  // crc of the last group
 
-  // That this segment is damaged at `offset`.
+  // Makes the error that says that this segment is damaged at `offset`.
   [[nodiscard]] Error damage(std::uint64_t offset, const std::string& what) const;
 
  private:
@@ -58,7 +58,7 @@ class SegmentReader {
   SegmentReader(std::unique_ptr<DiskFile> file, std::filesystem::path path, std::uint32_t sequence);
   Result<Sector> sector(std::uint64_t number);
   [[nodiscard]] Error bad_stamp(std::uint64_t number) const;
-  // The sectors of the group at position_, as long as they are there; true if to the last one.
+  // Appends the sectors of the group at position_ to `content`. True if the group is complete.
   Result<bool> gather(std::string& content);
   Result<Group> check(const std::string& content);
   Status read_head();

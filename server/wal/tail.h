@@ -1,4 +1,4 @@
-// Makes the end of an existing log sure and ready to be written on.
+// Repairs the end of an existing log, and prepares it for appending.
 #pragma once
 
 #include <cstdint>
@@ -10,21 +10,21 @@
 
 namespace quorate::wal {
 
-// Of the newest segment; offsets in its file.
+// Offsets in the newest segment's file.
 struct TailExtent {
   std::uint64_t last_group = 0;  // where the last whole group begins
-  std::uint64_t end = 0;         // behind it
-  std::uint64_t torn_bytes = 0;  // from there
+  std::uint64_t end = 0;         // where that group ends
+  std::uint64_t torn_bytes = 0;  // the length of the torn write after `end`
 };
 
 struct Tail {
   std::unique_ptr<DiskFile> file;
-  std::string page;  // what stands on the page of `end` before it
+  std::string page;  // the bytes from the start of the last page up to `end`
 };
 
-// Overwrites a torn write with zeros and writes the last group once more, then syncs: the process
-// that wrote it may have ended before its sync did, or because it failed, and then what was read
-// may so far exist in the kernel's memory alone.
+// Overwrites a torn write with zeros, writes the last group once more, and syncs. The last process
+// may have ended before its sync finished, or because the sync failed. The group may then exist
+// only in the kernel's page cache.
 Result<Tail> settle_tail(Disk& disk, const std::filesystem::path& segment,
                          const TailExtent& extent);
 

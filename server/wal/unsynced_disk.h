@@ -1,5 +1,5 @@
-// A disk that does not wait: what is written becomes durable when the kernel likes. For
-// --unsafe-no-fsync: the log survives the process, not the machine.
+// A disk that skips all syncs, for --unsafe-no-fsync. The log then survives a crash of the process,
+// but not a crash of the machine.
 #pragma once
 
 #include <utility>

@@ -19,18 +19,18 @@
 namespace quorate::wal {
 namespace {
 
-// A group takes no further batch once it has this much: those in it are waiting.
+// A group takes no more batches once it has this size, because the batches in it are waiting.
 constexpr std::size_t kGroupBytesMax = std::size_t{4} << 20;
 
 // Seconds with few bytes written after which a log counts as quiet.
 constexpr int kQuietTicks = 5;
 // A log that has shrunk must fill new files with zeros when it grows again, and clients wait for
-// that. If writes come back within so many seconds, they come in bursts: the log then keeps its
-// files until a pause is that long.
+// that. If writes resume within this many seconds, the load comes in bursts. The log then keeps its
+// files until a pause lasts this long.
 constexpr int kBurstPauseTicksMax = 30;
 
-// A caller does not write itself for a while after a write took longer: whoever else needs its
-// thread would wait too.
+// After a write slower than kQuickWriteMax, the main thread does not write for kCautionTime. A slow
+// write would delay all other work on that thread.
 constexpr std::chrono::milliseconds kQuickWriteMax{5};
 constexpr std::chrono::seconds kCautionTime{10};
 
@@ -47,7 +47,7 @@ std::size_t payload_bytes(const raft::Persist& batch) {
 
 }  // namespace
 
-// Thread: whoever holds `writing`, except what says otherwise.
+// Thread: the thread that holds `writing`, unless a member's comment says otherwise.
 struct Wal::State : std::enable_shared_from_this<Wal::State> {
   State(const Surroundings& given, const Options& chosen)
       : around{given},
@@ -61,7 +61,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   Disk& disk;
   std::unique_ptr<DiskLock> lock;
   std::mutex
-      writing;  // the wal thread's while it works, or the home's for a batch it writes itself
+      writing;  // held by the wal thread, or by the main thread while it writes a batch itself
   std::optional<Writer> writer;
   std::vector<std::unique_ptr<Unit>> waiting;  // bounded by what Raft leaves uncommitted
   bool flush_is_posted = false;
@@ -69,21 +69,21 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   bool recycle_is_posted = false;
   bool has_failed = false;
   bool is_closing = false;
-  bool is_out_of_space = false;     // on the disk: what waits is tried again with the next tick
+  bool is_out_of_space = false;     // the disk is full; the next tick retries
   std::uint64_t bytes_written = 0;  // since the last tick
   int quiet_ticks = 0;
   bool expects_burst = false;
   Clock::Steady cautious_until;
-  // Read by the home.
+  // Read by the main thread.
   std::atomic<std::uint64_t> disk_bytes{0};
   std::atomic<std::uint64_t> appends_done{0};
-  std::uint64_t appends_asked = 0;  // home's
-  // Last: its destructor ends the thread before the rest goes.
+  std::uint64_t appends_asked = 0;  // main thread only
+  // Last: its destructor stops the thread before the other members are destroyed.
   std::unique_ptr<WorkerThread> own_thread;
 
   void start(Writer::Start from) { writer.emplace(disk, around.clock, options, std::move(from)); }
 
-  // The log is open: from here on the writer is the wal thread's.
+  // Call when the log is open. From now on the writer belongs to the wal thread.
   void run() {
     disk_bytes = writer->disk_bytes();
     if (around.worker != nullptr) return;
@@ -92,7 +92,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     around.worker = own_thread.get();
   }
 
-  // Work for the wal thread. May be called by any.
+  // Posts work to the wal thread. Thread: any thread.
   template <typename Work>
   void post(Work work) {
     around.worker->post([self = shared_from_this(), work = std::move(work)]() mutable {
@@ -106,7 +106,8 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     post([](State& self) { (self.*method)(); });
   }
 
-  // On the home, when nothing that was appended is under way. False: the wal thread shall write it.
+  // Writes on the main thread. Requires: no earlier append is under way. Returns false if the wal
+  // thread must write the batch instead.
   bool write_here(std::unique_ptr<Unit>& unit) {
     const std::unique_lock held{writing, std::try_to_lock};
     if (!held || has_failed || is_out_of_space || around.clock.now() < cautious_until) return false;
@@ -123,7 +124,8 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     if (!std::exchange(flush_is_posted, true)) post<&State::flush>();
   }
 
-  // Posted behind what was posted before: so it finds all that came while a group was written.
+  // Runs after all tasks posted before it, so it finds every batch that arrived during the last
+  // write.
   void flush() {
     flush_is_posted = false;
     write_group();
@@ -209,7 +211,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     post<&State::recycle_oldest>();
   }
 
-  // Between groups, a segment at a time.
+  // Recycles one segment at a time, so that groups can be written in between.
   void recycle_oldest() {
     recycle_is_posted = false;
     if (is_closing || has_failed) return;
@@ -223,7 +225,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     post<&State::prepare_spare>();
   }
 
-  // Between groups, a slice at a time.
+  // Writes one slice at a time, so that groups can be written in between.
   void prepare_spare() {
     prepare_is_posted = false;
     if (is_closing || has_failed) return;
@@ -240,7 +242,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     around.stop("the log could not be written, what the disk holds is unknown: " + error.message);
   }
 
-  // Everything that waits, if there is room for it, and nothing is posted afterwards.
+  // Writes all waiting batches, if the disk has space. Nothing is posted afterwards.
   void close() {
     is_out_of_space = false;
     while (!waiting.empty() && !has_failed && !is_out_of_space) write_group();
@@ -255,7 +257,7 @@ std::filesystem::path parent_of(std::filesystem::path dir) {
   return dir.has_parent_path() ? dir.parent_path() : ".";
 }
 
-// Spares of a log that was removed carry stamps newer than those of the log that begins.
+// Removes the spare files of a deleted log: their stamps would be newer than the new log's.
 Status prepare_directory(Disk& disk, const std::filesystem::path& dir) {
   auto directory = read_directory(disk, dir);
   if (!directory) return directory.error();
@@ -298,7 +300,7 @@ Result<std::unique_ptr<Wal>> Wal::create(const Surroundings& around, const Optio
 
 Result<Wal::Opened> Wal::open(const Surroundings& around, const Options& options) {
   auto state = std::make_shared<State>(around, options);
-  // Before the lock, which makes a file where there may be no log.
+  // Check before locking: the lock would create a file in a directory that may hold no log.
   const auto directory = read_directory(state->disk, options.dir);
   if (!directory) return directory.error();
   if (directory->segments.empty()) {

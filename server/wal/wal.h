@@ -1,13 +1,14 @@
-// The log on disk: what consensus must not forget, made durable in batches.
+// The write-ahead log: stores Raft's entries and hard state durably, in batches.
 //
-// Thread: the public methods belong to the main thread; writing and syncing happen on a thread of
-// the log's own, which takes all that waits as one write and one fdatasync (group commit).
+// Thread: the public methods belong to the main thread. The log's own thread writes and syncs. It
+// combines all waiting batches into one write and one fdatasync (group commit).
 //
-//   append -> wal thread: waits while a group is written -> encode, write, sync -> home: durable
+//   append -> wal thread: waits while a group is written -> encode, write, sync -> main: durable
 //
-// For a client on its own that thread is a detour: its batch may be written in append().
+// With a single client, the switch of threads only adds latency, so append() may write the batch
+// itself.
 //
-// format.h draws the bytes and says what a crash can leave of them.
+// format.h describes the bytes, and what a crash can leave of them.
 #pragma once
 
 #include <chrono>
@@ -36,34 +37,34 @@ enum class Sync : std::uint8_t { on, off };  // off: --unsafe-no-fsync
 struct Options {
   std::filesystem::path dir;
   std::uint64_t segment_bytes_max = 64'000'000;  // more only for a batch that does not fit
-  // A log that never grew takes less: the first segment has this size and each new one twice the
-  // one before, up to the maximum.
+  // Segments start small, so that a little-used log takes little space. The first segment has this
+  // size, and each new one is twice as large as the last, up to the maximum.
   std::uint64_t segment_bytes_first = 256 * 1024;
   Sync sync = Sync::on;
 };
 
-// Who writes a batch.
+// The thread that writes a batch.
 enum class WrittenBy : std::uint8_t {
-  log,     // its thread
+  log,     // the wal thread
   caller,  // before append() returns, if nothing else is under way and the disk has been quick
 };
 
-// What a log stands on. Everything outlives it.
+// The log's dependencies. All of them must outlive the log.
 struct Surroundings {
   Disk& disk;
   Executor& executor;
   const Clock& clock;  // for WriteStats
   Log log = {};
-  // Where writing happens; null = a thread of the log's own. For simulations, which run what was
-  // posted there, or after a crash drop it.
+  // The executor that writes; null: the log starts its own thread. A simulation sets it, and runs
+  // the posted work itself or drops it to simulate a crash.
   Executor* worker = nullptr;
-  // Called with a sentence when a write or sync failed. Where it returns, which only a simulation
-  // lets it do, the log does nothing from then on.
+  // Called with a message when a write or sync fails. It returns only in a simulation; the log then
+  // does nothing more.
   std::function<void(std::string_view)> stop = stop_process;
 };
 
-// What a write cost, for metrics. Batches that share one write tell it once: the first says how
-// many they are and what it cost, for the others everything is 0.
+// The cost of a write, for metrics. If several batches share one write, the first batch reports
+// their number and the cost, and the others report zeros.
 struct WriteStats {
   std::uint32_t appends = 0;
   std::uint64_t bytes = 0;
@@ -73,10 +74,10 @@ struct WriteStats {
 
 class Wal {
  public:
-  // True when `dir` holds a log, or something that keeps us from seeing: open() tells what.
+  // True if `dir` holds a log, or cannot be read. open() then reports the reason.
   static bool exists(Disk& disk, const std::filesystem::path& dir);
-  // A new log in an empty or missing directory whose parent exists; durable when this returns.
-  // Files that are not the log's are left alone. Code::already_exists: there is a log.
+  // Creates a log, durably. The directory may be missing, but its parent must exist. Other files in
+  // the directory are left alone. Code::already_exists: there is a log.
   static Result<std::unique_ptr<Wal>> create(const Surroundings& around, const Options& options,
                                              const Identity& identity);
   struct Opened;
@@ -84,26 +85,28 @@ class Wal {
   // Everything it returns is durable. Code::not_found: no log; failed_precondition: it is in use.
   static Result<Opened> open(const Surroundings& around, const Options& options);
 
-  // With a thread of its own: waits until everything appended is durable; the completions are
-  // posted by then.
+  // If the log has its own thread, waits until everything appended is durable. The callbacks have
+  // been posted by then.
   ~Wal();
 
-  // Appends as one unit: after a crash all of it is there or nothing. `durable` runs on the home
-  // once it and everything before it is on the disk; in the order of the calls. A write or sync
-  // that fails stops the process: what the disk holds is then unknown.
-  // Requires: the entries follow each other and what the log has (or the snapshot in the batch);
-  // those that rewrite an index come after everything released.
+  // Appends the batch atomically: after a crash, all of it is there or none. `durable` runs on the
+  // main thread once this batch and all earlier ones are on the disk, in the order of the calls. A
+  // failed write or sync stops the process, because the disk's content is then unknown.
+  // Requires: the entries are consecutive, and continue the log or the batch's snapshot. They
+  // overwrite no released entry.
   void append(raft::Persist batch, Callback<void(const WriteStats&)> durable,
               WrittenBy by = WrittenBy::log);
 
-  // The store durably holds everything up to `index`: segments with nothing after it are recycled.
-  // Requires: the log holds it durably too (raft hands out nothing else to apply).
+  // Call when the backend durably holds everything up to `index`. Segments without later entries
+  // are recycled.
+  // Requires: the log holds `index` durably too (raft hands out nothing else to apply).
   void release(Index index);
 
-  // About a second passed. What a busy time has left of large files goes when little is written.
+  // Call about once a second. When little is written, removes the large files left from a busy
+  // time.
   void tick();
 
-  // What the segments take, as of the last write; spares included.
+  // The size of all segments and spare files, as of the last write.
   [[nodiscard]] std::uint64_t disk_bytes() const;
 
   void dump(std::ostream& out) const;
@@ -113,7 +116,7 @@ class Wal {
   explicit Wal(std::shared_ptr<State> state);
 
   mutable ThreadChecker thread_checker_;
-  std::shared_ptr<State> state_;  // shared with what was posted to the wal thread
+  std::shared_ptr<State> state_;  // shared with the tasks posted to the wal thread
 };
 
 struct Wal::Opened {

@@ -7,7 +7,7 @@
 namespace quorate::wal {
 namespace {
 
-// A quiet log has segments and spares of no more than so many times the first one's size.
+// A quiet log's segments and spare files are at most this many times as large as the first segment.
 constexpr std::uint64_t kQuietSegments = 4;
 
 std::uint64_t round_up_to_page(std::uint64_t bytes) {
@@ -54,13 +54,13 @@ std::uint64_t Writer::next_segment_bytes() const {
   return std::clamp(2 * round_down_to_page(segments_.back().bytes), first, largest_segment_bytes());
 }
 
-// The file becomes a segment by its name, and gets that once its head is durable. Whatever a crash
-// interrupts, the file is still a spare, or already a segment without entries.
+// A spare becomes a segment when it is renamed, which happens after its head is durable. So after a
+// crash the file is either still a spare or a segment without entries.
 Status Writer::begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed) {
   const std::uint32_t sequence = segments_.empty() ? 1 : segments_.back().sequence + 1;
   ENSURE(sequence != 0);
   auto spare = preallocator_.take(bytes);
-  // A disk that is nearly full may have room for a small segment.
+  // A nearly full disk may still have space for a small segment.
   if (!spare && spare.error().code == Code::resource_exhausted && bytes_needed < bytes) {
     spare = preallocator_.take(bytes_needed);
   }
@@ -75,7 +75,7 @@ Status Writer::begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed) {
   const auto path = options_.dir / segment_name(sequence);
   if (auto renamed = disk_.rename(spare->path, path); !renamed) return renamed;
   if (auto synced = disk_.sync_dir(options_.dir); !synced) return synced;
-  auto file = disk_.open(path, Disk::Access::read_write);  // so that errors say its new name
+  auto file = disk_.open(path, Disk::Access::read_write);  // so that errors show its new name
   if (!file) return file.error();
 
   segments_.push_back(
@@ -103,7 +103,7 @@ void Writer::follow(const raft::Persist& batch) {
   if (batch.hard_state) end_.hard_state = *batch.hard_state;
 }
 
-// A segment that was cut off may end anywhere: only its whole pages are written again.
+// A truncated segment may end inside a page. Only its whole pages are used.
 bool Writer::has_capacity(Batches batches) const {
   return offset_ + group_bytes(batches) <= segments_.back().bytes / kPageBytes * kPageBytes;
 }
@@ -169,7 +169,7 @@ Status Writer::shrink() {
   if (segments_.back().bytes <= kQuietSegments * bytes) return {};
   for (bool is_ready = false; !is_ready;) {
     const auto prepared = preallocator_.prepare(bytes);
-    if (!prepared) return {};  // no room on the disk: nothing has changed, and the log goes on
+    if (!prepared) return {};  // the disk is full; nothing has changed, and the log goes on
     is_ready = *prepared;
   }
   return begin_segment(bytes, bytes);

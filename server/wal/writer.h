@@ -16,8 +16,9 @@
 
 namespace quorate::wal {
 
-// Thread: wal thread (until the log is open: the opener's). After an error from write() or
-// recycle_oldest() what the disk holds is unknown: the writer must not be used again.
+// Thread: the wal thread; before the log is open, the thread that opens it. After an error from
+// write() or recycle_oldest(), the disk's content is unknown, and the writer must not be used
+// again.
 class Writer {
  public:
   // A segment of the log, and the last entry of the segments before it.
@@ -26,14 +27,14 @@ class Writer {
     std::uint64_t bytes = 0;
     Index last_before;
   };
-  // What opening found; no segments in a new log.
+  // The state found when the log was opened. A new log has no segments.
   struct Start {
     Identity identity;
     LogEnd end;
     Index start_index;             // nothing up to here is ever rewritten
     std::deque<Segment> segments;  // oldest first
     std::vector<SpareFile> preallocator;
-    // Where the newest segment goes on.
+    // The position at which the newest segment continues.
     std::unique_ptr<DiskFile> file;
     std::uint64_t offset = 0;
     std::uint32_t chain = 0;
@@ -42,33 +43,33 @@ class Writer {
 
   Writer(Disk& disk, const Clock& clock, const Options& options, Start start);
 
-  // Makes a new segment, durable when this returns. A log begins so.
+  // Begins a new segment, durably. A new log needs this call first.
   Status begin_segment() { return begin_segment(next_segment_bytes(), next_segment_bytes()); }
   using Batches = std::span<const raft::Persist* const>;
-  // The newest segment can take these as one group.
+  // True if the newest segment has space for the batches as one group.
   [[nodiscard]] bool has_capacity(Batches batches) const;
-  // Begins the next segment if the newest has no room for these.
-  // Code::resource_exhausted: the disk is full; nothing has changed, and it may be tried again.
+  // Begins the next segment if the newest has no space for the batches.
+  // Code::resource_exhausted: the disk is full; nothing has changed, and the caller may try again.
   Status make_space(Batches batches);
   // Writes the batches as one group, durable when this returns. Requires: make_space(batches).
   Result<WriteStats> write(Batches batches);
-  // From now on segments without entries after `index` are of no more use.
+  // From now on, segments without entries after `index` may be recycled.
   void release(Index index);
   [[nodiscard]] bool has_useless_segment() const;
-  // Recycles the oldest segment, durably: so what is left is a log, whenever this ends.
+  // Recycles the oldest segment, durably, so that a crash never leaves a gap between segments.
   // Requires: has_useless_segment().
   Status recycle_oldest();
 
-  // True when the log takes much more room than a quiet one needs.
+  // True if the log takes much more space than a quiet log needs.
   [[nodiscard]] bool has_space_to_give() const;
-  // Begins a small segment and removes large spares, durably. The large segments before it go once
-  // they are released.
+  // Begins a small segment and removes large spare files, durably. The earlier large segments are
+  // removed once they are released.
   Status shrink();
 
   // The next segment will soon be needed, and there is no spare for it.
   [[nodiscard]] bool wants_spare() const;
-  // A slice of the work for one. An error harms nothing, and wants_spare() is false until the next
-  // segment begins, which tries again.
+  // Writes one slice of a spare. An error is harmless: wants_spare() is then false until the next
+  // segment begins.
   Status prepare_spare();
 
   [[nodiscard]] std::uint64_t disk_bytes() const;

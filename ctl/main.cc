@@ -11,7 +11,8 @@
 
 namespace {
 
-// Who closes one of these wants none of it; without this the next file to be opened would get it.
+// Opens /dev/null in place of a closed standard descriptor. Otherwise the next file to be opened
+// would get that descriptor's number.
 void fill_standard_descriptors() {
   for (int descriptor = STDIN_FILENO; descriptor <= STDERR_FILENO; ++descriptor) {
     if (::fcntl(descriptor, F_GETFD) < 0) (void)::open("/dev/null", O_RDWR);
@@ -33,7 +34,7 @@ int main(int argc, char** argv) {
   }
   DescriptorStream out{STDOUT_FILENO, DescriptorStream::Writes::when_full};
   DescriptorStream err{STDERR_FILENO, DescriptorStream::Writes::each_line};
-  err.tie(&out);  // so that errors are seen behind what was printed before them
+  err.tie(&out);  // so that an error appears after the output that came before it
   int status = run_program(program.filename().string(), words, variables, out, err);
   if (const std::string failure = out.finish(); !failure.empty()) {
     err << "Error: " << failure << '\n';

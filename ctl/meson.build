@@ -1,4 +1,4 @@
-# The command line: common and proto, never server.
+# The command line. It uses common/ and proto/; commands that work on files also use server/.
 subdir('shell')
 subdir('v2')
 subdir('v3')

@@ -22,8 +22,7 @@ Failure usage_failure(Command& command, std::string text) {
   return {kExitError, std::move(text), usage(command) + '\n'};
 }
 
-// Whether the words are for version 2 of the API: --v2 says so, and the variable that chose between
-// the versions in etcdctl. Drops the flag.
+// True if --v2 or ETCDCTL_API=2 selects version 2 of the API. Removes --v2 from the words.
 bool is_for_v2(std::vector<std::string>& words, const Invocation& invocation) {
   const auto end = std::find(words.begin(), words.end(), "--");
   const auto flag = std::find(words.begin(), end, "--v2");

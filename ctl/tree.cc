@@ -10,8 +10,8 @@ namespace {
 
 constexpr const char* kClientName = "etcdctl";
 
-// The release whose command line this is, which scripts look for; and our own, unless the program
-// was called by a name of etcd's.
+// The etcd release that this command line matches, which scripts look for. Our own version follows,
+// unless the program was called etcdctl or etcdutl.
 std::string versions(const std::string& program) {
   const bool is_utility = program == kUtilityName;
   std::string text = is_utility ? kUtilityName : kClientName;
@@ -35,7 +35,7 @@ void add_snapshot_files(Command& group, const v3::OutputFlags& output) {
   group.add(offline::make_snapshot_get(output));
 }
 
-// The program that works on files only. etcd has given it the commands for them since 3.5.
+// etcdutl, which works on files only. etcd has had these commands in that program since 3.5.
 class UtilityRoot final : public Command {
  public:
   UtilityRoot()
@@ -68,7 +68,7 @@ class UtilityRoot final : public Command {
 
 }  // namespace
 
-// In this order commands are suggested for a word nobody knows.
+// Suggestions for an unknown command appear in the order in which the commands are added here.
 std::unique_ptr<Command> make_tree(const std::string& program) {
   if (program == kUtilityName) return std::make_unique<UtilityRoot>();
   auto root = std::make_unique<v3::Root>(

@@ -10,8 +10,8 @@ namespace quorate::ctl {
 
 inline constexpr const char* kUtilityName = "etcdutl";
 
-// `program` is the name it was called by, which help and errors show. Called "etcdutl", it has the
-// commands of etcd's program of that name: those that work on files.
+// `program` is the name that the program was called by, which help and errors show. For "etcdutl",
+// the tree has the commands of etcd's etcdutl, which work on files.
 [[nodiscard]] std::unique_ptr<Command> make_tree(const std::string& program);
 
 }  // namespace quorate::ctl

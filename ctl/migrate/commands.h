@@ -1,4 +1,4 @@
-// Commands that take data from one place or form to another.
+// Commands that move data to another place or format.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-# From one place or form to another.
+# Commands that move data to another place or format.
 ctl_migrate_lib = static_library(
   'ctl_migrate',
   'v2_keys.cc',

@@ -6,10 +6,10 @@
 namespace quorate::ctl::migrate {
 namespace {
 
-// `ttl` is the shortest of the directories above; 0 = they stay.
+// `ttl` is the shortest TTL of the directories above the node; 0 = none of them expires.
 void add(v2::Node node, std::int64_t ttl, std::vector<FlatKey>& keys) {
   if (!node.expiration.empty()) {
-    if (node.ttl <= 0) return;  // over, though the server has not removed it yet
+    if (node.ttl <= 0) return;  // expired, though the server has not removed it yet
     ttl = ttl == 0 ? node.ttl : std::min(ttl, node.ttl);
   }
   if (!node.is_directory) keys.push_back({std::move(node.key), std::move(node.value), ttl});

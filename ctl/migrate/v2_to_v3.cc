@@ -13,7 +13,7 @@
 namespace quorate::ctl::migrate {
 namespace {
 
-// Version 2 answers in JSON, which shows each byte that is no UTF-8 as U+FFFD. The bytes themselves
+// Version 2 responds in JSON, which shows each byte that is not UTF-8 as U+FFFD. The original bytes
 // cannot be read.
 void warn_of_lost_bytes(const std::vector<FlatKey>& keys, std::ostream& err) {
   const auto is_suspect = [](const FlatKey& key) {
@@ -89,7 +89,7 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
   return {};
 }
 
-// All of it at one moment, and no older than what a majority of the members agrees on.
+// Reads the whole tree in one quorum read, so the result is consistent and up to date.
 Outcome<v2::Node> V2ToV3::read_tree(v3::Context& context, const std::string& directory) const {
   const auto config = context.client_config();
   if (!config) return config.error();

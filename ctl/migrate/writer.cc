@@ -22,7 +22,7 @@ Outcome<Response> call(v3::Client& client, std::string_view method, const Reques
   return std::move(*response);
 }
 
-// Whether the key is as it would be written.
+// True if the key already has this value and needs no lease.
 bool is_there(const pb::RangeResponse& found, const FlatKey& key) {
   return key.ttl == 0 && found.kvs_size() == 1 && found.kvs(0).value() == key.value &&
          found.kvs(0).lease() == 0;

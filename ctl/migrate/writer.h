@@ -1,4 +1,4 @@
-// Writes keys into version 3 so that it can be done again: what is there already stays.
+// Writes keys into version 3. It is safe to run again: keys that are up to date are skipped.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@ namespace quorate::ctl::migrate {
 // Thread: the client's loop.
 class Writer {
  public:
-  // Every name gets `prefix` before it. Times to live count from now. `client` outlives the writer.
-  // `deadline` is asked for each call.
+  // Puts `prefix` before every name. TTLs count from now. `client` must outlive the writer.
+  // `deadline` gives the deadline of each call.
   Writer(v3::Client& client, std::string prefix, std::function<v3::Deadline()> deadline)
       : client_{client}, prefix_{std::move(prefix)}, deadline_{std::move(deadline)} {}
 
-  // How many keys from `from` on one call of write() takes: as many as fit a transaction.
+  // The number of keys, starting at `from`, to pass to write(): as many as fit in a transaction.
   [[nodiscard]] static std::size_t batch_size(const std::vector<FlatKey>& keys, std::size_t from);
-  // Keys that expire are always written anew, with a lease for the time they have left.
+  // Keys that expire are always written again, with a lease for the time they have left.
   Outcome<> write(const FlatKey* first, std::size_t count);
 
   [[nodiscard]] std::uint64_t written() const { return written_; }
@@ -35,7 +35,7 @@ class Writer {
   const std::string prefix_;
   std::function<v3::Deadline()> deadline_;
   const EventLoop::Instant read_at_ = std::chrono::steady_clock::now();
-  std::map<std::int64_t, std::int64_t> leases_;  // by time to live; of one call
+  std::map<std::int64_t, std::int64_t> leases_;  // lease ids by TTL, for one call of write()
   std::uint64_t written_ = 0;
   std::uint64_t unchanged_ = 0;
 };

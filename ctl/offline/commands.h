@@ -8,7 +8,7 @@
 
 namespace quorate::ctl::offline {
 
-// Below `snapshot`. `output` outlives them.
+// Subcommands of `snapshot`. `output` must outlive the commands.
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_get(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_ls(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_status(const v3::OutputFlags& output);

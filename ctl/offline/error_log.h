@@ -1,4 +1,4 @@
-// The log of commands that work on files: lines on standard error in the form of etcdutl's.
+// The log of commands that work on files: lines on standard error in etcdutl's format.
 #pragma once
 
 #include <iosfwd>
@@ -7,7 +7,7 @@
 
 namespace quorate::ctl::offline {
 
-// 2026-01-02T15:04:05Z<tab>info<tab>... `err` outlives the log.
+// A line is 2026-01-02T15:04:05Z<tab>info<tab>... `err` must outlive the log.
 [[nodiscard]] Log make_error_log(std::ostream& err);
 
 }  // namespace quorate::ctl::offline

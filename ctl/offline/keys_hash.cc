@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::int64_t kNeverCompacted = -1;
 
-// The revision up to which the history was compacted, or is to be when a server opens the file.
+// The compacted revision. It includes a scheduled compaction, which a server would finish on
+// opening the file.
 Result<std::int64_t> compacted_revision(const boltfile::File& file) {
   const auto bucket = file.bucket("meta");
   if (!bucket) return bucket.error();
@@ -25,9 +26,9 @@ Result<std::int64_t> compacted_revision(const boltfile::File& file) {
   return compacted;
 }
 
-// The changes that made the keys what they were at a revision.
+// The latest change of each key that exists at a revision.
 struct Current {
-  // The revision by key. Views would keep the whole file in memory.
+  // Maps each key to its revision. These are copies: views would keep the whole file in memory.
   std::unordered_map<std::string, std::string> changes;
 
   void add(const KeyChange& change) {
@@ -76,8 +77,8 @@ Result<KeysHash> hash_keys(const boltfile::File& file, std::int64_t revision) {
     if (change.revision <= *compacted) at_compaction.add(change);
   });
   if (!read) return read.error();
-  // As etcd: of what a compaction kept, only that counts which the keys still are at the end; if
-  // there are no keys then, all of it.
+  // As in etcd, a change at or below the compacted revision counts only if it is still its key's
+  // latest change at the end. If no keys exist then, all that the compaction kept counts.
   const Current& kept = at_end.changes.empty() ? at_compaction : at_end;
   KeysHash hash{crc32c(0, "key"), revision == 0 ? newest : revision, *compacted};
   const Status hashed = for_each_change(file, revision, [&](const KeyChange& change) {

@@ -10,7 +10,7 @@ namespace quorate::ctl::offline {
 
 using v3::KeysHash;
 
-// Of the history up to `revision`; 0 = all of it. Errors are those of a server:
+// Hashes the history up to `revision`; 0 = all of it. The errors are the same as a server's:
 // "mvcc: required revision has been compacted", "mvcc: required revision is a future revision".
 Result<KeysHash> hash_keys(const boltfile::File& file, std::int64_t revision);
 

@@ -37,7 +37,7 @@ std::optional<Version> parse_version(std::string_view text) {
   return Version{*major, *minor};
 }
 
-// For scripts that change between versions of etcd. Our files are the same for all of them.
+// Exists for scripts that switch between versions of etcd. Our files are the same for all versions.
 class Migrate final : public Command {
  public:
   Migrate()

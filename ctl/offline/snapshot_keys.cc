@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kNumberBytes = 8;
 constexpr std::size_t kRevisionBytes = 17;  // main revision, '_', revision within the transaction
-constexpr char kDeletionMark = 't';         // behind it
+constexpr char kDeletionMark = 't';         // follows the revision
 constexpr std::uint32_t kKeyField = 1;      // of mvccpb::KeyValue
 
 Error unreadable() {

@@ -18,17 +18,17 @@ namespace quorate::ctl::offline {
 // One change of a key. The views are valid as long as the file is open.
 struct KeyChange {
   std::int64_t revision = 0;
-  std::string_view at;  // the revision as the file has it: main and sub, and a mark of deletions
+  std::string_view at;  // the revision as stored: main, sub and any deletion mark
   std::string_view key;
   std::string_view record;  // an encoded mvccpb::KeyValue
   bool is_deletion = false;
 };
 
-// All changes that the file still has, oldest first. `file` outlives it.
+// All changes that the file still has, oldest first. `file` must outlive this object.
 class KeyChanges {
  public:
   static Result<KeyChanges> open(const boltfile::File& file);
-  // Nothing at the end.
+  // Returns nothing after the last change.
   Result<std::optional<KeyChange>> next();
 
  private:
@@ -37,9 +37,9 @@ class KeyChanges {
   std::optional<boltfile::Cursor> cursor_;  // none: the file has no bucket of keys
 };
 
-// The main revision in one that is written as the file writes them.
+// Decodes the main revision from a revision in the file's format.
 [[nodiscard]] std::int64_t main_revision(std::string_view at);
-// Of the last change; 1 when there was none.
+// The revision of the last change; 1 if there was none.
 Result<std::int64_t> last_revision(const boltfile::File& file);
 
 // The keys that begin with `prefix` and exist after the last change.

@@ -10,7 +10,7 @@
 namespace quorate::ctl::offline {
 namespace {
 
-// The keys as the answer that a server would give.
+// Returns the keys as the response that a server would give.
 Outcome<v3::pb::RangeResponse> read_file(const boltfile::File& file, std::string_view key,
                                          Match match, Values values) {
   auto keys = find_keys(file, key, match, values);

@@ -26,8 +26,8 @@ namespace {
 
 constexpr std::uint64_t kSectorBytes = 512;
 
-// People also name DIR/member, or the table as they named etcd's database. The table alone would
-// lack the writes that are only in the log.
+// Finds the data directory. People also name DIR/member, or the backend file, as they did with
+// etcd's database. The backend alone would lack the writes that are only in the log.
 datadir::Layout member_at(const std::string& argument, const std::string& wal_dir) {
   std::error_code ignored;
   const fs::path real = fs::canonical(argument, ignored);
@@ -42,7 +42,7 @@ bool begins_compressed(const std::string& path) {
   return is_compressed(begin);
 }
 
-// /tmp often lies in memory, and a snapshot can be large.
+// Tries /tmp late: it is often kept in memory, and a snapshot can be large.
 fs::path scratch_directory(const SourceOptions& options) {
   const char* const chosen = ::secure_getenv("TMPDIR");
   if (chosen != nullptr && *chosen != '\0') return chosen;
@@ -130,7 +130,7 @@ SnapshotSource::~SnapshotSource() {
   if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-// The file loses its name at once, so nothing is left of it however the process ends.
+// The file is unlinked at once, so nothing is left behind however the process ends.
 Status SnapshotSource::create_file(const fs::path& directory) {
   std::string name = (directory / datadir::kScratchPrefix).string() + "XXXXXX";
   descriptor_ = ::mkostemp(name.data(), O_CLOEXEC);
@@ -166,7 +166,7 @@ Status SnapshotSource::fill_from_file() {
   return filled;
 }
 
-// A signal waits until the copy of the member's table is deleted.
+// A signal ends the process only after the copy of the member's backend is deleted.
 Status SnapshotSource::fill_from_member(const SourceOptions& options) {
   const Interruption interruption;
   const auto go_on = [&] {
@@ -185,8 +185,9 @@ Error SnapshotSource::named(Error error) const {
   return error;
 }
 
-// etcd's own database has whole sectors. So has a snapshot that lost just its hash, but that ends
-// with its last page, while etcd's database mostly has room to grow.
+// The database of an etcd member has no hash, and its size is a multiple of the sector size. The
+// same is true of a snapshot that lost only its hash. But such a snapshot ends with its last page,
+// while etcd's database usually has spare space after that page.
 Status SnapshotSource::check_hash() const {
   const auto file = boltfile::File::open(path_);
   if (!file) return named(file.error());

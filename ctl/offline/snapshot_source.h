@@ -28,7 +28,7 @@ enum class SourceKind : std::uint8_t {
 
 struct SourceOptions {
   bool skips_hash_check = false;
-  std::string wal_dir;  // of a member's directory
+  std::string wal_dir;  // the --wal-dir of a stopped member
   // Temporary files go to TMPDIR. Without that variable they go here, or else to /var/tmp.
   std::filesystem::path scratch;
 
@@ -38,7 +38,7 @@ struct SourceOptions {
 
 class SnapshotSource {
  public:
-  // Reads all of a source that is no plain file into a temporary file.
+  // If the source is not a plain file, copies all of it into a temporary file.
   static Result<SnapshotSource> open(const std::string& argument, const SourceOptions& options);
   ~SnapshotSource();
   SnapshotSource(SnapshotSource&& other) noexcept
@@ -49,7 +49,7 @@ class SnapshotSource {
 
   // For messages.
   [[nodiscard]] const std::string& name() const { return name_; }
-  // Of the plain file. Valid as long as this object lives.
+  // The path of the plain file. Valid as long as this object lives.
   [[nodiscard]] const std::string& path() const { return path_; }
   // The error with name() in the place of path().
   [[nodiscard]] Error named(Error error) const;

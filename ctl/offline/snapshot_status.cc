@@ -39,7 +39,7 @@ Status add_keys(const boltfile::File& file, SnapshotStatus& status) {
   return {};
 }
 
-// Servers before 3.6 do not write it.
+// Servers before 3.6 do not write the storage version.
 Result<std::string> storage_version(const boltfile::File& file) {
   const auto bucket = file.bucket("meta");
   if (!bucket) return bucket.error();

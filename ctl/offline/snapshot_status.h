@@ -1,4 +1,4 @@
-// What is in a snapshot file, without a server.
+// Summarizes a snapshot file, without a server.
 #pragma once
 
 #include <string>
@@ -10,9 +10,9 @@ namespace quorate::ctl::offline {
 
 using v3::SnapshotStatus;
 
-// Reads and checks all of it; SnapshotSource::check_hash() checks the SHA-256 at its end.
-// Errors: "stat F: no such file or directory", "invalid database" when it is
-// something else, "snapshot file integrity check failed. ..." when it is damaged.
+// Reads and checks the whole database; SnapshotSource::check_hash() checks the SHA-256 after it.
+// Errors: "stat F: no such file or directory", "invalid database" for another kind of file,
+// "snapshot file integrity check failed. ..." for a damaged one.
 Result<SnapshotStatus> snapshot_status(const std::string& path);
 
 }  // namespace quorate::ctl::offline

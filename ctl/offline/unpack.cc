@@ -27,7 +27,7 @@ constexpr int kZstdWindowBitsMax = 31;           // of `zstd --long=31`
 std::string_view compression_of(std::string_view begin) {
   if (begin.starts_with("\x1f\x8b"sv)) return "gzip";
   if (begin.starts_with("\x28\xb5\x2f\xfd"sv)) return "zstd";
-  if (begin.starts_with("\x50\x2a\x4d\x18"sv)) return "zstd";  // a skippable frame, as of pzstd
+  if (begin.starts_with("\x50\x2a\x4d\x18"sv)) return "zstd";  // a skippable frame, from pzstd
   if (begin.starts_with("\xfd\x37\x7a\x58"sv)) return "xz";
   if (begin.starts_with("\x04\x22\x4d\x18"sv)) return "lz4";
   if (begin.starts_with("BZh")) return "bzip2";
@@ -38,13 +38,13 @@ Error damaged_stream(std::string_view format, std::string_view why) {
   return {Code::data_loss, fmt::format("the {} data is damaged: {}", format, why)};
 }
 
-// A descriptor's bytes, piece by piece.
+// Reads a descriptor chunk by chunk.
 class Chunks {
  public:
   explicit Chunks(int descriptor) : descriptor_{descriptor} {}
 
   [[nodiscard]] std::string_view current() const { return {buffer_.data(), size_}; }
-  // Fills the buffer, unless the stream ends first. The piece behind the last one is empty.
+  // Fills the buffer, unless the stream ends first. After the last chunk, current() is empty.
   Status advance() {
     for (size_ = 0; size_ < buffer_.size() && !has_ended_;) {
       const ssize_t got = ::read(descriptor_, buffer_.data() + size_, buffer_.size() - size_);
@@ -60,7 +60,7 @@ class Chunks {
     }
     return {};
   }
-  // Calls `take` with the current piece and all later ones.
+  // Calls `take` with the current chunk and all later ones.
   Status for_each(Sink take) {
     while (size_ > 0) {
       if (const Status taken = take(current()); !taken) return taken;
@@ -76,7 +76,7 @@ class Chunks {
   bool has_ended_ = false;
 };
 
-// A file may hold several gzip streams, one behind the other.
+// A file may hold several gzip streams, one after the other.
 Status unpack_gzip(Chunks& chunks, Sink sink) {
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindowBits) != Z_OK) return Error{Code::internal, "out of memory"};

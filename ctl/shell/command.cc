@@ -46,8 +46,8 @@ bool is_flag(std::string_view word) {
   return word.size() > 1 && word[0] == '-';
 }
 
-// Whether the word behind this flag is its value. A flag nobody knows is taken to have one, as
-// etcdctl takes it.
+// True if the word after this flag is its value. As in etcdctl, an unknown flag is assumed to take
+// a value.
 bool takes_next_word(std::string_view word, const FlagSets& sets) {
   if (word.find('=') != std::string_view::npos) return false;
   const bool is_long = word.starts_with("--");
@@ -57,7 +57,7 @@ bool takes_next_word(std::string_view word, const FlagSets& sets) {
   return flag == nullptr ? !is_help : !flag->is_bool();
 }
 
-// Where the first word is that is neither a flag nor a flag's value.
+// The index of the first word that is neither a flag nor a flag's value.
 std::size_t first_plain_word(const std::vector<std::string>& words, const FlagSets& sets) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (words[i] == "--") return words.size();
@@ -70,7 +70,7 @@ std::size_t first_plain_word(const std::vector<std::string>& words, const FlagSe
   return words.size();
 }
 
-// An exact name wins; else the only one that begins so.
+// An exact name wins. Otherwise `word` must be the prefix of exactly one name.
 Command* find_child(const Command& command, std::string_view word) {
   Command* match = nullptr;
   int matches = 0;

@@ -1,4 +1,4 @@
-// The tree of commands: what each is called, what flags it has, what help says, what it does.
+// The tree of commands. Each command has a name, flags, a help text and an action.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ namespace quorate::ctl {
 
 struct Invocation;
 
-// Under which heading the front page of help lists a command.
+// The heading under which the main help page lists a command.
 enum class Group : std::uint8_t { none, key_value, maintenance, concurrency, auth, utility };
 
-// What help says of a command. `use` begins with its name: "get [options] <key> [range_end]".
+// A command's help texts. `use` begins with its name: "get [options] <key> [range_end]".
 struct About {
   std::string use;
   std::string summary;      // one line
-  std::string description;  // instead of the summary on its own page; may be empty
+  std::string description;  // replaces the summary on the command's own page; may be empty
   std::string examples;     // indented by two blanks; may be empty
   Group group = Group::none;
 };
@@ -33,10 +33,10 @@ class Command {
   Command(const Command&) = delete;
   Command& operator=(const Command&) = delete;
 
-  // Does what the command is for. `args` are the words that are neither its name nor flags.
+  // `args` are the words that are neither the command's name nor flags.
   virtual Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) = 0;
   [[nodiscard]] virtual bool is_runnable() const { return true; }
-  // What is wrong with the number or kind of `args`, if that is a usage error.
+  // Returns the usage error if the number or kind of `args` is wrong, else an empty string.
   [[nodiscard]] virtual std::string check_args(const std::vector<std::string>&) const { return {}; }
 
   [[nodiscard]] const About& about() const { return about_; }
@@ -49,8 +49,8 @@ class Command {
 
   FlagSet& flags() { return flags_; }          // of this command alone
   FlagSet& shared_flags() { return shared_; }  // of this command and all below it
-  [[nodiscard]] FlagSets inherited_flags();    // shared ones of the commands above
-  [[nodiscard]] FlagSets all_flags();          // whatever may be given with this command
+  [[nodiscard]] FlagSets inherited_flags();    // the shared flags of the commands above
+  [[nodiscard]] FlagSets all_flags();          // every flag that this command accepts
 
  private:
   About about_;
@@ -60,7 +60,7 @@ class Command {
   FlagSet shared_;
 };
 
-// A command that only has others below it; by itself it shows its help.
+// A command that only has subcommands. Called by itself, it shows its help.
 class CommandGroup final : public Command {
  public:
   using Command::Command;
@@ -70,10 +70,10 @@ class CommandGroup final : public Command {
   [[nodiscard]] bool is_runnable() const override { return false; }
 };
 
-// The command that `words` name and the words that are left for it. Names may be cut short as long
-// as they fit one command only; flags may stand between them. A word that should name a command and
-// names none is a failure that suggests what might have been meant: etcdctl shows a help page and
-// ends well, which a script that makes backups would take for one.
+// The command that `words` name, and the remaining words. A name may be shortened as long as it
+// fits only one command, and flags may stand between names. An unknown command is a failure that
+// suggests similar names. etcdctl shows a help page and exits with 0 instead, which a backup script
+// would mistake for a successful backup.
 struct Found {
   Command* command = nullptr;
   std::vector<std::string> rest;

@@ -8,7 +8,7 @@
 namespace quorate::ctl {
 namespace {
 
-// What may follow a command: the commands below it and the flags it takes.
+// The words that may follow a command: its subcommands and its flags.
 struct Choice {
   std::string path;  // "member add"; empty for the root
   std::vector<std::string> commands;

@@ -1,5 +1,5 @@
-// Scripts that teach a shell to complete commands and flags. Made from the tree of commands, so
-// that they never lag behind it.
+// Scripts that let a shell complete commands and flags. They are generated from the tree of
+// commands, so they are always up to date.
 #pragma once
 
 #include <string>

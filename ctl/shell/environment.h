@@ -14,15 +14,14 @@ namespace quorate::ctl {
 // "ETCDCTL_DIAL_TIMEOUT" for "dial-timeout".
 [[nodiscard]] std::string variable_name(std::string_view flag_name);
 
-// What stands behind the first "=" of "NAME=value". A carriage return at its end is left out: it
-// comes from files of variables that Windows has saved.
+// The text after the first "=" of "NAME=value". A trailing carriage return is dropped: it comes
+// from environment files that were saved on Windows.
 [[nodiscard]] std::string variable_value(std::string_view variable);
 
-// Sets the flags that were not given on the command line from the variables that are not empty.
-// A flag that has both is a failure, as with etcdctl: nobody knows which one was meant. What begins
-// with ETCDCTL_ and is neither a flag's nor among `known` is named on `err`, and so is a value
-// that cannot be read (and stays without effect).
-// `variables` are "NAME=value", as the system keeps them.
+// Sets flags from the variables that are not empty. As in etcdctl, it is a failure if a flag is
+// also on the command line, because either value could be meant. Warns on `err` of an ETCDCTL_
+// variable that matches no flag and is not in `known`. Also warns of a value that cannot be parsed,
+// and ignores that value. Each of `variables` is "NAME=value".
 Outcome<> apply_environment(const FlagSets& flags, const std::vector<std::string>& variables,
                             const std::vector<std::string>& known, std::ostream& err);
 

@@ -16,7 +16,8 @@ Error bad(std::string text) {
   return {Code::invalid_argument, std::move(text)};
 }
 
-// Sets `target` to what `parse` makes of the text. Errors name Go's function, if they need it.
+// Returns a function that parses a text into `target`. Its errors begin with `function`, the name
+// of Go's parser, unless that name is empty.
 template <class T, class Parse>
 std::function<Status(std::string_view)> setter(T& target, std::string_view function, Parse parse) {
   return [&target, function, parse](std::string_view text) -> Status {
@@ -30,7 +31,7 @@ std::function<Status(std::string_view)> setter(T& target, std::string_view funct
   };
 }
 
-// The same for a whole number.
+// Like setter(), for an integer. Refuses a number that Go would read as octal.
 template <class T, class Parse>
 std::function<Status(std::string_view)> number_setter(T& target, std::string_view function,
                                                       Parse parse) {

@@ -1,6 +1,6 @@
-// Flags as etcdctl's users write them: anywhere among the words, --name=value or --name value,
-// -n value or -nvalue, `--` ends them; the last of several wins, lists grow. Error texts are those
-// of the library etcdctl is made with, which is why this is not left to another one.
+// Flags as etcdctl's users write them: anywhere among the words, as --name=value, --name value, -n
+// value or -nvalue. `--` ends the flags. If a flag is repeated, the last value wins, but a list
+// grows. We use no library here, because the error texts must match those of etcdctl's library.
 #pragma once
 
 #include <chrono>
@@ -31,8 +31,8 @@ struct Flag {
   [[nodiscard]] std::string explanation() const;  // the help with the default
 };
 
-// Flags that write into variables of their owner, which must outlive the set. What the variable
-// holds when its flag is added is the default.
+// Flags that write into their owner's variables, which must outlive the set. A variable's value at
+// the time of add() is the flag's default.
 class FlagSet {
  public:
   using Duration = std::chrono::nanoseconds;
@@ -50,8 +50,8 @@ class FlagSet {
   [[nodiscard]] std::map<std::string, Flag>& all() { return flags_; }  // by name
   [[nodiscard]] bool empty() const { return flags_.empty(); }
 
-  // The block of a help page: "  -w, --write-out string   text (default "simple")" and a line end
-  // for each flag, sorted, texts aligned.
+  // The flags as a help page lists them, sorted and aligned, one per line:
+  // "  -w, --write-out string   text (default "simple")"
   [[nodiscard]] std::string help() const;
 
  private:
@@ -67,7 +67,7 @@ using FlagSets = std::vector<FlagSet*>;
 
 struct ParsedWords {
   std::vector<std::string> positionals;
-  std::optional<std::size_t> separator;  // how many of them stand before "--", if that is there
+  std::optional<std::size_t> separator;  // the number of positionals before "--", if present
   bool wants_help = false;               // -h or --help
 };
 // Sets the flags among `words`. Errors: "unknown flag: --x", "flag needs an argument: 'w' in -w",

@@ -52,8 +52,8 @@ std::string children_block(const Command& command) {
   return out;
 }
 
-// The flags of the command itself and of the groups above it, but not those that every command
-// takes: they have a page of their own.
+// Lists the flags of the command and of the groups above it. The flags that every command takes are
+// left out: `options` shows them.
 std::string flag_blocks(Command& command) {
   FlagSet own;
   bool help = false;
@@ -81,7 +81,7 @@ const std::string& description(const Command& command) {
   return about.description.empty() ? about.summary : about.description;
 }
 
-// Texts are written with the program's usual name; it may have been called by another one.
+// Help texts say "quoratectl". Replaces that with the name that the program was called by.
 std::string with_name(std::string text, std::string_view program) {
   static constexpr std::string_view kUsualName = "quoratectl";
   for (std::size_t at = 0; (at = text.find(kUsualName, at)) != std::string::npos;) {

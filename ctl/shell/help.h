@@ -1,4 +1,4 @@
-// Help pages: description, usage, examples, commands, flags. And the manual page, which has all.
+// Help pages (description, usage, examples, commands, flags) and the manual page of all commands.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace quorate::ctl {
 
-// The page that --help shows, its last line pointing to the flags every command takes.
+// The page that --help shows. Its last line points to the flags that every command takes.
 [[nodiscard]] std::string help_page(Command& command);
-// The part of it from "Usage:" on, which also follows a usage error.
+// The help page from "Usage:" on. It is also printed after a usage error.
 [[nodiscard]] std::string usage(Command& command);
 
 // The page of the whole program for man(1), in the language of man(7).

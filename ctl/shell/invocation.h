@@ -1,4 +1,4 @@
-// What every command runs with, whatever it is about.
+// The streams and the environment that every command runs with.
 #pragma once
 
 #include <cstddef>
@@ -16,10 +16,10 @@ struct Invocation {
   std::ostream& out;
   std::ostream& err;
   std::vector<std::string> variables;    // the environment, "NAME=value"
-  std::optional<std::size_t> separator;  // so many arguments stood before "--"; none: it was absent
+  std::optional<std::size_t> separator;  // the number of arguments before "--", if present
   Input input;
 
-  // Empty when it is not set.
+  // Empty if the variable is not set.
   [[nodiscard]] std::string variable(std::string_view name) const;
 };
 

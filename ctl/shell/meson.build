@@ -1,4 +1,4 @@
-# What a command line program needs, whatever it is about.
+# General parts of a command line program: commands, flags, help, input and output.
 ctl_shell_lib = static_library(
   'ctl_shell',
   'io/child.cc',

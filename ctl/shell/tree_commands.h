@@ -1,4 +1,4 @@
-// Commands about commands, for every tree of them.
+// The commands that every program has: completion, help, options and version.
 #pragma once
 
 #include <memory>

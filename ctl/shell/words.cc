@@ -9,7 +9,7 @@ bool is_blank(char c) {
   return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\v' || c == '\f';
 }
 
-// Where the "..." that `text` begins with ends, both quotes included; npos when nothing closes it.
+// The length of the "..." at the start of `text`, with both quotes; npos if it is not closed.
 std::size_t double_quoted_size(std::string_view text) {
   for (std::size_t i = 1; i < text.size(); ++i) {
     if (text[i] == '"') return i + 1;

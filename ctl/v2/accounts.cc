@@ -19,7 +19,7 @@ Call json_call(std::string path, const Json& body) {
           .content_type = "application/json"};
 }
 
-// The body of an answer 200 or 201.
+// Returns the body of a response with status 200 or 201.
 Responded<std::string> ask_for_body(Cluster& cluster, const Call& call, Cluster::Instant until) {
   auto response = cluster.ask(call, until);
   if (!response) return response.error();

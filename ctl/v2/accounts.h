@@ -23,7 +23,7 @@ enum class Change : bool { grant, revoke };
 
 Responded<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until);
 Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
-// Of a new user or one that exists.
+// Creates the user if it does not exist.
 Responded<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
                              Cluster::Instant until);
 Responded<void> change_user(Cluster& cluster, const std::string& name, Change change,
@@ -38,7 +38,7 @@ Responded<void> change_role(Cluster& cluster, Change change, const Role& pattern
                             Cluster::Instant until);
 Responded<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
 
-// Whether users and roles count.
+// Enables or disables authentication.
 Responded<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until);
 
 }  // namespace quorate::ctl::v2

@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* kTimeIsUp = "context deadline exceeded";
 
-// As Go's net package says it: "dial tcp 127.0.0.1:2379: connect: connection refused".
+// Words the error as Go's net package does: "dial tcp 127.0.0.1:2379: connect: connection refused".
 Trouble reached_nobody(const Url& server, const std::string& reason) {
   const bool is_lookup = reason.starts_with("lookup ");
   const bool is_connection = is_lookup || reason.starts_with("connect: ") ||
@@ -37,7 +37,7 @@ Trouble unsent_unless(bool may_have_left, Trouble trouble) {
   return trouble;
 }
 
-// One trouble for each endpoint that was asked.
+// Combines the errors of all endpoints that were tried.
 Trouble all_failed(const std::vector<Trouble>& troubles) {
   Trouble all{"client: etcd cluster is unavailable or misconfigured", {}, true};
   for (std::size_t i = 0; i < troubles.size(); ++i) {
@@ -48,11 +48,11 @@ Trouble all_failed(const std::vector<Trouble>& troubles) {
   return all;
 }
 
-// "http://db1" as "http://db1:80".
+// Adds the default port: "http://db1" becomes "http://db1:80".
 std::string with_port(const std::string& endpoint) {
   const bool is_secure = endpoint.starts_with("https://");
   if (!is_secure && !endpoint.starts_with("http://")) return endpoint;
-  const auto last = endpoint.find_last_of("/:]");  // "]" ends an address of IPv6
+  const auto last = endpoint.find_last_of("/:]");  // "]" ends an IPv6 address
   return endpoint[last] == ':' ? endpoint : endpoint + (is_secure ? ":443" : ":80");
 }
 
@@ -81,13 +81,13 @@ http::Request to_request(const Call& call, const ClusterSettings& settings) {
   return request;
 }
 
-// What has come of an answer.
+// The part of a response that has arrived so far.
 struct Arrival {
   Response response;
   bool has_begun = false;
   std::optional<Status> end;
 
-  // The arrival outlives them.
+  // This object must outlive the returned callbacks.
   http::CallEvents events() {
     http::CallEvents events;
     events.head = [this](const http::ResponseHead& head) {

@@ -1,4 +1,4 @@
-// Requests to a cluster over version 2 of the API, and what is said when nobody answers them.
+// Sends requests to a cluster over version 2 of the API, and reports why they failed.
 #pragma once
 
 #include <chrono>
@@ -19,9 +19,9 @@ struct Call {
   std::string query{};                // "recursive=true&sorted=false"; empty = none
   std::optional<std::string> body{};  // a form, or JSON
   std::string content_type{};         // of the body
-  bool is_wait = false;               // the answer may take for ever
-  bool is_idempotent =
-      false;  // carried out twice, it has the same effect and answer; GET always is
+  bool is_wait = false;               // the response may take any length of time
+  // True if a repeated call has the same effect and response. A GET always counts as idempotent.
+  bool is_idempotent = false;
 };
 
 struct Response {
@@ -30,15 +30,15 @@ struct Response {
   std::string body;
 };
 
-// Why there is no answer.
+// Why a request failed.
 struct Trouble {
   Trouble() = default;
   Trouble(std::string reason, std::string details, bool is_unreached)
       : text{std::move(reason)}, detail{std::move(details)}, is_connection{is_unreached} {}
 
   std::string text;
-  std::string detail;  // each endpoint's trouble on a line of its own; empty if one was asked
-  bool is_connection = false;  // nobody could be reached
+  std::string detail;          // one line for each endpoint's error; may be empty
+  bool is_connection = false;  // no endpoint could be reached
   bool is_unsent = false;      // the server cannot have got the request
 };
 template <class T>
@@ -49,10 +49,10 @@ using Responded = boost::system::result<T, Trouble>;
 struct ClusterSettings {
   std::vector<std::string> endpoints;  // "http://db1:2379"
   dial::TlsSettings tls;
-  std::string user;  // empty: nobody
+  std::string user;  // empty = anonymous
   std::string password;
-  std::chrono::nanoseconds response_timeout{};  // until an answer begins; 0 = none
-  bool shows_calls = false;                     // as command lines for curl
+  std::chrono::nanoseconds response_timeout{};  // until a response begins; 0 = none
+  bool shows_calls = false;                     // print each call as a curl command
 };
 
 // Thread: the loop's thread.
@@ -61,18 +61,18 @@ class Cluster {
   using Instant = EventLoop::Instant;
   enum class Tries : bool { all_endpoints, one };
 
-  // Both outlive the cluster.
+  // `loop` and `err` must outlive this object.
   Cluster(EventLoop& loop, ClusterSettings settings, std::ostream& err)
       : loop_{loop}, settings_{std::move(settings)}, err_{err} {}
 
-  // Asks the endpoint that answered last, then the others in turn. A call that is not idempotent
-  // goes to the next endpoint only if it has not left for this one. With Tries::one the trouble is
-  // that of the last endpoint alone.
+  // Tries the endpoint that responded last, then the others in turn. A call that is not idempotent
+  // goes to the next endpoint only if it was never sent to the previous one. With Tries::one, a
+  // failure reports only the last endpoint's error.
   Responded<Response> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
 
   [[nodiscard]] const std::vector<std::string>& endpoints() const { return settings_.endpoints; }
   void set_endpoints(std::vector<std::string> endpoints);
-  // Asks this endpoint only, and takes whatever it answers.
+  // Sends the call to this endpoint only, and returns its response whatever the status.
   Responded<Response> ask_at(const std::string& endpoint, const Call& call, Instant until);
 
  private:

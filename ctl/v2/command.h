@@ -1,4 +1,4 @@
-// What a command for version 2 of the API is: its words, its flags, and what it does.
+// A command for version 2 of the API: its arguments, its flags and its action.
 #pragma once
 
 #include <string>
@@ -10,12 +10,12 @@
 
 namespace quorate::ctl::v2 {
 
-// What a command runs with.
+// The input of a command.
 struct Request {
   Invocation& invocation;
   const Options& global;                  // flags before the command's name
   const Options& options;                 // the command's own, and its arguments
-  const std::vector<std::string>& given;  // both as they were given
+  const std::vector<std::string>& given;  // the command's flags and arguments, unparsed
 
   std::ostream& out() const { return invocation.out; }
   std::ostream& err() const { return invocation.err; }
@@ -27,12 +27,12 @@ struct Command {
   std::string summary;
   std::string arguments;  // as its help shows them: "<key> <value>"
   Flags flags;
-  Outcome<> (*run)(const Request&) = nullptr;  // none: the command has others below it
+  Outcome<> (*run)(const Request&) = nullptr;  // null for a group of subcommands
   std::vector<Command> children;
   std::string description;
 };
 
-// ---- How commands fail. What they say goes to standard error as it is.
+// ---- Failures. Their text goes to standard error unchanged.
 
 inline constexpr int kExitUnknownCommand = 3;
 inline constexpr int kExitServerError = 4;

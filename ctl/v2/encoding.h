@@ -14,7 +14,7 @@ namespace quorate::ctl::v2 {
 using FormFields = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] std::string encode_form(FormFields fields);
 
-// A path without empty parts, "." and "..", with a slash at its front. One at its end stays.
+// Resolves empty parts, "." and "..". The result begins with a slash. A trailing slash stays.
 [[nodiscard]] std::string clean_path(std::string_view path);
 
 }  // namespace quorate::ctl::v2

@@ -12,7 +12,7 @@ struct Line {
   std::string right;
 };
 
-// Indented by three blanks, the right parts below each other.
+// Two aligned columns, indented by three blanks.
 std::string aligned(const std::vector<Line>& lines) {
   std::size_t width = 0;
   for (const Line& line : lines) width = std::max(width, line.left.size());

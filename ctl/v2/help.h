@@ -7,10 +7,10 @@
 
 namespace quorate::ctl::v2 {
 
-// Of the program: `commands` and the flags before their names.
+// The program's help page. `flags` are the global flags, which stand before a command's name.
 [[nodiscard]] std::string program_help(const std::string& program,
                                        const std::vector<Command>& commands, const Flags& flags);
-// Of a command; `path` is what it is called by: "etcdctl member add".
+// A command's help page. `path` is the command's full name: "etcdctl member add".
 [[nodiscard]] std::string command_help(const std::string& path, const Command& command);
 
 }  // namespace quorate::ctl::v2

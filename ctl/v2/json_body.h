@@ -1,4 +1,4 @@
-// Bodies of answers in JSON. Between .cc files of this folder only.
+// Reads the JSON bodies of responses. Only for the .cc files of v2/.
 #pragma once
 
 #include <string>
@@ -14,13 +14,14 @@ using Json = nlohmann::json;
 inline constexpr const char* kNoJson =
     "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint";
 
-// Null when the text is no JSON.
+// Null if the text is not JSON.
 [[nodiscard]] inline Json parse_body(const std::string& body) {
   Json json = Json::parse(body, nullptr, false);
   return json.is_discarded() ? Json{} : json;
 }
 
-// Sets the target unless the member is missing, null or of another kind.
+// Reads a member of the object into `target`. A missing or null member leaves `target` unchanged,
+// and a member of another type clears it.
 template <class T>
 void read(const Json& object, const char* name, T& target) {
   const auto found = object.find(name);
@@ -32,7 +33,7 @@ void read(const Json& object, const char* name, T& target) {
   }
 }
 
-// {"message":"..."}: how /v2/members and /v2/auth refuse.
+// /v2/members and /v2/auth report an error as {"message":"..."}.
 [[nodiscard]] inline std::string message_of(const Response& response) {
   std::string message;
   read(parse_body(response.body), "message", message);

@@ -1,5 +1,5 @@
-// Reads an answer of /v2/keys straight into nodes. A listing may have millions of them, and a JSON
-// document in between would take four times their memory.
+// Parses a response of /v2/keys straight into nodes. A listing may have millions of nodes, and an
+// intermediate JSON document would take four times their memory.
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -11,10 +11,10 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-// As Go's reader of JSON. Printing a node calls itself for the nodes below.
+// The same limit as in Go's JSON reader. A limit is needed because printing a node is recursive.
 constexpr std::size_t kNestingMax = 10'000;
 
-// Members that are unknown, null or of another kind are passed over.
+// Skips members that are unknown, null or of an unexpected type.
 class KeyResponseReader final : public Json::json_sax_t {
  public:
   [[nodiscard]] Result<KeyResponse> take() && {
@@ -70,8 +70,8 @@ class KeyResponseReader final : public Json::json_sax_t {
 
  private:
   enum class Kind : std::uint8_t { response, node, children, other };
-  // An object or array that has begun and not ended. Its node stays in place meanwhile: only the
-  // innermost list of children grows.
+  // An object or array that has begun and not ended. The pointer to its node stays valid, because
+  // only the innermost list of children grows.
   struct Open {
     Kind kind;
     Node* node = nullptr;
@@ -87,7 +87,7 @@ class KeyResponseReader final : public Json::json_sax_t {
   }
   [[nodiscard]] bool is_in(Kind kind) const { return !open_.empty() && open_.back().kind == kind; }
 
-  // For the object that begins here; null if that is no node.
+  // The node for the object that begins here; null if the object is not a node.
   Node* new_node() {
     if (is_in(Kind::children)) return &open_.back().node->children->emplace_back();
     if (!is_in(Kind::response)) return nullptr;
@@ -96,7 +96,7 @@ class KeyResponseReader final : public Json::json_sax_t {
     has_node_ = true;
     return &response_.node;
   }
-  // Null unless the next value is this member of a node.
+  // The current node, if the next value is its member `name`; otherwise null.
   [[nodiscard]] Node* node_with(std::string_view name) const {
     return is_in(Kind::node) && name_ == name ? open_.back().node : nullptr;
   }

@@ -9,9 +9,9 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-constexpr std::chrono::milliseconds kPause{100};  // after an answer without an event
+constexpr std::chrono::milliseconds kPause{100};  // after a response without an event
 
-// "100: Key not found (/nope) [1242]". Pages of other servers are no errors of etcd.
+// "100: Key not found (/nope) [1242]". A body that is not JSON comes from another kind of server.
 std::string refusal(const Response& response) {
   const Json json = parse_body(response.body);
   if (!json.is_object()) return kNoJson;
@@ -52,7 +52,7 @@ Call to_call(const KeyCall& call) {
   return out;
 }
 
-// Nothing when the answer has no event: a proxy may end a wait like that.
+// Returns nothing if the response has no event: a proxy may end a wait in this way.
 Outcome<std::optional<KeyResponse>> read_response(const Response& response) {
   if (response.status != 200 && response.status != 201) {
     return marked_failure(kExitServerError, refusal(response));

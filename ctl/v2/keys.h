@@ -23,8 +23,8 @@ struct KeyCall {
 Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
                          Cluster::Tries tries = Cluster::Tries::all_endpoints);
 
-// The next change behind the one with index `after` (0: from now on), however long it takes; then
-// `after` is its index.
+// Waits without a time limit for the first change after index `after` (0: from now on). Then sets
+// `after` to that change's index.
 Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
                                      std::uint64_t& after);
 

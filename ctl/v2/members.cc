@@ -29,7 +29,7 @@ Call with_urls(const char* method, std::string path, const std::vector<std::stri
           .content_type = "application/json"};
 }
 
-// What is wrong with URLs that no member can have.
+// The error for the first URL that cannot be parsed, if there is one.
 std::optional<Trouble> url_trouble(const std::vector<std::string>& urls) {
   for (const std::string& url : urls) {
     if (const auto parsed = Url::parse(url); !parsed)

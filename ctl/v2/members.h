@@ -1,4 +1,4 @@
-// The members of a cluster, as /v2/members tells them.
+// The members of a cluster, as /v2/members reports them.
 #pragma once
 
 #include <string>
@@ -16,11 +16,10 @@ struct Member {
 };
 
 Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until);
-// The one that leads.
 Responded<Member> find_leader(Cluster& cluster, Cluster::Instant until);
-// The new one, which has an id and no name yet.
+// Returns the new member, which has an id but no name yet.
 Responded<Member> add_member(Cluster& cluster, const std::string& peer_url, Cluster::Instant until);
-// Replaces the peer URLs. Both take the id.
+// Replaces the member's peer URLs.
 Responded<void> update_member(Cluster& cluster, const std::string& id,
                               const std::vector<std::string>& peer_urls, Cluster::Instant until);
 Responded<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until);

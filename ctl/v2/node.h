@@ -1,4 +1,4 @@
-// Answers of /v2/keys, and the forms in which they are printed.
+// Responses of /v2/keys, and the formats in which they are printed.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Node {
   std::optional<std::vector<Node>> children;
   std::uint64_t created = 0;  // indexes
   std::uint64_t modified = 0;
-  std::string expiration;  // as it came; empty = never
+  std::string expiration;  // as the server sent it; empty = never
   std::int64_t ttl = 0;    // seconds
 };
 
@@ -30,11 +30,11 @@ struct KeyResponse {
   std::uint64_t index = 0;  // X-Etcd-Index
 };
 
-// Of a body in JSON.
+// Parses a JSON body.
 Result<KeyResponse> parse_key_response(const std::string& body);
 
-// As --output says: "simple" is the value, or what it was before it was deleted; "extended" the
-// fields line by line; "json" all of it. Another form is named on `err`, and nothing is printed.
+// `form` is the value of --output. "simple" prints the value (the previous value after a delete),
+// "extended" one field per line, and "json" everything. Any other form prints an error on `err`.
 void print(const KeyResponse& response, std::string_view form, std::ostream& out,
            std::ostream& err);
 

@@ -26,7 +26,7 @@ const Flag* find_flag(const Flags& flags, std::string_view name) {
   return found == flags.end() ? nullptr : &*found;
 }
 
-// "--ttl=5" as a name and perhaps a value. Nothing if the word is no flag.
+// A word such as "--ttl=5", split into a name and an optional value.
 struct FlagWord {
   std::string_view name;
   std::optional<std::string> value;
@@ -76,7 +76,7 @@ std::vector<std::string> names_of(const Flag& flag) {
 
 Result<Options> parse_options(const Flags& flags, std::vector<std::string> words) {
   Options options;
-  std::map<std::string, std::string> forms;  // which of its names a flag was given by
+  std::map<std::string, std::string> forms;  // the name by which each flag was given
   std::size_t at = 0;
   for (; at < words.size(); ++at) {
     auto word = as_flag(words[at]);

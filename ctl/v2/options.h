@@ -42,17 +42,16 @@ class Options {
 
  private:
   friend Result<Options> parse_options(const Flags&, std::vector<std::string>);
-  std::map<std::string, std::vector<std::string>, std::less<>> values_;  // sound ones, by name
+  std::map<std::string, std::vector<std::string>, std::less<>> values_;  // validated; by name
 };
 
-// Flags up to the first word that is none. Errors: "flag provided but not defined: -x",
-// `invalid value "x" for flag -ttl: parse error`, "flag needs an argument: -ttl",
-// "Cannot use two forms of the same flag: q quorum".
+// Parses flags up to the first word that is not a flag. Errors:
+// "flag provided but not defined: -x", `invalid value "x" for flag -ttl: parse error`,
+// "flag needs an argument: -ttl", "Cannot use two forms of the same flag: q quorum".
 Result<Options> parse_options(const Flags& flags, std::vector<std::string> words);
 
-// The words with all known flags at the front, where parse_options finds them, each with the word
-// behind it. A flag that takes no value draws a word with it too: `ls /a --sort /b` lists /b, as
-// with etcdctl.
+// Moves all known flags to the front, where parse_options() finds them. The word after a flag moves
+// too, even if the flag takes no value: `ls /a --sort /b` lists /b, as in etcdctl.
 [[nodiscard]] std::vector<std::string> flags_first(const Flags& flags,
                                                    const std::vector<std::string>& words);
 

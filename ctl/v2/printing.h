@@ -1,4 +1,4 @@
-// How commands print what became of a key.
+// Prints the result of a change to a key.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace quorate::ctl::v2 {
 
-// What --output says.
+// The value of --output.
 [[nodiscard]] inline std::string output_form(const Request& request) {
   return request.global.is_given("output") ? request.global.text("output") : "simple";
 }
 
-// Changed directories have no value, and are only shown in the longer forms.
+// A directory has no value, so the form "simple" prints nothing for it.
 inline void print_change(const KeyResponse& response, const Request& request) {
   const std::string form = output_form(request);
   if (response.node.is_directory && form == "simple") return;

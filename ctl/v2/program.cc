@@ -36,7 +36,8 @@ bool is_help(const std::string& word) {
   return word == "help" || word == "h";
 }
 
-// The error, how it is done right, and the error again where scripts look for it.
+// Prints the error and the help on `out`. The failure repeats the error on standard error, where
+// scripts look for it.
 Failure usage_failure(std::ostream& out, const char* begin, const Error& error,
                       const std::string& help) {
   out << begin << error.message << "\n\n" << help;
@@ -47,7 +48,7 @@ Failure unknown_command(const std::string& name) {
   return plain_failure(kExitUnknownCommand, "No help topic for '" + name + "'");
 }
 
-// `words` begin behind the command's name.
+// `words` are the words after the command's name.
 Outcome<> run_command(const Command& command, const std::string& path, const Options& global,
                       const std::vector<std::string>& words, Invocation& invocation) {
   const bool is_group = command.run == nullptr;

@@ -9,7 +9,7 @@
 
 namespace quorate::ctl::v2 {
 
-// `program` is the name it was called by; `words` are the arguments behind it.
+// `program` is the name that the program was called by, and `words` are its arguments.
 Outcome<> run_program(const std::string& program, const std::vector<std::string>& words,
                       Invocation& invocation);
 

@@ -30,7 +30,7 @@ std::vector<std::string> endpoints_of(const Request& request) {
   for (const std::string& text : split_commas(list.empty() ? kDefaultEndpoints : list)) {
     std::string endpoint{trimmed(text)};
     while (endpoint.ends_with('/')) endpoint.pop_back();
-    // etcdctl refuses addresses without a scheme here, but wants them so for version 3.
+    // etcdctl refuses an address without a scheme here. We accept it, as it is usual for version 3.
     const bool has_scheme =
         endpoint.find("://") != std::string::npos || endpoint.starts_with("unix");
     endpoints.push_back(has_scheme ? endpoint : "http://" + endpoint);
@@ -102,7 +102,7 @@ Outcome<std::unique_ptr<Session>> Session::open_as_given(const Request& request)
   return session;
 }
 
-// What the DNS says goes before the endpoints that were given.
+// Endpoints found in DNS replace the endpoints that were given.
 Outcome<> Session::discover(const Request& request) {
   const std::string domain = setting(request, "discovery-srv", "ETCDCTL_DISCOVERY_SRV");
   if (domain.empty()) return {};
@@ -133,7 +133,7 @@ Outcome<std::unique_ptr<Session>> Session::open(const Request& request) {
   return session;
 }
 
-// A server that answers, but not with members, may still serve keys.
+// A server that responds without a member list may still serve keys, so that is not a failure.
 Outcome<> Session::synchronise(const Request& request) {
   const bool is_debugging = request.global.boolean("debug");
   const std::string given = join_commas(cluster_.endpoints());

@@ -1,4 +1,4 @@
-// A cluster reached as the flags and variables of a command say.
+// Connects to a cluster as a command's flags and environment variables specify.
 #pragma once
 
 #include <memory>
@@ -15,15 +15,15 @@ namespace quorate::ctl::v2 {
 // Thread: the thread of the command.
 class Session {
  public:
-  // Asks for a missing password, then asks the cluster for its members and goes on with their
-  // addresses, unless --no-sync says otherwise.
+  // Prompts for a missing password. Then, unless --no-sync is given, fetches the member list and
+  // uses the members' client URLs as the endpoints.
   static Outcome<std::unique_ptr<Session>> open(const Request& request);
-  // Stays with the endpoints that were given.
+  // Like open(), but does not fetch the member list.
   static Outcome<std::unique_ptr<Session>> open_as_given(const Request& request);
 
   [[nodiscard]] EventLoop& loop() { return loop_; }
   [[nodiscard]] Cluster& cluster() { return cluster_; }
-  // When a request that begins now has taken too long.
+  // The deadline for a request that begins now.
   [[nodiscard]] Cluster::Instant until() const;
 
  private:
@@ -36,7 +36,7 @@ class Session {
   const std::chrono::nanoseconds total_timeout_;
 };
 
-// How a command fails whose request had no answer: "Error:  TEXT", then each endpoint's trouble.
+// The failure for a request that got no response: "Error:  TEXT", then each endpoint's error.
 [[nodiscard]] Failure failure_of(int status, const Trouble& trouble);
 
 }  // namespace quorate::ctl::v2

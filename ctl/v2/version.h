@@ -1,4 +1,4 @@
-// The last release line of etcdctl that speaks version 2: what scripts look for.
+// A version from the last release line of etcdctl that speaks version 2. Scripts look for it.
 #pragma once
 
 namespace quorate::ctl::v2 {

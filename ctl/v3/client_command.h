@@ -12,13 +12,13 @@ class ClientCommand : public Command {
  public:
   using Command::Command;
 
-  // Does what the command is for, with a way to reach the cluster.
+  // Runs the command. `context` connects to the cluster.
   virtual Outcome<> run(Context& context, const std::vector<std::string>& args) = 0;
-  // Requires: the root above it is a Root.
+  // Requires: the root of this command's tree is a Root.
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) final;
 };
 
-// The top of a tree with such commands, which has the flags that all of them take.
+// The root of a tree of client commands. It owns the global flags.
 class Root final : public Command {
  public:
   explicit Root(About about) : Command{std::move(about)} { global_flags_.declare(shared_flags()); }

@@ -16,13 +16,13 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// Variables that are known besides those of flags.
+// Known variables that belong to no flag.
 const std::vector<std::string> kKnownVariables{"ETCDCTL_API", "ETCDCTL_WATCH_KEY",
                                                "ETCDCTL_WATCH_RANGE_END"};
 
 }  // namespace
 
-// The Root is where its make_ function put it: anything else is a programmer's mistake.
+// make_tree() puts every client command below a Root. Any other root is a bug in our code.
 Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::string>& args) {
   auto* top = dynamic_cast<Root*>(&root());
   ENSURE(top != nullptr);

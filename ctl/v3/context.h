@@ -1,4 +1,4 @@
-// What a command runs with that talks to a cluster: the flags, and how to reach it.
+// The context of a command that talks to a cluster: its flags, its printer and a way to connect.
 #pragma once
 
 #include <iosfwd>
@@ -18,12 +18,12 @@
 
 namespace quorate::ctl::v3 {
 
-// Whether a call ends when --command-timeout has passed; some of etcdctl's never end by themselves.
+// Whether --command-timeout limits a call. Some of etcdctl's calls have no time limit.
 enum class TimeLimit : std::uint8_t { command_timeout, none };
 
 class Context {
  public:
-  // All outlive the context.
+  // The arguments must outlive the context.
   Context(Invocation& invocation, GlobalFlags& flags, Command& command)
       : invocation_{invocation}, flags_{flags}, command_{command} {}
 
@@ -34,17 +34,17 @@ class Context {
   [[nodiscard]] Invocation& invocation() { return invocation_; }
   [[nodiscard]] const GlobalFlags& flags() const { return flags_; }
 
-  // Settles how to reach the cluster and how to print: takes the environment in, looks up members
-  // in DNS, asks for a missing password. The same answer each time.
+  // Decides how to reach the cluster and how to print: applies the environment, looks up members in
+  // DNS, and prompts for a missing password. Later calls return the same result.
   Outcome<ClientConfig> client_config();
   Outcome<std::unique_ptr<Client>> connect();
   // To one endpoint only, whatever --endpoints says.
   Outcome<std::unique_ptr<Client>> connect_to(const std::string& endpoint);
-  // Connects, asks once and returns the answer; any error ends the command with status 1.
+  // Connects, makes one call and returns the response. If the call fails, the status is 1.
   template <class Response, class Request>
   Outcome<Response> ask(std::string_view method, const Request& request,
                         TimeLimit limit = TimeLimit::command_timeout) {
-    if (const auto config = client_config(); !config) return config.error();  // may ask a person
+    if (const auto config = client_config(); !config) return config.error();  // may prompt the user
     const Deadline until = limit == TimeLimit::none ? std::nullopt : deadline();
     const auto client = connect();
     if (!client) return client.error();
@@ -55,9 +55,9 @@ class Context {
   // Requires: client_config() succeeded.
   Printer& printer() { return *printer_; }
 
-  // When a command that begins now has taken too long.
+  // The deadline for a command that begins now.
   [[nodiscard]] Deadline deadline() const;
-  // True when the time a command may take was asked for, not just assumed.
+  // True if the user has set --command-timeout, by flag or by variable.
   [[nodiscard]] bool has_deadline_flag() const;
 
  private:
@@ -75,8 +75,8 @@ class Context {
   std::unique_ptr<Printer> printer_;
 };
 
-// "name:password" taken apart at the first colon; asks for the password if there is none and
-// `password` is empty. A given password makes all of `user` the name. `prompt` as "Password: ".
+// Splits "name:password" at the first colon. If `password` is not empty, all of `user` is the name.
+// If neither holds a password, asks for one with `prompt`, such as "Password: ".
 Credentials split_user(const std::string& user, const std::string& password,
                        const std::string& prompt, Invocation& invocation);
 

@@ -32,7 +32,7 @@ struct GlobalFlags {
   std::string discovery_srv;
   std::string discovery_srv_name;
 
-  // `this` outlives the set.
+  // This object must outlive `flags`.
   void declare(FlagSet& flags);
 };
 

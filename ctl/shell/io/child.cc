@@ -27,7 +27,7 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
   return all;
 }
 
-// What a file begins with, up to the end of a line. Nothing if it is no file: a pipe would wait.
+// Returns nothing unless the path is a regular file: reading a pipe would block.
 std::string first_line(const std::string& path) {
   static constexpr std::size_t kBytesMax = 256;  // Linux reads no more of it (execve(2))
   std::error_code unknown;
@@ -39,8 +39,8 @@ std::string first_line(const std::string& path) {
   return begin.substr(0, begin.find('\n'));
 }
 
-// What is odd about the first line of a script that the system does not run. Its own reason says
-// "no such file", and means the interpreter "/bin/sh\r".
+// A hint at why the system does not run a script. The system's own error can mislead: it says "no
+// such file" and means the interpreter "/bin/sh\r".
 std::string script_trouble(const std::string& path, int error) {
   const std::string line = first_line(path);
   if (error == ENOENT && line.ends_with('\r')) {

@@ -9,14 +9,14 @@
 
 namespace quorate::ctl {
 
-// How a program ended. `error` is worded as Go's os/exec words it: "exit status 7",
-// "signal: killed", `exec: "nosuch": executable file not found in $PATH`; empty when it went well.
+// How a program ended. `error` is empty on success. Otherwise it has the words of Go's os/exec:
+// "exit status 7", "signal: killed", `exec: "nosuch": executable file not found in $PATH`.
 struct ChildEnd {
-  int status = 0;  // what we would end with: the program's, 255 for a signal, 1 if it did not start
+  int status = 0;  // the program's exit status; 255 after a signal, 1 if it did not start
   std::string error;
 };
 
-// Sets one of "NAME=value", which replaces what was there of that name.
+// Sets a variable in a list of "NAME=value", replacing any earlier value.
 void set_variable(std::vector<std::string>& variables, const std::string& name,
                   const std::string& value);
 
@@ -24,13 +24,13 @@ void set_variable(std::vector<std::string>& variables, const std::string& name,
 class Child {
  public:
   // Starts words[0], looked up in PATH, with our outputs and an empty input. `variables` are its
-  // environment. One that cannot be started has ended.
+  // environment. If the program cannot be started, end() is set at once.
   Child(EventLoop& loop, const std::vector<std::string>& words,
         const std::vector<std::string>& variables);
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 
-  // Set once the program has ended; the loop turns when it does.
+  // Set once the program has ended. The program's end wakes the loop.
   [[nodiscard]] const std::optional<ChildEnd>& end() const { return end_; }
 
  private:
@@ -39,7 +39,7 @@ class Child {
 
   std::optional<ChildEnd> end_;
   int process_ = -1;
-  SignalWatch death_;  // of any child: set before it is started, so that none is missed
+  SignalWatch death_;  // watches SIGCHLD from before the start, so that the signal is not missed
 };
 
 }  // namespace quorate::ctl

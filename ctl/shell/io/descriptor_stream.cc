@@ -9,7 +9,7 @@ namespace quorate::ctl {
 
 DescriptorStream::DescriptorStream(int descriptor, Writes writes)
     : std::ostream{static_cast<std::streambuf*>(this)}, descriptor_{descriptor}, writes_{writes} {
-  // Without room here, single characters come to overflow(): one of them may end a line.
+  // Without setp(), every single character goes to overflow(), which looks for a line end.
   if (writes == Writes::when_full) setp(buffer_.data(), buffer_.data() + buffer_.size());
 }
 
@@ -51,7 +51,7 @@ int DescriptorStream::sync() {
   return write_out() ? 0 : -1;
 }
 
-// What cannot be written is dropped.
+// Drops any bytes that cannot be written.
 bool DescriptorStream::write_out() {
   if (writes_ == Writes::each_line) {
     write_all(line_);

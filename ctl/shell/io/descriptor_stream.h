@@ -1,4 +1,4 @@
-// A stream that writes to a file descriptor: buffered, and it says why when it cannot.
+// A buffered stream that writes to a file descriptor and reports why a write failed.
 #pragma once
 
 #include <array>
@@ -9,15 +9,15 @@
 
 namespace quorate::ctl {
 
-// Whoever reads what we print may go at any time (`... | head -1`). Then the rest is dropped, and
-// that is no failure; the system ends us with SIGPIPE unless our caller switched that off.
+// The reader may close the pipe at any time (`... | head -1`). The remaining output is then
+// dropped, and that is not a failure. SIGPIPE ends the process unless our caller ignores it.
 class DescriptorStream final : private std::streambuf, public std::ostream {
  public:
-  enum class Writes : bool { when_full, each_line };  // and when it is flushed
+  enum class Writes : bool { when_full, each_line };  // a flush also writes
   DescriptorStream(int descriptor, Writes writes);
   ~DescriptorStream() override;
 
-  // Writes out what is left. The reason when anything could not be written, else empty.
+  // Writes the remaining output. Returns the reason if any write failed, else an empty string.
   std::string finish();
 
  private:

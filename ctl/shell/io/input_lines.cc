@@ -19,8 +19,8 @@ struct InputLines::State {
   ~State() { ::close(stop); }
 
   EventLoop& loop;
-  const int stop;                                        // readable: the reader ends
-  Callback<void(const std::optional<InputLine>&)> take;  // null once nobody listens; on the loop
+  const int stop;                                        // an eventfd that stops the reader
+  Callback<void(const std::optional<InputLine>&)> take;  // used on the loop; null once stopped
   std::thread reader;
 };
 
@@ -28,7 +28,7 @@ namespace {
 
 using NextLine = std::optional<InputLine>;
 
-// Waits for input; false when there is none to come or to wait for.
+// Waits for input and appends it. False at the end of the input, on an error, or when stopped.
 bool read_some(int stop, std::string& text) {
   std::array<pollfd, 2> sources{{{STDIN_FILENO, POLLIN, 0}, {stop, POLLIN, 0}}};
   do {

@@ -16,7 +16,7 @@ void note(int signal) {
 void end_by(int signal) {
   std::signal(signal, SIG_DFL);
   std::raise(signal);
-  std::_Exit(128 + signal);  // the signal is blocked
+  std::_Exit(128 + signal);  // reached only if the signal is blocked
 }
 
 Interruption::Interruption() {

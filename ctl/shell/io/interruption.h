@@ -1,4 +1,4 @@
-// Time to tidy up when a command is asked to stop: by Ctrl-C, by kill, by the end of its terminal.
+// Lets a command clean up when Ctrl-C, kill or a closed terminal asks it to stop.
 #pragma once
 
 #include <array>
@@ -6,12 +6,12 @@
 
 namespace quorate::ctl {
 
-// Ends this process by `signal`, as if it had never been taken over: a shell and `timeout` see what
-// ended it.
+// Ends this process with `signal`, as if the signal had never been caught. A shell or `timeout` can
+// then see the cause.
 [[noreturn]] void end_by(int signal);
 
-// For commands without an event loop; the others have StopSignals. Takes the signals over as long
-// as it lives, but those that this process was started to ignore. One object at a time.
+// Catches the signals as long as it lives, except those that the process was started to ignore. For
+// commands without an event loop; the others use StopSignals. Only one may exist at a time.
 class Interruption {
  public:
   Interruption();
@@ -19,7 +19,7 @@ class Interruption {
   Interruption(const Interruption&) = delete;
   Interruption& operator=(const Interruption&) = delete;
 
-  [[nodiscard]] int signal() const;  // that has come; 0 = none
+  [[nodiscard]] int signal() const;  // the signal that was caught; 0 = none
 
  private:
   static constexpr std::array kSignals{SIGINT, SIGTERM, SIGHUP};

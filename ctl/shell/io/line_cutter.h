@@ -1,5 +1,5 @@
-// Bytes of standard input cut into lines of text, as people's editors save them: with a byte-order
-// mark, or in UTF-16 as Windows does.
+// Splits the bytes of standard input into lines. Accepts text as editors save it: with a byte-order
+// mark, or in UTF-16 as on Windows.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,16 @@ namespace quorate::ctl {
 
 struct InputLine {
   std::string text;       // without the line's end
-  bool is_whole = false;  // the line's end was there, not just the end of the input
-  std::string trouble;    // why the bytes are no text; then `text` is empty
+  bool is_whole = false;  // ended by a line end, not by the end of the input
+  std::string trouble;    // why the bytes are not valid text; then `text` is empty
 };
 
-// Without a mark the bytes are taken as they are, whatever they mean.
+// Without a byte-order mark, the bytes are passed on unchanged.
 class LineCutter {
  public:
   // The line that ends with this byte, if one does.
   std::optional<InputLine> take(char byte);
-  // At the end of the input: what stands behind the last line's end, if anything does.
+  // Call at the end of the input. Returns the text after the last line end, if there is any.
   std::optional<InputLine> rest();
 
  private:
@@ -29,7 +29,7 @@ class LineCutter {
 
   Encoding encoding_ = Encoding::bytes;
   bool is_first_line_ = true;
-  std::string line_;  // as it came, without the mark of UTF-16
+  std::string line_;  // the raw bytes, without the UTF-16 byte-order mark
 };
 
 }  // namespace quorate::ctl

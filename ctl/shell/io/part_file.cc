@@ -18,7 +18,8 @@
 namespace quorate::ctl {
 namespace {
 
-// Synced at a time, while more is written. A server's log on the same disk waits for each stretch.
+// A background sync starts after this many new bytes. A server whose log is on the same disk has to
+// wait for each sync.
 constexpr std::uint64_t kStretchBytes = std::uint64_t{1} << 20;
 
 constexpr std::string_view kRandomPlace = ".XXXXXX";
@@ -28,7 +29,7 @@ Error failed(const std::string& what) {
   return {Code::unknown, fmt::format("{}: {}", what, go_errno(errno))};
 }
 
-// So that the new name outlives a power cut.
+// Makes the rename survive a power cut.
 Status sync_folder_of(const std::string& path) {
   const std::filesystem::path folder = std::filesystem::path{path}.parent_path();
   const std::string name = folder.empty() ? "." : folder.string();
@@ -40,14 +41,15 @@ Status sync_folder_of(const std::string& path) {
   return done;
 }
 
-// True if the descriptor leads to this pipe or file. Nothing reads back from a device.
+// True if the descriptor refers to this pipe or file. A character device never counts, because
+// nothing reads the data back from it.
 bool leads_to(int descriptor, const struct stat& file) {
   struct stat other {};
   return ::fstat(descriptor, &other) == 0 && !S_ISCHR(other.st_mode) &&
          other.st_dev == file.st_dev && other.st_ino == file.st_ino;
 }
 
-// A living writer locks its file before it writes the first byte.
+// A writer locks its file before the first write, so an unlocked file with content is abandoned.
 void remove_if_abandoned(const std::filesystem::path& part) {
   const int descriptor = ::open(part.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
   if (descriptor < 0) return;
@@ -110,7 +112,7 @@ Result<PartFile> PartFile::create(const std::string& name) {
     if (descriptor < 0) return unopened(name);
     return PartFile{name, name, descriptor};
   }
-  // A link stays one, and the file that it leads to is replaced.
+  // A symbolic link is kept, and its target is replaced.
   std::error_code ignored;
   const auto target = std::filesystem::canonical(name, ignored);
   const bool is_link = !target.empty() && std::filesystem::is_symlink(name, ignored);
@@ -146,8 +148,8 @@ Status PartFile::append(std::string_view bytes) {
   return is_renamed() && size_ - synced_ >= kStretchBytes ? sync_behind() : Status{};
 }
 
-// The disk works from the start, not only at the end, and a large file needs little of the system's
-// cache. A failure is told to one call only, so each result counts.
+// Syncs in the background, so the disk works from the start and a large file needs little page
+// cache. The kernel reports a write error to only one sync, so every result must be checked.
 Status PartFile::sync_behind() {
   using namespace std::chrono_literals;
   if (syncing_.valid()) {

@@ -1,6 +1,6 @@
-// A file that appears whole or not at all: written as PATH.XXXXXX.quorate.part, renamed when all of
-// it is on disk. Each writer has a name of its own. A device, a pipe and standard output are
-// written to as they are: a file in place of /dev/null would be a nuisance.
+// A file that appears whole or not at all. It is written as PATH.XXXXXX.quorate.part, with a
+// different name for each writer, and renamed when all of it is on disk. A device, a pipe and
+// standard output are written to directly: a rename would replace /dev/null with a file.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@
 
 namespace quorate::ctl {
 
-// Gone with its object unless it was finished.
+// The destructor deletes the file unless finish() has renamed it.
 class PartFile {
  public:
-  // "-" is standard output. Deletes what killed writers of this name have left.
-  // Readable by us only. Error: "could not open F.part (open F.part: permission denied)".
+  // "-" is standard output. Deletes the part files that killed writers left for this name. Only the
+  // owner can read the file. Error: "could not open F.part (open F.part: permission denied)".
   static Result<PartFile> create(const std::string& name);
   ~PartFile();
   PartFile(PartFile&& other) noexcept
@@ -36,7 +36,7 @@ class PartFile {
   [[nodiscard]] bool is_renamed() const { return part_ != path_; }
 
   Status append(std::string_view bytes);
-  Status finish();  // to disk, and to its name
+  Status finish();  // syncs the file and renames it
 
  private:
   PartFile(std::string path, std::string part, int descriptor)
@@ -46,10 +46,10 @@ class PartFile {
   Status sync_behind();
 
   std::string path_;
-  std::string part_;  // what is written: the path itself if that is no file
+  std::string part_;  // the name being written; equals `path_` unless that is a regular file
   int descriptor_;    // -1 once finished
   std::uint64_t size_ = 0;
-  std::uint64_t synced_ = 0;  // so much is on disk once `syncing_` has its result
+  std::uint64_t synced_ = 0;  // bytes that are on disk once `syncing_` has its result
   std::future<Status> syncing_;
 };
 

@@ -13,11 +13,11 @@ namespace quorate::ctl {
 // True for --data-dir, --cacert, --key-file and their like.
 [[nodiscard]] bool takes_path(std::string_view flag_name);
 
-// meant_path() of common/text/typed_path.h. Warns of syntax that no shell has expanded.
+// Applies meant_path() of common/text/typed_path.h. Warns of syntax that no shell has expanded.
 [[nodiscard]] std::string settle_path(const std::string& typed, const Invocation& invocation);
 
-// Settles the paths in the flags that were given, and the argument <filename>. Fails if the next
-// flag was taken for a path.
+// Applies settle_path() to the path flags that were given and to the argument <filename>. Fails if
+// a path flag has taken the next flag as its value.
 Outcome<> settle_paths(Command& command, std::vector<std::string>& args,
                        const Invocation& invocation);
 

@@ -1,4 +1,4 @@
-// One line at the bottom of a terminal that says how far something is. Elsewhere it is not there.
+// A line at the bottom of a terminal that shows progress. Without a terminal, nothing is printed.
 #pragma once
 
 #include <chrono>
@@ -10,13 +10,13 @@ namespace quorate::ctl {
 
 class ProgressLine {
  public:
-  // Shown on `err`, if standard error is a terminal. `err` outlives it.
+  // Prints on `err` if standard error is a terminal. `err` must outlive this object.
   explicit ProgressLine(std::ostream& err);
   ~ProgressLine() { clear(); }
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
 
-  // Whether show() would change what is seen now: not more often than the eye can follow.
+  // True if show() would redraw the line now. The rate of redraws is limited.
   [[nodiscard]] bool is_due() const;
   void show(const std::string& text);
   void clear();

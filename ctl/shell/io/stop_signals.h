@@ -8,11 +8,11 @@
 
 namespace quorate::ctl {
 
-// Takes over SIGINT and SIGTERM for as long as it lives. Thread: the loop's thread.
+// Catches SIGINT and SIGTERM as long as it lives. Thread: the loop's thread.
 class StopSignals {
  public:
-  // What becomes of signals that this process was started to ignore, as a shell starts jobs in the
-  // background: lock and elect take them, because `kill -INT` is how scripts end etcdctl's.
+  // Whether to catch signals that this process was started to ignore, as a shell's background jobs
+  // are. `lock` and `elect` catch them, because scripts end these commands with `kill -INT`.
   enum class Ignored : bool { taken, left };
   explicit StopSignals(EventLoop& loop, Ignored ignored = Ignored::taken) {
     take(loop, SIGINT, ignored, interrupt_);
@@ -20,7 +20,7 @@ class StopSignals {
   }
 
   [[nodiscard]] bool has_come() const { return number_ != 0; }
-  [[nodiscard]] int number() const { return number_; }  // of the last one; 0 = none
+  [[nodiscard]] int number() const { return number_; }  // the last signal; 0 = none
 
  private:
   void take(EventLoop& loop, int signal, Ignored ignored, std::optional<SignalWatch>& watch) {

@@ -21,10 +21,10 @@ std::size_t read_some(char* buffer, std::size_t size) {
 }
 
 constexpr std::array<int, 4> kEndingSignals{SIGINT, SIGQUIT, SIGTERM, SIGHUP};
-volatile std::sig_atomic_t caught_signal = 0;  // a handler can leave it nowhere else
+volatile std::sig_atomic_t caught_signal = 0;  // global, so that a handler can set it
 
-// Switches the terminal's echo off for as long as it lives. Signals that end the process wait until
-// the terminal is as it was.
+// Switches the terminal's echo off as long as it lives. Signals that end the process are delayed
+// until the terminal's settings are restored.
 class Silence {
  public:
   Silence() {
@@ -57,8 +57,8 @@ class Silence {
   }
 
  private:
-  // They arrive only inside ppoll, so that none is missed just before it. What this process was
-  // started to ignore, as shells start those in the background, stays ignored.
+  // The signals are unblocked only inside ppoll, so that none is missed just before it. A signal
+  // that this process was started to ignore, as a shell's background jobs are, stays ignored.
   void catch_signals() {
     caught_signal = 0;
     sigset_t blocked;

@@ -1,4 +1,4 @@
-// How far a long copy is: a line at the bottom of a terminal, elsewhere a plain line now and then.
+// Shows the progress of a long copy: as a bar on a terminal, otherwise as an occasional plain line.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@ enum class Unit : bool { bytes, keys };
 
 class TransferProgress {
  public:
-  // `what` begins the plain lines: "saving". Both kinds go to `err`, which outlives the progress.
+  // `what` begins each plain line: "saving". All output goes to `err`, which must outlive this.
   TransferProgress(std::string what, Unit unit, std::ostream& err);
 
   // Call it as often as is convenient.
@@ -27,7 +27,7 @@ class TransferProgress {
   const std::string what_;
   const Unit unit_;
   std::ostream& err_;
-  const bool is_plain_;  // standard error is no terminal
+  const bool is_plain_;  // standard error is not a terminal
   const Clock::time_point start_ = Clock::now();
   Clock::time_point next_plain_;
   ProgressLine line_;

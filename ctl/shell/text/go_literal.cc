@@ -31,7 +31,7 @@ bool append_rune(std::string& out, char32_t value) {
   return true;
 }
 
-// One escape behind its backslash.
+// Reads one escape sequence. `text` begins after the backslash.
 bool take_escape(std::string_view& text, std::string& out) {
   static constexpr std::string_view kLetters = "abfnrtv\\\"";
   static constexpr std::string_view kMeanings = "\a\b\f\n\r\t\v\\\"";

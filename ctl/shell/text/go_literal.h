@@ -1,4 +1,4 @@
-// Strings as Go's source code writes them: what txn and interactive watches read.
+// Go's string literals, which `txn` and `watch -i` read.
 #pragma once
 
 #include <cstddef>
@@ -7,9 +7,8 @@
 
 namespace quorate::ctl {
 
-// Undoes the literal in "..." (with escapes) or `...` (as it stands) that `text` begins with.
-// `used` is how much of `text` it takes, quotes included. False when there is no whole and correct
-// literal.
+// Decodes the literal at the start of `text`: "..." with escapes, or `...` without. Sets `used` to
+// the literal's length, quotes included. False if the literal is incomplete or invalid.
 bool unquote_prefix(std::string_view text, std::string& value, std::size_t& used);
 
 }  // namespace quorate::ctl

@@ -1,4 +1,4 @@
-// Numbers in arguments, with Go's words for those that are none.
+// Parses numbers in arguments, with Go's error texts.
 #pragma once
 
 #include <cstdint>

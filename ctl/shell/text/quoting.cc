@@ -11,7 +11,7 @@ std::string shell_quoted(std::string_view text) {
   std::string out;
   for (const char c : go_quoted(text)) {
     if (c == '!') {
-      out += R"("'!'")";  // only single quotes keep bash from looking into its history
+      out += R"("'!'")";  // only single quotes prevent bash's history expansion
       continue;
     }
     if (c == '$' || c == '`') out += '\\';

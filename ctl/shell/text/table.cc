@@ -15,7 +15,7 @@ constexpr std::int64_t kOverlongPenalty = 100'000;
 
 using Lines = std::vector<std::string>;
 
-// In characters; bytes that are none count one each.
+// The width in characters. Each byte that is not valid UTF-8 counts as one.
 std::size_t width_of(std::string_view text) {
   std::size_t width = 0;
   for (; !text.empty(); ++width) text.remove_prefix(std::max<std::size_t>(utf8_length(text), 1));
@@ -34,8 +34,8 @@ Lines split_words(std::string_view text) {
   return words;
 }
 
-// Where to break so that the squares of the blanks left at the ends of lines add up to least, the
-// last line not counting. Returns for each word the one behind its line, if a line begins with it.
+// Chooses the line breaks that minimize the sum of the squared gaps at the ends of all lines but
+// the last. If a line begins with word i, element i of the result is the next line's first word.
 std::vector<std::size_t> best_breaks(const Lines& words, std::size_t limit) {
   const std::size_t count = words.size();
   std::vector<std::int64_t> cost(count + 1, std::numeric_limits<std::int32_t>::max());
@@ -95,7 +95,7 @@ std::string rule(const std::vector<std::size_t>& widths) {
   return line + '\n';
 }
 
-// One row whose cells have several lines; the shorter ones are filled with blanks.
+// Draws one row whose cells may have several lines. Shorter cells are padded with blanks.
 std::string draw_row(const std::vector<Lines>& cells, const std::vector<std::size_t>& widths) {
   std::size_t height = 0;
   for (const Lines& cell : cells) height = std::max(height, cell.size());

@@ -1,4 +1,4 @@
-// Small pieces of text that several printers need.
+// Text formatting that several printers share.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
 }
 
-// In the form of RFC 3339.
+// Converts a time zone to the form of RFC 3339.
 std::string zone_of(std::string_view text) {
   if (text.empty() || text == "z" || text == "UTC" || text == "utc" || text == "GMT") return "Z";
   std::string zone{text};
@@ -36,7 +36,8 @@ std::chrono::seconds offset_at(Clock::Wall time) {
   return std::chrono::seconds{parts.tm_gmtoff};
 }
 
-// The moments at which local clocks show what a clock in UTC shows at `shown`.
+// The moments at which the local time equals `shown`, read as UTC. Around a change of the clocks
+// there may be none or two.
 std::set<Clock::Wall> local_moments(Clock::Wall shown) {
   ::tzset();
   std::set<Clock::Wall> moments;

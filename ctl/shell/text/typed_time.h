@@ -1,4 +1,4 @@
-// A moment as people type it.
+// Parses a date and time as people type it.
 #pragma once
 
 #include <string_view>

@@ -16,7 +16,7 @@ Status check_not_octal(std::string_view number);
 // Fails for a name with which the member could never start.
 Outcome<> check_member_name(const std::string& name);
 
-// Warns of a new password that ends in a line end, as one from a file of Windows does.
+// Warns if a new password ends in a line end, as one read from a Windows file does.
 void warn_of_line_end(std::string_view password, std::ostream& err);
 
 }  // namespace quorate::ctl

@@ -12,7 +12,7 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-// What a command on one user or role works with.
+// The session and the name that a command on one user or role needs.
 struct Subject {
   std::unique_ptr<Session> session;
   std::string name;
@@ -20,7 +20,7 @@ struct Subject {
 
   Cluster& cluster() const { return session->cluster(); }
 };
-// The command's only argument is the name. `complaint` is said if it is not.
+// The name must be the command's only argument. Otherwise this fails with `complaint`.
 Outcome<Subject> open_subject(const Request& request, const char* complaint) {
   if (request.words().size() != 1) return plain_failure(kExitError, complaint);
   auto session = Session::open(request);
@@ -91,7 +91,7 @@ Outcome<> run_user_get(const Request& request) {
   if (!subject) return subject.error();
   const auto user = get_user(subject->cluster(), subject->name, subject->until);
   if (!user) return plain_failure(kExitError, user.error().text);
-  // etcdctl puts one more blank before the names for each of them.
+  // etcdctl prints one extra blank per role before the list of roles.
   request.out() << fmt::format("User: {}\nRoles: {}{}\n", user->name,
                                std::string(user->roles.size(), ' '), fmt::join(user->roles, " "));
   return {};
@@ -155,7 +155,7 @@ Outcome<> run_role_remove(const Request& request) {
                 fmt::format("Role {} removed", subject->name));
 }
 
-// What is wrong with the flags of `role grant` and `role revoke`; empty if nothing is.
+// The error in the flags of `role grant` or `role revoke`; empty if there is none.
 std::string pattern_trouble(const Options& options) {
   const std::string path = options.text("path");
   if (path.empty()) return "No path specified; please use `--path`";
@@ -190,7 +190,7 @@ Outcome<> run_role_revoke(const Request& request) {
   return change_patterns(request, Change::revoke);
 }
 
-// ---- Switching it on
+// ---- Enabling and disabling authentication
 
 Outcome<> switch_all(const Request& request, bool is_on) {
   if (!request.words().empty()) return plain_failure(kExitError, "No arguments accepted");
@@ -213,7 +213,7 @@ const Flags kPatternFlags{
     {"write", Flag::Kind::boolean, "writing", {}},
     {"readwrite, rw", Flag::Kind::boolean, "both", {}}};
 
-// A command without others below it.
+// A command without subcommands.
 Command leaf(const char* name, const char* summary, const char* arguments,
              Outcome<> (*run)(const Request&), Flags flags = {}) {
   return {name, summary, arguments, std::move(flags), run, {}, {}};

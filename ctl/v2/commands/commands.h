@@ -24,7 +24,7 @@ namespace quorate::ctl::v2 {
 [[nodiscard]] Command make_cluster_health();
 [[nodiscard]] Command make_member();
 
-// ---- Who may do what
+// ---- Authentication
 [[nodiscard]] Command make_auth();
 [[nodiscard]] Command make_role();
 [[nodiscard]] Command make_user();

@@ -1,4 +1,4 @@
-// What `exec-watch` is told to watch, and what to run.
+// Splits the arguments of `exec-watch` into the key to watch and the command to run.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@ namespace quorate::ctl::v2 {
 
 struct ExecWords {
   std::string key{};
-  std::vector<std::string> command{};  // empty: something is missing
+  std::vector<std::string> command{};  // empty if the key or the command is missing
 };
 
-// KEY -- COMMAND..., or COMMAND... KEY. `given`: all words behind the command's name. `words`: the
-// same without flags; of "--", it has what etcdctl's rules leave. etcdctl itself knows the first
-// form only after a flag, though its manual shows it without one.
+// Accepts KEY -- COMMAND... or COMMAND... KEY. `given` holds all words after the command's name.
+// `words` holds the same without flags, and keeps "--" only where etcdctl's rules keep it. etcdctl
+// accepts the first form only after a flag, though its manual shows it without one.
 [[nodiscard]] ExecWords split_exec_words(const std::vector<std::string>& given,
                                          const std::vector<std::string>& words);
 

@@ -22,7 +22,7 @@ bool says_healthy(const std::string& body) {
   return health != json.end() && (*health == "true" || *health == true);
 }
 
-// Says how the member is; true when it is healthy.
+// Prints the member's health. True if the member is healthy.
 bool check(Session& session, const Member& member, std::ostream& out) {
   for (const std::string& url : member.client_urls) {
     const auto response = session.cluster().ask_at(url, {.path = "/health"}, session.until());

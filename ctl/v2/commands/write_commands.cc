@@ -10,7 +10,7 @@ const Flag kTtlFlag{"ttl", Flag::Kind::number, "seconds until the key expires", 
 const Flag kWithIndexFlag{"with-index", Flag::Kind::number,
                           "only if the key was changed last at this index", "0"};
 
-// Opens a session, asks, prints the change.
+// Opens a session, sends the call and prints the change.
 Outcome<> change(const Request& request, const KeyCall& call,
                  Cluster::Tries tries = Cluster::Tries::all_endpoints) {
   const auto session = Session::open(request);
@@ -21,13 +21,13 @@ Outcome<> change(const Request& request, const KeyCall& call,
   return {};
 }
 
-// The key, or how a command ends that has none.
+// The first argument; a failure if there is none.
 Outcome<std::string> key_of(const Request& request) {
   if (request.words().empty()) return marked_failure(kExitError, "key required");
   return request.words()[0];
 }
 
-// The word behind the key, else all of standard input.
+// The argument after the key, or else all of standard input.
 Outcome<std::string> value_of(const Request& request) {
   if (request.words().size() > 1) return request.words()[1];
   std::string text = read_all();

@@ -1,4 +1,4 @@
-// A call with one answer that comes while the command does other things.
+// A unary call whose response arrives while the command does other work.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@
 
 namespace quorate::ctl::v3 {
 
-// Asked again, after a new login if there are credentials, when a change of users made the login
-// old. Thread: the client's loop.
+// If a change of users has made the login invalid, the call is repeated, after a new login if there
+// are credentials. Thread: the client's loop.
 class BackgroundCall {
  public:
-  // `answered` is called from the loop and may destroy the call. `client` outlives it.
+  // `responded` is called from the loop and may destroy the call. `client` must outlive the call.
   BackgroundCall(Client& client, std::string_view method, std::string request, Deadline deadline,
                  Callback<void(Result<std::string>)> responded);
 

@@ -15,11 +15,11 @@ using std::chrono::nanoseconds;
 
 constexpr int kAttemptsMax = 100;
 constexpr nanoseconds kPauseBetween = std::chrono::milliseconds{25};
-// Servers cut off clients that ping more often: gRPC's clients never do.
+// Servers disconnect clients that ping more often. gRPC's own clients keep to this minimum.
 constexpr nanoseconds kKeepaliveTimeMin = std::chrono::seconds{10};
 
-// Calls that only read: they may be repeated when the server says it is unavailable, even if it
-// had begun with them.
+// Calls that only read. They may be repeated when the server is unavailable, even if it had begun
+// to process them.
 constexpr auto kRepeatable = std::to_array<std::string_view>(
     {"/etcdserverpb.KV/Range", "/etcdserverpb.Lease/LeaseTimeToLive",
      "/etcdserverpb.Lease/LeaseLeases", "/etcdserverpb.Cluster/MemberList",
@@ -34,7 +34,7 @@ bool is_about_token(const Error& error) {
          error.message == "etcdserver: user name is empty";
 }
 
-// A call may fail before any connection had its time: its message is too large, for example.
+// False for errors that can occur before any attempt to connect, such as an oversized message.
 bool may_be_unreachable(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::deadline_exceeded ||
          error.code == Code::cancelled;
@@ -58,7 +58,7 @@ grpc::ChannelOptions channel_options(const ClientConfig& config) {
   return options;
 }
 
-// What most often is behind a connection that does not come about.
+// A hint at the most common cause of a failure to connect.
 std::string_view advice(const std::string& trouble) {
   const auto says = [&](std::string_view text) { return trouble.find(text) != std::string::npos; };
   if (says("connection refused")) return "; is a server listening there? (--endpoints)";
@@ -79,7 +79,7 @@ Outcome<std::unique_ptr<Client>> Client::make(EventLoop& loop, const ClientConfi
     return Failure{kExitBadConnection, std::move(text)};
   };
   grpc::ChannelOptions options = channel_options(config);
-  // The files are read even where no endpoint wants them, so that a wrong path never goes unseen.
+  // Read the files even if no endpoint uses TLS, so that a wrong path is always reported.
   auto tls = dial::make_tls_context(config.tls);
   if (!tls) return bad_args(tls.error().message);
   if (config.endpoints.empty()) return no_connection("etcdclient: no available endpoints");
@@ -149,7 +149,7 @@ bool Client::may_ask_voter(const Error& error) const {
 
 bool Client::can_mend(const Error& error) const {
   if (has_credentials()) return is_about_token(error);
-  // A certificate is looked at anew each time. A token that was given stays as old as it is.
+  // The server checks a certificate again with each call. A token from a flag cannot be renewed.
   return error.message == kOldRevision && config_.token.empty();
 }
 
@@ -158,7 +158,7 @@ void Client::interrupt_when(std::function<bool()> is_interrupted) {
 }
 
 grpc::CallOptions Client::options(Deadline deadline) {
-  // Nobody is dialled before the first call, however long the command takes to get there.
+  // The channel dials only at the first call, so the timer starts there.
   if (!std::exchange(has_called_, true))
     complaint_.set(config_.dial_timeout, [this] { complain(); });
   grpc::CallOptions options;
@@ -237,7 +237,7 @@ bool Client::may_repeat(std::string_view method, const Error& error, Deadline de
          std::find(kRepeatable.begin(), kRepeatable.end(), method) != kRepeatable.end();
 }
 
-// As often as there are endpoints in a quorum the next one is asked at once; then a short rest.
+// Tries as many endpoints as make a quorum without a delay, then waits briefly.
 void Client::pause(int attempt) {
   const int quorum = static_cast<int>(config_.endpoints.size()) / 2 + 1;
   if (attempt % quorum != 0) return;

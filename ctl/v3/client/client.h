@@ -1,4 +1,4 @@
-// A client of an etcd cluster for one command: connects, logs in, repeats what may be repeated.
+// One command's client of an etcd cluster. It connects, logs in, and retries where that is safe.
 #pragma once
 
 #include <chrono>
@@ -30,29 +30,29 @@ struct Credentials {
 struct ClientConfig {
   std::vector<std::string> endpoints;
   dial::TlsSettings tls;
-  bool wants_tls = false;  // where the endpoints do not say
+  bool wants_tls = false;  // for endpoints without a scheme
   std::optional<Credentials> credentials;
   std::string token;                                                // instead of credentials
-  std::chrono::nanoseconds dial_timeout = std::chrono::seconds{2};  // of logging in
+  std::chrono::nanoseconds dial_timeout = std::chrono::seconds{2};  // limits the login
   std::chrono::nanoseconds keepalive_time{};
   std::chrono::nanoseconds keepalive_timeout{};
   std::size_t send_bytes_max = 0;     // 0 = 2 MiB
-  std::size_t receive_bytes_max = 0;  // 0 = what the protocol allows
+  std::size_t receive_bytes_max = 0;  // 0 = the protocol's limit
 };
 
-using Deadline = std::optional<EventLoop::Instant>;  // none = as long as it takes
+using Deadline = std::optional<EventLoop::Instant>;  // none = no time limit
 
 // Thread: the loop's thread, which is the only one here.
 class Client {
  public:
-  // Fails with 128 when TLS files are wrong, with 2 when there is no endpoint or the login fails.
-  // Connecting itself happens with the first call. `err` outlives the client: it is told once when
-  // nobody can be reached.
+  // Fails with status 128 if the TLS files are wrong, and with 2 if there is no endpoint or the
+  // login fails. The client connects at its first call. If no endpoint can be reached, the client
+  // reports that once on `err`, which must outlive it.
   static Outcome<std::unique_ptr<Client>> make(EventLoop& loop, const ClientConfig& config,
                                                std::ostream& err);
 
-  // One request, one answer. Repeated while the server is unavailable if it only reads, after a
-  // learner has refused it, and after an error that can be mended.
+  // A unary call. It is repeated if it only reads and the server is unavailable, if a learner has
+  // refused it, or if can_mend() accepts the error.
   template <class Response, class Request>
   Result<Response> call(std::string_view method, const Request& request, Deadline deadline) {
     auto bytes = call_bytes(method, request.SerializeAsString(), deadline);
@@ -60,25 +60,25 @@ class Client {
     return grpc::parse_message<Response>(*bytes);
   }
 
-  // One request, an answer of many parts. `take` gets each of them, and ends the call when it
-  // returns an error. Repeated as above as long as no part has come.
+  // A call with a streamed response. `take` gets each message, and ends the call by returning an
+  // error. The call is repeated like call(), but only until the first message arrives.
   using Take = std::function<Status(const std::string& part)>;
   Status receive(std::string_view method, const google::protobuf::Message& request,
                  Deadline deadline, const Take& take);
 
-  // A stream, or a call that somebody else waits for. Not repeated.
-  enum class NeedsLeader : bool { no, yes };  // yes: refused and cut off while there is none
+  // Starts a stream or a call without waiting for it. It is never repeated.
+  enum class NeedsLeader : bool { no, yes };  // yes: the call fails while there is no leader
   [[nodiscard]] grpc::Call start(std::string_view method, grpc::CallEvents events,
                                  NeedsLeader needs_leader = NeedsLeader::no);
-  // For a call that begins now.
+  // The options for a call that begins now.
   [[nodiscard]] grpc::CallOptions options(Deadline deadline);
 
   [[nodiscard]] EventLoop& loop() { return loop_; }
   [[nodiscard]] grpc::Channel& channel() { return channel_; }
   [[nodiscard]] const ClientConfig& config() const { return config_; }
 
-  // Calls that are waited for end with Cancelled, "context canceled", as soon as it says true,
-  // which is asked after whatever happens on the loop. Empty: they are not interrupted.
+  // Blocking calls end with Cancelled, "context canceled", as soon as `is_interrupted` returns
+  // true. It is checked after every event on the loop. An empty function never interrupts.
   void interrupt_when(std::function<bool()> is_interrupted);
   [[nodiscard]] bool is_interrupted() const { return is_interrupted_ && is_interrupted_(); }
 
@@ -90,8 +90,8 @@ class Client {
   [[nodiscard]] bool has_credentials() const {
     return config_.credentials.has_value() && config_.token.empty();
   }
-  // True when the call may go well if it is made again, after a new login if there are credentials:
-  // the token was refused, or users were changed while the server looked at a certificate.
+  // True if a retry may succeed, after a new login if there are credentials: the token was refused,
+  // or the users changed while the server checked a certificate.
   [[nodiscard]] bool can_mend(const Error& error) const;
   // Requires: has_credentials().
   [[nodiscard]] grpc::Call start_login(Deadline deadline, Callback<void(Status)> done);
@@ -116,7 +116,7 @@ class Client {
   grpc::Channel channel_;
   std::string token_;
   std::function<bool()> is_interrupted_;
-  Timer complaint_;  // due when nobody could be reached for a while
+  Timer complaint_;  // fires when it is time to report unreachable endpoints
   bool has_called_ = false;
   bool has_complained_ = false;
 };

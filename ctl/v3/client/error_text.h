@@ -1,4 +1,4 @@
-// What an operator reads of an error.
+// The text that an operator sees for an error.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@
 
 namespace quorate::ctl::v3 {
 
-// True for the errors etcd's API names. Its client shows their message alone.
+// True for the errors that etcd's API defines. etcd's client shows only their message.
 [[nodiscard]] bool is_known_server_error(std::string_view message);
 
-// "etcdserver: key is not provided", "context deadline exceeded", and for what neither etcd nor
-// the client named: "rpc error: code = Unavailable desc = ...".
+// The message alone for an error of etcd or of the client: "etcdserver: key is not provided",
+// "context deadline exceeded". For any other error: "rpc error: code = Unavailable desc = ...".
 [[nodiscard]] std::string error_text(const Error& error);
 
 }  // namespace quorate::ctl::v3

@@ -10,7 +10,7 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// One request on one connection. HTTP/1.0, so that the answer ends where the connection does.
+// One request on one connection. It uses HTTP/1.0, so the response ends when the connection closes.
 class Request {
  public:
   Request(EventLoop& loop, const grpc::Endpoint& to, const std::string& target,
@@ -26,7 +26,7 @@ class Request {
                  .ended = [this] { end_ = std::move(response_); },
                  .failed = [this](const Error& error) { end_ = error; }}} {}
 
-  // Set at the end: all that was received, or why it failed.
+  // Set when the connection has ended: all bytes that were received, or the error.
   [[nodiscard]] const std::optional<Result<std::string>>& end() const { return end_; }
 
  private:

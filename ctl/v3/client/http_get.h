@@ -1,4 +1,4 @@
-// One page over HTTP, from the port that also speaks gRPC: a server's metrics.
+// One HTTP GET, such as for /metrics, on the port that also serves gRPC.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace quorate::ctl::v3 {
 
-// The body of an answer 200. `endpoint` as parse_endpoint reads it; `wants_tls` decides where it
-// does not say. Blocking.
+// Returns the body of a response with status 200. parse_endpoint() reads `endpoint`; `wants_tls`
+// applies if the endpoint has no scheme. Blocking.
 Result<std::string> http_get(EventLoop& loop, const std::string& endpoint,
                              const std::string& target, const dial::TlsSettings& tls,
                              bool wants_tls, Deadline deadline);

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::string_view kMethod = "/etcdserverpb.Lease/LeaseKeepAlive";
 
-// Beyond the time for connecting, before the first answer.
+// The first response may take this long, in addition to the dial timeout.
 constexpr std::chrono::seconds kFirstResponse{1};
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Leases kept from running out.
+// Keeps leases from expiring.
 #pragma once
 
 #include <cstdint>
@@ -8,17 +8,17 @@
 
 namespace quorate::ctl::v3 {
 
-// Asks for the lease again whenever a third of its time has passed. Thread: the client's loop.
+// Renews the lease whenever a third of its TTL has passed. Thread: the client's loop.
 class KeepAlive {
  public:
-  // Called from the loop. `lost` is the last event and may destroy the object: the lease has
-  // expired or was revoked, or no answer came for as long as the lease lasts.
+  // Called from the loop. `lost` is the last event and may destroy the object. It means that the
+  // lease has expired or was revoked, or that no response came for a whole TTL.
   struct Events {
     Callback<void(const pb::LeaseKeepAliveResponse&)> renewed;  // may be empty
     Callback<void()> lost;
   };
 
-  // `client` outlives it.
+  // `client` must outlive this object.
   KeepAlive(Client& client, std::int64_t lease, Events events);
 
  private:
@@ -33,7 +33,7 @@ class KeepAlive {
   std::optional<LastingStream> stream_;  // none once the lease is lost
 };
 
-// Once. An error when the lease is not there: "etcdserver: requested lease not found".
+// Renews the lease once. Error if it does not exist: "etcdserver: requested lease not found".
 Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease);
 
 }  // namespace quorate::ctl::v3

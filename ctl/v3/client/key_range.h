@@ -8,8 +8,8 @@ namespace quorate::ctl::v3 {
 // "To the end of all keys", as a range_end.
 inline const std::string kOpenRangeEnd(1, '\0');
 
-// The first key behind all that begin with `prefix`: its last byte below 0xff counted up and the
-// rest cut off. kOpenRangeEnd when there is none.
+// The first key after all keys that begin with `prefix`: increments the last byte below 0xff and
+// drops the bytes after it. Returns kOpenRangeEnd if there is no such byte.
 [[nodiscard]] inline std::string prefix_end(std::string prefix) {
   while (!prefix.empty()) {
     const auto last = static_cast<unsigned char>(prefix.back());

@@ -7,8 +7,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kLoginInterval{500};
 
-// Whether it is about this server or connection, not about what was asked. A login that has run
-// out is renewed with the next attempt.
+// True for a transient error: one about this server or connection, not about the request. The next
+// attempt renews an expired login.
 bool may_pass(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::internal;
 }
@@ -37,7 +37,7 @@ void LastingStream::open() {
 }
 
 void LastingStream::on_broken(const Error& error) {
-  const bool is_well = error.code == Code::ok;  // it said goodbye, for instance to shut down
+  const bool is_well = error.code == Code::ok;  // a clean end, for instance at shutdown
   const bool gives_up = ends_without_leader_ && error.message == "etcdserver: no leader";
   const bool may_go_on = may_pass(error) || client_.can_mend(error) || client_.may_ask_voter(error);
   if (gives_up || (!is_well && !may_go_on)) {

@@ -1,5 +1,4 @@
-// A stream that outlives its connections: opened again, with a fresh login, when it breaks for a
-// reason that may pass.
+// A stream that outlives its connections. After a transient error, it logs in and opens again.
 //
 //   open --breaks--> pause --login, if there are credentials--> open
 //     |
@@ -18,12 +17,12 @@ class LastingStream {
  public:
   // Called from the loop. Any of them may destroy the stream.
   struct Events {
-    Callback<void()> opened;  // say what the stream is for
+    Callback<void()> opened;  // send the stream's first request here
     Callback<void(const std::string&)> message;
-    Callback<void(const Error&)> ended;  // the server will not have it; the last event
+    Callback<void(const Error&)> ended;  // the server refused the stream; the last event
   };
 
-  // `client` outlives it. The first `opened` comes from the loop, not from here.
+  // `client` must outlive the stream. The first `opened` comes from the loop, not from here.
   LastingStream(Client& client, std::string_view method, Client::NeedsLeader needs_leader,
                 Events events);
 
@@ -31,9 +30,9 @@ class LastingStream {
   void send(const Message& message) {
     grpc::send(call_, message);
   }
-  // Leaves this stream and opens another one, with a fresh login.
+  // Closes this stream and opens another one, with a fresh login.
   void renew();
-  // A stream that needs a leader otherwise moves on to the next member.
+  // Ends the stream if the member has no leader. By default the stream moves to the next member.
   void end_without_leader() { ends_without_leader_ = true; }
   // No more messages until release().
   void hold();

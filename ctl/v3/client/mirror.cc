@@ -15,15 +15,15 @@ namespace {
 constexpr std::int64_t kPageKeys = 1000;       // copied with one read
 constexpr std::int64_t kProbeTtlSeconds = 60;  // of a lease that is revoked at once
 
-// The keys to mirror, for a range or a watch.
+// Sets the range of a read or a watch to the keys that are mirrored.
 template <class Request>
 void set_keys(Request& request, const std::string& prefix) {
   request.set_key(prefix.empty() ? std::string(1, '\0') : prefix);
   request.set_range_end(prefix_end(prefix));
 }
 
-// Whether a key that one client writes is seen by the other one. Clusters that were set up alike
-// have the same id, so a lease with a random id is granted there and looked for here.
+// True if both clients talk to the same cluster. Clusters that were set up alike have the same id,
+// so this grants a lease with a random id through `there` and looks it up through `here`.
 Result<bool> are_in_one_cluster(Client& here, Client& there) {
   Rng rng{random_seed()};
   pb::LeaseGrantRequest grant;
@@ -71,7 +71,7 @@ Status Mirror::run() {
   return follow();
 }
 
-// All pages as they are at the revision of the first one.
+// Copies the keys page by page. All pages are read at the revision of the first one.
 Status Mirror::copy() {
   pb::RangeRequest request;
   set_keys(request, plan_.prefix);
@@ -116,8 +116,8 @@ Status Mirror::follow() {
   return applied ? watched : applied;
 }
 
-// What happened together happens together: one transaction for each revision, or several when it
-// is too large for the destination.
+// Applies each revision in one transaction, so that its changes stay atomic. A revision that is too
+// large for the destination takes several transactions.
 Status Mirror::apply(const pb::WatchResponse& response) {
   pb::TxnRequest request;
   for (const mvccpb::Event& event : response.events()) {
@@ -155,7 +155,7 @@ Status Mirror::commit(pb::TxnRequest& request) {
   return {};
 }
 
-// Nothing when there can be no such key in the mirror.
+// The key's name at the destination; nothing if the key cannot be mirrored.
 std::optional<std::string> Mirror::mirrored_name(const std::string& key) {
   std::string name = plan_.dest_prefix + key.substr(plan_.prefix.size());
   const bool is_source = is_same_cluster_ && name.starts_with(plan_.prefix);

@@ -1,4 +1,4 @@
-// A copy of keys in another cluster that follows every change.
+// Copies keys to another cluster and then follows every change.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace quorate::ctl::v3 {
 
 struct MirrorPlan {
   std::string prefix;               // of the keys to mirror
-  std::string dest_prefix;          // which takes its place in the mirror
+  std::string dest_prefix;          // replaces `prefix` at the destination
   std::int64_t first_revision = 0;  // above 1: only changes, from this revision on
   std::uint64_t txn_ops_max = 128;
 };
@@ -22,7 +22,7 @@ class Mirror {
  public:
   struct Events {
     Callback<void()> counted;                     // one more key or change is mirrored
-    Callback<void(const std::string&)> left_out;  // why a key cannot be mirrored, once for each
+    Callback<void(const std::string&)> left_out;  // why a key cannot be mirrored; once per key
   };
   // Both clients outlive the mirror.
   Mirror(Client& source, Client& destination, MirrorPlan plan, Events events);
@@ -31,7 +31,7 @@ class Mirror {
   // --dest-prefix=a/b/ a key a/x would be copied to a/b/x, that one to a/b/b/x, and so on until the
   // disk is full. Call it before run().
   Result<bool> is_endless();
-  // Copies what is there and then follows what happens. Ends with an error only.
+  // Copies the existing keys and then follows changes. Returns only with an error.
   Status run();
 
   [[nodiscard]] std::uint64_t total() const { return total_; }  // keys and changes
@@ -52,7 +52,7 @@ class Mirror {
   const MirrorPlan plan_;
   Events events_;
   bool is_same_cluster_ = false;
-  std::set<std::string> left_out_;  // those that were told
+  std::set<std::string> left_out_;  // the keys that were already reported
   std::uint64_t total_ = 0;
   std::optional<std::int64_t> next_revision_;
 };

@@ -34,7 +34,7 @@ Outcome<Place> Place::take(Client& client, const Session& session, const std::st
   return place;
 }
 
-// A place that the session has already stays where it is.
+// If the session already has a key in the queue, that key keeps its position.
 Outcome<> Place::enter(const std::string& value) {
   pb::TxnRequest request;
   pb::Compare* is_new = request.add_compare();

@@ -58,8 +58,8 @@ void PutLoad::tick() {
   if (has_more() || waiting_ > 0) timer_.set(kTick, [this] { tick(); });
 }
 
-// As many may wait as there are writers. What comes due beyond that is lost, and makes the rate
-// fall: the cluster does not keep up.
+// At most one put per writer may wait. Further puts that come due are dropped, so the measured rate
+// falls if the cluster does not keep up.
 void PutLoad::add_due_puts() {
   if (!has_more()) return;
   std::uint64_t due = writers_.size() - waiting_;

@@ -13,31 +13,30 @@
 
 namespace quorate::ctl::v3 {
 
-// Puts under random keys, each writer one after the other, until the time is over or there are
-// enough of them.
+// Each writer puts random keys, one at a time, until `lasts` has passed or `puts_count` is reached.
 struct LoadPlan {
   std::string prefix;
-  std::size_t key_bytes = 0;  // behind the prefix
+  std::size_t key_bytes = 0;  // without the prefix
   std::size_t value_bytes = 0;
-  std::int64_t puts_per_second = 0;  // at most; 0 = as many as it takes
+  std::int64_t puts_per_second = 0;  // at most; 0 = no limit
   std::optional<std::chrono::seconds> lasts;
   std::optional<std::uint64_t> puts_count;
 };
 
 struct LoadResult {
-  std::vector<double> latencies_seconds;  // of puts that went well
+  std::vector<double> latencies_seconds;  // of successful puts
   double whole_seconds = 0;
-  std::map<std::string, std::uint64_t> errors;  // how many of each text
+  std::map<std::string, std::uint64_t> errors;  // the count of each error text
 };
 
 // One writer for each client. Thread: the loop's thread.
 class PutLoad {
  public:
   using Clients = std::vector<std::unique_ptr<Client>>;
-  // All outlive the load.
+  // `loop` and `clients` must outlive this object.
   PutLoad(EventLoop& loop, Clients& clients, const LoadPlan& plan);
 
-  // `progress` is told now and then how many puts are done and how much time has passed.
+  // Calls `progress` now and then with the number of finished puts and the elapsed time.
   LoadResult run(const std::function<void(std::uint64_t, std::chrono::nanoseconds)>& progress);
 
  private:
@@ -61,8 +60,8 @@ class PutLoad {
   Rng rng_;
   EventLoop::Instant began_{};
   Timer timer_;
-  std::uint64_t issued_ = 0;   // puts that came due, also those nobody was free for in time
-  std::uint64_t waiting_ = 0;  // for a writer
+  std::uint64_t issued_ = 0;   // puts that came due, including the dropped ones
+  std::uint64_t waiting_ = 0;  // puts that wait for a writer
   std::uint64_t done_ = 0;
   std::uint64_t running_ = 0;
   LoadResult result_;

@@ -1,4 +1,4 @@
-// A lease that lives as long as we do: what is attached to it goes when we are gone.
+// A lease that is kept alive while the command runs. Its keys expire after the process has ended.
 #pragma once
 
 #include <cstdint>
@@ -8,13 +8,13 @@
 
 namespace quorate::ctl::v3 {
 
-// Thread: the client's loop. The lease is not revoked at the end; it runs out by itself, as with
-// etcdctl.
+// As in etcdctl, the lease is not revoked at the end, but left to expire.
+// Thread: the client's loop.
 class Session {
  public:
   static constexpr std::int64_t kTtlSecondsDefault = 60;
 
-  // Grants a lease; a time of 0 or below is the default. `client` outlives the session.
+  // Grants a lease. A TTL of 0 or less means the default. `client` must outlive the session.
   static Result<std::unique_ptr<Session>> begin(Client& client, std::int64_t ttl_seconds);
 
   [[nodiscard]] std::int64_t lease() const { return lease_; }

@@ -8,7 +8,7 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// So many responses wait to be visited before the server is made to wait.
+// When this many responses wait to be visited, the stream is paused.
 constexpr std::size_t kWaitingMax = 64;
 
 Error reason_of(const pb::WatchResponse& response) {
@@ -66,7 +66,7 @@ void Watcher::on_message(const std::string& bytes) {
   if (response->created()) {
     is_created_ = true;
     if (wants_progress_) request_progress();
-    // What happens from here on is seen even if the connection breaks before anything does.
+    // Fix the start revision, so that no change is lost if the connection breaks before any event.
     if (request_.start_revision() == 0) {
       request_.set_start_revision(response->header().revision() + 1);
     }
@@ -79,7 +79,7 @@ void Watcher::on_message(const std::string& bytes) {
   events_.response(*response, {});
 }
 
-// From the beginning. The reason is a whole error, as Go's gRPC prints it:
+// The server refused to create the watch. `reason` is a whole error, as Go's gRPC prints it:
 // "rpc error: code = PermissionDenied desc = etcdserver: permission denied".
 void Watcher::on_refused(const std::string& reason) {
   static constexpr std::string_view kBeforeMessage = " desc = ";

@@ -1,4 +1,4 @@
-// Changes of a key or a range, as they happen, across lost connections.
+// Watches a key or a range, and survives lost connections.
 #pragma once
 
 #include <functional>
@@ -7,23 +7,23 @@
 
 namespace quorate::ctl::v3 {
 
-// Goes on after a broken connection with the first revision it has not seen. Thread: the client's
-// loop.
+// After a broken connection, the watch resumes at the first revision that it has not seen.
+// Thread: the client's loop.
 class Watcher {
  public:
   // Called from the loop.
   struct Events {
-    // A change, a sign of progress or, as the last event, the end: then canceled() is set and the
-    // error says why. That a watch was created is not told.
+    // Reports changes, a progress notification, or the end of the watch. At the end, canceled() is
+    // set and the error gives the reason. The creation of the watch is not reported.
     Callback<void(const pb::WatchResponse&, const Error&)> response;
   };
 
-  // `client` outlives it. The watch leaves a member that has no leader, and tries the next one.
+  // `client` must outlive the watcher. If a member has no leader, the watch moves to the next one.
   Watcher(Client& client, pb::WatchCreateRequest request, Events events);
 
-  // Asks for a sign of progress, as soon as the server knows the watch.
+  // Requests a progress notification as soon as the server has created the watch.
   void request_progress();
-  // The watch ends instead, as that of etcdctl's command does.
+  // Ends the watch if the member has no leader, as `etcdctl watch` does.
   void end_without_leader() { stream_.end_without_leader(); }
   void hold() { stream_.hold(); }  // no more responses until release()
   void release() { stream_.release(); }
@@ -42,12 +42,12 @@ class Watcher {
   LastingStream stream_;
 };
 
-// True for a sign that nothing was missed up to the header's revision.
+// True for a progress notification: no event up to the header's revision was missed.
 [[nodiscard]] bool is_progress(const pb::WatchResponse& response);
 
 enum class Visit : bool { go_on, done };
-// Watches until `visit` has seen enough, which is not called from within the loop's work: it may
-// make calls of its own. Errors: why the watch ended, or that the client was interrupted.
+// Watches until `visit` returns Visit::done. `visit` runs outside the loop's callbacks, so it may
+// make blocking calls. Fails if the watch ends or the client is interrupted.
 Status watch_until(Client& client, const pb::WatchCreateRequest& request,
                    const std::function<Visit(const pb::WatchResponse&)>& visit);
 

@@ -42,7 +42,7 @@ class AlarmDisarm final : public ClientCommand {
                        .examples = "",
                        .group = Group::none}} {}
 
-  // One after the other: the server takes back one at a time.
+  // The server disarms only one alarm per request.
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return bad_args("alarm disarm command accepts no arguments");
     const auto active = context.ask<pb::AlarmResponse>(kAlarmMethod, list_request());

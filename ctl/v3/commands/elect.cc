@@ -11,7 +11,7 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// Follows an election: shows who leads, and each change of that.
+// Follows an election and prints the leader and each change of leader.
 class Observer {
  public:
   Observer(Context& context, Client& client, const std::string& name)
@@ -47,7 +47,7 @@ Outcome<> Observer::follow() {
   }
 }
 
-// The first key that is put leads.
+// Waits for the first put below the prefix. That key is the leader.
 Status Observer::wait_for_leader() {
   pb::WatchCreateRequest watch;
   watch.set_key(prefix_);
@@ -66,7 +66,7 @@ Status Observer::wait_for_leader() {
   });
 }
 
-// Until it resigns or is gone. What it proclaims meanwhile is shown.
+// Prints the leader's new proposals until the leader's key is deleted.
 Status Observer::follow_leader() {
   pb::WatchCreateRequest watch;
   watch.set_key(leader_.kvs(0).key());
@@ -82,7 +82,7 @@ Status Observer::follow_leader() {
   });
 }
 
-// As etcdctl: a new leader stands for itself, without the count of the answer it came with.
+// As in etcdctl, a new leader is printed without the `count` and `more` of the range response.
 Visit Observer::show_new() {
   pb::RangeResponse leader = leader_;
   leader.clear_more();
@@ -90,7 +90,7 @@ Visit Observer::show_new() {
   return show(leader);
 }
 
-// Done when it cannot be shown in this form.
+// Returns Visit::done if the output format cannot print the leader.
 Visit Observer::show(const pb::RangeResponse& leader) {
   shown_ = context_.printer().get(leader);
   context_.out().flush();

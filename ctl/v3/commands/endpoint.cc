@@ -15,7 +15,7 @@ namespace {
 
 using Instant = EventLoop::Instant;
 
-// Read after the environment was taken in, which may say so too.
+// Call after the environment is applied, because ETCDCTL_CLUSTER may set the flag.
 Scope scope_of(bool is_cluster) {
   return is_cluster ? Scope::cluster : Scope::given;
 }
@@ -42,7 +42,7 @@ class HealthCheck {
     call_.emplace(*client_, "/etcdserverpb.KV/Range", request.SerializeAsString(), deadline_,
                   [this](const Result<std::string>& response) {
                     health_.took = go_duration(std::chrono::steady_clock::now() - began_);
-                    // A refusal by permission has gone through a quorum all the same.
+                    // A read that is denied permission has still gone through a quorum.
                     if (!response && response.error().code != Code::permission_denied) {
                       finish(error_text(response.error()));
                     } else {
@@ -105,7 +105,7 @@ class Health final : public ClientCommand {
   const bool& is_cluster_;
 };
 
-// All at once, in the order in which they answer.
+// Checks all endpoints at once, and lists them in the order in which they respond.
 Outcome<> Health::run(Context& context, const std::vector<std::string>&) {
   if (const auto config = context.client_config(); !config) return config.error();
   const auto endpoints = endpoints_of(context, scope_of(is_cluster_));
@@ -133,8 +133,8 @@ Outcome<> Health::run(Context& context, const std::vector<std::string>&) {
 
 // ---- status and hashkv, which ask one endpoint after the other
 
-// Asks each endpoint in turn; what fails is said on stderr as "Failed to get the WHAT of endpoint
-// E (ERROR)" and returned.
+// Asks each endpoint in turn and returns the errors. Also prints each error on stderr as
+// "Failed to get the WHAT of endpoint E (ERROR)".
 template <class Entry, class Ask>
 Outcome<std::vector<Error>> ask_each(Context& context, const bool& is_cluster, const char* what,
                                      std::vector<Entry>& entries, Ask ask) {

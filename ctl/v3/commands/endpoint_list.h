@@ -1,4 +1,4 @@
-// Which endpoints a command that looks at members one by one goes through.
+// The endpoints for commands that visit members one by one.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@ namespace quorate::ctl::v3 {
 
 enum class Scope : bool { given, cluster };
 
-// Those of --endpoints as they were typed, or the client URLs of all members. A failure when the
-// members cannot be asked for.
+// Returns --endpoints as typed, or the client URLs of all members. Fails if the member list cannot
+// be fetched.
 Outcome<std::vector<std::string>> endpoints_of(Context& context, Scope scope);
 
 }  // namespace quorate::ctl::v3

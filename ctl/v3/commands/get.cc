@@ -56,7 +56,8 @@ class Get final : public ClientCommand {
   GetFlags get_;
 };
 
-// The parts of a streamed answer, put together: keys and values in order, the rest in the last one.
+// Merges the messages of a streamed response. Keys and values come in order, and the last message
+// has the other fields.
 Result<pb::RangeResponse> Get::stream(Client& client, const pb::RangeRequest& request,
                                       Deadline deadline) {
   pb::RangeResponse whole;

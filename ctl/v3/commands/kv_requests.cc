@@ -17,7 +17,7 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-const std::string kFirstKey(1, '\0');  // "" cannot be asked for
+const std::string kFirstKey(1, '\0');  // a request cannot name the key ""
 constexpr std::chrono::seconds kSecondThoughts{2};
 
 std::string upper(std::string text) {
@@ -40,7 +40,7 @@ Failure too_many_keys() {
       "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
 }
 
-// Sets key and range_end of a request by what is asked for.
+// Sets a request's key and range_end from the arguments, --prefix and --from-key.
 template <class Request>
 void set_range(Request& request, const std::vector<std::string>& args, bool is_prefix,
                bool is_from_key) {
@@ -108,7 +108,7 @@ Outcome<> set_order(pb::RangeRequest& request, const GetFlags& flags) {
   if (found == kTargets.end()) return bad_feature("bad sort target " + flags.sort_by);
   request.set_sort_target(found->target);
   if (order == "DESCEND") request.set_sort_order(pb::RangeRequest::DESCEND);
-  // By key and ascending is how results come anyway: said so, the server need not sort.
+  // Results come in ascending key order anyway. Without a sort order, the server need not sort.
   if (order == "ASCEND" && found->target != pb::RangeRequest::KEY) {
     request.set_sort_order(pb::RangeRequest::ASCEND);
   }

@@ -1,4 +1,4 @@
-// Requests of get, put and del, made of their flags and arguments: for the commands themselves and
+// Builds the requests of get, put and del from flags and arguments, for the commands themselves and
 // for the lines of a transaction.
 #pragma once
 
@@ -59,8 +59,7 @@ struct DelFlags {
   bool range = false;
 
   void declare(FlagSet& flags);
-  // A range that was not asked for by --range is announced on `err`, and two seconds are left to
-  // think again.
+  // For a range without --range, warns on `err` and waits two seconds so that the user can cancel.
   [[nodiscard]] Outcome<pb::DeleteRangeRequest> request(const std::vector<std::string>& args,
                                                         std::ostream& err) const;
 };

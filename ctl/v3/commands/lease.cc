@@ -17,13 +17,13 @@ Outcome<std::int64_t> lease_id(const std::string& text) {
 
 namespace {
 
-// What etcdctl says when it could not "grant" or "revoke".
+// etcdctl's message for a failed "grant" or "revoke".
 Failure failed_to(const char* what, const Failure& failure) {
   if (failure.status != kExitError || failure.text.empty()) return failure;
   return {kExitError, fmt::format("failed to {} lease ({})", what, failure.text)};
 }
 
-// etcdctl takes an error of these commands for one of the connection.
+// etcdctl reports any error of `lease timetolive` and `lease list` as a connection error.
 Failure bad_connection(Failure failure) {
   if (failure.status == kExitError && !failure.text.empty()) failure.status = kExitBadConnection;
   return failure;

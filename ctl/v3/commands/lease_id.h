@@ -1,4 +1,4 @@
-// Leases as arguments name them.
+// Parses a lease id in an argument.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace quorate::ctl::v3 {
 
-// In hexadecimal, as they are printed.
+// The id is in hexadecimal, as the commands print it.
 Outcome<std::int64_t> lease_id(const std::string& text);
 
 }  // namespace quorate::ctl::v3

@@ -39,7 +39,7 @@ class Lock final : public ClientCommand {
   std::int64_t ttl_seconds_ = 10;
 };
 
-// Prints the lock's key and holds it.
+// Prints the lock's key, and holds the lock until a signal comes or the session is lost.
 Outcome<> hold(Context& context, Client& client, const Session& session, const StopSignals& signals,
                const Place& place) {
   pb::RangeRequest request;

@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::chrono::seconds kCountEvery{30};
 
-// Prints how it goes while a mirror runs: a line of progress for a person, and a count every 30
-// seconds for everybody.
+// Reports a mirror's progress: a progress line on a terminal, and a count on standard output every
+// 30 seconds.
 class Report {
  public:
   Report(Context& context) : context_{context}, timer_{context.loop()}, progress_{context.err()} {}
@@ -98,8 +98,8 @@ MirrorPlan MakeMirror::plan() const {
   plan.prefix = prefix_;
   plan.first_revision = revision_;
   plan.txn_ops_max = std::max<std::uint64_t>(txn_ops_max_, 1);
-  // Also with --rev, where etcdctl would take the prefix away: a key has one name in the mirror,
-  // however often the mirror is started.
+  // The prefix stays even with --rev, where etcdctl would remove it. A key must keep its name at
+  // the destination when the mirror is restarted.
   const bool is_same = dest_prefix_.empty() && !has_no_dest_prefix_;
   plan.dest_prefix = is_same ? prefix_ : dest_prefix_;
   return plan;
@@ -140,12 +140,12 @@ Outcome<> MakeMirror::run(Context& context, const std::vector<std::string>& args
   if (const int signal = signals->number(); signal != 0) {
     signals.reset();
     context.out().flush();
-    ::raise(signal);  // which ends the process, as it would have without a mirror
+    ::raise(signal);  // the default action ends the process
   }
   return end;
 }
 
-// Until it fails or is interrupted. Says how a later mirror can go on.
+// Mirrors until an error or a signal. Then prints the --rev with which a later run can resume.
 Failure MakeMirror::mirror(Context& context, Client& source, Client& destination) const {
   Report report{context};
   const Mirror* running = nullptr;

@@ -74,7 +74,7 @@ class MemberAdd final : public ClientCommand {
     return bad_args(std::move(text));
   }
 
-  // What the new member is to be started with, as environment variables.
+  // Prints the environment variables with which to start the new member.
   void show_settings(std::ostream& out, const std::string& name,
                      const pb::MemberAddResponse& response) const {
     std::vector<std::string> cluster;

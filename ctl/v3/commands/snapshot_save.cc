@@ -22,8 +22,8 @@ Failure save_failure(std::string text) {
   return {kExitInterrupted, std::move(text)};
 }
 
-// A snapshot may take hours, so it has no deadline. But a server must be there: this looks once in
-// each period, and gives up when there is no connection.
+// A snapshot may take hours, so it has no deadline. Instead, this class checks the connection once
+// per period, and gives up if there is none.
 class ConnectionWatch {
  public:
   ConnectionWatch(Client& client, std::chrono::nanoseconds period)
@@ -54,7 +54,7 @@ class Download {
       : file_{std::move(file)}, progress_{"saving", Unit::bytes, err} {}
 
   Status take(const std::string& bytes);
-  // Once the server has sent all. Checks that nothing is missing or was damaged on the way.
+  // Call after the last message. Checks that the snapshot is complete and undamaged.
   Status finish();
 
   [[nodiscard]] const std::string& server_version() const { return version_; }
@@ -64,7 +64,7 @@ class Download {
 
   PartFile file_;
   TransferProgress progress_;
-  boltfile::Sha256 hash_;  // of what cannot be the trailer
+  boltfile::Sha256 hash_;  // of all bytes before `tail_`
   std::string tail_;       // the last bytes, as many as a trailer has
   std::uint64_t size_ = 0;
   std::string version_;
@@ -144,7 +144,7 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   const bool is_piped = PartFile::is_standard_output(args[0]);
   auto file = PartFile::create(args[0]);
   if (!file) return save_failure(file.error().message);
-  // A pipe leaves nothing to tidy up, and a write to it may block: there a signal ends us at once.
+  // A pipe needs no cleanup and a write to it may block, so signals keep their default action.
   std::optional<StopSignals> signals;
   if (file->is_renamed()) signals.emplace(context.loop(), StopSignals::Ignored::left);
   const auto is_stopped = [&] { return signals && signals->has_come(); };
@@ -155,7 +155,7 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   const auto fetched = fetch(context, **client, *download);
   (*client)->interrupt_when(nullptr);
   if (is_stopped()) {
-    download.reset();  // and with it the unfinished file
+    download.reset();  // deletes the unfinished file
     end_by(signals->number());
   }
   if (!fetched && is_unreachable()) {
@@ -174,7 +174,7 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   return {};
 }
 
-// However long it takes, unless a time was asked for.
+// There is no deadline unless the user has set --command-timeout.
 Outcome<> SnapshotSave::fetch(Context& context, Client& client, Download& download) {
   const Deadline deadline = context.has_deadline_flag() ? context.deadline() : std::nullopt;
   Status taken;

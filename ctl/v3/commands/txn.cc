@@ -52,8 +52,8 @@ class Txn final : public ClientCommand {
 
  private:
   Outcome<> read(Context& context, pb::TxnRequest& request) const;
-  // Calls `take` with every line up to the empty one. `end` says whether the end of the input does
-  // as well.
+  // read_part() calls `take` with every line before the next empty line. `end` says whether the end
+  // of the input may also end the part.
   enum class End : bool { empty_line, or_end_of_input };
   Outcome<> read_part(Context& context, const char* prompt, End end,
                       const std::function<Outcome<>(const std::string&)>& take) const;
@@ -96,7 +96,7 @@ Outcome<> Txn::read(Context& context, pb::TxnRequest& request) const {
       !done) {
     return done;
   }
-  // Editors save files without empty lines at the end. At a terminal, Ctrl-D gives up.
+  // Editors save files without a final empty line. At a terminal, Ctrl-D cancels the transaction.
   const End end = is_terminal(STDIN_FILENO) ? End::empty_line : End::or_end_of_input;
   return read_part(context, "failure requests (get, put, del):", end,
                    operations(request.mutable_failure()));

@@ -56,7 +56,7 @@ const auto* find_entry(const Entries& entries, std::string_view name) {
   return static_cast<const typename Entries::value_type*>(nullptr);
 }
 
-// What stands behind the target: ("key") op "value". What cannot be read stays empty.
+// The text after the target: ("key") op "value". A part that cannot be parsed stays empty.
 struct Terms {
   std::string key;
   std::string op;
@@ -98,7 +98,7 @@ Terms read_terms(std::string_view text) {
   return terms;
 }
 
-// The part of the union that the target asks for. Leases are named in hexadecimal, as elsewhere.
+// Sets the union field that belongs to the target. Lease ids are in hexadecimal, as elsewhere.
 bool set_operand(pb::Compare& compare, const std::string& value) {
   if (compare.target() == pb::Compare::VALUE) {
     compare.set_value(value);
@@ -149,7 +149,7 @@ namespace {
 
 enum class Operation : std::uint8_t { put, get, del };
 
-// By the whole name or by the beginning of it.
+// Accepts the operation's name or any prefix of it.
 std::optional<Operation> find_operation(std::string_view word) {
   if (word.empty()) return std::nullopt;
   if (std::string_view{"put"}.starts_with(word)) return Operation::put;
@@ -164,7 +164,7 @@ struct Line {
   std::ostream& err;
 };
 
-// The words that are no flags. A flag the operation does not have is explained on the spot.
+// Sets the flags and returns the other words. For a bad flag, prints the error and the usage.
 Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, const Line& line) {
   auto parsed = parse_words({&flags}, line.words);
   if (parsed && !parsed->wants_help) return std::move(parsed->positionals);
@@ -175,7 +175,7 @@ Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, 
 
 Outcome<pb::RequestOp> put_operation(const Line& line) {
   PutFlags put;
-  // What else is piped in are the lines to come.
+  // The rest of a piped input holds the next lines of the transaction, not a value.
   if (!is_terminal(STDIN_FILENO)) put.read_value = [] { return std::string{}; };
   FlagSet flags;
   put.declare(flags);

@@ -15,10 +15,10 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// So many responses wait to be shown before the server is made to wait.
+// When this many responses wait to be printed, the stream is paused.
 constexpr std::size_t kResponsesWaitingMax = 64;
 
-// One watch: shows what comes and runs the command, if there is one, for each event in turn.
+// One watch. Prints its responses and runs the command, if there is one, for each event in turn.
 class Show {
  public:
   Show(Context& context, Client& client, const pb::WatchCreateRequest& request,
@@ -40,7 +40,7 @@ class Show {
   [[nodiscard]] bool is_over() const { return is_over_; }
   void request_progress() { watcher_.request_progress(); }
 
-  // Goes on until there is nothing to show or a command runs. Fails when a command has failed.
+  // Prints responses until none is left or a command is running. Fails if a command has failed.
   Outcome<> advance();
 
  private:
@@ -54,9 +54,9 @@ class Show {
 
   Context& context_;
   const std::vector<std::string> command_;
-  std::deque<Response> waiting_;  // the first one's events are passed to the command
+  std::deque<Response> waiting_;  // the command runs for the first response's events
   bool is_first_shown_ = false;
-  int events_done_ = 0;  // of the first one
+  int events_done_ = 0;  // of the first response
   std::unique_ptr<Child> child_;
   bool is_over_ = false;
   Watcher watcher_;
@@ -166,7 +166,7 @@ class Watch final : public ClientCommand {
   WatchFlags watch_;
 };
 
-// Watches are added by lines of standard input, and show what they see side by side.
+// Each line of standard input adds a watch. The watches run concurrently.
 Outcome<> Watch::run_lines(Context& context, const WatchVariables& variables) {
   const auto client = context.connect();
   if (!client) return client.error();

@@ -11,7 +11,7 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-const std::string kFirstWatchedKey(1, '\0');  // "" cannot be asked for
+const std::string kFirstWatchedKey(1, '\0');  // a request cannot name the key ""
 
 Failure bad_number(const char* more = "") {
   return bad_args(std::string{"bad number of arguments"} + more);
@@ -82,7 +82,7 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
   if (words.empty() && variables.key.empty()) {
     return bad_line(fmt::format("Invalid command {} (command type or key is not provided)", text));
   }
-  // Comes before what else may be wrong.
+  // This error takes precedence over any other error in the line.
   if (!words.empty() && std::find(words.begin(), words.end(), "--") == words.end() - 1) {
     return bad_number(" (found separator --, but no commands)");
   }

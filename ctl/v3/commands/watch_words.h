@@ -1,4 +1,4 @@
-// What `watch` is asked for: on its command line, in its variables, in lines of watch -i.
+// The input of `watch`: its command line, its environment variables and the lines of `watch -i`.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,7 @@ struct WatchWords {
   std::vector<std::string> keys;
   std::vector<std::string> command;  // to run for each event; empty = none
 };
-// `separator`: how many of the arguments stand before "--", behind which the command is.
+// `separator` is the number of arguments before "--". The command comes after "--".
 Outcome<WatchWords> split_watch_words(const std::vector<std::string>& args,
                                       std::optional<std::size_t> separator,
                                       const WatchVariables& variables);
@@ -50,9 +50,9 @@ struct WatchLine {
   Kind kind = Kind::bad;
   WatchWords words;                // of a watch
   pb::WatchCreateRequest request;  // of a watch
-  std::string complaint;           // why it is bad; the next line may be better
+  std::string complaint;           // why the line is bad; `watch -i` goes on with the next line
 };
-// Fails when etcdctl ends over such a line.
+// Fails for the lines that make etcdctl exit. Other bad lines give Kind::bad.
 Outcome<WatchLine> parse_watch_line(const std::string& line, const WatchVariables& variables);
 
 }  // namespace quorate::ctl::v3

@@ -198,7 +198,7 @@ class FieldsPrinter final : public Printer {
   Outcome<> header(const pb::ResponseHeader& h) {
     line("ClusterID", id(h.cluster_id()));
     line("MemberID", id(h.member_id()));
-    if (h.revision() > 0) line("Revision", h.revision());  // answers about members have none
+    if (h.revision() > 0) line("Revision", h.revision());  // member responses have none
     line("RaftTerm", h.raft_term());
     return {};
   }

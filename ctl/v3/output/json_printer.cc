@@ -130,7 +130,7 @@ void write(JsonWriter& json, const pb::WatchResponse& r) {
     for (const mvccpb::Event& event : r.events()) write(json, event);
     json.end_array();
   } else {
-    json.null();  // no answer of a server: the client says that the stream has ended
+    json.null();  // not a server's response: the client reports that the stream has ended
   }
   json.key("CompactRevision");
   json.number(r.compact_revision());
@@ -143,7 +143,7 @@ void write(JsonWriter& json, const pb::WatchResponse& r) {
   json.end_object();
 }
 
-// With --hex, members and their headers show ids in hexadecimal, and always.
+// With --hex, the ids of members and headers are in hexadecimal, and appear even if they are zero.
 class MemberWriter {
  public:
   MemberWriter(JsonWriter& json, Hex hex) : json_{json}, is_hex_{hex == Hex::yes} {}
@@ -479,7 +479,7 @@ class JsonPrinter final : public Printer {
   Outcome<> header_only(const Response& r) {
     return object([&](JsonWriter& json) { header_of(json, r); });
   }
-  // Answers about leases have the header's members among their own.
+  // In a lease response, the header's fields are at the top level.
   template <class Response, class Members>
   Outcome<> lease(const Response& r, Members write_members) {
     return object([&](JsonWriter& json) {

@@ -14,9 +14,9 @@ struct OutputFlags {
   std::string write_out = "simple";
   bool hex = false;
 
-  // `this` outlives the set.
+  // This object must outlive `flags`.
   void declare(FlagSet& flags);
-  // Fails when there is no such form.
+  // Fails if --write-out names an unknown format.
   Outcome<std::unique_ptr<Printer>> printer(std::ostream& out, std::ostream& err) const;
 };
 

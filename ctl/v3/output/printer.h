@@ -1,4 +1,4 @@
-// The forms in which answers are printed. Each form is a printer; what it does not know it refuses.
+// The output formats. Each has a printer, which refuses the responses that it does not support.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,12 @@ namespace pb = etcdserverpb;
 enum class OutputFormat : std::uint8_t { simple, fields, json, protobuf, table };
 [[nodiscard]] std::optional<OutputFormat> parse_output_format(std::string_view name);
 
-// ---- What commands put together themselves
+// ---- Results that the commands assemble themselves
 
 struct EndpointHealth {
   std::string endpoint;
   bool is_healthy = false;
-  std::string took;   // a duration as Go prints it; empty when nothing was asked
+  std::string took;   // a duration as Go prints it; empty if no request was sent
   std::string error;  // empty = none
 };
 struct EndpointStatus {
@@ -80,7 +80,7 @@ class Printer {
   virtual Outcome<> move_leader(std::uint64_t, std::uint64_t, const pb::MoveLeaderResponse&) {
     return unsupported();
   }
-  // `action` is "validate", "enable" or "cancel".
+  // The first argument is "validate", "enable" or "cancel".
   virtual Outcome<> downgrade(std::string_view, const pb::DowngradeResponse&) {
     return unsupported();
   }
@@ -135,7 +135,7 @@ class Printer {
 };
 
 enum class Hex : bool { no, yes };
-// `out` and `err` outlive the printer; only bad news of `endpoint health` goes to `err`.
+// `out` and `err` must outlive the printer. Only the failures of `endpoint health` go to `err`.
 [[nodiscard]] std::unique_ptr<Printer> make_printer(OutputFormat format, Hex hex, std::ostream& out,
                                                     std::ostream& err);
 

@@ -5,8 +5,8 @@
 namespace quorate::ctl::v3 {
 namespace {
 
-// The answer's bytes as the server sent them, with nothing behind. Of leases only the header, as
-// etcdctl does.
+// Prints the response in protobuf's wire format, with no line end. As in etcdctl, most lease
+// responses print only their header.
 class ProtobufPrinter final : public Printer {
  public:
   explicit ProtobufPrinter(std::ostream& out) : out_{out} {}

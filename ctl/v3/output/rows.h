@@ -1,4 +1,4 @@
-// What the simple form prints with commas between and the table form in columns.
+// Rows that the simple format prints with commas and the table format prints in columns.
 #pragma once
 
 #include <string>

@@ -226,7 +226,7 @@ void SimplePrinter::permission(const authpb::Permission& p) {
 }
 
 Outcome<> SimplePrinter::role_get(const std::string& role, const pb::AuthRoleGetResponse& r) {
-  // The root role may do everything without being given it.
+  // The root role may do everything, even though no permissions were granted to it.
   const bool is_root = role == "root" && r.perm().empty();
   const auto list = [&](const char* title, authpb::Permission::Type kind) {
     out_ << title << '\n';

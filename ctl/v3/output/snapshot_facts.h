@@ -1,4 +1,4 @@
-// What commands print about a snapshot file.
+// The facts that commands print about a snapshot file.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ struct SnapshotStatus {
   std::string version;  // of etcd's storage: "3.6.0"; empty before 3.6
 };
 
-// HashKV.
+// The result of `hashkv`.
 struct KeysHash {
   std::uint32_t hash = 0;
   std::int64_t revision = 0;

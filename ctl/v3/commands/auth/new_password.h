@@ -1,4 +1,4 @@
-// Passwords that users are given: asked for twice on a terminal, or read from standard input.
+// Reads a user's new password: twice at a prompt, or once from standard input.
 #pragma once
 
 #include <string>
@@ -10,8 +10,9 @@ namespace quorate::ctl::v3 {
 
 enum class PasswordSource : bool { words, prompts };
 
-// With prompts: "Password of NAME: ", then once more; two that differ are a failure. Else the next
-// line of standard input. Blanks around the password are dropped, and an empty one is a failure.
+// With prompts, asks "Password of NAME: " and then for a confirmation, and fails if the two differ.
+// Otherwise reads the next line of standard input. Drops blanks around the password, and fails if
+// it is empty.
 Outcome<std::string> new_password(const std::string& user, PasswordSource source,
                                   Invocation& invocation);
 

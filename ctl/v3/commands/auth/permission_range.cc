@@ -11,7 +11,7 @@ void PermissionRangeFlags::declare(FlagSet& flags, const std::string& verb) {
 
 Outcome<PermissionRange> PermissionRangeFlags::range(const std::vector<std::string>& keys) const {
   const Failure exclusive = bad_args("--from-key and --prefix flags are mutually exclusive");
-  // "" cannot be named; the end that may stand behind it is overlooked, as etcdctl does.
+  // A permission cannot name the key "". As in etcdctl, an end key after "" is ignored.
   if (keys[0].empty()) {
     if (prefix && from_key) return exclusive;
     const bool is_open = prefix || from_key;

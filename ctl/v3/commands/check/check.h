@@ -1,4 +1,4 @@
-// What the two checks of `check` share.
+// Code that `check perf` and `check datascale` share.
 #pragma once
 
 #include <cstdint>
@@ -23,11 +23,11 @@ struct CheckFlags {
   [[nodiscard]] Outcome<LoadSize> size() const;
 };
 
-// As many clients as the size asks for. Fails with 3 when there are keys below the prefix, which
-// would be deleted in the end: `advice` is how to do that before.
+// Connects as many clients as the size needs. Fails with status 3 if there are keys below the
+// prefix, because the check would delete them. `advice` is the command that deletes them first.
 Outcome<PutLoad::Clients> begin_check(Context& context, const CheckFlags& flags, LoadSize size,
                                       const std::string& advice);
-// Deletes what the check has put, then compacts and defragments if that was asked for.
+// Deletes the check's keys, then compacts and defragments if the flags ask for that.
 Outcome<> clean_up(Context& context, Client& client, const CheckFlags& flags);
 
 [[nodiscard]] std::unique_ptr<Command> make_check_perf();

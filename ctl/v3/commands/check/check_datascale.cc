@@ -45,7 +45,7 @@ class CheckDatascale final : public ClientCommand {
   CheckFlags check_;
 };
 
-// What the server says of itself on /metrics.
+// The server's resident memory in bytes, from /metrics.
 Outcome<double> CheckDatascale::memory(Context& context, const Client& client, const char* when) {
   const ClientConfig& config = client.config();
   const auto page = http_get(context.loop(), config.endpoints.front(), "/metrics", config.tls,

@@ -1,4 +1,4 @@
-// What `check perf` and `check datascale` say of what they measured.
+// The reports of `check perf` and `check datascale`.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@ struct LoadReport {
   bool is_pass = false;
 };
 
-// Passes at more than nine tenths of the rate that was tried, with no put above half a second and
-// a standard deviation of at most a tenth.
+// Passes if no put failed, the rate is above 90% of the target, no put took more than 0.5 s, and
+// the standard deviation is at most 0.1 s.
 [[nodiscard]] LoadReport perf_report(const LoadResult& result, std::int64_t puts_per_second);
 
-// Passes when all puts went well. `grown_bytes` is what the server's memory grew by.
+// Passes if all puts succeeded. `grown_bytes` is the growth of the server's memory.
 [[nodiscard]] LoadReport datascale_report(const LoadResult& result, double grown_bytes);
 
 // The value of a metric without labels in Prometheus' text form; 0 when it is not there.

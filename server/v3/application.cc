@@ -19,7 +19,7 @@ constexpr std::string_view kCommonNameUnused =
     "CommonName of client sending a request against gateway will be ignored and not used as "
     "expected\n";
 
-// In the clear, HTTP/2 is gRPC. With TLS every client may choose HTTP/2, so the content decides.
+// Without TLS, HTTP/2 means gRPC. With TLS any client may use HTTP/2, so the content type decides.
 bool is_grpc(const net::RequestHead& head) {
   if (head.version != net::HttpVersion::http2) return false;
   if (!head.peer->is_tls) return true;
@@ -61,7 +61,7 @@ net::ResponderPtr Application::open_now(const net::RequestHead& head, net::Excha
   if (!head.peer->is_tls && !policy_.accepts_host(head.authority)) {
     return open_misdirected(std::move(exchange), head.authority);
   }
-  // "OPTIONS *" asks about the server, not about a page that a script of another origin may read.
+  // "OPTIONS *" asks about the server, not about a resource, so it gets no CORS headers.
   if (head.path == "*") return open_http(head, std::move(exchange));
   return open_http(head, http::with_cors(std::move(exchange),
                                          policy_.allowed_origin(head.headers->find("origin"))));
@@ -84,7 +84,8 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
   routed.path = *path;
   if (policy_.has_gateway && is_gateway_path(*path)) {
     const Services& services = context_.services;
-    // Better refused than served as somebody else than the certificate says.
+    // The gateway ignores the certificate's name. Refuse rather than serve the client as another
+    // user.
     if (services.has_certificate_users && services.replica.access().is_on() &&
         !head.peer->common_name.empty()) {
       return http::open_text_handler(std::move(exchange), 400, std::string{kCommonNameUnused});

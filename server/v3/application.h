@@ -1,4 +1,4 @@
-// Decides what a request on the client port is: gRPC, the JSON gateway, or a page.
+// Routes each request on the client port to gRPC, the JSON gateway, or a plain HTTP handler.
 #pragma once
 
 #include <utility>
@@ -22,7 +22,7 @@ class Application final : public net::Application {
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
   [[nodiscard]] const HandlerSources& handlers() const { return handlers_; }
-  // The member is ready, or stops before it became ready: the requests that wait for it go on.
+  // Opens the waiting requests. Call when the member is ready, or stops before it became ready.
   void release_early_requests() { early_.release(); }
 
  private:

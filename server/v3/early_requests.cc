@@ -34,7 +34,7 @@ class EarlyRequests::Request final : public net::Responder, public Link {
   }
   ~Request() override { forget(); }
 
-  // False if there is no memory for so many more bytes.
+  // False if the request budget has no capacity for `bytes` more.
   [[nodiscard]] bool take_capacity(std::size_t bytes) {
     if (!owner_.budget_.has_capacity_for(bytes)) return false;
     owner_.budget_.take(bytes);
@@ -120,7 +120,7 @@ class EarlyRequests::Request final : public net::Responder, public Link {
   bool allows_take_over_;
   std::string body_;
   bool is_complete_ = false;
-  std::size_t bytes_ = 0;  // taken from the room
+  std::size_t bytes_ = 0;  // taken from the request budget
   std::optional<std::chrono::nanoseconds> deadline_;
   net::Timer timer_;
   net::ResponderPtr responder_;  // null until the request is opened

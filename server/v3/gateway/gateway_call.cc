@@ -31,7 +31,7 @@ std::string_view below_prefix(std::string_view path) {
   return {};
 }
 
-// The answer is one JSON value.
+// The response is one JSON value.
 class UnaryCall final : public GatewayCall {
  public:
   using GatewayCall::GatewayCall;
@@ -45,7 +45,7 @@ class UnaryCall final : public GatewayCall {
     close(Code::ok);
   }
 
-  void send_frames(std::vector<std::string> /*pieces*/, std::size_t /*messages*/) override {}
+  void send_frames(std::vector<std::string> /*chunks*/, std::size_t /*messages*/) override {}
   void finish() override {}
 
   void fail(const Error& error) override {
@@ -69,8 +69,8 @@ class GatewayResponder final : public net::Responder {
   ~GatewayResponder() override { context_.services.request_budget.give_back(body_.size()); }
 
   void on_body(std::string_view bytes) override {
-    // JSON takes at most about twice the room of the message: base64, names, escapes of 6 bytes
-    // are all below that for anything that fits the limit.
+    // A message in JSON, with base64, field names and escapes, is usually at most twice its binary
+    // size. The limit allows four times that size.
     if (!call_->is_open()) return;
     const std::size_t size = body_.size() + bytes.size();
     if (size > context_.message_bytes_max * 4) return refuse_size(size);
@@ -119,7 +119,7 @@ class GatewayResponder final : public net::Responder {
   net::ExchangePtr exchange_;
   boost::intrusive_ptr<UnaryCall> call_;
   net::Timer body_deadline_;
-  std::string timeout_;  // as it came; empty = none
+  std::string timeout_;  // the header Grpc-Timeout; empty: none
   std::string body_;
 };
 

@@ -5,10 +5,10 @@
 
 namespace quorate::v3 {
 
-// What lies behind a gateway path such as "/v3/kv/put"; "/v3beta" and "/v3alpha" lead to the same.
-// Null when there is none.
+// The route for a gateway path such as "/v3/kv/put", or null. "/v3beta" and "/v3alpha" are aliases
+// of "/v3".
 [[nodiscard]] const Route* find_gateway_route(const MethodTable& methods, std::string_view path);
-// True for "/v3" and its like, which lead to "/v3/".
+// True for "/v3", which redirects to "/v3/".
 [[nodiscard]] bool is_gateway_root(std::string_view path);
 // True for every path below the gateway's prefixes.
 [[nodiscard]] bool is_gateway_path(std::string_view path);

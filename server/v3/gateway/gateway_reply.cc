@@ -13,8 +13,7 @@
 
 namespace quorate::v3 {
 
-// "Grpc-Metadata-Token: T" becomes metadata "token", as all headers that begin so; "Authorization"
-// is passed on as it is.
+// A header "Grpc-Metadata-NAME" becomes the metadata "name". "Authorization" is passed on as it is.
 CallContext gateway_context(const net::RequestHead& head) {
   CallContext context;
   context.via = auth::Via::gateway;
@@ -39,7 +38,7 @@ Status GatewayCall::set_deadline(std::string_view timeout) {
   const auto after = grpc::parse_timeout(timeout, kGatewayTimeoutDigitsMax);
   if (!after) return Error{Code::invalid_argument, "invalid grpc-timeout: " + std::string{timeout}};
   const auto too_late = [] { return Error{Code::deadline_exceeded, "context deadline exceeded"}; };
-  if (after->count() == 0) return {};  // etcd's gateway takes it for no limit
+  if (after->count() == 0) return {};  // etcd's gateway reads 0 as no limit
   if (*after < std::chrono::microseconds{1}) return too_late();
   exchange_->timers().arm(deadline_, *after, [this, too_late] { end(too_late()); });
   return {};
@@ -66,7 +65,7 @@ bool GatewayCall::append_response(Reply reply, std::string& out) {
 
 void GatewayCall::respond_error(const Error& error, std::string body) {
   net::HeaderLines lines{kGatewayJson};
-  // Every 401 says how to do better (RFC 9110 11.6.1); the gateway of etcd repeats the message.
+  // Every 401 needs this header (RFC 9110 11.6.1). etcd's gateway puts the error message in it.
   if (error.code == Code::unauthenticated) lines.push_back({"www-authenticate", error.message});
   exchange_->respond(http_status_of(error.code), lines, std::move(body));
 }

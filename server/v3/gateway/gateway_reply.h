@@ -1,4 +1,4 @@
-// What all calls of the JSON gateway share, whatever form their answers have.
+// The common base of the JSON gateway's unary and streaming calls.
 #pragma once
 
 #include <string>
@@ -36,13 +36,13 @@ class GatewayCall : public Call {
   // `timeout` is the header Grpc-Timeout, or empty. After an error the call must not begin.
   [[nodiscard]] Status set_deadline(std::string_view timeout);
   void writable() { notify_writable(); }
-  void gone();  // the client is
+  void gone();  // the client has disconnected
 
  protected:
   [[nodiscard]] net::Exchange& exchange() { return *exchange_; }
   // Ends the exchange. Requires: nothing was sent.
   void respond_error(const Error& error, std::string body);
-  // The reply as JSON. False when it is no such message: the call has failed then.
+  // Appends the reply as JSON. Fails the call and returns false if the reply cannot be parsed.
   [[nodiscard]] bool append_response(Reply reply, std::string& out);
   void close(Code code);
 

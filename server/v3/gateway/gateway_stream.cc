@@ -42,7 +42,7 @@ class StreamCall final : public GatewayCall {
 
   void finish() override {
     if (!is_open()) return;
-    // Without a message there is nothing to say of its form.
+    // A stream without messages gets no gRPC content-type header.
     if (!std::exchange(is_begun_, true)) exchange().begin(200, {kGatewayJson});
     exchange().finish({});
     close(Code::ok);
@@ -60,7 +60,7 @@ class StreamCall final : public GatewayCall {
     close(error.code);
   }
 
-  // The request cannot be read. The gateway says so itself, in the form of a unary call's error.
+  // Fails a request that cannot be parsed. The error has the JSON form of a unary call's error.
   void reject(const Error& error) {
     is_rejected_ = true;
     end(error);
@@ -121,7 +121,8 @@ class StreamResponder final : public net::Responder {
     }
   }
 
-  // What cannot be read ends a stream as its end would, unless it is the very first: so etcd.
+  // As in etcd, a malformed request half-closes the stream. A malformed first request fails the
+  // call.
   void refuse(const Error& error) {
     if (is_begun_ && stream_ != nullptr) {
       is_ended_ = true;
@@ -130,7 +131,7 @@ class StreamResponder final : public net::Responder {
     call_->reject({stream_ == nullptr ? Code::invalid_argument : Code::unknown, error.message});
   }
 
-  // A server's stream has one request; an empty body stands for an empty one.
+  // A server-streaming method takes one request. An empty body stands for an empty request.
   void take(const std::string& message) {
     if (stream_ != nullptr) return stream_->on_message(message);
     if (!std::exchange(is_handled_, true)) dispatch(method_, context_.services, call_, message);
@@ -147,7 +148,7 @@ class StreamResponder final : public net::Responder {
   std::unique_ptr<StreamHandler> stream_;
   bool is_handled_ = false;
   bool is_begun_ = false;  // a request was read
-  bool is_ended_ = false;  // nothing more is
+  bool is_ended_ = false;  // no further request will be read
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Streams over the JSON gateway: JSON values in, one behind the other, {"result":...} lines out.
+// Streams over the JSON gateway. The client sends a sequence of JSON values and receives one
+// {"result":...} line for each response.
 #pragma once
 
 #include "server/net/http.h"

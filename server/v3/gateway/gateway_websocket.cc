@@ -11,8 +11,8 @@
 namespace quorate::v3 {
 namespace {
 
-// Out of "Bearer, TOKEN"; empty when it is anything else. etcd passes "Bearer TOKEN" on, which none
-// of its tokens is.
+// The TOKEN of "Bearer, TOKEN"; empty for any other text. etcd passes on "Bearer TOKEN", which
+// matches none of its tokens.
 std::string_view token_of(std::string_view protocol) {
   constexpr std::string_view kStart = "Bearer,";
   if (protocol.substr(0, kStart.size()) != kStart) return {};

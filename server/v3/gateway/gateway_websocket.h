@@ -1,4 +1,4 @@
-// The JSON gateway over WebSocket: each message is a JSON request, each answer a message.
+// The JSON gateway over WebSocket: each JSON request and each response is one message.
 #pragma once
 
 #include "server/net/http.h"
@@ -6,8 +6,8 @@
 
 namespace quorate::v3 {
 
-// The path is the gateway's. A token comes as the subprotocol "Bearer, TOKEN", since scripts in
-// browsers cannot set headers here.
+// Requires: the path is a gateway path. A token comes as the subprotocol "Bearer, TOKEN", since
+// scripts in browsers cannot set headers on a WebSocket.
 [[nodiscard]] net::ResponderPtr open_gateway_websocket(const GrpcContext& context,
                                                        const net::RequestHead& head,
                                                        net::ExchangePtr exchange);

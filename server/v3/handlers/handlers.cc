@@ -30,7 +30,7 @@ bool has_parameter(std::string_view query, std::string_view name, std::string_vi
   return false;
 }
 
-// A page whose answer depends on a read of the store.
+// A handler whose response depends on a read of the store.
 class CheckHandler : public net::Responder {
  public:
   CheckHandler(Services& services, metrics::Server& counters, net::ExchangePtr exchange,
@@ -46,7 +46,7 @@ class CheckHandler : public net::Responder {
   void on_cancelled() override {}
 
  protected:
-  // Calls back with an empty text when the read could be done, else with what kept it from it.
+  // Calls back with the read's error message, or with an empty text on success.
   void check_linearizable_read(std::function<void(std::string)> then) {
     services_.replica.confirm_read(
         [self = net::ResponderPtr{this}, then = std::move(then)](Status status) {
@@ -88,7 +88,7 @@ class HealthHandler final : public CheckHandler {
   }
 
  private:
-  // The name of one that the caller does not exclude.
+  // The name of the first raised alarm that the query does not exclude; empty if there is none.
   [[nodiscard]] std::string first_alarm() const {
     for (const auto& alarm : alarms().list(etcdserverpb::NONE)) {
       const std::string& name = etcdserverpb::AlarmType_Name(alarm.type);
@@ -138,7 +138,8 @@ class ProbeHandler final : public CheckHandler {
     respond();
   }
 
-  // What needs no waiting. Reading what is here is always possible.
+  // The error of a check that needs no waiting; empty if it passes. A serializable read always
+  // does.
   [[nodiscard]] std::string check_now(std::string_view check) const {
     if (check == "data_corruption" && alarms().is_raised(etcdserverpb::CORRUPT)) {
       return "alarm activated: CORRUPT";
@@ -235,7 +236,7 @@ std::string version_body(const Services& services) {
 net::ResponderPtr open_status_handler(Services& services, const HandlerSources& sources,
                                       const net::RequestHead& head, net::ExchangePtr exchange) {
   if (!is_status_path(head.path)) return nullptr;
-  // These two answer any method, as Go's handlers for them do.
+  // These two paths accept any method, as their handlers in Go do.
   if (head.path == "/metrics") return new MetricsHandler{sources, std::move(exchange)};
   if (head.path == "/debug/vars") {
     return http::open_handler(std::move(exchange), 200,

@@ -14,7 +14,7 @@ struct Server;
 
 namespace quorate::v3 {
 
-// Where pages about the process come from.
+// The sources of data for the handlers that report on the process.
 struct HandlerSources {
   // Makes the text of /metrics, on a thread of its own, and calls back on the loop.
   std::function<void(std::function<void(std::string)>)> scrape;
@@ -22,7 +22,7 @@ struct HandlerSources {
   metrics::Server& health;
   // The JSON of /debug/vars.
   std::function<std::string()> variables;
-  // Pages of other folders: null when a path is none of theirs. May be empty.
+  // Opens the handlers of other folders, or returns null if none serves the path. May be unset.
   std::function<net::ResponderPtr(const net::RequestHead&, net::ExchangePtr)> more{};
 };
 
@@ -32,7 +32,7 @@ struct HandlerSources {
 // True for /metrics and the probes, which a starting member serves too.
 [[nodiscard]] bool is_monitor_path(std::string_view path);
 
-// Null when the path is none of these.
+// Null if the path is none of the endpoints listed above.
 [[nodiscard]] net::ResponderPtr open_status_handler(Services& services,
                                                     const HandlerSources& sources,
                                                     const net::RequestHead& head,

@@ -1,5 +1,5 @@
-// What --listen-metrics-urls serve: /metrics, /health, /livez and /readyz, for monitors that are no
-// clients and have no certificate.
+// Serves --listen-metrics-urls: /metrics, /health, /livez and /readyz. Monitoring systems use these
+// URLs, so that they need no client certificate.
 #pragma once
 
 #include "server/v3/handlers/handlers.h"

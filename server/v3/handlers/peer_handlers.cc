@@ -31,7 +31,7 @@ void append_list(std::string_view name, const std::vector<std::string>& items, s
   out += ']';
 }
 
-// As etcd's members read it from each other: by id, without what is empty.
+// The member list in the form that etcd's peers read: ordered by id, without empty fields.
 std::string members_body(const membership::Members& members) {
   std::string out = "[";
   for (const auto& member : members.list()) {
@@ -46,7 +46,7 @@ std::string members_body(const membership::Members& members) {
   return out + "]\n";
 }
 
-// RFC 3339 with the digits of a second up to the last that is not zero, as Go writes times.
+// RFC 3339 without trailing zeros in the fraction of a second, as Go writes times.
 std::string time_text(Clock::Wall time) {
   const auto nanoseconds = time.time_since_epoch().count();
   const std::time_t seconds = nanoseconds / kNanosecondsPerSecond;

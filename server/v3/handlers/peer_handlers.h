@@ -1,5 +1,5 @@
-// What the peer port serves: who the members are, which version they speak, and whether they can be
-// reached. Members that join ask for it before they take part.
+// Serves /members, /version and /raft/probing on the peer port. A joining member asks for the
+// member list and the version before it takes part.
 #pragma once
 
 #include "common/clock.h"

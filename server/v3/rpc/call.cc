@@ -18,7 +18,7 @@ ClientVersion client_version_of(std::string_view text) {
 }
 
 void Call::own_last_proposal(replica::Replica& replica) {
-  // A refusal has ended the call already, and the next request may have been proposed since.
+  // A refused proposal has already ended the call. last_proposed() may then belong to another call.
   if (!is_open()) return;
   replica_ = &replica;
   proposal_ = replica.last_proposed();

@@ -29,7 +29,7 @@ namespace quorate::v3 {
 enum class ClientVersion : std::uint8_t { before_3_6, since_3_6, invalid };
 [[nodiscard]] ClientVersion client_version_of(std::string_view text);
 
-// What came with a call besides its message.
+// The metadata and connection details of a call.
 struct CallContext {
   auth::Via via = auth::Via::grpc;
   std::string token;          // metadata "token", else "authorization"
@@ -43,24 +43,24 @@ struct CallContext {
 using LastingHook =
     boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
 
-// Thread: its loop. Answers are harmless once the client is gone.
+// Thread: its loop. Responding after the client has gone is harmless.
 class Call : public net::Counted<Call>, public LastingHook {
  public:
   virtual ~Call() = default;
 
   [[nodiscard]] const CallContext& context() const { return context_; }
 
-  // For the log, in case the answer takes long. Unary calls only, until they are answered.
+  // For the log of slow requests. Set only for unary calls, until the response is sent.
   std::unique_ptr<RequestStats> stats;
 
-  // The answer of a unary call; any number of messages of a stream.
+  // Sends the response of a unary call, or one message of a stream.
   virtual void send(Reply reply) = 0;
-  // Whole gRPC frames of so many messages, made elsewhere; streams only.
+  // Sends complete gRPC frames that hold `messages` messages. Streams only.
   virtual void send_frames(std::vector<std::string> chunks, std::size_t messages) = 0;
-  // Ends a stream well. Unary calls end with send().
+  // Ends a stream with status OK. Unary calls end with send().
   virtual void finish() = 0;
   virtual void fail(const Error& error) = 0;
-  // As fail(), and whoever works on the answer hears that it is not wanted any more.
+  // Like fail(), but also runs the on_cancelled callback and withdraws the call's proposal.
   void end(const Error& error) {
     const boost::intrusive_ptr<Call> self{this};
     const auto cancel = take_cancelled();
@@ -74,30 +74,30 @@ class Call : public net::Counted<Call>, public LastingHook {
   // If the proposal has not left this member yet, it fails and never will.
   void withdraw_proposal();
 
-  // False once it was answered or the client is gone.
+  // False once the call has ended or the client is gone.
   [[nodiscard]] virtual bool is_open() const = 0;
-  // A stream that sends much stops when this is true and goes on when on_writable is called.
+  // While this is true, a stream should pause until its on_writable callback runs.
   [[nodiscard]] virtual bool is_backlogged() const = 0;
   [[nodiscard]] virtual std::size_t unsent_bytes() const = 0;
   [[nodiscard]] virtual net::TimerWheel& timers() = 0;
-  // Nobody knows when it will be answered.
+  // Marks a call whose response may take any length of time.
   virtual void will_last() = 0;
 
-  // At most one each, dropped once the call is answered. `cancelled`: the client is gone or its
-  // deadline passed; nothing can be answered then.
+  // A call holds one callback of each kind and drops both when it ends. The on_cancelled callback
+  // runs when the client is gone or the deadline has passed; no response can be sent then.
   void on_cancelled(std::function<void()> callback) { cancelled_ = std::move(callback); }
   void on_writable(std::function<void()> callback) { writable_ = std::move(callback); }
 
  protected:
-  // Taken before the call is closed, run afterwards.
+  // Take the callback before closing the call, and run it afterwards.
   [[nodiscard]] std::function<void()> take_cancelled() {
     return std::exchange(cancelled_, nullptr);
   }
   void notify_writable() {
-    const auto writable = writable_;  // what it does may end the call
+    const auto writable = writable_;  // a copy, because the callback may end the call
     if (writable) writable();
   }
-  // It is answered: breaks the circle of a call and the callbacks that hold it.
+  // Call when the call ends. Breaks the reference cycle between the call and its callbacks.
   void close_down() {
     if (stats != nullptr) std::exchange(stats, nullptr)->finish(context_.remote);
     unlink();
@@ -115,11 +115,11 @@ class Call : public net::Counted<Call>, public LastingHook {
 };
 using CallPtr = boost::intrusive_ptr<Call>;
 
-// What a service hears of a stream whose client sends more than one message.
+// Receives the client's messages on a bidirectional stream.
 class StreamHandler {
  public:
   virtual ~StreamHandler() = default;
-  virtual void on_message(std::string_view message) = 0;  // the view ends with the call
+  virtual void on_message(std::string_view message) = 0;  // the view is valid until this returns
   virtual void on_half_close() = 0;                       // the client sends no more
 };
 

@@ -31,7 +31,7 @@ void propose(Services& services, const CallPtr& call, replica::Request request,
 
 void propose_as(auth::Identity who, Services& services, Call& call, replica::Request request,
                 std::string_view wire, replica::CommandDone done) {
-  if (!call.is_open()) return;  // it has ended while it waited, for instance for a password's hash
+  if (!call.is_open()) return;  // the call ended while it waited, e.g. for a password hash
   const CallPtr held{&call};
   services.replica.propose(std::move(who), std::move(request), wire, std::move(done));
   call.own_last_proposal(services.replica);

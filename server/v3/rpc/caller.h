@@ -1,15 +1,15 @@
-// Who calls, and whether he may. Every RPC asks before it answers or proposes anything:
+// Identifies the caller and checks permissions. Every RPC checks before it responds or proposes:
 //
 //   if (!permit(services, *call, auth::Action::snapshot)) return;  // the call has failed then
 //
-// What depends on keys asks the authorizer itself, for a read at the moment of the read:
+// A check that depends on keys asks the authorizer directly. A read does so when it reads:
 //
 //   const Status permitted = check_caller(services, *call, [&](const auto& may, const auto& who) {
 //     return may.range(who, key, range_end);
 //   });
 //
-// Writes of keys are checked when they are applied: they are proposed in the caller's name. While
-// authentication is off all of this is one look at a flag.
+// Writes of keys are proposed with the caller's identity and checked when they are applied. While
+// authentication is off, each of these checks only reads a flag.
 #pragma once
 
 #include <string_view>
@@ -21,8 +21,8 @@
 
 namespace quorate::v3 {
 
-// Nobody while authentication is off, or when neither token nor certificate came with the call. An
-// error when the token is not valid.
+// The caller's identity. It is empty while authentication is off, or if the call has neither token
+// nor certificate. An error if the token is not valid.
 [[nodiscard]] Result<auth::Identity> caller_of(const Services& services, const Call& call);
 
 // `check` takes the authorizer and the identity.
@@ -35,19 +35,19 @@ template <class Check>
   return check(access.authorizer(), *who);
 }
 
-// False when the caller may not; the call has failed then.
+// Fails the call and returns false if the caller lacks the permission.
 [[nodiscard]] bool permit(const Services& services, Call& call, auth::Action action);
 
-// In the caller's name; the call fails when there is none to give. The proposal ends with the call.
-// If the call has ended already, nothing is proposed and `done` is dropped.
+// Proposes with the caller's identity, or fails the call if its token is not valid. The proposal
+// ends with the call. If the call has ended already, nothing is proposed and `done` is dropped.
 void propose(Services& services, const CallPtr& call, replica::Request request,
              std::string_view wire, replica::CommandDone done);
-// The same in the name of `who`.
+// Like propose(), but with the identity `who`.
 void propose_as(auth::Identity who, Services& services, Call& call, replica::Request request,
                 std::string_view wire, replica::CommandDone done);
 
-// False while the token may be one that another member made a moment ago: this one knows it after
-// the next confirmed read.
+// False if another member may have issued the token in an entry that is not yet applied here. This
+// member knows such a token after the next confirm_read().
 [[nodiscard]] bool knows_caller(const Services& services, const Call& call);
 
 }  // namespace quorate::v3

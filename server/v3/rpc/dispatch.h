@@ -1,4 +1,4 @@
-// From a message that arrived to its method's handler.
+// Passes an incoming request to its method's handler.
 #pragma once
 
 #include <string_view>

@@ -15,7 +15,7 @@
 namespace quorate::v3 {
 namespace {
 
-// What is shorter has passed before anything can be done.
+// A shorter timeout counts as already expired.
 constexpr std::chrono::microseconds kTimeoutMin{1};
 
 constexpr net::HeaderLine kContentType{"content-type", "application/grpc"};
@@ -26,7 +26,7 @@ bool is_grpc_content(std::string_view type) {
   return type.size() == kBase.size() || type[kBase.size()] == '+' || type[kBase.size()] == ';';
 }
 
-// What a client sent comes back in parts of the answer's head, which has its limits.
+// Response headers echo text from the client, and their size is limited.
 constexpr std::size_t kContentTypeBytesMax = 256;
 constexpr std::size_t kMessageBytesMax = 4096;
 
@@ -34,8 +34,8 @@ std::string message_line(std::string_view message) {
   return grpc::percent_encode(message.substr(0, kMessageBytesMax));
 }
 
-// A subtype in the request comes back in the answer: "application/grpc;x" as "application/grpc+x".
-// Empty when there is none.
+// The response echoes the request's subtype: "application/grpc;x" becomes "application/grpc+x".
+// Empty if there is no subtype.
 std::string subtype_of(std::string_view request_type) {
   const std::size_t base = kContentType.value.size();
   const bool has_subtype =
@@ -43,7 +43,7 @@ std::string subtype_of(std::string_view request_type) {
   return has_subtype ? "+" + std::string{request_type.substr(base + 1)} : std::string{};
 }
 
-// What nearly every answer has.
+// The headers of nearly every response.
 const net::HeaderLines& plain_head() {
   static const net::HeaderLines lines{kContentType};
   return lines;
@@ -130,7 +130,8 @@ class GrpcCall final : public Call {
       end({Code::deadline_exceeded, "context deadline exceeded"});
     });
   }
-  // Until the request is complete. Reset, so that the client does not take it for an answer.
+  // Limits the time for receiving the request. On expiry the stream is reset, so that the client
+  // does not mistake the end for a response.
   void set_body_deadline(std::chrono::nanoseconds after) {
     exchange_->timers().arm(body_deadline_, after, [this] {
       const CallPtr self{this};
@@ -161,7 +162,7 @@ class GrpcCall final : public Call {
     return std::string{kContentType.value} + subtype_;
   }
 
-  // With trailers or, when nothing came before, with headers alone.
+  // Sends the status in trailers, or in the headers if nothing was sent yet.
   void end_with(const Error& end) {
     if (is_begun_ && end.code == Code::ok) {
       exchange_->finish(good_end());
@@ -260,7 +261,7 @@ class GrpcResponder final : public net::Responder {
     context_.services.request_budget.take(bytes);
   }
 
-  // False when there is nothing left to do.
+  // False if the call has ended.
   bool set_deadline(std::string_view text) {
     const auto timeout = grpc::parse_timeout(text);
     if (!timeout) {
@@ -298,11 +299,11 @@ class GrpcResponder final : public net::Responder {
   grpc::FrameSplitter splitter_;
   std::string encoding_;
   std::unique_ptr<StreamHandler> stream_;
-  std::size_t buffered_bytes_ = 0;  // as the services have counted them
+  std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
   bool is_handled_ = false;
 };
 
-// An answer without a call: the client spoke no gRPC, or asked for what is not there.
+// Responds without a call: the request is not gRPC, or names an unknown method.
 void refuse(net::Exchange& exchange, int status, const Error& error) {
   const std::string code = std::to_string(static_cast<int>(error.code));
   const std::string message = message_line(error.message);

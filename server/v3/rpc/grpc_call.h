@@ -14,7 +14,7 @@ namespace quorate::v3 {
 
 struct Services;
 
-// What calls share. Outlives them.
+// The state that all calls share. Outlives the calls.
 struct GrpcContext {
   Services& services;
   const MethodTable& methods;
@@ -23,7 +23,7 @@ struct GrpcContext {
   std::chrono::milliseconds body_timeout;  // from the head to the end of a unary request
 };
 
-// Answers the request itself when it is no good gRPC.
+// Responds with an error if the request is not valid gRPC.
 [[nodiscard]] net::ResponderPtr open_grpc(const GrpcContext& context, const net::RequestHead& head,
                                           net::ExchangePtr exchange);
 

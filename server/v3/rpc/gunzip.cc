@@ -9,7 +9,7 @@
 namespace quorate::v3 {
 namespace {
 
-constexpr int kGzipOnly = 16;  // in the window's size: no bare zlib stream
+constexpr int kGzipOnly = 16;  // added to the window bits: rejects bare zlib streams
 constexpr std::size_t kFirstBytes = 4096;
 
 struct Free {
@@ -37,7 +37,7 @@ Result<std::string> gunzip(std::string_view file, std::size_t bytes_max) {
   std::string out;
   std::size_t size = 0;
   while (true) {
-    // One byte more than allowed tells that there is too much.
+    // One byte beyond the limit shows that the message is too large.
     if (size == out.size()) out.resize(std::min(std::max(kFirstBytes, size * 2), bytes_max + 1));
     stream.next_out = reinterpret_cast<Bytef*>(out.data() + size);
     stream.avail_out = static_cast<uInt>(out.size() - size);

@@ -1,4 +1,4 @@
-// Compressed requests of gRPC's clients.
+// Decompresses gRPC requests.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,9 @@
 
 namespace quorate::v3 {
 
-// What lies in a file of gzip (RFC 1952), all of it. Errors are worded and coded as Go's gRPC does:
-// ResourceExhausted when it is more than `bytes_max`, Internal when the file is damaged or cut.
+// Decompresses a whole gzip file (RFC 1952). Errors have the texts and codes of Go's gRPC:
+// ResourceExhausted if the result exceeds `bytes_max`, Internal if the file is damaged or
+// truncated.
 [[nodiscard]] Result<std::string> gunzip(std::string_view file, std::size_t bytes_max);
 
 }  // namespace quorate::v3

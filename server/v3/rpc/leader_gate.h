@@ -16,11 +16,11 @@ class LeaderGate {
  public:
   void set_limit(std::size_t calls_max) { calls_max_ = calls_max; }
 
-  // Runs `ask` at once or in its turn, unless the call has ended by then. Each `ask` that ran must
-  // be followed by one leave().
+  // Runs `ask` at once or from the queue, unless the call has ended by then. Each `ask` that ran
+  // must be followed by one leave().
   void enter(CallPtr call, Callback<void()> ask);
   void leave();
-  // There is no leader: the calls in the queue would only fail one after the other.
+  // Call when there is no leader: the queued calls would only fail one after the other.
   void fail_waiting(const Error& error);
 
  private:

@@ -31,8 +31,8 @@ Status check_learner(const Services& services, const Method& method, const CallC
                      std::string_view message) {
   const auto* const self = services.replica.members().find(services.replica.config().id);
   if (self == nullptr || !self->is_learner || is_for_learners(method, message)) return {};
-  // etcd's client asks another member only if the code is the one of its own version. Its watches
-  // and keep-alives move on after Unavailable in every version.
+  // etcd's client tries another member only if it gets the code that its own version expects. Its
+  // watches and keep-alives try another member after Unavailable in every version.
   const bool expects_new_code =
       context.version == ClientVersion::since_3_6 && method.kind != MethodKind::bidi_stream;
   return Error{expects_new_code ? Code::failed_precondition : Code::unavailable,

@@ -1,5 +1,5 @@
-// What a member without a vote leaves to the others: nearly everything, since what it knows may be
-// old. Clients go on to another member then.
+// A learner refuses nearly all calls, because its data may be stale. Clients then try another
+// member.
 #pragma once
 
 #include <string_view>
@@ -8,8 +8,8 @@
 
 namespace quorate::v3 {
 
-// An error when this member is a learner and the call is not for one. `message`: what was asked;
-// empty for streams both ways.
+// An error if this member is a learner and learners do not serve the call. `message` is the
+// request, or empty for a bidirectional stream.
 [[nodiscard]] Status check_learner(const Services& services, const Method& method,
                                    const CallContext& context, std::string_view message);
 

@@ -27,7 +27,7 @@ enum class MethodKind : std::uint8_t { unary, server_stream, bidi_stream };
 struct Method {
   std::string_view service;  // "etcdserverpb.KV"
   std::string_view name;     // "Range"
-  // Below "/v3"; a second one where there is an alias, empty where there is none.
+  // Gateway paths below "/v3". Each is empty if the method has no such path.
   std::string_view http_path;
   std::string_view http_alias;
   MethodKind kind = MethodKind::unary;
@@ -35,11 +35,11 @@ struct Method {
   const google::protobuf::Message& (*response)();
   // Unary and server streams: one message in.
   void (*handle)(Services& services, const CallPtr& call, std::string_view message) = nullptr;
-  // Streams both ways.
+  // Bidirectional streams.
   std::unique_ptr<StreamHandler> (*open)(Services& services, const CallPtr& call) = nullptr;
 };
 
-// All of them, in the order of the specification.
+// All methods, in the order of the specification.
 [[nodiscard]] std::span<const Method> methods();
 
 // A method as this process serves it.
@@ -51,7 +51,7 @@ struct Route {
 // Finds methods by the names clients use.
 class MethodTable {
  public:
-  // `metrics` has every method, and outlives the table.
+  // `metrics` must have counters for every method, and must outlive this object.
   explicit MethodTable(const metrics::Grpc& metrics);
   ~MethodTable();
 
@@ -59,7 +59,7 @@ class MethodTable {
   [[nodiscard]] const Route* find_grpc(std::string_view path) const;
   // `path`: "/kv/range".
   [[nodiscard]] const Route* find_http(std::string_view path) const;
-  // What gRPC answers for a path that find_grpc does not know.
+  // The gRPC error for a path that find_grpc does not know.
   [[nodiscard]] Error unknown(std::string_view path) const;
 
  private:

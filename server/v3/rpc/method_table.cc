@@ -58,7 +58,7 @@ const Route* MethodTable::find_http(std::string_view path) const {
   return find(maps_->by_http, path);
 }
 
-// The words of Go's gRPC server.
+// The error texts are those of Go's gRPC server.
 Error MethodTable::unknown(std::string_view path) const {
   std::string_view rest = path;
   if (!rest.empty() && rest.front() == '/') rest.remove_prefix(1);

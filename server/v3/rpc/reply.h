@@ -1,4 +1,4 @@
-// An encoded answer on its way out: written once, in pieces, with room for the gRPC prefix.
+// An encoded response. It is written once, in chunks, with space in front for the gRPC prefix.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ class MessageLite;
 
 namespace quorate::v3 {
 
-// A protobuf message as bytes. Large ones grow by pieces, so that nothing is copied when they do.
+// A protobuf message as bytes. A large message grows by adding chunks, so growth copies nothing.
 class Reply {
  public:
   Reply() { chunks_.emplace_back(kPrefixBytes, '\0'); }
@@ -24,7 +24,7 @@ class Reply {
     if (chunks_.back().size() >= kChunkBytes) begin_chunk();
     return chunks_.back();
   }
-  // A field known only now that stands before everything else, e.g. the header.
+  // The first chunk, for a field that is known late but belongs near the front, e.g. the header.
   [[nodiscard]] std::string& head() { return chunks_.front(); }
 
   [[nodiscard]] std::size_t size() const;  // of the message

@@ -1,4 +1,4 @@
-// From a call's bytes to its request.
+// Parses the request of a call.
 #pragma once
 
 #include <string_view>
@@ -8,17 +8,17 @@
 
 namespace quorate::v3 {
 
-// What Go's gRPC says of a message that cannot be parsed.
+// The error of Go's gRPC for a unary request that cannot be parsed.
 [[nodiscard]] inline Error unmarshal_error() {
   return {Code::internal, "grpc: error unmarshalling request: unexpected EOF"};
 }
 
-// The same of a message in a stream, whichever side may send many.
+// The corresponding error for any streaming method.
 [[nodiscard]] inline Error stream_unmarshal_error() {
   return {Code::internal, "grpc: failed to unmarshal the received message unexpected EOF"};
 }
 
-// False when the bytes are no such message; the call has failed then.
+// Fails the call and returns false if the bytes cannot be parsed.
 template <class Message>
 [[nodiscard]] bool parse_or_fail(std::string_view bytes, Call& call, Message& out) {
   if (parse_message(bytes, out)) return true;

@@ -18,7 +18,7 @@ using google::protobuf::TextFormat;
 
 constexpr std::size_t kKeptBytes = 1024;
 
-// Prints how long a value is instead of what it is.
+// Prints a value's size instead of its content.
 class SizePrinter final : public TextFormat::FastFieldValuePrinter {
  public:
   void PrintBytes(const std::string& value, TextFormat::BaseTextGenerator* out) const override {

@@ -1,4 +1,4 @@
-// Which requests took long, and what they asked for: --warning-unary-request-duration.
+// Logs slow requests and their content: --warning-unary-request-duration.
 #pragma once
 
 #include <chrono>
@@ -11,17 +11,16 @@ namespace quorate::v3 {
 struct Method;
 struct Services;
 
-// One unary request, from its message to its answer. Thread: its loop.
+// Times one unary request, from its arrival to its response. Thread: its loop.
 class RequestStats {
  public:
-  // Keeps the beginning of the message. Services and method outlive this.
+  // Copies the beginning of the message. `services` and `method` must outlive this object.
   RequestStats(const Services& services, const Method& method, std::string_view message);
 
   std::size_t response_bytes = 0;
   std::int64_t response_count = 0;  // of keys that were found or deleted
 
-  // Says in the log how long the answer took, if that was long or debug lines are wanted.
-  // `remote`: the client's address.
+  // Logs the request if it was slow, or if debug logging is on. `remote` is the client's address.
   void finish(std::string_view remote) const;
 
  private:
@@ -29,11 +28,11 @@ class RequestStats {
   const Method& method_;
   const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
   const std::size_t message_bytes_;
-  const std::string message_;  // cut off
+  const std::string message_;  // truncated
 };
 
-// What a request asks for, without values: key: "k" value: <3 bytes>. Empty if it is not one for
-// keys, as those of users have passwords in them. Of a message that was cut off only the key.
+// The request as text, without values: key: "k" value: <3 bytes>. Empty unless the request is about
+// keys, because auth requests hold passwords. For a truncated message, shows only the key.
 [[nodiscard]] std::string request_content(const Method& method, std::string_view message,
                                           std::size_t whole_bytes);
 

@@ -55,7 +55,7 @@ class TxnWriter {
   }
 
  private:
-  // Puts that show no previous row are answered alike: a transaction has one revision.
+  // All puts without a previous row share one encoded response: a transaction has one revision.
   const std::string& plain_put(Revision revision) {
     if (plain_put_.empty() || revision != plain_revision_) {
       plain_put_.clear();

@@ -1,4 +1,4 @@
-// Answers written straight into their wire form: the hot ones are never message objects.
+// Writes responses straight into their wire form, so that frequent ones need no protobuf objects.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace quorate::v3 {
 
-// The header every answer begins with. Zero fields are left out.
+// The header that begins every response. Zero fields are left out.
 struct Header {
   ClusterId cluster;
   MemberId member;
@@ -30,11 +30,12 @@ using mvcc::Values;
 // `more` and `count` of a RangeResponse.
 void append_range_end(bool has_more, std::int64_t count, std::string& out);
 
-// The rows that an outcome's answer shows, in the order of the answer.
+// The rows that the response to this outcome contains, in the order of the response.
 [[nodiscard]] std::vector<RowNumber> rows_of(const mvcc::TxnOutcome& outcome);
 
-// The fields of a TxnResponse behind its header. `rows`: what rows_of named, in that order. False
-// when they would be more than `bytes_max`: a transaction may ask for the same rows many times.
+// Appends the fields of a TxnResponse that follow its header. `rows` are the rows that rows_of()
+// named, in that order. Returns false if they exceed `bytes_max`: a transaction may ask for the
+// same rows many times.
 [[nodiscard]] bool append_txn(const etcdserverpb::TxnRequest& request,
                               const mvcc::TxnOutcome& outcome, std::span<const mvcc::RowPtr> rows,
                               std::size_t bytes_max, std::string& out);

@@ -21,7 +21,7 @@ namespace quorate::v3 {
 
 using replica::too_many_requests;
 
-// As Go's gRPC says it.
+// The text is that of Go's gRPC.
 [[nodiscard]] inline Error response_too_large(std::size_t bytes, std::size_t bytes_max) {
   return {Code::resource_exhausted, "grpc: trying to send message larger than max (" +
                                         std::to_string(bytes) + " vs. " +
@@ -41,11 +41,11 @@ struct ServiceLimits {
   int txn_ops_max = 128;
   // Unary requests that take longer are logged.
   std::chrono::nanoseconds slow_request = std::chrono::milliseconds{300};
-  // For a client that takes nothing of a long answer.
+  // How long a client may read nothing of a long response.
   std::chrono::nanoseconds response_timeout = std::chrono::seconds{60};
 };
 
-// The users of version 2, as far as version 3 asks about them: see v2_root.h.
+// The checks that version 3 makes against the users of version 2: see v2_root.h.
 struct V2Users {
   std::function<bool()> has_authentication = [] { return false; };
   // Calls back with true for a user with the role root. `login`: an Authorization header.
@@ -64,13 +64,13 @@ struct Services {
   std::string server_version;          // what Status reports: the API level served
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
   LastingCalls lasting{};
-  std::size_t snapshots = 0;  // on their way to clients
+  std::size_t snapshots = 0;  // snapshots being sent to clients
   Log log{};
   Phase phase = Phase::serving;
   LeaderGate leader_gate{};
   V2Users v2_users{};
 
-  // Follows each answer to a call that has passed the gate.
+  // Call with the leader's response to each call that has passed the gate.
   template <class Value>
   void leave_leader_gate(const Result<Value>& response) {
     if (!response && !has_leader()) leader_gate.fail_waiting(response.error());

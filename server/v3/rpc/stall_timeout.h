@@ -1,5 +1,5 @@
-// Ends a long answer of which the client takes nothing: as long as it lasts it keeps history from
-// being dropped, or a place that others wait for.
+// Ends a long response that the client has stopped reading. Otherwise the response would keep
+// history from being dropped, or hold a slot that other calls wait for.
 #pragma once
 
 #include <chrono>
@@ -12,8 +12,8 @@ namespace quorate::v3 {
 
 class StallTimeout {
  public:
-  // The answer waits for the client to take what was sent. Who takes some of it within `most` gets
-  // as much time again.
+  // Call when the response pauses for the client. If the client reads anything within `most`, the
+  // timeout starts again.
   void begin(Call& call, std::chrono::nanoseconds most) {
     call.timers().arm(
         timer_, most, [this, most, call = CallPtr{&call}, before = call.unsent_bytes()] {

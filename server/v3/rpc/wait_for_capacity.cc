@@ -23,7 +23,7 @@ void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, cons
         begin(std::move(share));
       },
       [call] { call->end(replica::too_many_requests()); });
-  // The place lasts as long as this callback does.
+  // The callback owns the place in the queue, so the place goes when the call ends.
   call->on_cancelled([place = std::move(place)] {});
 }
 

@@ -1,5 +1,5 @@
-// Calls in the queues for the memory of answers. A call leaves its queue when the client goes, and
-// fails when it has waited too long.
+// Queues calls for the response budget. A call leaves its queue when the client goes, and fails
+// when it has waited too long.
 #pragma once
 
 #include <cstddef>
@@ -11,11 +11,12 @@ namespace quorate::v3 {
 
 using http::ResponseBudget;
 
-// Calls `begin` with so many bytes, at once if there is room and nobody waits, else in turn.
+// Calls `begin` with a share of `bytes`: at once if the budget has capacity and no call waits,
+// otherwise from the queue.
 // Requires: `call` has no other use for on_cancelled until then.
 void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
                       std::size_t bytes, ResponseBudget::Begin begin);
-// The same, but never at once.
+// Like reserve_capacity(), but always queues the call.
 void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
                        std::size_t bytes, ResponseBudget::Begin begin);
 

@@ -1,4 +1,4 @@
-// Authenticate: a password for a token.
+// Authenticate: exchanges a password for a token.
 #include <utility>
 
 #include "server/auth/errors.h"
@@ -15,7 +15,7 @@ using auth::AuthRevision;
 using replica::Applied;
 using replica::Command;
 
-// Who logs in is checked here, on a worker; what is proposed then holds no password.
+// This member checks the password on a worker thread, so the proposed entry holds no password.
 class Login : public net::Counted<Login> {
  public:
   Login(Services& services, CallPtr call, etcdserverpb::AuthenticateRequest request)
@@ -44,7 +44,8 @@ class Login : public net::Counted<Login> {
                               });
   }
 
-  // Every other client hears that it needs no login, and goes on without a token.
+  // Root of version 2 gets its Basic login as the token. Any other client is told that
+  // authentication is not enabled, and continues without a token.
   void check_v2_root() {
     const std::string login = basic_login(request_.name(), request_.password());
     services_.v2_users.check_root(login, {}, [self = Ptr{this}, login](bool is_root) {
@@ -74,7 +75,7 @@ class Login : public net::Counted<Login> {
 
   void respond(Result<Applied>& applied, AuthRevision checked_at) {
     if (!applied) return call_->fail(applied.error());
-    // Users changed meanwhile: it may be another password now.
+    // The auth store changed during the check, so the password may have changed.
     if (store().revision() != checked_at) return check();
     etcdserverpb::AuthenticateResponse response;
     fill_header(services_.header_at(applied->revision), *response.mutable_header());

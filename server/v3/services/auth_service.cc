@@ -24,7 +24,7 @@ void send(const Services& services, Call& call, Revision revision, Response resp
   call.send(Reply{response});
 }
 
-// ---- What changes something
+// ---- Requests that write
 
 template <class Response, class Request>
 void propose_change(Services& services, const CallPtr& call, Request request,
@@ -36,7 +36,7 @@ void propose_change(Services& services, const CallPtr& call, Request request,
           });
 }
 
-// A name becomes a key of etcd's files: with a longer one no snapshot could be made any more.
+// A name becomes a key in etcd's snapshot files. A longer name would make every snapshot fail.
 constexpr std::size_t kNameBytesMax = 32'768;
 
 template <class Request>
@@ -82,9 +82,9 @@ void hash_and_propose(Services& services, const CallPtr& call, Request request) 
   });
 }
 
-// The log's entry has the same form as the request, so a client can set the field for the hash. If
-// the field were passed over, a new user would get the empty password. False when the call has
-// failed.
+// The log entry has the same form as the request, so a client can set the field for the hash. If
+// that field were just ignored, a new user would get the empty password. Returns false if the call
+// has failed.
 template <class Request>
 bool drop_hash(Call& call, Request& request) {
   const bool has_only_hash = request.password().empty() && !request.hashedpassword().empty();
@@ -119,7 +119,7 @@ bool may_become_root(const Services& services, const std::string& name) {
   return name == auth::kRoot || (user != nullptr && user->has_role(auth::kRoot));
 }
 
-// ---- What asks something
+// ---- Requests that read
 
 template <class Request, class Check>
 void ask(Services& services, const CallPtr& call, std::string_view message, Check check) {

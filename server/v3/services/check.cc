@@ -62,7 +62,8 @@ bool all_ranges(const etcdserverpb::TxnRequest& request, Predicate predicate) {
          std::all_of(request.failure().begin(), request.failure().end(), holds);
 }
 
-// etcd streams only these. Without an order it still sorts by the target, ascending.
+// etcd streams only ranges with these orders. With order NONE it still sorts by the target,
+// ascending.
 bool has_key_order(const etcdserverpb::RangeRequest& request) {
   return request.sort_order() == etcdserverpb::RangeRequest::NONE ||
          (request.sort_order() == etcdserverpb::RangeRequest::ASCEND &&
@@ -73,7 +74,7 @@ bool has_key_order(const etcdserverpb::RangeRequest& request) {
 
 Status check(const etcdserverpb::RangeRequest& request) {
   if (request.key().empty()) return no_key();
-  // Unknown orders are accepted, as before 3.6; an unknown target has no answer.
+  // An unknown order is accepted, as in etcd before 3.6. An unknown target cannot be sorted by.
   if (!etcdserverpb::RangeRequest::SortTarget_IsValid(request.sort_target())) {
     return refuse("invalid sort option");
   }

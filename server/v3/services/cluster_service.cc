@@ -16,13 +16,13 @@
 namespace quorate::v3 {
 namespace {
 
-// The header of this service says nothing of the store.
+// The response headers of this service carry no revision.
 void fill_cluster_header(const Services& services, etcdserverpb::ResponseHeader& out) {
   fill_header(services.header_at(Revision{}), out);
 }
 
-// What a member says of itself comes from flags, which may have any bytes. Clients refuse an answer
-// with a text that is no UTF-8.
+// A member's name and URLs come from flags, which may hold any bytes. Clients reject a response
+// with a string that is not UTF-8.
 void fill_member(const membership::Member& member, etcdserverpb::Member& out) {
   out.set_id(member.id.value());
   out.set_name(mend_utf8(member.name));
@@ -38,7 +38,7 @@ Error bad_urls() {
   return {Code::invalid_argument, "etcdserver: given member URLs are invalid"};
 }
 
-// Sorted, as they are kept and as the member's id is made of them.
+// Sorts the URLs: they are stored in that order, and the member's id is computed from them.
 template <class Request>
 Result<std::vector<Url>> parse_peer_urls(const Request& request) {
   if (request.peerurls().empty()) return bad_urls();
@@ -52,7 +52,7 @@ Result<std::vector<Url>> parse_peer_urls(const Request& request) {
   return urls;
 }
 
-// A change was applied, or was not.
+// Returns a callback that responds with the member list, or with the error of the change.
 template <class Response>
 auto respond_with_members(Services& services, const CallPtr& call) {
   return [&services, call](MembersResult members) {
@@ -64,7 +64,7 @@ auto respond_with_members(Services& services, const CallPtr& call) {
   };
 }
 
-// The new one is named by itself as well.
+// The response has the new member in its own field and in the list.
 void respond_to_member_add(const Services& services, Call& call, const std::vector<Member>& members,
                            const std::vector<std::string>& peer_urls) {
   etcdserverpb::MemberAddResponse response;

@@ -10,7 +10,7 @@ namespace {
 using ::grpc::health::v1::HealthCheckRequest;
 using ::grpc::health::v1::HealthCheckResponse;
 
-// Only the server as a whole is known: the empty name. It serves for as long as it answers.
+// The only known service is the empty name, which means the whole server. It is always SERVING.
 HealthCheckResponse status_of(std::string_view service) {
   HealthCheckResponse response;
   response.set_status(service.empty() ? HealthCheckResponse::SERVING

@@ -30,7 +30,7 @@ ResponseBudget::Queue queue_of(const RangeRequest& request) {
   return is_short ? ResponseBudget::Queue::one_row : ResponseBudget::Queue::many_rows;
 }
 
-// A range read under way. Keeps itself alive until it is answered, failed or cancelled.
+// A range read in progress. Keeps itself alive until it has responded, failed or been cancelled.
 class RangeResponder : public net::Counted<RangeResponder>, public replica::RangeConsumer {
  public:
   RangeResponder(Services& services, CallPtr call, RangeRequest request)
@@ -63,7 +63,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
     call_->fail(error);
     end();
   }
-  // Gives up what was read, to begin anew once there is room for so many bytes.
+  // Discards the rows read so far, and restarts the read once the budget has `bytes` free.
   void begin_anew(std::size_t bytes) {
     query_ = read_->take_back();
     read_ = nullptr;
@@ -76,7 +76,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   CallPtr call_;
   Values values_;
   ResponseBudget::Queue queue_;
-  replica::RangeQuery query_;  // while nothing is read
+  replica::RangeQuery query_;  // valid while `read_` is null
   ResponseBudget::Share share_;
   std::shared_ptr<replica::RangeRead> read_;
 
@@ -111,7 +111,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   boost::intrusive_ptr<RangeResponder> self_;  // while it reads
 };
 
-// One message with everything.
+// Responds with all rows in one message.
 class UnaryRange final : public RangeResponder {
  public:
   using RangeResponder::RangeResponder;
@@ -144,7 +144,8 @@ class UnaryRange final : public RangeResponder {
     end();
   }
 
-  // There is no room for more of the answer.
+  // The budget has no capacity for more of the response. Restarts the read with a larger share, or
+  // fails the call.
   void give_way() {
     const ResponseBudget& budget = services_.budget;
     const std::size_t most = budget.awaited_bytes_max();
@@ -160,10 +161,10 @@ class UnaryRange final : public RangeResponder {
 
   Reply reply_;
   std::size_t bytes_ = 0;    // of the rows in the reply
-  std::size_t awaited_ = 0;  // what this has waited for
+  std::size_t awaited_ = 0;  // the share that the read last waited for
 };
 
-// Messages of a bounded size, as fast as the client takes them.
+// Sends messages of a bounded size, as fast as the client reads them.
 class StreamedRange final : public RangeResponder {
  public:
   StreamedRange(Services& services, CallPtr call, const RangeRequest& request)

@@ -46,7 +46,8 @@ std::size_t bytes_of(const std::vector<mvcc::RowPtr>& rows) {
   return bytes;
 }
 
-// Calls `answer` once there is room for it: what was written is not reported as refused.
+// Calls `send` once the response budget has `bytes` free. The write may already be applied, so the
+// call waits for capacity instead of failing at once.
 template <class Respond>
 void with_capacity(Services& services, const CallPtr& call, std::size_t bytes, Respond send) {
   ResponseBudget& budget = services.budget;
@@ -87,7 +88,7 @@ void respond_to_delete(Services& services, const CallPtr& call, Applied applied)
             });
 }
 
-// The rows of `numbers` in their order; one that is named many times is fetched once.
+// Maps row numbers to rows. A row that is named many times is fetched only once.
 class RowsByNumber {
  public:
   explicit RowsByNumber(std::vector<RowNumber> numbers) : numbers_{std::move(numbers)} {
@@ -118,8 +119,8 @@ struct TxnResponder {
   std::vector<mvcc::RowPtr> rows;
 };
 
-// `awaited`: so much room was waited for. How long the answer is shows when it is written, as a
-// transaction may ask for the same rows many times.
+// `awaited` is the share of the budget that the call last waited for. The response's size is known
+// only when it is written, since a transaction may ask for the same rows many times.
 void send_txn(Services& services, const CallPtr& call, TxnResponder response,
               std::size_t awaited = 0) {
   ResponseBudget& budget = services.budget;
@@ -155,7 +156,7 @@ void respond_to_txn(Services& services, const CallPtr& call, const TxnPtr& reque
       });
 }
 
-// How many rows the answers to these operations name at most, about. Counting stops at `most`.
+// Estimates the most rows that the responses to these operations hold. Counting stops at `most`.
 std::size_t count_rows(const google::protobuf::RepeatedPtrField<etcdserverpb::RequestOp>& ops,
                        const mvcc::KeyIndex& index, std::size_t most) {
   std::size_t rows = 0;
@@ -175,7 +176,7 @@ std::size_t count_rows(const google::protobuf::RepeatedPtrField<etcdserverpb::Re
   return rows;
 }
 
-// The same of the rows whose content is compared, which all have to be there at once.
+// Counts the rows whose value or lease is compared. They must all be in memory at once.
 std::size_t count_compared(const TxnRequest& request, const mvcc::KeyIndex& index) {
   std::size_t rows = 0;
   for (const auto& compare : request.compare()) {
@@ -193,10 +194,12 @@ std::size_t count_compared(const TxnRequest& request, const mvcc::KeyIndex& inde
   return rows;
 }
 
-// A small transaction may ask for all there is thousands of times: looked at before it is proposed,
-// since applying it must not be where memory ends. The least that its rows take.
+// A lower bound on the memory that the transaction's rows need. A small transaction may ask for all
+// keys thousands of times. It is checked before it is proposed, because applying it must not run
+// out of memory.
 std::size_t least_bytes(const Services& services, const TxnRequest& request) {
-  constexpr std::size_t kRowBytesMin = 32;  // in an answer, and of a row's name before
+  // Per row: in the response, and before that for its number.
+  constexpr std::size_t kRowBytesMin = 32;
   const std::size_t most = services.budget.bytes_max() / kRowBytesMin;
   const auto& index = services.replica.store().index();
   return kRowBytesMin *
@@ -204,8 +207,8 @@ std::size_t least_bytes(const Services& services, const TxnRequest& request) {
                                                     count_rows(request.failure(), index, most)));
 }
 
-// A transaction that only reads needs no entry in the log. It may compare values that are only in
-// the file, and be asked to wait for the leader's word.
+// A read-only transaction needs no log entry. It may still have to wait: for the leader to confirm
+// the read, and for compared values that are only in the backend.
 class ReadOnlyTxn : public net::Counted<ReadOnlyTxn> {
  public:
   ReadOnlyTxn(Services& services, CallPtr call, TxnPtr request)
@@ -228,13 +231,13 @@ class ReadOnlyTxn : public net::Counted<ReadOnlyTxn> {
     services_.replica.read_txn(
         op_, [self = boost::intrusive_ptr<ReadOnlyTxn>{this}](Result<mvcc::TxnOutcome> outcome) {
           if (!outcome) return self->call_->fail(outcome.error());
-          // Again: the outcome is of a later state when rows had to be fetched for it.
+          // Check again: if rows had to be fetched, the outcome reflects a later state.
           if (!self->is_permitted()) return;
           respond_to_txn(self->services_, self->call_, self->request_, std::move(*outcome));
         });
   }
 
-  // The call has failed when not.
+  // Fails the call and returns false if the caller lacks the permission.
   bool is_permitted() {
     const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
       return may.txn(who, *request_);
@@ -268,7 +271,7 @@ void kv_put(Services& services, const CallPtr& call, std::string_view message) {
   replica::PutView request;
   if (!replica::parse_put(message, request)) return call->fail(unmarshal_error());
   if (const Status status = check(request); !status) return call->fail(status.error());
-  // Named anew, the capture is not const and moves without an allocation.
+  // `call = call` makes the capture non-const, so the lambda moves without an allocation.
   propose(services, call, request, message,
           [&services, call = call](const Command&, Result<Applied> applied) {
             if (!applied) return call->fail(applied.error());

@@ -1,4 +1,4 @@
-// LeaseKeepAlive: a stream of ids, answered one after the other in their order, as etcd does.
+// LeaseKeepAlive: renews a stream of lease ids one at a time and responds in order, as etcd does.
 #include <deque>
 #include <utility>
 
@@ -11,14 +11,14 @@
 namespace quorate::v3 {
 namespace {
 
-// Ids waiting behind one whose lease is just ending, or for a client that does not read.
+// Limits the ids that queue up behind an expiring lease, or while the client does not read.
 constexpr std::size_t kWaitingMax = 4096;
 
 Error too_many_waiting() {
   return {Code::unknown, "etcdserver: too many requests"};
 }
 
-// Lives until the last answer under way has come, whatever becomes of the stream.
+// Lives until the last pending renewal has completed, even if the stream ends earlier.
 class KeepAlives : public net::Counted<KeepAlives> {
  public:
   KeepAlives(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
@@ -37,7 +37,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
   }
 
  private:
-  // One after the other; none while the client does not read.
+  // Renews one lease at a time, and pauses while the client does not read.
   void renew_waiting() {
     if (std::exchange(is_in_turn_, true)) return;  // the loop below goes on
     while (call_->is_open() && !is_renewing_ && !waiting_.empty() && !call_->is_backlogged()) {

@@ -13,7 +13,7 @@ namespace {
 
 using replica::HistoryConsumer;
 
-// A walk over the whole history. Keeps itself alive until it is answered or cancelled.
+// Hashes the whole history. Keeps itself alive until it has responded or is cancelled.
 class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer {
  public:
   HashResponder(Services& services, CallPtr call, Revision at)
@@ -78,8 +78,8 @@ class HashKvResponder final : public HashResponder {
   }
 };
 
-// Etcd's is a checksum of its whole file, which no other member's file has; any number that tells
-// states apart serves.
+// etcd's Hash is a checksum of its whole backend file, which differs between members anyway. So any
+// number that tells states apart will do.
 class PlainHashResponder final : public HashResponder {
  public:
   using HashResponder::HashResponder;
@@ -93,7 +93,8 @@ class PlainHashResponder final : public HashResponder {
   }
 };
 
-// Of a revision that was compacted the hash of that time is kept: members compare those.
+// Responds with the hash that was saved when the revision was compacted. Corruption checks compare
+// these hashes.
 void respond_with_kept(Services& services, const CallPtr& call,
                        const replica::CompactionHash& kept) {
   etcdserverpb::HashKVResponse response;
@@ -127,7 +128,7 @@ void maintenance_hash_kv(Services& services, const CallPtr& call, std::string_vi
     if (kept) return respond_with_kept(services, call, *kept);
     const auto at = services.replica.store().read_revision(asked);
     if (!at) return call->fail(at.error());
-    // Before the first revision, as etcd has it, there was nothing: that is no error.
+    // As in etcd, a negative revision is not an error: it hashes no rows.
     start_hash<HashKvResponder>(services, call, asked < Revision{} ? asked : *at);
   };
   const bool wants_newest = asked == Revision{};

@@ -27,7 +27,7 @@ void respond_with_alarms(const Services& services, Call& call, const std::vector
 void maintenance_alarm(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::AlarmRequest request;
   if (!parse_or_fail(message, *call, request)) return;
-  // Etcd writes this question into the log; asking whether the state is current is enough.
+  // etcd sends this request through the log. A linearizable read is enough.
   if (request.action() == etcdserverpb::AlarmRequest::GET) {
     if (!permit(services, *call, auth::Action::list_alarms)) return;
     return services.replica.confirm_read([&services, call, type = request.alarm()](Status status) {
@@ -73,7 +73,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   call->send(Reply{response});
 }
 
-// Answered at once: what is to be done happens between other work, and nobody need wait for it.
+// Responds at once: defragmentation runs in the background, between other work.
 void maintenance_defragment(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::DefragmentRequest request;
   if (!parse_or_fail(message, *call, request)) return;

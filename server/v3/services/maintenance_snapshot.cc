@@ -1,4 +1,4 @@
-// Snapshot of etcdserverpb.Maintenance: the whole store as a file of etcd's, in a stream.
+// Snapshot of etcdserverpb.Maintenance: streams the whole store in etcd's snapshot format.
 #include <memory>
 #include <utility>
 
@@ -15,12 +15,12 @@ namespace {
 
 using replica::SnapshotStream;
 
-// Each needs as much room on the disk as the store.
+// Each snapshot in progress needs as much disk space as the store.
 constexpr std::size_t kSnapshotsMax = 4;
-// What etcd sends in one message.
+// etcd sends this many bytes in one message.
 constexpr std::size_t kBlobBytes = 32 * 1024;
 
-// Keeps itself alive until the last piece is sent or the client is gone.
+// Keeps itself alive until the last chunk is sent or the client is gone.
 class SnapshotHandler final : public net::Counted<SnapshotHandler> {
  public:
   SnapshotHandler(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
@@ -33,7 +33,7 @@ class SnapshotHandler final : public net::Counted<SnapshotHandler> {
       stall_timeout_.end();
       if (std::exchange(is_paused_, false)) ask();
     });
-    // What was answered before the snapshot was asked for must be in it.
+    // The snapshot must contain every write that was acknowledged before this request.
     services_.replica.when_written([self = boost::intrusive_ptr{this}] {
       if (self->self_ == nullptr) return;
       self->stream_ = self->services_.maintenance.open_snapshot();

@@ -47,7 +47,7 @@ class IntervalSet {
 // Ordered, since a hash of keys that clients choose could be made to collide.
 using Keys = std::pmr::set<std::string_view>;
 
-// False when it is there already. Many clients name keys in order: the end is looked at first.
+// False if the key is already in the set. Many clients list keys in order, so try the end first.
 bool add_to(Keys& keys, std::string_view key) {
   const std::size_t before = keys.size();
   keys.insert(keys.end(), key);
@@ -101,8 +101,9 @@ bool collect_nested(const Ops& ops, Changes& out) {
   return true;
 }
 
-// False when the list changes a key twice. Deletes of this list count against puts of nested
-// transactions; those of nested ones against the ones after them and against this list's puts.
+// False if the list changes a key twice. This list's deletes conflict with puts in nested
+// transactions. A nested transaction's deletes conflict with puts in later nested transactions, and
+// with this list's puts.
 bool collect(const Ops& ops, Changes& out) {
   collect_deletes(ops, out);
   if (!collect_nested(ops, out)) return false;
@@ -117,7 +118,7 @@ bool collect(const Ops& ops, Changes& out) {
 }  // namespace
 
 bool has_overlap(const etcdserverpb::TxnRequest& request) {
-  std::pmr::monotonic_buffer_resource memory;  // given back at once
+  std::pmr::monotonic_buffer_resource memory;  // freed all at once
   Changes then{&memory};
   Changes otherwise{&memory};
   return !collect(request.success(), then) || !collect(request.failure(), otherwise);

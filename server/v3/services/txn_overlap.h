@@ -7,10 +7,9 @@ class TxnRequest;
 
 namespace quorate::v3 {
 
-// Within one list of operations no key may be put twice, nor put and deleted, in either order,
-// nested transactions included; their two branches may put the same key. Deletes may overlap.
-// Only intervals with two written ends count: a delete "from here on" (range_end "\0") overlaps
-// nothing, as in etcd.
+// Within one list of operations, nested transactions included, no key may be put twice, or both put
+// and deleted in either order. The two branches of a transaction may put the same key. Deletes may
+// overlap. As in etcd, an open-ended delete (range_end "\0") overlaps nothing.
 [[nodiscard]] bool has_overlap(const etcdserverpb::TxnRequest& request);
 
 }  // namespace quorate::v3

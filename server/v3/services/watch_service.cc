@@ -19,7 +19,7 @@ std::string bytes_of(watch::Chunk& chunk) {
   return std::string{std::get<SharedBytes>(chunk).view()};
 }
 
-// Of the long events, which all streams share until each makes its copy.
+// The bytes of the long events, which all streams share until each makes its own copy.
 std::size_t shared_bytes(const watch::Frames& frames) {
   std::size_t bytes = 0;
   for (const auto& chunk : frames.chunks) {
@@ -28,8 +28,8 @@ std::size_t shared_bytes(const watch::Frames& frames) {
   return bytes;
 }
 
-// The client's end of a watch stream. Its watches end when the call does, whoever ends it; the
-// client's half-close changes nothing, as in etcd.
+// The client's end of a watch stream. Its watches end when the call ends, for whatever reason. As
+// in etcd, the client's half-close changes nothing.
 class Watching final : public net::Counted<Watching>, public watch::StreamPort {
  public:
   Watching(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
@@ -69,7 +69,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
         },
         [this] { fail(too_many_requests()); });
   }
-  // The stream lives until this turn of the loop is over: it is in the middle of something.
+  // The stream may be calling us right now, so destroy it later.
   void fail(const Error& error) override {
     call_->fail(error);
     services_.replica.later([self = boost::intrusive_ptr<Watching>{this}] { self->end(); });
@@ -80,7 +80,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     std::visit([this](const auto& asked) { ask(asked); }, watch::to_request(request));
   }
   void ask(std::monostate) {}
-  // As etcd has it, a watch goes on that was permitted once, whatever becomes of the permission.
+  // As in etcd, a watch continues even if its permission is revoked later.
   void ask(const watch::CreateRequest& request) {
     const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
       return may.watch(who, request.key, request.range_end);

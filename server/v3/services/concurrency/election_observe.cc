@@ -1,4 +1,4 @@
-// Observe: a stream of who leads and what it proclaims.
+// Observe: streams the election's leader and the values that it proclaims.
 #include <utility>
 
 #include "proto/v3election.pb.h"
@@ -15,8 +15,8 @@ namespace {
 
 using concurrency::Heard;
 
-// Held by the call while that is open, and by whatever owes it an answer. Whatever ends it, the
-// client is told no reason: as etcd.
+// The open call and pending callbacks keep this object alive. As in etcd, the stream always ends
+// without an error.
 class Observation final : public net::Counted<Observation>, public WatchListener {
  public:
   Observation(Services& services, CallPtr call, std::string name)
@@ -60,7 +60,7 @@ class Observation final : public net::Counted<Observation>, public WatchListener
     }
   }
 
-  // Asked each time: the right to see who leads may have been taken away.
+  // Checks the permission each time, because the caller may have lost it.
   void look() {
     stop_watching();
     if (!may_follow(services_, *call_, name_)) return call_->finish();

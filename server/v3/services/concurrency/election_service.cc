@@ -45,7 +45,7 @@ Place meta_of(const v3electionpb::LeaderKey& leader) {
   return {leader.key(), Revision{leader.rev()}};
 }
 
-// A new value for the leader's key, as long as it is the leader's.
+// Puts a new value under the leader's key, if the key still has the same create revision.
 void proclaim(Services& services, const CallPtr& call, const auth::Identity& who,
               const v3electionpb::ProclaimRequest& request, LeaseId lease) {
   if (!call->is_open()) return;

@@ -20,9 +20,9 @@ void election_leader(Services& services, const CallPtr& call, std::string_view m
 void election_observe(Services& services, const CallPtr& call, std::string_view message);
 void election_resign(Services& services, const CallPtr& call, std::string_view message);
 
-// Whether the caller may see who leads.
+// Whether the caller may read the keys of this lock or election.
 [[nodiscard]] Status may_follow(const Services& services, const Call& call, std::string_view name);
-// A LeaderResponse of this revision of the store.
+// A LeaderResponse for `row`, with `revision` in its header.
 [[nodiscard]] Reply leader_reply(const Services& services, const mvcc::Row& row, Revision revision);
 
 }  // namespace quorate::v3

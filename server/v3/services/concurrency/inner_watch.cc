@@ -16,7 +16,7 @@ std::string_view view_of(const watch::Chunk& chunk) {
   return std::get<SharedBytes>(chunk).view();
 }
 
-// Why the stream of answers ends, if it does.
+// The error with which this response cancels the watch, if any.
 std::optional<Error> end_of(const etcdserverpb::WatchResponse& response) {
   if (!response.canceled()) return std::nullopt;
   if (response.compact_revision() != 0) return mvcc::compacted_error();
@@ -32,7 +32,7 @@ void InnerWatch::start(const watch::CreateRequest& request) {
 
 void InnerWatch::stop() {
   listener_ = nullptr;
-  // The stream may be in the middle of something.
+  // The stream may be calling us right now, so destroy it later.
   if (stream_ == nullptr) return;
   replica_.later([self = InnerWatchPtr{this}] { self->stream_ = nullptr; });
 }

@@ -1,4 +1,4 @@
-// A watch of the server's own, for calls that wait for something to happen to a key.
+// A watch inside the server, for calls that wait for a key to change.
 #pragma once
 
 #include <memory>
@@ -9,25 +9,25 @@
 
 namespace quorate::v3 {
 
-// Who hears what happens. Thread: main.
+// Receives the events of an InnerWatch. Thread: main.
 class WatchListener {
  public:
   virtual ~WatchListener() = default;
   virtual void on_event(const etcdserverpb::ResponseHeader& header, const mvccpb::Event& event) = 0;
   virtual void on_lost(const Error& error) = 0;  // nothing follows
-  // True: what happens next is kept back until InnerWatch::resume().
+  // If true, further events are held back until InnerWatch::resume().
   [[nodiscard]] virtual bool is_backlogged() const { return false; }
 };
 
-// Thread: main. Shared by its owner and by what is under way when the owner lets go of it.
+// Thread: main. Reference-counted, because pending work may outlive the owner's reference.
 class InnerWatch final : public net::Counted<InnerWatch>, public watch::StreamPort {
  public:
-  // `listener` outlives the watch or stops it.
+  // `listener` must outlive the watch, or call stop() first.
   InnerWatch(replica::Replica& replica, WatchListener& listener)
       : replica_{replica}, listener_{&listener} {}
 
   void start(const watch::CreateRequest& request);
-  // May be called from within a callback. Nothing is heard any more.
+  // The listener gets no further calls. May be called from within a callback.
   void stop();
   void resume();
 

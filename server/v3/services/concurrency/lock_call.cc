@@ -14,7 +14,7 @@ namespace {
 using concurrency::Contender;
 using concurrency::QueueScan;
 
-// Held by the call while that is open, and by whatever owes it an answer.
+// The open call and pending callbacks keep this object alive.
 class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener {
  public:
   LockCallRun(Services& services, CallPtr call, concurrency::LockCall lock_call,
@@ -28,8 +28,8 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
   void start() {
     call_->on_cancelled([self = boost::intrusive_ptr<LockCallRun>{this}] {
       self->stop_watching();
-      // After a stop the client asks another member, and finds its place again. A withdrawal could
-      // delete the key when the client holds the lock already.
+      // When the server stops, a waiting client retries on another member and finds its key again.
+      // So keep the key: a late withdrawal could delete it after the client has got the lock.
       const concurrency::Next next = self->contender_.leave();
       if (!self->services_.lasting.is_ending() || !self->is_waiting_) self->run(next);
     });
@@ -81,7 +81,7 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
     run(contender_.placed(placed(*applied, contender_.place().key, index())));
   }
 
-  // Each look is a read in the caller's name, who may have lost the right to it while he waited.
+  // Checks the read permission each time, because the caller may have lost it while waiting.
   void carry_out(const concurrency::LookAhead& step) {
     const Status permitted = may_follow(services_, *call_, contender_.lock_call().name);
     if (!permitted) return run(contender_.failed(permitted.error()));
@@ -122,7 +122,8 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
     call_->fail(as_client_error(step.error));
   }
 
-  // As of now: users may have changed since the call began. Nobody's requests are refused.
+  // Identifies the caller again, because users may have changed since the call began. A token that
+  // is no longer valid gives the empty identity, whose requests are refused.
   [[nodiscard]] auth::Identity who() const {
     const auto caller = caller_of(services_, *call_);
     return caller ? *caller : auth::Identity{};
@@ -136,8 +137,8 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
   CallPtr call_;
   Contender contender_;
   RespondToWinner response_;
-  InnerWatchPtr watch_;      // while somebody is ahead
-  bool is_waiting_ = false;  // somebody was found ahead
+  InnerWatchPtr watch_;      // while another contender is ahead
+  bool is_waiting_ = false;  // another contender was found ahead
 };
 
 }  // namespace

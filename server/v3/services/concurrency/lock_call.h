@@ -1,4 +1,4 @@
-// Carries out what a contender for a lock or for leadership says, and answers its call.
+// Runs a Lock or Campaign call: executes the steps of a concurrency::Contender, and responds.
 #pragma once
 
 #include "server/concurrency/contender.h"
@@ -9,10 +9,11 @@ namespace quorate::v3 {
 
 struct Services;
 
-// What the store says to whoever uses locks and elections has the code of an unknown error: in etcd
-// they are a client of the server's own.
+// Gives an error the code Unknown. etcd's lock and election services use an internal client, whose
+// errors reach the caller with that code.
 [[nodiscard]] inline Error as_client_error(const Error& error) {
-  const bool is_stopping = error == replica::stopped();  // told alike to all who wait
+  // All waiting calls get this error unchanged.
+  const bool is_stopping = error == replica::stopped();
   return is_stopping ? error : Error{Code::unknown, error.message};
 }
 

@@ -12,7 +12,7 @@
 namespace quorate::v3 {
 namespace {
 
-void respond_to_lock(Services& services, Call& call, const concurrency::LockCall& /*contest*/,
+void respond_to_lock(Services& services, Call& call, const concurrency::LockCall& /*lock_call*/,
                      const concurrency::Won& won) {
   v3lockpb::LockResponse response;
   fill_header(services.header_at(won.revision), *response.mutable_header());

@@ -107,7 +107,7 @@ void fetch_oldest(replica::Replica& replica, std::string name,
               done = std::move(done)](const std::optional<concurrency::Place>& first) mutable {
                if (!first) return done(Oldest{{}, looked_at});
                const auto state = replica.store().index().find(first->key);
-               // A long scan may end after what it found.
+               // The key may have been deleted during a long scan.
                if (!state || state->create_revision != first->created) {
                  return fetch_oldest(replica, std::move(name), std::move(done));
                }

@@ -1,4 +1,4 @@
-// What locks and elections ask of the store.
+// The reads and writes that locks and elections make on the store.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace quorate::v3 {
 
-// A lease of 60 s, for who brings none; nobody keeps it alive.
+// Grants a lease of 60 s for a client that gives none. Nothing keeps the lease alive.
 void grant_session(replica::Replica& replica, const auth::Identity& who,
                    Callback<void(Result<LeaseId>)> done);
 
@@ -19,9 +19,9 @@ using TxnDone = Callback<void(Result<replica::Applied>)>;
 void propose_txn(replica::Replica& replica, const auth::Identity& who, etcdserverpb::TxnRequest txn,
                  TxnDone done);
 
-// If the key is as old as the place says.
+// A transaction that succeeds if the key still has the create revision of `place`.
 [[nodiscard]] etcdserverpb::TxnRequest if_still_there(const concurrency::Place& place);
-// Deletes the key then.
+// A transaction that deletes the key under the same condition.
 [[nodiscard]] etcdserverpb::TxnRequest withdrawal(const concurrency::Place& place);
 // Makes the key, or changes its value; see concurrency::TakePlace.
 [[nodiscard]] etcdserverpb::TxnRequest place_taking(const concurrency::LockCall& lock_call,
@@ -29,11 +29,11 @@ void propose_txn(replica::Replica& replica, const auth::Identity& who, etcdserve
 [[nodiscard]] concurrency::Placed placed(const replica::Applied& applied, std::string_view key,
                                          const mvcc::KeyIndex& index);
 
-// Scans a queue, a slice a turn.
+// Scans a queue, one slice in each turn.
 using Scanned = Callback<void(const std::optional<concurrency::Place>&)>;
 void scan_queue(replica::Replica& replica, concurrency::QueueScan scan, Scanned done);
 
-// The oldest key of a queue as it is at this revision of the store; null when there is none.
+// The oldest key of a queue at `revision`. `row` is null if the queue is empty.
 struct Oldest {
   mvcc::RowPtr row;
   Revision revision;

@@ -58,8 +58,7 @@ std::optional<RoleRecord> Access::find_role(std::string_view name) {
   return std::move(request->role);
 }
 
-// etcd asks more of a user who wants all below a key than of a guest: the pattern must be for more
-// than one key.
+// As in etcd, a user's recursive request needs a pattern that ends with '*'. A guest's does not.
 bool Access::permits(const std::optional<UserRecord>& user, const KeyUse& use) {
   if (!user) {
     const auto role = find_role(kGuestRole);
@@ -74,7 +73,7 @@ bool Access::permits(const std::optional<UserRecord>& user, const KeyUse& use) {
   });
 }
 
-// The value of a file; names come from clients.
+// The value of the file `name` in `directory`. The name comes from a client, so it is validated.
 std::optional<std::string_view> Access::read(std::string_view directory, std::string_view name) {
   if (name.empty() || name == "." || name == ".." || name.find('/') != std::string_view::npos) {
     return {};

@@ -1,8 +1,8 @@
-// Who may do what through the v2 API. It reads users and roles from the keyspace for each question,
-// as etcd does, and each reading counts in the statistics.
+// Checks permissions for the v2 API. As in etcd, each check reads users and roles from the v2
+// store, and each read counts in the statistics.
 //
-// A client without credentials is a guest: what it may do is what the role "guest" permits. One
-// with a name gives a password, which the caller of this class checks.
+// A client without credentials is a guest, and has the permissions of the role "guest". Any other
+// client sends a password, which the caller of this class checks.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ void add_root_role(UserRecord& user);
 struct KeyUse {
   enum class Kind : std::uint8_t { read, write };
   Kind kind = Kind::read;
-  // Behind /v2/keys, as the client sent it: a slash at the end counts.
+  // The path after /v2/keys, as the client sent it: a trailing slash counts.
   std::string_view path{};
   bool is_recursive = false;
 };
@@ -34,15 +34,15 @@ class Access {
  public:
   explicit Access(Store& store) : store_{store} {}
 
-  // While it is off everybody may do everything, and nobody needs to be asked.
+  // While authentication is off, every request is permitted without a check.
   [[nodiscard]] bool is_enabled();
   // The user of that name, with its password's hash to check against.
   [[nodiscard]] std::optional<UserRecord> find_user(std::string_view name);
   [[nodiscard]] std::optional<RoleRecord> find_role(std::string_view name);
 
-  // `user`: who has logged in; none: a guest.
+  // `user` is empty for a guest.
   [[nodiscard]] bool permits(const std::optional<UserRecord>& user, const KeyUse& use);
-  // To change members, users and roles, and to look at the latter two.
+  // Whether the user may change members, and read or change users and roles.
   [[nodiscard]] static bool may_administer(const std::optional<UserRecord>& user) {
     return user && user->has_role(kRootRole);
   }

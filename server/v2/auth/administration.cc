@@ -37,7 +37,7 @@ std::string json_of(const Record& record) {
   return out;
 }
 
-// The roles themselves instead of their names; left out if there is none.
+// Appends the user with full role records instead of role names. Omits "roles" if there are none.
 void append_with_roles(const UserRecord& user, const std::vector<RoleRecord>& roles,
                        std::string& out) {
   json::append_string(user.name, out += R"({"user":)");
@@ -48,11 +48,11 @@ void append_with_roles(const UserRecord& user, const std::vector<RoleRecord>& ro
   out += roles.empty() ? "}" : "]}";
 }
 
-// The sorted names of both lists without those to revoke, or the first that stands in the way.
+// The sorted names after granting and revoking, and the first name that conflicts.
 struct Merged {
   NameList names{};
   std::optional<std::string> granted_twice{};
-  std::optional<std::string> not_granted{};  // but to be revoked
+  std::optional<std::string> not_granted{};  // revoked without having been granted
 };
 Merged merge(const NameList& old, const NameList& grant, const NameList& revoke) {
   static const std::vector<std::string> kNone;
@@ -82,7 +82,7 @@ Reply refusal(int status, std::string_view text) {
   return reply;
 }
 
-// ---- Switching it on and off
+// ---- Enabling and disabling authentication
 
 Reply Administration::show_enabled() {
   return {.body = access_.is_enabled() ? "{\"enabled\":true}\n" : "{\"enabled\":false}\n"};
@@ -156,7 +156,7 @@ Plan Administration::put_user(const UserRequest& request, std::string hash) {
   }
   if (old) return refused(kConflict, "User " + name + " already exists.");
   UserRecord user{name, std::move(hash), request.user.roles};
-  // Who is made with roles is answered like a user that was there.
+  // Creating a user with roles gets the status of an update.
   const int status = has_names(user.roles) ? kOk : kCreated;
   add_root_role(user);
   const std::string value = json_of(user);
@@ -237,7 +237,7 @@ Plan Administration::put_role(const RoleRequest& request) {
   return create(role_key(name), value, {kCreated, value + '\n'});
 }
 
-// Patterns that were never granted can be revoked: unlike with users that is no mistake.
+// Revoking a pattern that was never granted is not an error, unlike revoking a user's role.
 Plan Administration::update_role(const RoleRecord& old, const RoleRequest& request) {
   const Merged read = merge(old.permissions.read, request.grant.read, request.revoke.read);
   const Merged write = merge(old.permissions.write, request.grant.write, request.revoke.write);
@@ -283,7 +283,7 @@ Plan Administration::with_directories() const {
 }
 
 Plan Administration::create(std::string key, std::string value, Reply reply) const {
-  // A record that cannot be read is none, and gives way.
+  // A record that cannot be parsed counts as missing, and is overwritten.
   if (store_.tree().find(key) != nullptr) return change(std::move(key), value, std::move(reply));
   Plan plan = with_directories();
   plan.commands.push_back(

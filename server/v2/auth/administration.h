@@ -1,5 +1,5 @@
-// What requests to /v2/auth answer and change. Nothing is changed here: a plan says which commands
-// to propose, and what to answer once they are applied.
+// The logic of /v2/auth. This class changes nothing itself. It returns a plan: the commands to
+// propose, and the response to send once they are applied.
 //
 // A change is only applied if its record is still the one that the plan was made from. If a plan's
 // last command fails with key_exists, key_not_found or compare_failed, somebody else was faster:
@@ -15,15 +15,15 @@
 
 namespace quorate::v2store {
 
-// An HTTP answer, of type application/json. Those that refuse are {"message":".."}.
+// An HTTP response of type application/json. An error's body is {"message":".."}.
 struct Reply {
   int status = 200;
   std::string body{};
 };
 
 struct Plan {
-  // In this order; they lack id and time. All but the last make what may be there by then: if they
-  // fail with key_exists, go on.
+  // Propose these in order; they lack id and time. All but the last create nodes that may exist by
+  // then: if one of those fails with key_exists, continue.
   std::vector<Command> commands{};
   Reply reply{};
 };
@@ -39,8 +39,7 @@ class Administration {
 
   [[nodiscard]] Reply list_users();
   [[nodiscard]] Reply show_user(std::string_view name);
-  // PUT: makes a user or changes one. `hash` belongs to the request's password; empty if it has
-  // none.
+  // PUT: creates or changes a user. `hash` is the hash of the request's password, or empty.
   [[nodiscard]] Plan put_user(const UserRequest& request, std::string hash);
   [[nodiscard]] Plan remove_user(std::string_view name);
 
@@ -53,7 +52,7 @@ class Administration {
   Plan update_user(const UserRecord& old, const UserRequest& request, std::string hash);
   Plan update_role(const RoleRecord& old, const RoleRequest& request);
 
-  // Plans that begin with what makes the directories, if they are missing.
+  // These plans begin by creating any missing directories.
   Plan with_directories() const;
   Plan create(std::string key, std::string value, Reply reply) const;
   Plan change(std::string key, std::string value, Reply reply) const;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr const char* kClosedMark = "/2/closed";
 
-// A client whose only key is a lock has no key at times.
+// The tree alone is not enough: a client whose only key is a lock has no key at times.
 bool has_event_of_key(const History& history) {
   for (EventIndex index = history.next(); index > history.begin();) {
     index = index.prev();

@@ -67,7 +67,7 @@ class FieldReader {
   [[nodiscard]] bool is_sound() const { return is_sound_; }
 
  private:
-  // Null is as good as nothing.
+  // A null field counts as missing.
   [[nodiscard]] const Json* find(std::string_view name) const {
     if (!object_.is_object()) return nullptr;
     for (const auto& [key, value] : object_.items()) {

@@ -1,5 +1,5 @@
-// Users and roles of the v2 API: JSON in the keyspace, under /2, and nearly the same JSON towards
-// clients. They have nothing to do with the users of version 3.
+// Users and roles of the v2 API. They are stored as JSON under /2 in the v2 store, and clients see
+// nearly the same JSON. They have nothing to do with the users of version 3.
 //
 //   /2/closed      true; see guests.h
 //   /2/enabled     true
@@ -14,8 +14,8 @@
 
 namespace quorate::v2store {
 
-// A list in JSON, or null. etcd keeps them apart: giving a new user no roles is an update if its
-// record had null.
+// A JSON list, or null. etcd tells null from an empty list: giving a user no roles counts as an
+// update if its record had null.
 using NameList = std::optional<std::vector<std::string>>;
 
 struct UserRecord {
@@ -27,7 +27,7 @@ struct UserRecord {
   friend bool operator==(const UserRecord&, const UserRecord&) = default;
 };
 
-// Patterns of keys: "/a" is that key alone, "/a*" all that begin so.
+// Patterns of keys: "/a" matches that key alone, "/a*" every key with the prefix "/a".
 struct Permissions {
   NameList read{};
   NameList write{};
@@ -43,7 +43,7 @@ struct RoleRecord {
   friend bool operator==(const RoleRecord&, const RoleRecord&) = default;
 };
 
-// What clients send to make or change one.
+// The requests that create or change a user or a role.
 struct UserRequest {
   UserRecord user{};
   NameList grant{};
@@ -59,8 +59,8 @@ struct RoleRequest {
 void append_json(const UserRecord& user, std::string& out);
 void append_json(const RoleRecord& role, std::string& out);
 
-// By the rules of Go's encoding/json: the first value in the text counts, names of fields may be in
-// any case, unknown ones are passed over. Nothing if that gives no such record.
+// Parses like Go's encoding/json: the first value in the text counts, field names match in any
+// case, and unknown fields are ignored. Returns nothing if the text is not such a record.
 [[nodiscard]] std::optional<UserRequest> parse_user(std::string_view json);
 [[nodiscard]] std::optional<RoleRequest> parse_role(std::string_view json);
 

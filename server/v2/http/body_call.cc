@@ -53,7 +53,7 @@ void BodyCall::propose_now(v2store::Command command, replica::V2Done done) {
 }
 
 void BodyCall::own_last_proposal() {
-  // A refusal has ended the call already, and the next request may have been proposed since.
+  // A refused proposal has already ended the call. last_proposed() may then belong to another call.
   if (exchange_->is_open()) proposal_ = context_.replica.last_proposed();
 }
 

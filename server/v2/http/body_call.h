@@ -1,5 +1,6 @@
-// A request whose body is gathered before it is served. A long body counts as memory of requests
-// for as long as the call lasts: what is made of it may wait for a password, the log or the client.
+// A request that is served once its whole body has arrived. A long body is charged to the request
+// budget until the call ends, because the parsed request may wait for a password check, the log or
+// the client.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +20,7 @@ class BodyCall : public net::Responder {
   void on_cancelled() override { withdraw_proposal(); }
 
  protected:
-  // Of the body no more than `bytes_max` is kept.
+  // Keeps at most `bytes_max` of the body.
   BodyCall(Context& context, net::ExchangePtr exchange, std::size_t bytes_max)
       : context_{context}, exchange_{std::move(exchange)}, bytes_max_{bytes_max} {
     exchange_->limit_body_time();
@@ -28,7 +29,7 @@ class BodyCall : public net::Responder {
 
   struct Body {
     std::string bytes{};
-    bool is_too_large = false;  // then nothing of it is here
+    bool is_too_large = false;  // if true, `bytes` is empty
   };
   virtual void serve(Body body) = 0;
   // The proposal ends when the client goes. If it has gone already, `done` is dropped.

@@ -1,4 +1,4 @@
-// What the pages of the v2 API work with.
+// The state that the handlers of the v2 API share.
 #pragma once
 
 #include "common/clock.h"

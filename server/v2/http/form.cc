@@ -20,7 +20,7 @@ int hex_value(char c) {
   return -1;
 }
 
-// An error names the escape that is none.
+// Decodes a form's escapes. An error quotes the invalid escape.
 Result<std::string> unescape(std::string_view text) {
   constexpr auto kNone = std::string_view::npos;
   if (text.find('%') == kNone && text.find('+') == kNone) return std::string{text};

@@ -1,5 +1,5 @@
-// The parameters of a request: its query, and before that its body if that is a form. Read by the
-// rules of Go's net/http, whose texts name what is wrong.
+// The parameters of a request, from a form body first and then from the query. The rules and the
+// error texts are those of Go's net/http.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@
 
 namespace quorate::v2 {
 
-// What a body may have, like etcd's.
+// The largest form body, as in etcd.
 inline constexpr std::size_t kFormBytesMax = std::size_t{10} << 20;
 
 class Form {
  public:
-  // "ttl=1&value=x+y%21". Pairs that cannot be read are passed over; error() then says why. Only
+  // "ttl=1&value=x+y%21". Pairs that cannot be read are skipped; error() then says why. Only
   // the first value of each parameter of /v2/keys is kept: a body may have millions of pairs.
   void add(std::string_view text);
   void fail(std::string error) { error_ = std::move(error); }

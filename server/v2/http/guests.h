@@ -26,13 +26,13 @@ inline constexpr std::string_view kClosedToGuests =
 [[nodiscard]] bool would_open_to_guests(const Context& context);  // if a key were written
 
 // The command that must precede a change, so that the change neither opens version 2 to guests nor
-// leaves it closed to those who use it. Mostly there is none.
+// leaves it closed to clients that use it. Usually there is none.
 [[nodiscard]] std::optional<v2store::Command> change_of_mark(const Context& context);
 
 // Calls `serve` if guests are served or the client has any login. Otherwise responds with 401.
 void require_login_if_closed(Context& context, const Credentials& credentials,
                              net::ExchangePtr exchange, Callback<void()> serve);
-// A page without a body of the request, under the same rule.
+// Opens a handler that ignores the request body and applies require_login_if_closed().
 [[nodiscard]] net::ResponderPtr open_guest_page(Context& context, const net::RequestHead& head,
                                                 net::ExchangePtr exchange,
                                                 Callback<void(net::Exchange&)> respond);

@@ -12,7 +12,7 @@
 namespace quorate::v2 {
 namespace {
 
-// What follows `top`: nothing, or a slash and more. No value: the path leads elsewhere.
+// The rest of `path` after `top`: empty, or beginning with a slash. Nothing for any other path.
 std::optional<std::string_view> below(std::string_view top, std::string_view path) {
   if (!path.starts_with(top)) return {};
   path.remove_prefix(top.size());

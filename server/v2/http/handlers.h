@@ -3,7 +3,7 @@
 //   /v2/keys      keys.h        a request's parameters: key_request.h; watches too
 //   /v2/members   members.h
 //   /v2/stats     statistics.h
-//   /v2/auth      users.h       who asks: login.h; clients without a login: guests.h
+//   /v2/auth      users.h       logins: login.h; clients without a login: guests.h
 #pragma once
 
 #include "server/net/http.h"

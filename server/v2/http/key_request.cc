@@ -79,7 +79,7 @@ class Parameters {
   std::optional<Failure> failure_;
 };
 
-// Times beyond what 64 bits of nanoseconds hold come round again, as in Go.
+// A time that overflows 64 bits of nanoseconds wraps around, as in Go.
 Clock::Wall end_of(std::uint64_t ttl, Clock::Wall now) {
   constexpr std::uint64_t kSecond = 1'000'000'000;
   const auto start = static_cast<std::uint64_t>(now.time_since_epoch().count());
@@ -108,7 +108,7 @@ void choose_way(std::string_view method, const Conditions& conditions, bool wait
   }
 }
 
-// What a refresh must not have, and what it needs.
+// A refresh needs a TTL and must not have a value.
 void check_refresh(Parameters& parameters, bool has_ttl) {
   if (!parameters.text("value").empty()) {
     parameters.fail(FailureCode::value_on_refresh, "A value was provided on a refresh");
@@ -133,7 +133,7 @@ Response<KeyRequest> parse_key_request(std::string_view method, std::string_view
   command.previous_index = parameters.index("prevIndex");
   request.since = parameters.index("waitIndex");
   command.is_recursive = parameters.flag("recursive");
-  parameters.flag("sorted");  // listings always are
+  parameters.flag("sorted");  // listings are always sorted
   const bool waits = parameters.flag("wait");
   command.is_directory = parameters.flag("dir");
   const bool is_quorum = parameters.flag("quorum");

@@ -1,4 +1,4 @@
-// A request to /v2/keys in the keyspace's own terms.
+// Parses a request to /v2/keys into a command for the v2 store.
 #pragma once
 
 #include <string_view>
@@ -11,21 +11,20 @@
 namespace quorate::v2 {
 
 struct KeyRequest {
-  // What to propose, or what to read: key and is_recursive hold for reads and watches, too.
+  // The command to propose. Reads and watches use only its `key` and `is_recursive`.
   v2store::Command command{};
   enum class Way : std::uint8_t {
-    read,     // what this member knows
+    read,     // from this member's own state
     watch,    // events to come, or since an index
     propose,  // through the log
   };
   Way way = Way::read;
-  v2store::EventIndex since{};  // a watch's
-  bool is_stream = false;       // a watch that goes on
-  bool is_short = false;        // noValueOnSuccess: the answer names only the action
+  v2store::EventIndex since{};  // the first index to watch
+  bool is_stream = false;       // the watch continues after its first event
+  bool is_short = false;        // noValueOnSuccess: the response names only the action
 };
 
-// `path`: behind /v2/keys, with escapes undone. The first parameter that is wrong, in etcd's order,
-// is the failure.
+// `path`: the unescaped path after /v2/keys. Fails on the first invalid parameter, in etcd's order.
 [[nodiscard]] v2store::Response<KeyRequest> parse_key_request(std::string_view method,
                                                               std::string_view path,
                                                               const Form& form, Clock::Wall now);

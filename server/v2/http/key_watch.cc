@@ -8,7 +8,7 @@
 namespace quorate::v2 {
 namespace {
 
-// Ending the answer may let go of the watch, so whatever can end it holds one of these.
+// Ending the response may release the watch. So every function that can end it holds a reference.
 using KeyWatchPtr = boost::intrusive_ptr<KeyWatch>;
 
 }  // namespace
@@ -20,7 +20,7 @@ void KeyWatch::start(const v2store::WatchRequest& request) {
   is_stream_ = request.is_stream;
   watch_ = *std::move(watch);
   context_.waits.add(*this);
-  // The client waits for the head: only then it knows that nothing will escape it.
+  // Send the headers now: they tell the client that it will miss no event from here on.
   exchange_->begin(200, Head{context_}.add_index(watch_->begun_at()).add_raft(context_));
   watch_->resume();
 }
@@ -72,7 +72,7 @@ void KeyWatch::on_lost() {
   exchange_->finish({});
 }
 
-// An answer that ends as it should, but has no event, would be an error to clients.
+// Resets the stream, because clients treat a complete response without an event as an error.
 void KeyWatch::cut_off() {
   const KeyWatchPtr self{this};
   stop();

@@ -1,4 +1,4 @@
-// GET with wait=true: the head of the answer at once, then a line for each event.
+// GET with wait=true: sends the response headers at once, then one line for each event.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace quorate::v2 {
 
-// Thread: main. Letting go of it ends the watch.
+// Thread: main. Releasing the last reference ends the watch.
 class KeyWatch final : public net::Counted<KeyWatch>, v2store::WatchPort, Wait {
  public:
   KeyWatch(Context& context, net::Exchange& exchange) : context_{context}, exchange_{&exchange} {}

@@ -25,7 +25,8 @@ using v2store::Failure;
 using v2store::FailureCode;
 using Way = KeyRequest::Way;
 
-// A write has been carried out by then. Clients know that one which timed out may have been.
+// A write is already applied when this error is sent. So the text says "timed out": clients know
+// that such a write may have been applied.
 constexpr std::string_view kNoCapacity =
     "etcdserver: request timed out, because other answers take all of --client-memory-bytes";
 constexpr std::string_view kKeyMethods = "HEAD,GET,PUT,POST,DELETE";
@@ -93,7 +94,7 @@ class KeyCall final : public BodyCall {
     });
   }
 
-  // Go reads the body first. What is no form is passed over.
+  // As in Go, the body's parameters come first. A body that is not a form is ignored.
   [[nodiscard]] Form form_of(const Body& body) const {
     Form form;
     if (!has_form_) {
@@ -144,8 +145,8 @@ class KeyCall final : public BodyCall {
     finish_with(outcome->event);
   }
 
-  // The tree changes while a read waits, so the read begins anew. It then finds a later state,
-  // which serves a quorum read as well.
+  // The tree may change while a read waits for the budget, so the read starts again. It then sees a
+  // later state, which is also valid for a quorum read.
   void finish_with(const v2store::Node& node) {
     const std::size_t bytes = text_bytes(node, listing());
     if (has_capacity_for_response(context(), bytes)) return send(node, bytes);
@@ -208,7 +209,7 @@ class KeyCall final : public BodyCall {
   Credentials credentials_;
   KeyRequest request_;
   boost::intrusive_ptr<KeyWatch> watch_;
-  std::unique_ptr<http::ResponseBudget::Place> place_;  // while the answer waits for memory
+  std::unique_ptr<http::ResponseBudget::Place> place_;  // while the response waits for memory
 };
 
 bool is_known(std::string_view method) {

@@ -1,4 +1,4 @@
-// /v2/keys: reads, writes and watches of the keyspace.
+// /v2/keys: reads, writes and watches of the v2 store.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace quorate::v2 {
 
-// `path`: behind /v2/keys, with escapes undone.
+// `path`: the unescaped path after /v2/keys.
 [[nodiscard]] net::ResponderPtr open_keys(Context& context, const net::RequestHead& head,
                                           std::string_view path, net::ExchangePtr exchange);
 

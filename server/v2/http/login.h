@@ -1,4 +1,4 @@
-// Who sends a request: HTTP's Basic login (RFC 7617), or the name in a client's certificate.
+// Identifies the client by HTTP's Basic login (RFC 7617), or by the name in its certificate.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ struct Credentials {
       : authorization{head.headers->find("authorization")}, common_name{head.peer->common_name} {}
   Credentials(std::string authorization_in, std::string common_name_in)
       : authorization{std::move(authorization_in)}, common_name{std::move(common_name_in)} {}
-  std::string authorization;  // as it came; empty: none
+  std::string authorization;  // the header's value; empty: none
   std::string common_name;    // of a verified certificate
 };
 
@@ -29,8 +29,9 @@ struct Visitor {
   [[nodiscard]] bool may_administer() const;
 };
 
-// Nothing: the login is wrong, and the client is not served as a guest either. The users of each
-// version count only while its authentication is on. Root of version 3 may also send its token.
+// Calls back with nothing if the login is wrong; the client is then not served as a guest either. A
+// version's users count only while its authentication is on. Root of version 3 may also send its
+// token.
 using LoggedIn = Callback<void(std::optional<Visitor>)>;
 void log_in(Context& context, const Credentials& credentials, LoggedIn done);
 [[nodiscard]] bool has_authentication(const Context& context);  // of version 2

@@ -28,7 +28,7 @@ using MembersResult = Result<std::vector<Member>>;
 
 constexpr std::string_view kMemberMethods = "GET,POST,DELETE,PUT";
 constexpr std::string_view kInternal = "Internal Server Error";
-// What the replica says of addresses that another member has.
+// The replica's error text for peer URLs that another member has.
 constexpr std::string_view kUrlsExist = "etcdserver: Peer URLs already exists";
 
 void append_urls(std::string_view name, const std::vector<std::string>& urls, std::string& out) {
@@ -81,7 +81,7 @@ Result<std::vector<Url>> parse_peer_urls(std::string_view body) {
   return urls;
 }
 
-// What stands in front of the semicolon; case counts only if there is none, as in etcd.
+// The content type up to the semicolon. As in etcd, it is lowercased only if there is a semicolon.
 std::string short_type(std::string_view content_type) {
   const auto semicolon = content_type.find(';');
   if (semicolon == std::string_view::npos) return std::string{content_type};
@@ -192,7 +192,7 @@ class MembersCall final : public BodyCall {
     own_last_proposal();
   }
 
-  // Nothing: the client was told what is wrong.
+  // Responds with an error and returns nothing if the request is invalid.
   std::optional<std::vector<Url>> peer_urls() {
     if (type_ != "application/json") {
       refuse(415, "Bad Content-Type " + type_ + ", accept application/json");

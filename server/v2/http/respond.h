@@ -1,4 +1,4 @@
-// Heads of answers, and the answers that all pages of v2 have in common.
+// Response headers, and the responses that all v2 handlers share.
 #pragma once
 
 #include <array>
@@ -15,7 +15,7 @@ namespace quorate::v2 {
 
 inline constexpr net::HeaderLine kJson{"Content-Type", "application/json"};
 
-// Content type and ids. Keeps the texts that its lines show.
+// The content type, cluster id and index headers. Owns the texts that the header lines point to.
 class Head {
  public:
   explicit Head(const Context& context);
@@ -35,22 +35,22 @@ class Head {
   net::HeaderLines lines_;
 };
 
-// As clients see it, without the end of the line.
+// The event in JSON as clients see it, without a newline.
 [[nodiscard]] std::string event_text(const v2store::Event& event);
 
-// Requests and answers of up to so many bytes never wait for memory, and are never refused for want
-// of it: a client that holds a lock must be able to renew it. The limits of a connection bound
-// them.
+// Requests and responses up to this size never wait for memory, and are never refused for lack of
+// it: a client that holds a lock must be able to renew it. The limits of a connection bound their
+// total.
 inline constexpr std::size_t kShortBytes = std::size_t{16} << 10;
 
-// True if an answer of about so many bytes may be made now.
+// True if the budget allows a response of about `bytes` now.
 [[nodiscard]] bool has_capacity_for_response(const Context& context, std::size_t bytes);
 
-// {"errorCode":..} with the HTTP status that belongs to the code. A comparison that fails quotes
-// the value: without room for that, the cause is cut short.
+// Responds with {"errorCode":..} and the HTTP status for that code. A failed compare quotes the
+// value; if the budget has no capacity for it, the cause is truncated.
 void respond(const Context& context, net::Exchange& exchange, const v2store::Failure& failure);
 
-// {"message":".."}: how members and users say it.
+// Responds with {"message":".."}, the error form of /v2/members and /v2/auth.
 void refuse(net::Exchange& exchange, int status, std::string_view message,
             const net::HeaderLines& lines = {kJson});
 

@@ -27,7 +27,7 @@ void append_member(std::string_view name, double value, std::string& out) {
   out.append(",\"").append(name).append("\":").append(text.data(), end);
 }
 
-// "recv" or "send". What is 0 a second is left out.
+// `direction` is "recv" or "send". Rates of zero are left out.
 void append_rate(std::string_view direction, const peer::AppendRate& rate, std::string& out) {
   const std::string name{direction};
   out.append(",\"").append(name).append("AppendRequestCnt\":").append(std::to_string(rate.total()));

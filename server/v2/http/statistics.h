@@ -1,4 +1,4 @@
-// /v2/stats: this member, what it knows of its followers, and what was asked of the keyspace.
+// /v2/stats: statistics about this member, its followers, and the requests to the v2 store.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace quorate::v2 {
 
-// `path`: behind /v2/stats. Null when there is no such page.
+// `path`: the path after /v2/stats. Null if no handler serves it.
 [[nodiscard]] net::ResponderPtr open_statistics(Context& context, const net::RequestHead& head,
                                                 std::string_view path, net::ExchangePtr exchange);
 

@@ -21,14 +21,14 @@ using v2store::FailureCode;
 using v2store::Plan;
 using v2store::Reply;
 
-// Changes of others that a change may run into before it is given up.
+// How often a change is attempted while concurrent changes conflict with it.
 constexpr int kAttemptsMax = 20;
 
 constexpr std::string_view kNeedsV3Root =
     "Insufficient credentials: authentication of version 3 is on. Log in as its root to manage the "
     "users of version 2";
 
-// What a page is about.
+// The resource that the path names.
 enum class Subject : std::uint8_t { enabled, users, user, roles, role };
 
 class UsersCall final : public BodyCall {
@@ -118,7 +118,7 @@ class UsersCall final : public BodyCall {
     return false;
   }
 
-  // ---- Changes: planned from what is there, and planned again if that is no longer there
+  // ---- Changes: planned from the current records, and planned again after a conflict
 
   void attempt() {
     if (++attempts_ > kAttemptsMax) return fail();
@@ -167,7 +167,7 @@ class UsersCall final : public BodyCall {
   std::string hash_;  // of the new password
   v2store::RoleRequest role_;
   Plan plan_;
-  std::size_t next_ = 0;  // of its commands
+  std::size_t next_ = 0;  // index into plan_.commands
   int attempts_ = 0;
 };
 
@@ -180,7 +180,7 @@ class RefusedPath final : public BodyCall {
   void serve(Body /*body*/) override { refuse(exchange(), 400, "Invalid path"); }
 };
 
-// "/users/ann" below "/users" is "ann"; "/users" and "/users/" are all of them.
+// For `top` "/users": "/users/ann" gives "ann"; "/users" and "/users/" give "", meaning all users.
 std::optional<std::string_view> name_below(std::string_view top, std::string_view path) {
   if (!path.starts_with(top)) return {};
   path.remove_prefix(top.size());

@@ -1,4 +1,4 @@
-// /v2/auth: users and roles of version 2, and whether they count.
+// /v2/auth: manages the users and roles of version 2, and enables or disables its authentication.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace quorate::v2 {
 
-// `path`: behind /v2/auth. Null when there is no such page.
+// `path`: the path after /v2/auth. Null if no handler serves it.
 [[nodiscard]] net::ResponderPtr open_users(Context& context, const net::RequestHead& head,
                                            std::string_view path, net::ExchangePtr exchange);
 

@@ -1,4 +1,4 @@
-// Clients that wait for events of version 2's keys. When the server stops, they learn it at once.
+// Tracks the open v2 watches, so that the server can end them at once when it stops.
 #pragma once
 
 #include <boost/intrusive/list.hpp>

@@ -1,5 +1,5 @@
-// What a store has to write so that the keyspace is there again after a restart. Three tables do:
-// nodes by path, the last events by index, and one row for the rest.
+// The changes that the backend must write so that the v2 store survives a restart. They go to three
+// SQL tables: nodes by path, the last events by index, and one row for the rest.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,8 @@
 
 namespace quorate::v2store {
 
-// Puts a node's row, or takes rows away: the node's and those of all below it, whose paths begin
-// with `key` and a slash.
+// With a `state`, puts the node's row. Without, deletes that row and the rows of all descendants,
+// whose paths begin with `key` and a slash.
 struct NodeChange {
   std::string key{};
   std::optional<NodeState> state{};
@@ -22,12 +22,12 @@ struct NodeChange {
 
 struct Changes {
   std::vector<NodeChange> nodes{};  // to be carried out in this order
-  // To be added to the stored history; from then on it holds no event before `history_begin`. So a
-  // write costs one row put and one taken, and never more than History::kEventsMax rows lie there.
+  // Append these to the stored history, then delete the events before `history_begin`. So a write
+  // costs one insert and one delete, and at most History::kEventsMax events are stored.
   std::vector<EventPtr> events{};
   EventIndex history_begin{};
   EventIndex index{};     // of the last event
-  std::size_t bytes = 0;  // of keys and values: about what these changes keep in memory
+  std::size_t bytes = 0;  // keys and values; roughly the memory that these changes hold
   Statistics statistics{};
 
   [[nodiscard]] bool is_empty() const { return nodes.empty() && events.empty(); }

@@ -130,7 +130,7 @@ void take_number(const wire::Reader::Field& field, Command& command, Meaning& me
   }
 }
 
-// The second field, if the first two are those of a request or of what it may be wrapped in.
+// The bytes of field 2: the method of a Request, or the Request inside an InternalRaftRequest.
 std::optional<std::string_view> second_field(std::string_view data) {
   wire::Reader reader{data};
   while (const auto field = reader.next()) {

@@ -1,5 +1,5 @@
-// One request to the keyspace as it travels through the log: etcd 3.4's etcdserverpb.Request, so
-// that members of both kinds read each other's entries.
+// One request to the v2 store as it travels through the log. The format is etcd 3.4's
+// etcdserverpb.Request, so that etcd and Quorate members read each other's entries.
 //
 //   operation             Method and conditions
 //   set                   PUT
@@ -10,7 +10,7 @@
 //   remove                DELETE
 //   compare_and_delete    DELETE, PrevValue or PrevIndex
 //   get                   QGET: a read that sees every write before it
-//   expire                SYNC: removes what ended by `time`
+//   expire                SYNC: removes the nodes that expired by `time`
 #pragma once
 
 #include <cstdint>
@@ -42,14 +42,14 @@ struct Command {
   Operation operation = Operation::set;
   std::string key{};  // with its namespace: "/1/app/leader"
   SharedBytes value{};
-  bool is_directory = false;     // what to make; for remove: an empty directory may go, too
-  bool is_recursive = false;     // remove: with all below; get: lists all below
+  bool is_directory = false;     // make a directory; remove: allow an empty directory
+  bool is_recursive = false;     // remove, get: include all descendants
   bool is_refresh = false;       // only the TTL is set anew; the value stays
-  std::string previous_value{};  // the comparison; empty: any
+  std::string previous_value{};  // the value to compare with; empty: any
   EventIndex previous_index{};   // 0: any
   Clock::Wall expires{};         // the epoch: never
-  // When it was made. etcd has that for expire alone and ignores it elsewhere; TTLs in answers are
-  // counted from it, so that they are the same on every member.
+  // When the command was made. etcd uses this field only for expire. We count the TTLs in responses
+  // from it, so that they are the same on every member.
   Clock::Wall time{};
 
   friend bool operator==(const Command&, const Command&) = default;
@@ -67,10 +67,10 @@ struct Command {
 // InternalRaftRequest. Nothing if the entry holds anything else; that is cheap to find out.
 [[nodiscard]] std::optional<std::string_view> request_in(std::string_view data);
 
-// The id of such a request; 0 if there is none.
+// The id in the result of request_in(); 0 if there is none.
 [[nodiscard]] RequestId request_id(std::string_view request);
 
-// From such a request. `now` stands in for the time that etcd's own commands lack.
+// Decodes the result of request_in(). `now` stands in for the time that etcd's own commands lack.
 [[nodiscard]] Result<Command> decode_command(std::string_view request, Clock::Wall now);
 
 }  // namespace quorate::v2store

@@ -1,5 +1,5 @@
-// What happened to a node. Every successful write and every expiry is one event; it answers the
-// request, goes into the history and to those who watch.
+// A change of a node. Every successful write and every expiry is one event. The event is the
+// response to the request, and also goes to the history and the watchers.
 #pragma once
 
 #include <cstddef>
@@ -29,17 +29,17 @@ enum class Action : std::uint8_t {
 
 struct Event {
   Action action = Action::set;
-  // Only the TTL was set anew: nobody who watches is told.
+  // Only the TTL changed. Watchers do not see such an event.
   bool is_refresh = false;
   std::string key{};  // the path
-  // After the event. Of a removed node only the indices and whether it was a directory.
+  // The node after the event. A removed node has only its indices and `is_directory`.
   NodeState node{};
   std::optional<NodeState> previous{};  // before it; none for a new node
-  // When the command was made. What is left of a TTL is counted from here.
+  // When the command was made. The remaining TTL is counted from this time.
   Clock::Wall time{};
 
   [[nodiscard]] EventIndex index() const { return node.modified; }
-  // Of the key and the values.
+  // The size of the key and the values.
   [[nodiscard]] std::size_t bytes() const {
     return key.size() + node.value.size() + (previous ? previous->value.size() : 0);
   }
@@ -54,7 +54,7 @@ struct Event {
   friend bool operator==(const Event&, const Event&) = default;
 };
 
-// The answer, the history, the store and everybody who watches share one.
+// The response, the history, the backend and all watchers share one copy of an event.
 using EventPtr = std::shared_ptr<const Event>;
 
 }  // namespace quorate::v2store

@@ -1,5 +1,5 @@
-// What numbers the events of a keyspace: each successful write and each expiry counts one. Clients
-// see it as X-Etcd-Index, createdIndex and modifiedIndex; it has nothing to do with the Raft log's.
+// Numbers the events of the v2 store: each successful write and each expiry adds one. Clients see
+// it as X-Etcd-Index, createdIndex and modifiedIndex. It is unrelated to the Raft log's index.
 #pragma once
 
 #include "common/id.h"

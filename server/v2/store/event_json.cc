@@ -12,7 +12,7 @@
 namespace quorate::v2store {
 namespace {
 
-// What the text of a node has beside its key and its value, with indices of up to ten digits.
+// The JSON bytes that a node needs besides its key and value, with indices of up to ten digits.
 constexpr std::size_t kNodeFieldBytes = 88;
 constexpr std::size_t kExpiryFieldBytes = 64;
 constexpr std::size_t kEventFieldBytes = 56;
@@ -21,7 +21,7 @@ std::size_t field_bytes(const NodeState& state) {
   return kNodeFieldBytes + (state.can_expire() ? kExpiryFieldBytes : 0);
 }
 
-// ,"NAME": or without the comma right behind a brace
+// Writes "NAME": with a comma before it, unless it is the object's first field.
 [[gnu::always_inline]] inline Appender& add_field(std::string_view name, Appender& out) {
   if (out.back() != '{') out << ',';
   return out << '"' << name << "\":";
@@ -31,7 +31,7 @@ std::string_view below_top(std::string_view key, std::string_view top) {
   return key.starts_with(top) ? key.substr(top.size()) : key;
 }
 
-// Up to where the nodes of a directory stand.
+// Writes the fields that come before a directory's "nodes".
 void open_node(std::string_view key, const NodeState& state, bool has_value, Clock::Wall now,
                Appender& out) {
   out << '{';
@@ -57,12 +57,12 @@ bool is_shown(const Node& node) {
 bool has_shown_children(const Directory& directory) {
   const Children& children = directory.children;
   if (children.empty()) return false;
-  // Hidden ones stand side by side: the character behind '_' begins what follows them.
+  // Hidden names are adjacent in the set. They end before '`', the character after '_'.
   static constexpr std::string_view kBehindHidden = "`";
   return is_shown(*children.begin()) || children.lower_bound(kBehindHidden) != children.end();
 }
 
-// Writes the nodes of a walk into each other.
+// Writes the nodes of a walk as nested JSON objects.
 class ListingText {
  public:
   ListingText(const Node& asked, Listing listing, Clock::Wall now, std::string_view top,
@@ -164,7 +164,7 @@ void append_failure(const Failure& failure, std::string_view top, std::string& o
 std::int64_t seconds_left(Clock::Wall expires, Clock::Wall now) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   std::int64_t left = 0;
-  // Two moments may lie further apart than a count of nanoseconds reaches; Go's stops at its end.
+  // The difference may overflow 64 bits of nanoseconds. It then saturates, as in Go.
   if (__builtin_sub_overflow(expires.time_since_epoch().count(), now.time_since_epoch().count(),
                              &left)) {
     left = expires < now ? std::numeric_limits<std::int64_t>::min()

@@ -20,21 +20,21 @@ namespace quorate::v2store {
 
 void append_event(const Event& event, std::string_view top, std::string& out);
 
-// What a directory's listing shows besides the nodes right below.
+// Whether a directory's listing shows only its children, or all descendants.
 enum class Listing : std::uint8_t { children, everything_below };
 
 // The event with action "get". Hidden nodes are left out of listings, not when asked for by name.
 void append_get_event(const Node& node, Listing listing, Clock::Wall now, std::string_view top,
                       std::string& out);
 
-// About how long these two texts are. Escapes make them longer.
+// Estimate the output sizes of append_event() and append_get_event(), without escapes.
 [[nodiscard]] std::size_t text_bytes(const Event& event);
 [[nodiscard]] std::size_t text_bytes(const Node& node, Listing listing);
 
 // {"errorCode":100,"message":"Key not found","cause":"/a","index":5}
 void append_failure(const Failure& failure, std::string_view top, std::string& out);
 
-// Whole seconds left, rounded up; negative when the end is past. As etcd counts.
+// The seconds until `expires`, rounded up as in etcd. Negative if that time has passed.
 [[nodiscard]] std::int64_t seconds_left(Clock::Wall expires, Clock::Wall now);
 
 }  // namespace quorate::v2store

@@ -1,4 +1,4 @@
-// The nodes that end by themselves, by when.
+// The nodes that have a TTL, ordered by expiry time.
 #pragma once
 
 #include <cstddef>
@@ -9,16 +9,17 @@
 
 namespace quorate::v2store {
 
-// Thread: main. A node's time must not change while it is in here.
+// Thread: main. A node's expiry time must not change while the node is in the queue.
 class ExpiryQueue {
  public:
   void add(Node& node) { nodes_.insert(&node); }
   void remove(Node& node) { nodes_.erase(&node); }
 
-  // The next to end; null if there is none. Of two that end in the same nanosecond the one whose
-  // path comes first, so that every member ends them in the same order.
+  // The next node to expire, or null. Ties are broken by path, so that every member expires nodes
+  // in the same order.
   [[nodiscard]] Node* first() const { return nodes_.empty() ? nullptr : *nodes_.begin(); }
-  // `now` if any has ended by then, or an earlier moment by which `nodes_max` have.
+  // Nothing if no node has expired by `now`. Otherwise `now`, or the earlier time by which
+  // `nodes_max` nodes have expired.
   [[nodiscard]] std::optional<Clock::Wall> ended(Clock::Wall now, std::size_t nodes_max) const;
   [[nodiscard]] std::size_t size() const { return nodes_.size(); }
 

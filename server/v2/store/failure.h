@@ -1,5 +1,4 @@
-// Why a request to the keyspace fails: etcd's v2 error codes. They are the same in every etcd, and
-// clients decide by them.
+// etcd's v2 error codes. They are the same in every version of etcd, and clients depend on them.
 #pragma once
 
 #include <optional>
@@ -23,7 +22,7 @@ enum class FailureCode : int {
   directory_not_empty = 108,
   unauthorized = 110,
 
-  // What a request itself may have wrong; found before it reaches the keyspace.
+  // Malformed requests, which are rejected before they reach the v2 store.
   previous_value_required = 201,
   ttl_not_a_number = 202,
   index_not_a_number = 203,
@@ -43,12 +42,12 @@ enum class FailureCode : int {
 struct Failure {
   FailureCode code = FailureCode::key_not_found;
   std::string cause{};  // such as the path that is missing
-  EventIndex index{};   // of the keyspace at that moment
+  EventIndex index{};   // the v2 store's index at the failure
 
   friend bool operator==(const Failure&, const Failure&) = default;
 };
 
-// A value or a Failure: Result, with what clients of v2 are told.
+// Like Result, but its error is the Failure that v2 clients see.
 template <class T>
 class [[nodiscard]] Response : public boost::system::result<T, Failure> {
  public:
@@ -61,7 +60,7 @@ class [[nodiscard]] Response : public boost::system::result<T, Failure> {
   }
 };
 
-// Found by value() when it holds a failure: a programmer's mistake here.
+// Boost calls this when value() is used on a failure, which is a bug in the caller.
 [[noreturn]] inline void throw_exception_from_error(const Failure& failure,
                                                     const boost::source_location& where) {
   ensure_failed(failure.cause.c_str(), where.file_name(), static_cast<int>(where.line()));

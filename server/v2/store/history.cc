@@ -17,7 +17,7 @@ void History::add(EventPtr event) {
     bytes_ -= slots_.front().bytes;
     slots_.pop_front();
   }
-  // The oldest event goes next, and has long left the processor's caches.
+  // The oldest event is dropped next, and has long left the CPU's caches.
   const Event& oldest = *slots_.front().event;
   __builtin_prefetch(&oldest);
   __builtin_prefetch(&oldest.previous);

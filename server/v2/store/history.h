@@ -12,12 +12,13 @@ namespace quorate::v2store {
 class History {
  public:
   static constexpr std::size_t kEventsMax = 1000;  // etcd's
-  // Keys and values together; etcd has no such limit. Below 256 KiB an event it never matters.
+  // Limits keys and values together; etcd has no such limit. It matters only if events average more
+  // than 256 KiB.
   static constexpr std::size_t kBytesMax = std::size_t{256} << 20;
 
-  // Requires: its index is next(). Older events go when there are too many; this one stays.
+  // Requires: the event's index is next(). Drops old events beyond the limits, but never this one.
   void add(EventPtr event);
-  // Nothing is known of what happened up to `last`.
+  // Empties the history. The next event will have the index after `last`.
   void reset(EventIndex last);
 
   // Requires: begin() <= index < next().
@@ -41,9 +42,9 @@ class History {
   std::size_t bytes_ = 0;
 };
 
-// Whether an event of the past answers a watch, as etcd has it. That is a little more than those
-// are told who watch when it happens: hidden nodes are not left out, and the removal of the
-// directory "/1/d" concerns every path that begins with these characters, "/1/dog" as well.
+// Whether a past event matches a watch, by etcd's rules. Past events match more widely than live
+// ones: hidden nodes are included, and the removal of the directory "/1/d" matches every path with
+// that prefix, even "/1/dog".
 [[nodiscard]] bool responds_late(const Event& event, std::string_view path, bool is_recursive);
 
 }  // namespace quorate::v2store

@@ -1,4 +1,4 @@
-# The version 2 keyspace: tree, events, watches. Pure.
+# The v2 store: tree, events, watches. Pure.
 v2store_lib = static_library(
   'v2store',
   'command.cc',

@@ -7,6 +7,6 @@ namespace quorate::v2store {
 
 inline constexpr std::string_view kCluster = "/0";  // members and the cluster's version
 inline constexpr std::string_view kKeys = "/1";     // what /v2/keys serves
-inline constexpr std::string_view kAuth = "/2";     // users and roles of v2; made by the first one
+inline constexpr std::string_view kAuth = "/2";     // v2 users and roles; created on first use
 
 }  // namespace quorate::v2store

@@ -1,6 +1,6 @@
-// What the tree is made of: files, which have a value, and directories, which have nodes below
-// them. A node is one block of memory with its name at the end: 72 bytes and the name for a file,
-// besides its value, which events and rows share.
+// The nodes of the tree: files have a value, directories have children. A node is one block of
+// memory with its name at the end. A file takes 72 bytes plus its name. Its value is stored apart,
+// and shared with events and rows.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace quorate::v2store {
 struct NodeState {
   SharedBytes value{};    // a file's
   EventIndex created{};   // the event that made the node
-  EventIndex modified{};  // the last one that changed it
+  EventIndex modified{};  // the last event that changed the node
   Clock::Wall expires{};  // the epoch: never
   bool is_directory = false;
 
@@ -33,10 +33,10 @@ using NodeHook = boost::intrusive::set_base_hook<boost::intrusive::optimize_size
 
 // Made and changed by Tree alone. Addresses stay until the node is removed.
 struct Node : NodeHook, NodeState {
-  std::uint32_t name_size = 0;  // lies in what the state leaves free
+  std::uint32_t name_size = 0;  // fits into NodeState's padding
   Directory* parent = nullptr;  // null: the root
 
-  // Behind the last slash of the path. The root has none.
+  // The last part of the path; empty for the root.
   [[nodiscard]] std::string_view name() const;
 };
 static_assert(sizeof(Node) == 72);

@@ -5,7 +5,7 @@
 namespace quorate::v2store {
 namespace {
 
-// True for most paths that are clean, and for no other.
+// A fast check: true for most clean paths, and never for a path that needs cleaning.
 bool is_plain(std::string_view path) {
   const auto is_suspect = [](char a, char b) { return a == '/' && (b == '/' || b == '.'); };
   return path.starts_with('/') && !path.ends_with('/') &&
@@ -49,7 +49,7 @@ bool is_within(std::string_view path, std::string_view top) {
 }
 
 bool is_hidden_from(std::string_view path, std::string_view top) {
-  // From the slash behind `top`, which the root has in itself.
+  // Search from the slash after `top`. For the root, that slash is `top` itself.
   return path.substr(top == "/" ? 0 : top.size()).find("/_") != std::string_view::npos;
 }
 

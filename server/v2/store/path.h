@@ -7,21 +7,21 @@
 
 namespace quorate::v2store {
 
-// What requests may ask for. Each directory on a path is stored with a path of its own, so that one
-// long path with many parts would take a multiple of its length: etcd dies of one with a megabyte.
+// Limits on the paths in requests. Each directory on a path is stored under its own full path, so a
+// long path with many parts takes a multiple of its length. A path of a megabyte kills etcd.
 inline constexpr std::size_t kPathBytesMax = 64 * 1024;
 inline constexpr std::size_t kPathPartsMax = 256;
 [[nodiscard]] bool is_within_limits(std::string_view path);
 
-// The path in that form, as Go's path.Clean("/" + path) makes it: "/1//a/./b/../c/" is "/1/a/c".
+// Normalizes like Go's path.Clean("/" + path): "/1//a/./b/../c/" becomes "/1/a/c".
 [[nodiscard]] std::string clean_path(std::string_view path);
 
-// Behind the last slash; empty for the root.
+// The last part of the path; empty for the root.
 [[nodiscard]] std::string_view name_of(std::string_view path);
 // "/" for "/a" and for the root itself.
 [[nodiscard]] std::string_view parent_of(std::string_view path);
 
-// Listings and watches from above leave out such nodes and what is below them.
+// Listings and watches of an ancestor leave out hidden nodes and their descendants.
 [[nodiscard]] inline bool is_hidden_name(std::string_view name) {
   return !name.empty() && name.front() == '_';
 }
@@ -30,7 +30,8 @@ inline constexpr std::size_t kPathPartsMax = 256;
 [[nodiscard]] bool is_within(std::string_view path, std::string_view top);
 // Whether a part of `path` behind `top` is hidden. Requires: is_within(path, top).
 [[nodiscard]] bool is_hidden_from(std::string_view path, std::string_view top);
-// The longest path that `path` lies within and `text` begins with: "/a/b" for "/a/b/c", "/a/b-d".
+// The deepest ancestor of `path`, or `path` itself, that is a prefix of `text`. For "/a/b/c" and
+// "/a/b-d" it is "/a/b".
 [[nodiscard]] std::string_view top_shared_with(std::string_view path, std::string_view text);
 
 // The parts of a path one by one: "1", "app", "leader".

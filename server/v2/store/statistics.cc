@@ -19,7 +19,7 @@ constexpr std::array<std::string_view, kCounters> kCounterNames{"getsSuccess",
                                                                 "compareAndDeleteFail",
                                                                 "expireCount"};
 
-// The counter of failures stands behind it.
+// The matching failure counter is the next one in the enum.
 Counter success_of(Operation operation) {
   switch (operation) {
     case Operation::create:
@@ -68,7 +68,7 @@ void Statistics::count(Operation operation, std::optional<FailureCode> failure) 
   const Counter success = success_of(operation);
   if (!failure || counts_as_success(operation, *failure)) return add(success);
   add(behind(success));
-  // A new node below a file.
+  // etcd counts creating a node below a file as a failed set, too.
   if (success == Counter::create_success && failure == FailureCode::not_a_directory) {
     add(Counter::sets_fail);
   }

@@ -1,5 +1,5 @@
-// What /v2/stats/store counts: requests to the keyspace since the beginning of the data directory,
-// as this member answered or applied them.
+// The counters of /v2/stats/store: the requests to the v2 store that this member has served or
+// applied since its data directory was created.
 #pragma once
 
 #include <array>
@@ -40,8 +40,8 @@ inline constexpr std::size_t kCounters = 15;
 class Statistics {
  public:
   void add(Counter counter) { ++values_[static_cast<std::size_t>(counter)]; }
-  // A request that succeeded, or failed with this. Some failures count as success in etcd, and one
-  // counts twice; monitoring compares the numbers, so they count here, too.
+  // Counts a request. etcd counts some failures as successes, and one failure twice. We do the
+  // same, because monitoring compares the numbers.
   // Requires: not Operation::expire.
   void count(Operation operation, std::optional<FailureCode> failure);
 

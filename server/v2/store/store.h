@@ -1,8 +1,8 @@
-// The version 2 keyspace: a tree of files and directories, the last events, and who waits for more.
-// The same commands in the same order give the same tree, events and failures on every member. It
-// knows no clock: time comes in with commands and questions.
+// The v2 store: a tree of files and directories, the last events, and the watchers. The same
+// commands in the same order give the same tree, events and failures on every member. The store has
+// no clock: commands and queries bring the time.
 //
-//   log entry -> request_in, decode_command -> apply -> answer; Changes for the store; watches told
+//   log entry -> request_in, decode_command -> apply -> response, Changes, watch events
 #pragma once
 
 #include <cstddef>
@@ -26,8 +26,7 @@
 
 namespace quorate::v2store {
 
-// What a command gave: an event if it wrote, a node if it read, neither if it removed what had
-// ended.
+// The result of a command: an event for a write, a node for a read, neither for `expire`.
 struct Applied {
   EventPtr event{};
   const Node* node = nullptr;  // valid until the next change
@@ -38,20 +37,20 @@ class Store {
  public:
   Store();  // empty, with the namespaces of cluster and keys
 
-  // Ports of watches are called before it returns; they must not change the keyspace.
+  // Calls the ports of watches before it returns. The ports must not change the store.
   Response<Applied> apply(const Command& command);
 
-  // As this member knows it; it counts in the statistics. append_get_event() writes the answer.
+  // A local read, which counts in the statistics. append_get_event() writes the response.
   Response<const Node*> get(std::string_view key);
-  // The same for a clean path, without the reason of a failure: then null.
+  // Like get(), but requires a clean path and returns null on failure.
   const Node* look_up(std::string_view path);
   Response<std::unique_ptr<Watch>> watch(const WatchRequest& request, WatchPort& port);
 
-  // For the leader: the time to propose in an `expire` command, if something has ended by `now`.
-  // It lies before `now` when more than `nodes_max` nodes have: the rest is for the next command.
+  // For the leader: the time to propose in an `expire` command, if any node has expired by `now`.
+  // If more than `nodes_max` have, the time is earlier, and the next command removes the rest.
   [[nodiscard]] std::optional<Clock::Wall> expiry_due(Clock::Wall now,
                                                       std::size_t nodes_max = 10'000) const;
-  // When there will be something to propose.
+  // When the next node expires.
   [[nodiscard]] std::optional<Clock::Wall> next_expiry() const;
 
   [[nodiscard]] EventIndex index() const { return history_.next().prev(); }
@@ -72,15 +71,15 @@ class Store {
   [[nodiscard]] std::size_t changed_nodes() const { return changes_.nodes.size(); }
 
   // ---- Start-up, from what was stored: clear(), every node with parents before children (the
-  // order of their paths will do), the events from the oldest on, then the rest. An error means
-  // that the rows are damaged. Those who watch already are told what is new to them.
+  // order of their paths will do), the events from the oldest on, then restore_end(). An error
+  // means that the rows are damaged. Existing watchers get the events that they missed.
 
   void clear();
   Status restore_node(std::string_view key, NodeState state);
   Status restore_event(EventPtr event);
   Status restore_end(EventIndex index, const Statistics& statistics);
-  // The same in one step, from a keyspace that another thread has restored. `loaded` gets the old
-  // nodes, and is of no further use.
+  // Restores in one step, from a store that another thread has loaded. `loaded` receives the old
+  // nodes, and must not be used again.
   void restore(Store& loaded);
 
   void dump(std::ostream& out) const;
@@ -110,7 +109,7 @@ class Store {
   Statistics statistics_;
   Changes changes_;
   EventIndex untaken_;  // the first event that take_changes() has not returned
-  EventIndex untold_;   // the first event that nobody who watches was told of before clear()
+  EventIndex untold_;   // the first event that watchers had not seen before clear()
 };
 
 }  // namespace quorate::v2store

@@ -13,15 +13,15 @@ bool is_read_only(std::string_view key) {
   return key == "/" || key == kCluster || key == kKeys;
 }
 
-// A new node that ends before this moment stays for good: some clients send times that their own
-// arithmetic has spoilt, and etcd forgives them. 2000-01-01.
+// 2000-01-01. As in etcd, a new node with an earlier expiry time never expires, because some
+// clients send times that their own arithmetic has corrupted.
 constexpr Clock::Wall kFirstExpiry{std::chrono::seconds{946'684'800}};
 
 Clock::Wall expiry_of_new(const Command& command) {
   return command.expires < kFirstExpiry ? Clock::Wall{} : command.expires;
 }
 
-// "[x != 2] [1 != 5]": what was asked for and what is there. Empty: both fit.
+// "[x != 2] [1 != 5]": the expected and the actual value and index. Empty if both match.
 std::string mismatch(const Command& command, const Node& node) {
   std::string out;
   if (!command.previous_value.empty() && command.previous_value != node.value.view()) {
@@ -99,7 +99,7 @@ Store::Written Store::create(const Command& command, std::string key) {
   return put_new(command, std::move(key), Action::create);
 }
 
-// Directories on the way come into being without events of their own.
+// Creates missing parent directories, without events for them.
 Store::Written Store::put_new(const Command& command, std::string key, Action action) {
   const NodeState directory_state{
       .created = history_.next(), .modified = history_.next(), .is_directory = true};
@@ -146,7 +146,7 @@ Store::Written Store::compare_and_swap(const Command& command, std::string key) 
 Store::Written Store::put_over(const Command& command, std::string key, Node& node, Action action) {
   Event event{action, command.is_refresh, std::move(key), node, node, command.time};
   event.node.expires = command.expires;
-  // The event of a directory has a new index, but the directory keeps its old one: so etcd 3.4.
+  // As in etcd 3.4, a directory keeps its old modified index, although the event has a new one.
   if (!node.is_directory) {
     event.node.modified = history_.next();
     if (!command.is_refresh) event.node.value = command.value;

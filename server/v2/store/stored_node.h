@@ -1,12 +1,12 @@
-// A node as it stands in snapshots, in a bucket of its own: "v2", number -> node. etcd has no such
-// bucket; it keeps one that it does not know, and passes it over.
+// The form of a node in snapshot files, in the bucket "v2": number -> node. etcd has no such
+// bucket. It keeps unknown buckets and ignores them.
 //
 //   0        the root, whose modified index is that of the last event
-//   1, 2..   all nodes below /1 and /2 in the order of their paths; what is below /0 is the
-//            cluster's, and a restored one has other members
+//   1, 2..   all nodes below /1 and /2 in the order of their paths; /0 is left out: it describes
+//            the cluster, and a restored cluster has other members
 //
-// A number has 8 bytes, the largest first. A node is a protobuf message: 1 path, 2 value (a
-// file's), 3 created index, 4 modified index, 5 end of its TTL in nanoseconds since 1970.
+// A number has 8 bytes, big-endian. A node is a protobuf message: 1 path, 2 value (files only), 3
+// created index, 4 modified index, 5 end of its TTL in nanoseconds since 1970.
 #pragma once
 
 #include <cstdint>

@@ -116,7 +116,7 @@ void Tree::change(Node& node, NodeState state) {
   if (moves && node.can_expire()) expiring_.add(node);
 }
 
-// The first node without children, again and again, until `node` itself was one.
+// Removes the first leaf below `node` repeatedly, until `node` itself is removed.
 void Tree::remove(Node& node) {
   ENSURE(node.parent != nullptr);
   for (Node* each = &node;;) {

@@ -1,7 +1,7 @@
-// The nodes of all namespaces, found by their paths. It knows no rules but those of a tree; which
-// changes are allowed and what they mean is the keyspace's.
+// The nodes of all namespaces, found by their paths. Tree keeps only the structure. Store decides
+// which changes are allowed and what they mean.
 //
-// Paths may have half a million parts, so nothing here calls itself for what lies below a node.
+// A path may have half a million parts, so no function here recurses.
 #pragma once
 
 #include <cstddef>
@@ -23,10 +23,10 @@ class Tree {
   Tree(const Tree&) = delete;
   Tree& operator=(const Tree&) = delete;
 
-  // How far a path leads.
+  // The result of following a path as far as its nodes exist.
   struct Place {
-    Node* node = nullptr;      // the last node on it; never null
-    std::string_view missing;  // the first part that `node` has no child for; empty: it is there
+    Node* node = nullptr;      // the last node on the path; never null
+    std::string_view missing;  // the first part that does not exist; empty if the path exists
     std::size_t length = 0;    // of the path up to `node`, or up to and with the missing part
     [[nodiscard]] bool is_found() const { return missing.empty(); }
   };
@@ -35,11 +35,11 @@ class Tree {
 
   // Requires: `parent` has no child of that name.
   Node& add(Directory& parent, std::string_view name, NodeState state);
-  // Becomes a file or directory of that state, under the same name. Requires: `node` is a file.
+  // Replaces `node` by a file or directory with `state`. Requires: `node` is a file.
   Node& replace(Node& node, NodeState state);
-  // What changes of a file, and of a directory's times. Requires: it stays what it is.
+  // Sets the node's state. Requires: `is_directory` does not change.
   void change(Node& node, NodeState state);
-  // With all below. Requires: not the root.
+  // Removes the node and its descendants. Requires: not the root.
   void remove(Node& node);
   void clear();  // all but the root
   void swap(Tree& other) noexcept;

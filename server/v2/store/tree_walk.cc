@@ -3,7 +3,7 @@
 namespace quorate::v2store {
 namespace {
 
-// Null behind the last one.
+// Null for the last child.
 const Node* next_sibling(const Node& node) {
   const Children& siblings = node.parent->children;
   const auto next = ++siblings.iterator_to(node);

@@ -1,4 +1,4 @@
-// Visits a node and all below it, parents first and children by name, without calling itself.
+// Visits a node and its descendants without recursion: parents first, children by name.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 namespace quorate::v2store {
 
 enum class Step : std::uint8_t {
-  down,  // the children come next
-  over,  // none of them does
-  past,  // neither do they, and the node is not left because it was not entered
+  down,  // visit the children
+  over,  // skip the children
+  past,  // skip the children, and do not call `leave` for this node
 };
 
-// Every node entered is left when all below it is done. The tree must not change meanwhile.
+// Calls `leave` for a node after its descendants. The tree must not change during the walk.
 void walk(const Node& top, FunctionRef<Step(const Node&)> enter,
           FunctionRef<void(const Node&)> leave);
 

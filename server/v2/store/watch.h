@@ -1,4 +1,4 @@
-// One client that waits for events: what it wants, and what it has not been told yet.
+// One client's watch: its request, and the events that it has not received yet.
 #pragma once
 
 #include <cstddef>
@@ -16,34 +16,34 @@ class Watchers;
 
 struct WatchRequest {
   std::string key{};          // with its namespace; the node need not exist
-  bool is_recursive = false;  // what is below counts, too
+  bool is_recursive = false;  // includes descendants
   bool is_stream = false;     // goes on after the first event
   EventIndex since{};         // the first index of interest; 0: from now on
 };
 
-// The answering half. It may destroy its watch, or any other, in any call.
+// Sends a watch's events to the client. Any of its methods may destroy this watch or another.
 class WatchPort {
  public:
   virtual ~WatchPort() = default;
   // False: the client reads slowly; nothing more comes until Watch::resume().
   virtual bool on_event(const EventPtr& event) = 0;
-  // Events were lost because the client read too slowly: end its stream. It can ask again with the
-  // index behind the last event it got, and learns then what to do.
+  // Events were lost because the client read too slowly: end its stream. The client can watch again
+  // from the index after its last event, and then learns that the history was cleared.
   virtual void on_lost() = 0;
 };
 
-// Made by Keyspace::watch(); destroying it ends it. Thread: main.
+// Made by Store::watch(). Destroying the object ends the watch. Thread: main.
 class Watch {
  public:
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // The port takes events from now on, some perhaps before this returns. Call it once the client
-  // has been sent the head of its answer, and whenever on_event() had returned false.
+  // Starts delivering events, perhaps before this returns. Call it after sending the response
+  // headers, and again whenever on_event() has returned false and the client can take more.
   void resume();
 
-  // The keyspace's when the watch began.
+  // The store's index when the watch began.
   [[nodiscard]] EventIndex begun_at() const { return begun_at_; }
 
  private:
@@ -63,7 +63,7 @@ class Watch {
         is_stream_{request.is_stream} {}
 
   SamePath same_path_;  // linked while it waits for events
-  Due due_;             // linked while it is about to be told some
+  Due due_;             // linked while it has events ready for delivery
   // Valid while it waits for events.
   const std::string* path_ = nullptr;
   Watchers& owner_;

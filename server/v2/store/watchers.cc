@@ -52,13 +52,13 @@ void Watchers::tell(const Event& event) {
   tell_due();
 }
 
-// Looks for the watched paths that lead to the event's, without asking for each of its parts. The
-// nearest one in front of where we are is on the way, or tells how far back the next can be. For an
-// event at /a/b/c with watches at /a, /a/b and /a/b-x:
+// Finds the watched paths that are the event's key or its ancestors, without a lookup for each
+// part. The nearest watched path at or before `at` is either such a path, or shows how far back the
+// next one can be. For an event at /a/b/c with watches at /a, /a/b and /a/b-x:
 //
-//   in front of /a/b/c   /a/b-x   begins with /a/b; go on from there
-//   in front of /a/b     /a/b     on the way; go on from /a
-//   in front of /a       /a       on the way; go on from /
+//   at /a/b/c   finds /a/b-x   not an ancestor, but begins with /a/b; continue at /a/b
+//   at /a/b     finds /a/b     an ancestor; continue at /a
+//   at /a       finds /a       an ancestor; continue at /
 void Watchers::note_on_the_way(const Event& event) {
   std::string_view at = event.key;
   while (true) {
@@ -69,7 +69,7 @@ void Watchers::note_on_the_way(const Event& event) {
       at = top_shared_with(at, path->first);
       continue;
     }
-    // Not the path itself: that goes with the last of its watches.
+    // Not a view of the map's key: note() erases that key together with its last watch.
     const std::string_view watched = at.substr(0, path->first.size());
     if (watched == event.key) {
       note(path, event.index(), Where::here);
@@ -120,7 +120,7 @@ void Watchers::catch_up(EventIndex from) {
 }
 
 void Watchers::tell_due() {
-  if (std::exchange(is_telling_, true)) return;  // a port called; the loop below goes on
+  if (std::exchange(is_telling_, true)) return;  // called from a port; the outer loop continues
   while (!due_.empty()) tell_next(due_.front());
   is_telling_ = false;
 }

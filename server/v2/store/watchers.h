@@ -1,12 +1,12 @@
-// Everybody who waits for events, found by the path they watch.
+// All watches, indexed by the path that they watch.
 //
-// An event is first noted for each watch it concerns, by its index, then told. What a slow client
-// has not been told yet is read from the history when it goes on, so it costs eight bytes an event;
-// once the history has lost an event of those, the watch ends.
+// An event's index is first queued on each matching watch, and then the event is delivered. A slow
+// client's events are read from the history when it resumes, so each costs only eight bytes. If the
+// history has dropped one of them by then, the watch ends.
 //
-// etcd tells one who streams the removal of exactly the node it watches twice, nothing more after
-// the first event from the past, and after 100 unsent ones nothing either. Here each event is told
-// once, and a stream either goes on or ends.
+// etcd's streaming watches have three quirks: they get the removal of the watched node twice, they
+// go silent after one event from the past, and they go silent after 100 unsent events. Here each
+// event is delivered once, and a stream either continues or ends.
 #pragma once
 
 #include <cstddef>
@@ -36,15 +36,15 @@ class Watchers {
   // Fails when the history does not reach back to the index asked for.
   Response<std::unique_ptr<Watch>> add(WatchRequest request, WatchPort& port);
 
-  // Call before a directory is removed: the next tell() also concerns those who watch nodes below
-  // it. `exists` is asked about their paths.
+  // Call before removing a directory: the next tell() then also notifies the watches on its
+  // descendants. `exists` says whether a watched path has a node.
   void will_remove(std::string_view directory, FunctionRef<bool(std::string_view path)> exists);
-  // The newest event of the history. Ports are called before it returns.
+  // Delivers the history's newest event. Calls the ports before it returns.
   void tell(const Event& event);
-  // The history was replaced. Everybody is told what it has from `from` on, or is lost.
+  // Call after replacing the history. Each watch gets its events from `from` on, or on_lost().
   void catch_up(EventIndex from);
 
-  [[nodiscard]] std::size_t size() const { return size_; }  // who waits for events to come
+  [[nodiscard]] std::size_t size() const { return size_; }  // watches that wait for events
   [[nodiscard]] std::uint64_t requests() const { return requests_; }  // calls of add() so far
 
  private:
@@ -57,7 +57,7 @@ class Watchers {
                              boost::intrusive::constant_time_size<false>>;
   using Paths = std::map<std::string, SamePath, std::less<>>;
 
-  // What an event has to do with the path that somebody watches.
+  // Whether an event is at the watched path or below it.
   enum class Where : std::uint8_t { here, below };
 
   void note_on_the_way(const Event& event);
@@ -67,13 +67,14 @@ class Watchers {
   void tell_due();
   void tell_next(Watch& watch);
   void resume(Watch& watch);
-  // The watch may still have something to be told. Its path may have none left then.
+  // The watch takes no new events, but may still have undelivered ones. Its path may be left
+  // without watches: see forget_if_empty().
   void stop_waiting(Watch& watch);
   void forget_if_empty(Paths::iterator path);
   void leave(Watch& watch);
 
   History& history_;
-  Paths paths_;  // none without a watch
+  Paths paths_;  // every path has a watch
   std::vector<Paths::iterator> below_removed_;
   Due due_;
   std::size_t size_ = 0;

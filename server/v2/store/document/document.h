@@ -1,4 +1,4 @@
-// The whole keyspace as one JSON document, the form in which etcd's members hand it to each other
+// The whole v2 store as one JSON document, the form in which etcd's members send it to each other
 // inside Raft snapshots:
 //
 //   {"Root":NODE,"WatcherHub":{"EventHistory":{"Queue":{"Events":[EVENT,..],..},..}},
@@ -6,10 +6,10 @@
 //   NODE = {"Path":"/1/a","CreatedIndex":8,"ModifiedIndex":8,"ExpireTime":"..","Value":"1",
 //           "Children":null}, or for a directory "Children":{"NAME":NODE,..}
 //
-// It is written and read piece by piece: a large tree takes no memory besides its own.
+// The document is written and read in chunks, so a large tree needs no second copy in memory.
 //
-// JSON cannot hold every byte, and etcd's members lose those that are not UTF-8. Ours also write
-// such names and values in base64, in fields that etcd passes over.
+// JSON cannot hold bytes that are not UTF-8, and etcd loses them. Quorate also writes such names
+// and values in base64, in extra fields that etcd ignores.
 #pragma once
 
 #include <iosfwd>
@@ -21,12 +21,12 @@
 
 namespace quorate::v2store {
 
-// Some ten kilobytes at a time, or a large value.
+// Calls `write` with chunks of about 64 KiB; a large value makes its chunk larger.
 void save_document(const Store& store, FunctionRef<void(std::string_view chunk)> write);
 
-// Replaces everything in `keyspace` and tells those who watch what they have missed. After an error
-// the keyspace holds a part of the document. A store must write all nodes anew: take_changes() does
-// not return them.
+// Replaces everything in `store`, and sends watchers the events that they missed. After an error
+// the store holds a part of the document. The backend must write all nodes again: take_changes()
+// does not return them.
 Status load_document(std::istream& in, Store& store);
 Status load_document(std::string_view document, Store& store);
 

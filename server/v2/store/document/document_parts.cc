@@ -18,7 +18,7 @@ EventIndex index_of(Scalar value) {
   return EventIndex{static_cast<std::uint64_t>(value.number)};
 }
 
-// Go's first moment stands for never.
+// Go's zero time means that the node never expires.
 Status read_expiry(std::string_view text, Clock::Wall& expires) {
   if (text == "0001-01-01T00:00:00Z") return {};
   const auto time = parse_rfc3339(text);
@@ -69,14 +69,14 @@ Status NodeReader::end() {
   if (!is_added_) {
     if (const Status added = add(); !added) return added;
   }
-  // The node around this one was added before its children.
+  // The parent was already added, before its children.
   if (--depth_ > 0) path_.resize(path_.rfind('/'));
   return {};
 }
 
 Status NodeReader::add() {
   is_added_ = true;
-  if (depth_ == 1) return {};  // the root is there
+  if (depth_ == 1) return {};  // the root always exists
   return store_.restore_node(path_, std::move(state_));
 }
 
@@ -110,8 +110,8 @@ Status EventReader::take_state(Told& told, std::string_view field, Scalar value)
 }
 
 EventPtr EventReader::end() {
-  // Rounded up, a TTL of 5 says that it happened 4 to 5 seconds before the end; both TTLs together
-  // leave the later of the two earliest moments.
+  // TTLs are rounded up: a TTL of 5 means that the event happened 4 to 5 seconds before the expiry.
+  // Each of the two nodes so gives an earliest time for the event. Take the later one.
   const auto consider = [this](const Told& told) {
     if (!told.state.can_expire()) return;
     event_.time = std::max(event_.time, told.state.expires - std::chrono::seconds{told.ttl});

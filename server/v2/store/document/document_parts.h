@@ -1,4 +1,4 @@
-// The parts of a document that document_reader.cc puts together, value by value.
+// Builds nodes and events from the values that document_reader.cc parses.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@ namespace quorate::v2store {
 // A value that is neither object nor array.
 struct Scalar {
   std::string* text = nullptr;  // null: it is no string
-  std::int64_t number = 0;      // 1 for true; the upper half of 64 bits as negative numbers
+  std::int64_t number = 0;      // 1 for true; unsigned values from 2^63 on wrap to negative
 };
 
-// Nodes as they come: a directory is added when its children begin, a file at its end. etcd writes
-// everything else of a node before its children.
+// Adds nodes to the store as they are parsed: a directory when its children begin, a file at its
+// end. etcd writes all other fields of a node before its children.
 class NodeReader {
  public:
   explicit NodeReader(Store& store) : store_{store} {}
@@ -36,11 +36,11 @@ class NodeReader {
   std::string path_;  // of the node that is read; empty: the root
   std::size_t depth_ = 0;
   NodeState state_;
-  bool has_bytes_ = false;  // the value is known better than its text
+  bool has_bytes_ = false;  // "ValueBytes" was read, which overrides "Value"
   bool is_added_ = false;
 };
 
-// An event as clients were told it. What they saw of TTLs says when it was.
+// Reads an event in the JSON form that clients see. The event's time is derived from its TTLs.
 class EventReader {
  public:
   enum class Of : std::uint8_t { event, node, previous };

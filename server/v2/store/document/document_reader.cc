@@ -12,7 +12,7 @@
 namespace quorate::v2store {
 namespace {
 
-// In which object or array we are.
+// The object or array that the parser is in.
 enum class Part : std::uint8_t {
   document,
   node,
@@ -25,7 +25,7 @@ enum class Part : std::uint8_t {
   event_node,
   event_previous,
   statistics,
-  unknown,  // passed over with all in it
+  unknown,  // skipped with all its content
 };
 
 Part part_in(Part outer, std::string_view key) {
@@ -51,7 +51,7 @@ Part part_in(Part outer, std::string_view key) {
   return Part::unknown;
 }
 
-// Told of each value by the parser; false ends it.
+// The parser calls this class for each value. Returning false stops the parser.
 class DocumentReader : public nlohmann::json_sax<nlohmann::json> {
  public:
   explicit DocumentReader(Store& store) : store_{store}, nodes_{store} {}
@@ -137,8 +137,8 @@ class DocumentReader : public nlohmann::json_sax<nlohmann::json> {
     }
   }
 
-  // The queue is a ring that begins anywhere. Events that do not lead up to the end without a gap
-  // are of no use; the history may be missing altogether.
+  // The queue is a ring buffer that may begin anywhere. Keeps only the consecutive events that end
+  // at the current index. The history may be missing altogether.
   void restore_history() {
     std::ranges::sort(events_, {}, [](const EventPtr& event) { return event->index(); });
     EventIndex expected = index_;

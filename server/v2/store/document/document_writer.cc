@@ -26,7 +26,7 @@ void add_number(std::string_view name, std::uint64_t value, std::string& out) {
   out.append(",\"").append(name).append("\":").append(std::to_string(value));
 }
 
-// For what JSON's text does not hold.
+// Adds a base64 field if the bytes are not UTF-8, which a JSON string cannot hold.
 void add_bytes_if_lost(std::string_view name, std::string_view bytes, std::string& out) {
   if (is_text(bytes)) return;
   out.append(",\"").append(name).append("\":\"");
@@ -50,7 +50,7 @@ class NodeWriter {
     add_bytes_if_lost("NameBytes", node.name(), out_);
     add_number("CreatedIndex", node.created.value(), out_);
     add_number("ModifiedIndex", node.modified.value(), out_);
-    // The first moment of Go's time stands for never.
+    // Go's zero time means that the node never expires.
     out_.append(R"(,"ExpireTime":")")
         .append(node.can_expire() ? rfc3339(node.expires) : "0001-01-01T00:00:00Z")
         .append(R"(","Value":)");
@@ -78,7 +78,7 @@ void append_stored_event(const Event& event, std::string& out) {
   out += R"(,"refresh":true})";
 }
 
-// The queue has its full length, and what is free at its end is null.
+// Pads the queue with nulls to its full capacity.
 void append_queue_end(const History& history, std::string& out) {
   for (std::size_t n = history.size(); n < History::kEventsMax; ++n) {
     out += n == 0 ? "null" : ",null";

@@ -12,7 +12,7 @@ namespace {
 
 enum class Needs : std::uint8_t { nothing, user, root };
 
-// As etcd 3.7 has it; 3.4 left most of these open (CVE-2026-33413).
+// These are etcd 3.7's rules. 3.4 left most of these actions open (CVE-2026-33413).
 Needs needs_of(Action action) {
   switch (action) {
     case Action::show_auth_status:
@@ -47,7 +47,7 @@ struct Prefix {
 
 }  // namespace
 
-// What one identity may do with keys, looked up once for all keys of an operation. Valid until the
+// One identity's permissions on keys, looked up once for all keys of an operation. Valid until the
 // store changes.
 class Authorizer::Rights {
  public:
@@ -88,7 +88,7 @@ Status Authorizer::may(const Identity& who, Action action) const {
   return check_root(who);
 }
 
-// Whoever a token or certificate names, known to the store or not, as etcd has it.
+// As in etcd, any user that a token or certificate names passes, even one unknown to the store.
 Status Authorizer::check_user(const Identity& who) const {
   if (store_.is_enabled() && who.is_nobody()) return user_empty();
   return {};
@@ -116,8 +116,9 @@ Status Authorizer::put(const Identity& who, const PutAccess& put) const {
 Status Authorizer::check_put(const Identity& who, const Rights& rights,
                              const PutAccess& put) const {
   if (Status status = rights.check(Access::write, put.key); !status) return status;
-  // Whoever cannot revoke a lease could otherwise let others' keys expire with it, or make
-  // their revoking it delete this key.
+  // Attaching a key needs write permission for all keys of the lease. Otherwise a user could attach
+  // its key to another user's lease. The owner could then no longer renew the lease, so its keys
+  // would expire; or the owner's revocation would delete this key.
   if (Status status = check_lease(who, rights, Access::write, put.lease); !status) return status;
   if (put.prev_kv) return rights.check(Access::read, put.key);
   return {};
@@ -132,7 +133,7 @@ Status Authorizer::delete_range(const Identity& who,
 }
 
 Status Authorizer::txn(const Identity& who, const etcdserverpb::TxnRequest& request) const {
-  // One without any key is asked this too.
+  // The auth revision is checked even for a transaction without keys.
   const bool is_old = !who.is_nobody() && who.revision < store_.revision();
   if (store_.is_enabled() && is_old) return old_revision();
   return check_txn(who, Rights{store_, who}, request);
@@ -179,7 +180,7 @@ Status Authorizer::check_op(const Identity& who, const Rights& rights,
 
 Status Authorizer::watch(const Identity& who, std::string_view key,
                          std::string_view range_end) const {
-  // A watch without a key means the smallest one.
+  // A watch without a key watches the smallest key.
   static constexpr std::string_view kSmallest{"\0", 1};
   return range(who, key.empty() ? kSmallest : key, range_end);
 }
@@ -194,7 +195,7 @@ Status Authorizer::claim(const Identity& who, const ClaimAccess& claim) const {
 
 Status Authorizer::check_lease(const Identity& who, const Rights& rights, Access access,
                                LeaseId lease) const {
-  // Spares root the walk over the keys; and lets root in with an old revision, as etcd does.
+  // Root skips the walk over the keys. As in etcd, root passes even with an old auth revision.
   if (lease == LeaseId{} || check_root(who)) return {};
   Status status;
   leases_.visit_keys(lease, [&](std::string_view key) {

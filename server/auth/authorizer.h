@@ -1,5 +1,5 @@
-// Who may do what. Every operation passes here: at the call, or when its entry is applied, with
-// the identity that its header names.
+// Checks permissions. Every operation is checked here: either when the call arrives, or when its
+// entry is applied, with the identity in the entry's header.
 #pragma once
 
 #include <cstdint>
@@ -13,26 +13,27 @@
 
 namespace quorate::auth {
 
-// The keys that are attached to leases. lease/ knows; whoever joins the two implements it.
+// Lists the keys that are attached to leases. The code that connects auth/ and lease/ implements
+// it.
 class LeaseKeys {
  public:
   virtual ~LeaseKeys() = default;
-  // Until `visit` returns false. A lease that does not exist has no keys.
+  // Stops when `visit` returns false. A lease that does not exist has no keys.
   virtual void visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const = 0;
   virtual void visit_leases(FunctionRef<bool(LeaseId)> visit) const = 0;
 };
 
-// Calls that touch no key of a user's. Who may: see the table in authorizer.cc.
+// Calls that name no keys. needs_of() in authorizer.cc says which need a user or root.
 enum class Action : std::uint8_t {
   show_auth_status,
   show_status,
   list_members,
   list_alarms,
   grant_lease,
-  revoke_lease,  // at the call; its keys when it is applied
+  revoke_lease,  // checked at the call; the lease's keys are checked on apply
   change_alarms,
   change_members,  // add, remove, update, promote
-  change_auth,     // on and off, users and roles, lists of them
+  change_auth,     // enable, disable; change or list users and roles
   compact,
   defragment,
   downgrade,
@@ -61,19 +62,19 @@ class Authorizer {
 
   [[nodiscard]] Status may(const Identity& who, Action action) const;
 
-  // Of keys. An operation that names none (an empty transaction) is open to everybody.
+  // Operations on keys. An operation that names no key (an empty transaction) is open to everybody.
   [[nodiscard]] Status range(const Identity& who, std::string_view key,
                              std::string_view range_end) const;
   [[nodiscard]] Status put(const Identity& who, const PutAccess& put) const;
   [[nodiscard]] Status delete_range(const Identity& who,
                                     const etcdserverpb::DeleteRangeRequest& request) const;
-  // Compares and both branches, to the full depth; whichever branch will be taken.
+  // Checks the compares and both branches, nested ones included, whichever branch will be taken.
   [[nodiscard]] Status txn(const Identity& who, const etcdserverpb::TxnRequest& request) const;
   [[nodiscard]] Status watch(const Identity& who, std::string_view key,
                              std::string_view range_end) const;
   [[nodiscard]] Status claim(const Identity& who, const ClaimAccess& claim) const;
 
-  // Of leases. Revoking deletes the lease's keys, so that it asks what deleting them would.
+  // Operations on leases. Revoking deletes the lease's keys, so it needs write permission for them.
   [[nodiscard]] Status lease_revoke(const Identity& who, LeaseId lease) const;
   [[nodiscard]] Status lease_keep_alive(const Identity& who, LeaseId lease) const;
   enum class Shows : bool { time, keys };

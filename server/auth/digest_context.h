@@ -1,4 +1,4 @@
-// OpenSSL's context of a digest or signature under way (EVP_MD_CTX), with an owner.
+// An owning pointer to OpenSSL's context of a digest or signature (EVP_MD_CTX).
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// What goes wrong with users, roles, permissions and tokens, in etcd's words.
+// The errors about users, roles, permissions and tokens, with etcd's texts.
 #pragma once
 
 #include "common/error.h"
@@ -20,14 +20,14 @@ namespace quorate::auth {
 [[nodiscard]] Error wrong_password();
 [[nodiscard]] Error no_password_user();
 [[nodiscard]] Error password_too_long();
-[[nodiscard]] Error password_with_zero();  // none in etcd, which takes them
+[[nodiscard]] Error password_with_zero();  // not in etcd, which accepts such passwords
 [[nodiscard]] Error not_enabled();
 [[nodiscard]] Error old_revision();
 [[nodiscard]] Error invalid_token();
 [[nodiscard]] Error invalid_management();
 [[nodiscard]] Error too_many_requests();
 
-// Of --auth-token, at start-up.
+// Errors in --auth-token, at start-up.
 [[nodiscard]] Error invalid_options();
 [[nodiscard]] Error missing_key();
 [[nodiscard]] Error key_mismatch();

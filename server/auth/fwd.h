@@ -1,4 +1,4 @@
-// The wire messages that headers of this folder only point at.
+// Forward declarations of the protobuf messages that this folder's headers name.
 #pragma once
 
 namespace etcdserverpb {

@@ -1,4 +1,4 @@
-// From what came with a call to who calls.
+// Identifies the caller from a token or a certificate.
 #pragma once
 
 #include <cstdint>
@@ -19,12 +19,12 @@ struct Credentials {
   Via via = Via::grpc;
 };
 
-// Nobody while authentication is off, or when nobody is named. An invalid token is an error even
-// beside a certificate.
+// The identity is empty while authentication is off, or if the credentials name no user. An invalid
+// token is an error even if there is also a certificate.
 [[nodiscard]] Result<Identity> identify(const Credentials& credentials, const Store& store,
                                         TokenProvider& tokens);
 
-// What check() would say of the text: the token without the scheme before it.
+// The token without a leading "Bearer ", as TokenProvider::check() expects it.
 [[nodiscard]] std::string_view bare_token(std::string_view text);
 
 }  // namespace quorate::auth

@@ -1,4 +1,4 @@
-// Who asks: what a token or a certificate names, and what a log entry's header carries on.
+// The user that a token or a certificate names. A log entry carries this identity in its header.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ using AuthRevision = Id<struct AuthRevisionTag>;
 
 struct Identity {
   std::string username;
-  AuthRevision revision;  // of the store when the user was named; 0: nobody was
+  AuthRevision revision;  // the auth revision when the user was identified; 0: no user
 
   [[nodiscard]] bool is_nobody() const { return revision == AuthRevision{}; }
 

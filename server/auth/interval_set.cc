@@ -30,7 +30,7 @@ IntervalSet::IntervalSet(const std::vector<Range>& ranges) {
   }
 }
 
-// Requires: no span before it begins later.
+// Requires: spans are added in ascending order of `begin`.
 void IntervalSet::add(Span span) {
   if (spans_.empty()) return spans_.push_back(std::move(span));
   Span& last = spans_.back();

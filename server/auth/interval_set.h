@@ -1,4 +1,4 @@
-// A set of keys made of ranges: what a user may read, or write.
+// A set of key ranges: the keys that a user may read, or may write.
 #pragma once
 
 #include <string>
@@ -17,8 +17,8 @@ class IntervalSet {
   };
 
   IntervalSet() = default;
-  // The union of `ranges`, in any order. Those that hold no key are left out; so are those with an
-  // empty key, which is no key of the store's.
+  // The union of `ranges`, which may come in any order. Skips empty ranges, and ranges with an
+  // empty `key`, which is not a valid key.
   explicit IntervalSet(const std::vector<Range>& ranges);
 
   // Whether every key of the range is in the set; a range that holds no key counts as its first

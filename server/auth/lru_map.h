@@ -1,4 +1,4 @@
-// A map from text that knows which entry was used the longest time ago.
+// A map with string keys that tracks the least recently used entry.
 #pragma once
 
 #include <list>
@@ -18,7 +18,7 @@ class LruMap {
     Value value;
   };
 
-  // Null if there is none; the entry is then the last one used.
+  // Marks the entry as the most recently used. Null if there is no such entry.
   Value* use(std::string_view key) {
     const auto found = by_key_.find(key);
     if (found == by_key_.end()) return nullptr;
@@ -26,7 +26,7 @@ class LruMap {
     return &found->second->value;
   }
 
-  // Takes the place of an entry with the same key. The entry keeps its address until it is erased.
+  // Replaces any entry with the same key. The entry keeps its address until it is erased.
   const Entry& put(std::string key, Value value) {
     erase(key);
     entries_.push_back({std::move(key), std::move(value)});
@@ -56,7 +56,7 @@ class LruMap {
  private:
   using Entries = std::list<Entry>;
 
-  Entries entries_;  // the one used the longest time ago first
+  Entries entries_;  // least recently used first
   boost::unordered_flat_map<std::string_view, typename Entries::iterator> by_key_;  // into entries_
 };
 

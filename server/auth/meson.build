@@ -1,7 +1,7 @@
 # Users, roles, permissions and tokens: who may do what. Pure.
 crypt_lib = cpp.find_library('crypt', has_headers : 'crypt.h')
 
-# What needs cryptography: its headers stay in here.
+# The code that needs cryptography. Only this library includes those headers.
 secrets_lib = static_library(
   'auth_secrets',
   'digest_context.cc',

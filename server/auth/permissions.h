@@ -1,4 +1,4 @@
-// What one user may do, made of all roles the user has.
+// The permissions of one user, merged from all of the user's roles.
 #pragma once
 
 #include <cstdint>

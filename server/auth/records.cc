@@ -70,7 +70,7 @@ Result<User> decode_user(std::string_view key, std::string_view value) {
             {message.roles().begin(), message.roles().end()},
             message.options().no_password()};
   const auto& roles = user.roles;
-  // Not below or equal to the one before: ascending, each once.
+  // The roles must be strictly ascending.
   const bool is_ascending =
       std::adjacent_find(roles.begin(), roles.end(), std::greater_equal<>{}) == roles.end();
   if (!is_ascending) return damaged("user", key);

@@ -1,5 +1,4 @@
-// Users and roles as they are kept, and the form they are stored in: authpb's messages, as in
-// etcd's snapshot files.
+// Users and roles in memory, and their stored form: authpb's messages, as in etcd's snapshot files.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +12,9 @@
 namespace quorate::auth {
 
 struct User {
-  std::string password_hash;       // bcrypt's text; empty: no password fits
+  std::string password_hash;       // bcrypt's text; empty: no password matches
   std::vector<std::string> roles;  // ascending, each once
-  bool has_no_password = false;    // named by certificates only
+  bool has_no_password = false;    // can log in only with a certificate
 
   [[nodiscard]] bool has_role(std::string_view role) const;
   // False if the user does not have the role.
@@ -35,7 +34,7 @@ struct Role {
   std::vector<Permission> permissions;  // by key
 };
 
-// Which small table a row belongs to.
+// The bucket that a row belongs to.
 enum class Bucket : std::uint8_t {
   auth,        // authEnabled: one byte; authRevision: 8 bytes, big-endian
   auth_users,  // name -> authpb.User
@@ -46,8 +45,7 @@ enum class Bucket : std::uint8_t {
 [[nodiscard]] std::string encode_role(std::string_view name, const Role& role);
 [[nodiscard]] std::string encode_revision(AuthRevision revision);
 
-// From a file anybody may have written: an error unless the value is what the encoders could have
-// made for that key.
+// The input is untrusted. These fail unless the encoders could have made the value for that key.
 Result<User> decode_user(std::string_view key, std::string_view value);
 Result<Role> decode_role(std::string_view key, std::string_view value);
 Result<AuthRevision> decode_revision(std::string_view value);

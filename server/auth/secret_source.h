@@ -11,7 +11,7 @@ class SecretSource {
   virtual void fill(std::span<unsigned char> bytes) = 0;
 };
 
-// The machine's. Thread: any thread.
+// OpenSSL's random generator. Thread: any thread.
 class SystemSecrets final : public SecretSource {
  public:
   void fill(std::span<unsigned char> bytes) override;

@@ -14,7 +14,7 @@ constexpr std::size_t kPrefixLetters = 16;
 
 std::string SimpleTokens::make_prefix() {
   thread_checker_.check();
-  // Bytes from here on would favour the first letters.
+  // Byte values of kFair and above are skipped: they would favour the first letters.
   constexpr std::size_t kFair = 256 / kLetters.size() * kLetters.size();
   std::string prefix;
   std::array<unsigned char, kPrefixLetters> random;

@@ -1,5 +1,5 @@
-// etcd's default: 16 random letters, '.', the index of the entry that made it. Every member keeps
-// them in memory, each renews them by itself.
+// etcd's default tokens: 16 random letters, '.', and the index of the entry that made the token.
+// Every member keeps the tokens in memory, and renews a token only when it sees the token used.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ class SimpleTokens final : public TokenProvider {
  public:
   static constexpr std::size_t kCountMax = 1'000'000;
 
-  // A token lives `ttl` after its last use. Beyond `count_max` the one unused for longest goes.
+  // A token lives `ttl` after its last use. Beyond `count_max`, the least recently used is dropped.
   SimpleTokens(const Clock& clock, SecretSource& secrets, std::chrono::seconds ttl,
                std::size_t count_max = kCountMax)
       : clock_{clock}, secrets_{secrets}, ttl_{ttl}, count_max_{count_max} {}

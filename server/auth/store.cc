@@ -183,7 +183,7 @@ void Store::save_user(const std::string& name) {
   permissions_.erase(name);
 }
 
-// Walks the shorter list: a role may have many users, and many users may be active.
+// Walks the role's users or the cached permissions, whichever are fewer: both can be many.
 void Store::save_role(const std::string& name) {
   unsaved_.roles.insert(name);
   const auto holders = holders_.find(name);

@@ -1,4 +1,4 @@
-// Users, roles, permissions, and whether they are asked for: the state that applied entries change.
+// The auth state that applied entries change: users, roles, permissions, and the enabled flag.
 #pragma once
 
 #include <functional>
@@ -21,8 +21,8 @@
 
 namespace quorate::auth {
 
-// Thread: main. Every request is one function, `apply` for those that change something; none
-// asks who is calling: that is the Authorizer's part.
+// Thread: main. Each request has one function: apply() if it writes, respond() if it reads. None of
+// them checks the caller: the Authorizer does that.
 class Store {
  public:
   // For entries of etcd before 3.5, which hold passwords as they were typed.
@@ -36,18 +36,17 @@ class Store {
     std::string_view key;
     std::string_view value;
   };
-  // Everything that is stored, at start-up or out of a snapshot; replaces what is here. An error
-  // leaves everything as it was. Tokens are forgotten.
+  // Replaces the state with the stored rows, at start-up or from a snapshot, and forgets all
+  // tokens. After an error nothing has changed.
   [[nodiscard]] Status restore(std::span<const Row> rows);
 
-  // Puts a value, or takes the key away.
+  // Puts `value`, or deletes the key if there is no value.
   struct Change {
     Bucket bucket = Bucket::auth;
     std::string key;
     std::optional<std::string> value;
   };
-  // The rows that have changed since the last call, each once. A store that was never saved has
-  // some.
+  // The rows that have changed since the last call, each once. A new store already has changes.
   [[nodiscard]] std::vector<Change> take_changes();
 
   [[nodiscard]] bool is_enabled() const { return is_enabled_; }
@@ -65,23 +64,23 @@ class Store {
   [[nodiscard]] Status apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request);
   [[nodiscard]] Status apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request);
 
-  // The answers, without their headers.
+  // The responses, without their headers.
   Result<etcdserverpb::AuthUserGetResponse> respond(const etcdserverpb::AuthUserGetRequest&) const;
   Result<etcdserverpb::AuthRoleGetResponse> respond(const etcdserverpb::AuthRoleGetRequest&) const;
   etcdserverpb::AuthUserListResponse respond(const etcdserverpb::AuthUserListRequest&) const;
   etcdserverpb::AuthRoleListResponse respond(const etcdserverpb::AuthRoleListRequest&) const;
   etcdserverpb::AuthStatusResponse respond(const etcdserverpb::AuthStatusRequest&) const;
 
-  // The hash that the password must fit, before an Authenticate is proposed. When the entry is
-  // applied and the revision is another than it was here, the password is to be checked again.
+  // The hash that the password must match before an Authenticate is proposed. If the auth revision
+  // has changed when the entry is applied, the caller must check the password again.
   [[nodiscard]] Result<std::string> password_hash_of(std::string_view username) const;
-  // An Authenticate entry: its password was checked by the member that proposed it. Gives the
-  // token; an empty one where nobody waits for it and it need not be known here.
+  // Applies an Authenticate entry, whose password the proposing member has checked. Returns the
+  // token, or an empty one if no client waits here and the provider keeps no tokens.
   enum class Waiting : bool { nobody, client };
   [[nodiscard]] Result<std::string> authenticate(const TokenRequest& request, Waiting waiting);
 
   [[nodiscard]] const User* find_user(std::string_view name) const;
-  // Null for an unknown user. Made when first asked for after a change; valid until the next one.
+  // Null for an unknown user. Computed on first use; valid until the store changes.
   [[nodiscard]] const UserPermissions* permissions_of(std::string_view username) const;
 
  private:
@@ -104,7 +103,7 @@ class Store {
   void save_user(const std::string& name);
   void save_role(const std::string& name);
   void save_enabled();
-  // Every change of users, roles or permissions ends with it.
+  // Every change of users, roles or permissions ends with this call.
   void bump_revision();
 
   struct NameHash {
@@ -129,7 +128,7 @@ class Store {
     bool has_revision = false;
   };
   Unsaved unsaved_;
-  mutable Permissions permissions_;  // of the users asked for since they last changed
+  mutable Permissions permissions_;  // a cache, by user
   mutable ThreadChecker thread_checker_;
 };
 

@@ -20,8 +20,8 @@ auto with_key(std::vector<Permission>& permissions, const std::string& key) {
   return std::ranges::equal_range(permissions, key, {}, &Permission::key);
 }
 
-// etcd looks for the same range only at the first permission of that key. Another one of the key
-// is added beside an equal one further on; both then count. Stored bytes must be etcd's.
+// etcd compares the new range only with the first permission that has the same key. If a later one
+// is equal, etcd adds a duplicate, and both count. We do the same: stored bytes must be etcd's.
 void grant(std::vector<Permission>& permissions, Permission granted) {
   const auto same_key = with_key(permissions, granted.key);
   if (!same_key.empty() && same_key.front().range_end == granted.range_end) {
@@ -93,7 +93,7 @@ Result<etcdserverpb::AuthRoleGetResponse> Store::respond(
   if (found == roles_.end()) return role_not_found();
   etcdserverpb::AuthRoleGetResponse response;
   if (request.role() == kRoot) {
-    // What is granted to it does not matter: it may do everything. Shown since 3.6.
+    // Role root may do everything, whatever was granted to it. etcd shows that since 3.6.
     authpb::Permission& everything = *response.add_perm();
     everything.set_permtype(authpb::Permission::READWRITE);
     everything.set_range_end(std::string{kOpenEnd});

@@ -9,12 +9,12 @@
 
 namespace quorate::auth {
 
-// Since 3.5 the member that proposes hashes the password; before, each member did for itself.
+// Since etcd 3.5 the proposing member hashes the password. Before that, every member hashed it.
 Result<std::string> Store::hash_for(const std::string& password,
                                     const std::string& encoded_hash) const {
   if (encoded_hash.empty() && !password.empty()) return hash_password_(password);
   std::string hash;
-  if (json::decode_base64(encoded_hash, hash)) return no_password_user();  // etcd's answer, too
+  if (json::decode_base64(encoded_hash, hash)) return no_password_user();  // etcd's error, too
   return hash;
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::chrono::seconds kSimpleTtlDefault{300};
 
-// Takes off `text` what stands before the next comma.
+// Removes the part before the next comma from `text`, and returns that part.
 std::string_view next_part(std::string_view& text) {
   const auto comma = text.find(',');
   const std::string_view part = text.substr(0, comma);
@@ -50,7 +50,7 @@ Result<std::string> read_if_named(const std::string& path, ReadFile read_file) {
 
 Result<TokenOptions> parse_token_options(std::string_view text) {
   TokenOptions options;
-  // A comma at the end is followed by an option without '='.
+  // A trailing comma counts as an option without '=', which is invalid.
   const bool has_options = text.find(',') != std::string_view::npos;
   const bool ends_open = has_options && text.ends_with(',');
   const std::string_view kind = next_part(text);
@@ -64,7 +64,7 @@ Result<TokenOptions> parse_token_options(std::string_view text) {
     if (equals == std::string_view::npos || equals != part.rfind('=')) return invalid_options();
     const std::string_view name = part.substr(0, equals);
     if (!seen.insert(name).second) return invalid_options();
-    if (!options.is_jwt) continue;  // simple tokens have none, and do not mind
+    if (!options.is_jwt) continue;  // simple tokens ignore options
     if (Status set = set_option(name, part.substr(equals + 1), options); !set) return set.error();
   }
   if (options.is_jwt && find_signing_method(options.sign_method) == nullptr) {

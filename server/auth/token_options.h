@@ -1,4 +1,4 @@
-// What --auth-token asks for.
+// Parses --auth-token and creates the token provider.
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ struct TokenOptions {
   std::string public_key_file;
   std::string private_key_file;
   std::chrono::nanoseconds ttl = std::chrono::minutes{5};  // of signed tokens
-  std::vector<std::string> unknown;                        // options nobody knows; worth a warning
+  std::vector<std::string> unknown;                        // unknown options, for a warning
 };
 
 Result<TokenOptions> parse_token_options(std::string_view text);

@@ -16,7 +16,7 @@ struct TokenRequest {
   std::string_view username;
   AuthRevision revision;    // of the store
   std::string_view prefix;  // what make_prefix() gave to the member that proposed
-  Index index;              // the number behind the prefix; which one is the caller's choice
+  Index index;              // the number after the prefix; the caller chooses it
 };
 
 // Thread: main.
@@ -27,18 +27,18 @@ class TokenProvider {
   // Goes into the log with the entry, so that all members make the same token. May be empty.
   [[nodiscard]] virtual std::string make_prefix() = 0;
 
-  // Every member calls it for every Authenticate it applies; where nobody waits for the token, only
-  // if is_kept().
+  // Makes the token for an Authenticate entry. The member with the waiting client always calls
+  // this. The other members call it only if is_kept().
   [[nodiscard]] virtual Result<std::string> assign(const TokenRequest& request) = 0;
-  // Whether tokens are known by being kept here, not by a signature.
+  // True if the provider stores its tokens; false if it verifies signatures.
   [[nodiscard]] virtual bool is_kept() const = 0;
 
-  // Whom the token names; nothing if it is not valid. `current`: the store's revision, which a
-  // token that carries none of its own gets.
+  // The identity in the token; nothing if the token is not valid. A token without an auth revision
+  // of its own gets `current`.
   [[nodiscard]] virtual std::optional<Identity> check(std::string_view token,
                                                       AuthRevision current) = 0;
-  // The entry this member must have applied before a refusal by check() means anything: another
-  // member may have made the token a moment ago. 0: none.
+  // The index that this member must have applied before a refusal by check() is final: another
+  // member may have made the token a moment ago. 0: no need to wait.
   [[nodiscard]] virtual Index known_after(std::string_view token) const = 0;
 
   virtual void forget_user(std::string_view username) = 0;

@@ -38,7 +38,7 @@ std::optional<std::string> decode_base64url(std::string_view text) {
       bytes.push_back(static_cast<char>(bits >> count));
     }
   }
-  // What is left over is less than a letter, and zero.
+  // The leftover bits must be fewer than one letter holds, and zero.
   if (count >= 6 || (bits & ((1U << count) - 1)) != 0) return std::nullopt;
   return bytes;
 }

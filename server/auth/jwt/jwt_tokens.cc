@@ -15,7 +15,7 @@ using Json = nlohmann::json;
 // The last revision that a JSON number holds exactly.
 constexpr double kRevisionMax = 9007199254740992.0;
 
-// Discarded unless it is an object.
+// Returns a "discarded" value unless the text is a JSON object.
 Json parse_object(std::string_view base64) {
   const auto text = decode_base64url(base64);
   if (!text) return Json::value_t::discarded;
@@ -23,8 +23,8 @@ Json parse_object(std::string_view base64) {
   return object.is_object() ? object : Json(Json::value_t::discarded);
 }
 
-// The method must be the server's own: what the token says is never what decides how it is checked.
-// Extensions that must be understood (RFC 7515 §4.1.11) are not.
+// The token must name the server's signing method: a token never decides how it is verified. A
+// token with critical extensions (RFC 7515 §4.1.11) is rejected, because we support none.
 bool is_header_of(std::string_view method, const Json& header) {
   if (header.is_discarded() || header.contains("crit")) return false;
   const auto alg = header.find("alg");
@@ -108,7 +108,7 @@ std::optional<JwtTokens::Claims> JwtTokens::verify(std::string_view token) const
   const auto identity = identity_in(claims);
   constexpr double kForever = std::numeric_limits<double>::infinity();
   const auto not_before = time_claim(claims, "nbf", -kForever);
-  const auto expires = time_claim(claims, "exp", kForever);  // others' tokens may last
+  const auto expires = time_claim(claims, "exp", kForever);  // other issuers may omit "exp"
   if (!identity || !not_before || !expires) return std::nullopt;
   return Claims{*identity, *not_before, *expires};
 }

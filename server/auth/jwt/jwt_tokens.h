@@ -1,5 +1,5 @@
-// Signed tokens (RFC 7519) with etcd's claims: username, revision, exp. Nothing is kept about them,
-// so that all members with the same keys know them, and nobody can take one back.
+// Signed tokens (RFC 7519) with etcd's claims: username, revision, exp. They need no stored state,
+// so every member with the same keys accepts them, and a token cannot be revoked.
 #pragma once
 
 #include <chrono>
@@ -27,15 +27,15 @@ class JwtTokens final : public TokenProvider {
   [[nodiscard]] std::optional<Identity> check(std::string_view token,
                                               AuthRevision current) override;
   [[nodiscard]] Index known_after(std::string_view) const override { return {}; }
-  // A new password or a deletion moves the store's revision on, which old tokens do not match.
+  // A new password or a deleted user raises the auth revision, which makes older tokens stale.
   void forget_user(std::string_view) override {}
   void forget_all() override {}
 
  private:
-  // What a well signed token says.
+  // The claims of a token with a valid signature.
   struct Claims {
     Identity identity;
-    double not_before;  // seconds since 1970, as for the next
+    double not_before;  // seconds since 1970, like `expires`
     double expires;
   };
 
@@ -44,7 +44,7 @@ class JwtTokens final : public TokenProvider {
   const Clock& clock_;
   SigningKey key_;
   std::chrono::nanoseconds ttl_;
-  // Checking a signature costs as much as hundreds of puts: those that were right are remembered.
+  // Caches valid tokens, because verifying a signature costs as much as hundreds of puts.
   LruMap<Claims> verified_;
   ThreadChecker thread_checker_;
 };

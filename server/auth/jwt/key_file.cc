@@ -34,7 +34,7 @@ KeyPtr decode(std::string_view pem, int selection) {
       OSSL_DECODER_CTX_set_passphrase_cb(context.get(), refuse_passphrase, nullptr) == 1 &&
       OSSL_DECODER_from_data(context.get(), &data, &size) == 1;
   KeyPtr owned{key};
-  // Nothing may stay in the queue: this thread's TLS reads it.
+  // Leave OpenSSL's error queue empty: the TLS code on this thread reads it.
   ERR_clear_error();
   return is_read ? std::move(owned) : nullptr;
 }

@@ -1,4 +1,4 @@
-// Keys out of PEM text.
+// Reads keys from PEM text.
 #pragma once
 
 #include <memory>
@@ -13,9 +13,9 @@ struct FreeKey {
 };
 using KeyPtr = std::unique_ptr<EVP_PKEY, FreeKey>;
 
-// Null when it is none, or one with a passphrase: there is nobody to ask.
+// Null if the text is not a private key, or needs a passphrase: a server cannot prompt for one.
 [[nodiscard]] KeyPtr read_private_key(std::string_view pem);
-// Of a public key or a certificate.
+// Accepts a public key or a certificate.
 [[nodiscard]] KeyPtr read_public_key(std::string_view pem);
 
 }  // namespace quorate::auth

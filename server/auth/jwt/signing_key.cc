@@ -75,8 +75,7 @@ bool fits(EVP_PKEY* key, const SigningMethod& method) {
   return false;
 }
 
-// Salts are as long as the digest (RFC 7518 §3.5); of others' tokens any length is taken, as etcd
-// does.
+// Our salts are as long as the digest (RFC 7518 §3.5). Verification accepts any length, as in etcd.
 bool set_padding(EVP_PKEY_CTX* context, const SigningMethod& method, int salt_bytes) {
   if (method.family != Family::rsa_pss) return true;
   return EVP_PKEY_CTX_set_rsa_padding(context, RSA_PKCS1_PSS_PADDING) == 1 &&
@@ -98,7 +97,7 @@ std::string hmac(const SigningMethod& method, std::string_view secret, std::stri
   return out;
 }
 
-// Tokens carry both numbers at full length, one behind the other (RFC 7518 §3.4).
+// A token carries r and s concatenated, each padded to its full length (RFC 7518 §3.4).
 std::optional<std::string> flat_from_der(const std::string& der, std::size_t half_bytes) {
   const auto* at = bytes_of(std::string_view{der});
   const SignaturePtr signature{d2i_ECDSA_SIG(nullptr, &at, static_cast<long>(der.size()))};
@@ -230,7 +229,8 @@ bool SigningKey::verify(std::string_view text, std::string_view signature) const
     signature = *der;
   }
   const auto* key = state_->key.get();
-  // RFC 8017 §8.1.2 and §8.2.2; OpenSSL takes one whose leading zero is missing.
+  // RFC 8017 §8.1.2 and §8.2.2 require the exact length. OpenSSL would accept a signature that
+  // lacks its leading zero.
   if (EVP_PKEY_is_a(key, "RSA") == 1 &&
       signature.size() != static_cast<std::size_t>(EVP_PKEY_get_size(key))) {
     return false;

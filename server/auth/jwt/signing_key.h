@@ -29,8 +29,8 @@ struct SigningMethod {
 class SigningKey {
  public:
   // `private_text`: PEM without a passphrase; for HMAC the secret itself. `public_text`: PEM of a
-  // key or a certificate. Either may be empty; with only the public one the key cannot sign. Both
-  // must belong together, and to the method.
+  // key or a certificate. Either may be empty, but signing needs the private key. The two keys must
+  // match each other and the method.
   static Result<SigningKey> load(const SigningMethod& method, std::string_view private_text,
                                  std::string_view public_text);
   SigningKey(SigningKey&&) noexcept;

@@ -28,7 +28,7 @@ struct Erase {
   }
 };
 
-// "$2a$", "$2b$" or "$2y$", which are one; two digits; '$'; 53 letters.
+// The format: "$2a$", "$2b$" or "$2y$", which are equivalent; two digits; '$'; 53 letters.
 bool is_bcrypt(std::string_view hash) {
   if (hash.size() != kHashBytes || !hash.starts_with("$2") || hash[3] != '$' || hash[6] != '$') {
     return false;

@@ -22,7 +22,7 @@ using BcryptSalt = std::array<unsigned char, 16>;  // random
 [[nodiscard]] Result<std::string> hash_password(std::string_view password, unsigned cost,
                                                 const BcryptSalt& salt);
 
-// False for a hash in any other form, whatever the password.
+// Whether the password matches the hash. Always false if `hash` is not a bcrypt hash.
 [[nodiscard]] bool fits_hash(std::string_view password, std::string_view hash);
 
 }  // namespace quorate::auth

@@ -15,7 +15,7 @@ PasswordCache::PasswordCache(SecretSource& secrets, std::size_t count_max) : cou
 
 Digest PasswordCache::digest(std::string_view stored_hash, std::string_view password) const {
   const DigestContext context{EVP_MD_CTX_new()};
-  // The length keeps the two texts apart.
+  // The length marks the boundary between the stored hash and the password.
   const std::uint64_t hash_bytes = stored_hash.size();
   Digest digest;
   ENSURE(EVP_DigestInit_ex(context.get(), EVP_sha256(), nullptr) == 1);

@@ -1,4 +1,4 @@
-// Passwords that were right: a second login of the same user costs a digest, not a bcrypt.
+// Remembers successful logins, so that later logins check a fast digest instead of bcrypt.
 #pragma once
 
 #include <array>
@@ -13,15 +13,15 @@ namespace quorate::auth {
 
 using Digest = std::array<unsigned char, 32>;
 
-// Thread: main. Knows one password a user, and only as a digest with a salt of this process,
-// over the stored hash and the password: a changed hash makes it worthless.
+// Thread: main. Keeps one digest for each user and never the password. The digest covers a salt of
+// this process, the stored hash and the password, so it stops matching when the hash changes.
 class PasswordCache {
  public:
   static constexpr std::size_t kCountMax = 10'000;
 
   explicit PasswordCache(SecretSource& secrets, std::size_t count_max = kCountMax);
 
-  // SHA-256; the same three in, the same out, for the life of this cache.
+  // SHA-256. The same arguments give the same digest for the life of this cache.
   [[nodiscard]] Digest digest(std::string_view stored_hash, std::string_view password) const;
 
   [[nodiscard]] bool knows(std::string_view username, const Digest& digest);

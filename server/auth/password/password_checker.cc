@@ -34,7 +34,7 @@ void PasswordChecker::check(std::string username, std::string stored_hash, std::
   auto& requesters = checks_[key];
   requesters.push_back(std::move(done));
   if (requesters.size() > 1) return;
-  // The worker must not look at `this`, which may be gone; it need not hash for nobody then.
+  // The worker must not use `this`, which may be destroyed by then. In that case it skips the hash.
   worker_.post([this, alive = std::weak_ptr{alive_}, &executor = executor_, key = std::move(key),
                 hash = std::move(stored_hash), text = std::move(password)]() mutable {
     const bool fits = !alive.expired() && fits_hash(text, hash);

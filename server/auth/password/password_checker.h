@@ -1,4 +1,4 @@
-// Checks and hashes passwords on a worker, and answers on the main thread.
+// Checks and hashes passwords on a worker thread, and calls back on the main thread.
 #pragma once
 
 #include <cstddef>
@@ -15,24 +15,24 @@
 
 namespace quorate::auth {
 
-// Thread: main. Both executors outlive what was given to them; answers that come after the
-// checker is gone are dropped.
+// Thread: main. Both executors must outlive the work posted to them. Results that arrive after the
+// checker is destroyed are dropped.
 class PasswordChecker {
  public:
   struct Options {
     unsigned bcrypt_cost = 10;
-    std::size_t waiting_max = 256;  // answers owed; beyond: too many requests
+    std::size_t waiting_max = 256;  // pending callbacks; more fail with "too many requests"
   };
 
   PasswordChecker(const Options& options, SecretSource& secrets, Executor& worker,
                   Executor& executor);
 
-  // True if the password fits the hash that is stored for the user. `done` runs inside the call if
-  // that is known already. Whoever asks the same while it is being found out shares the answer.
+  // Calls back with true if the password matches the user's stored hash. If the result is cached,
+  // `done` runs before check() returns. Identical concurrent checks share one computation.
   using Checked = Callback<void(Result<bool>)>;
   void check(std::string username, std::string stored_hash, std::string password, Checked done);
 
-  // The hash of a new password, in the base64 that a proposed request carries it in.
+  // Hashes a new password. The result is in base64, as a proposed request carries it.
   using Hashed = Callback<void(Result<std::string>)>;
   void hash(std::string password, Hashed done);
 
@@ -51,7 +51,7 @@ class PasswordChecker {
   PasswordCache cache_;
   std::map<Key, std::vector<Checked>> checks_;  // under way
   std::size_t waiting_ = 0;
-  std::shared_ptr<const bool> alive_ = std::make_shared<bool>(true);  // answers hold it weakly
+  std::shared_ptr<const bool> alive_ = std::make_shared<bool>(true);  // posted work holds it weakly
   ThreadChecker thread_checker_;
 };
 

@@ -1,6 +1,6 @@
-// A move-only function object that is called at most once per life in most places: the answer to a
-// request, a posted batch. Unlike std::function it takes closures that own things, and small ones
-// (up to 32 bytes) cost no allocation.
+// A move-only function object, for example for the response to a request or for a posted batch.
+// Most callbacks are called at most once. Unlike std::function, a Callback accepts move-only
+// closures. A closure of up to 32 bytes needs no allocation.
 #pragma once
 
 #include <cstddef>

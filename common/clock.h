@@ -1,4 +1,4 @@
-// Time comes in through the door: the process has one clock, simulations have their own.
+// The source of time. It is injected, so that simulations can pass their own clock.
 #pragma once
 
 #include <chrono>
@@ -15,7 +15,7 @@ class Clock {
   [[nodiscard]] virtual Wall wall() const = 0;   // UTC; may jump
 };
 
-// The machine's clocks.
+// The operating system's clocks.
 class SystemClock final : public Clock {
  public:
   [[nodiscard]] Steady now() const override { return std::chrono::steady_clock::now(); }

@@ -1,4 +1,4 @@
-// Lets a broken invariant print the state of the objects of its own thread.
+// Lets a failed ENSURE print the state of the objects that belong to the failing thread.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,8 @@ class DumpOnFailure {
   DumpOnFailure& operator=(const DumpOnFailure&) = delete;
 
  private:
-  static inline thread_local const DumpOnFailure* of_this_thread_ = nullptr;  // a hook has no state
+  // The hook has no state.
+  static inline thread_local const DumpOnFailure* of_this_thread_ = nullptr;
 
   std::function<void()> dump_;
 };

@@ -8,7 +8,7 @@
 
 namespace quorate {
 namespace {
-std::atomic<DumpHook> dump_hook{nullptr};  // set once at start-up, read on the way down
+std::atomic<DumpHook> dump_hook{nullptr};  // set at start-up, read before aborting
 }
 
 void set_ensure_dump_hook(DumpHook hook) {

@@ -1,13 +1,13 @@
-// A check of what the program itself guarantees. On in every build: going on after a broken
-// invariant could lose data, so the process prints what failed and aborts.
+// ENSURE checks an invariant of the program. It is on in every build, because going on after a
+// broken invariant could lose data. A failed check prints the condition and aborts.
 #pragma once
 
 namespace quorate {
 
 [[noreturn]] void ensure_failed(const char* condition, const char* file, int line);
 
-// Called by ensure_failed before it aborts, to print what the objects knew. One at a time; main
-// sets it, tests may too. Null = nothing to print.
+// ensure_failed() calls the hook before it aborts, to print the state of objects. There is one hook
+// at a time; DumpOnFailure and tests set it. Null = nothing to print.
 using DumpHook = void (*)();
 void set_ensure_dump_hook(DumpHook hook);
 

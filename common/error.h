@@ -1,4 +1,4 @@
-// What went wrong, as a value. Only api/ and ctl/ turn it into something on the wire or screen.
+// An error as a value. Only the edges and ctl/ turn it into a response or into text on the screen.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// A borrowed function object: what a function takes that calls back during its own call and keeps
-// nothing. Two words, no allocation, one indirect call.
+// A non-owning reference to a function object. Use it for a parameter that is called only during
+// the call and is not stored. Two words, no allocation, one indirect call.
 #pragma once
 
 #include <memory>

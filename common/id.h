@@ -33,7 +33,7 @@ using ClusterId = Id<struct ClusterTag>;
 using RequestId = Id<struct RequestTag>;                // 0 = none
 using Revision = Id<struct RevisionTag, std::int64_t>;  // main revision of the store; 0 = none
 using LeaseId = Id<struct LeaseTag, std::int64_t>;      // 0 = no lease; clients may choose negative
-using RowNumber = Id<struct RowNumberTag, std::int64_t>;  // order of a row in the table; from 1
+using RowNumber = Id<struct RowNumberTag, std::int64_t>;  // a row's order in the backend; from 1
 
 }  // namespace quorate
 

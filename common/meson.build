@@ -1,6 +1,6 @@
 resolv_dep = cpp.find_library('resolv')
 
-# What both programs need. Each entry one idea; see the headers.
+# Code that both the server and the command line need.
 common_lib = static_library(
   'common',
   'text/appender.cc',
@@ -87,7 +87,7 @@ asio_dep = declare_dependency(
   dependencies : [boost_dep, openssl_dep, threads_dep],
 )
 
-# Beast's likewise.
+# Beast's own code, once for every program.
 beast_lib = static_library(
   'beast', 'sys/beast_library.cc',
   dependencies : [asio_dep],

@@ -1,4 +1,4 @@
-// Protobuf messages out of hostile bytes.
+// Parses protobuf messages from untrusted bytes.
 #pragma once
 
 #include <string_view>
@@ -9,12 +9,12 @@ class MessageLite;
 
 namespace quorate {
 
-// False when the bytes are no message of that type. Messages may lie 300 deep within each other:
-// as many as a transaction with the usual limit of operations can nest; the library's own limit of
-// 100 would refuse those.
+// Returns false if the bytes are not a message of that type. Messages may nest 300 deep, which is
+// enough for a transaction with the default limit of operations. The library's own limit of 100
+// would refuse such a transaction.
 [[nodiscard]] bool parse_message(std::string_view bytes, google::protobuf::MessageLite& out);
 
-// The library prints what it cannot parse, unless it is told not to: whoever sent it is answered.
+// Stops the library from logging parse errors. The sender gets an error response instead.
 void print_no_parse_errors();
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-// A value or an Error, for everything a peer, a client or a file can cause.
+// A value or an Error, for every failure that a peer, a client or a file can cause.
 #pragma once
 
 #include <boost/system/result.hpp>
@@ -17,7 +17,7 @@ class [[nodiscard]] Result : public boost::system::result<T, Error> {
 
 using Status = Result<void>;
 
-// Found by boost::system::result::value() when it holds an error: a programmer's mistake here.
+// boost::system::result::value() calls this if the result holds an error: a programmer's mistake.
 [[noreturn]] inline void throw_exception_from_error(const Error& error,
                                                     const boost::source_location& where) {
   ensure_failed(error.message.c_str(), where.file_name(), static_cast<int>(where.line()));

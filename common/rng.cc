@@ -34,7 +34,7 @@ std::uint64_t Rng::next() {
 
 std::uint64_t Rng::below(std::uint64_t bound) {
   ENSURE(bound > 0);
-  // Lemire's multiplication; the bias is below bound / 2^64, nothing here can see it.
+  // Lemire's multiplication. The bias is below bound / 2^64, which is too small to matter here.
   return static_cast<std::uint64_t>((Wide{next()} * bound) >> 64);
 }
 

@@ -18,7 +18,7 @@ class Rng {
   std::int64_t between(std::int64_t low, std::int64_t high);
   // True with a chance of numerator in denominator.
   bool chance(std::uint64_t numerator, std::uint64_t denominator);
-  // An independent stream of its own, so that one user's draws do not shift another's.
+  // Returns an independent generator, so that one user's draws do not shift another's.
   Rng fork();
 
  private:

@@ -1,5 +1,5 @@
-// Immutable bytes with shared ownership: an entry's data lies in the Raft log, in the batch being
-// written to disk and in messages to peers at the same time, and is copied by none of them.
+// Immutable bytes with shared ownership. The Raft log, the batch that is being written to disk and
+// the messages to peers all hold an entry's data at the same time, without copying it.
 #pragma once
 
 #include <atomic>
@@ -15,7 +15,7 @@ class SharedBytes {
  public:
   SharedBytes() = default;
   explicit SharedBytes(std::string_view bytes);
-  // `size` bytes that `fill` writes, all of them.
+  // Allocates `size` bytes. `fill` must write all of them.
   template <class Fill>
   static SharedBytes make(std::size_t size, Fill&& fill) {
     SharedBytes bytes;

@@ -9,7 +9,7 @@
 
 namespace quorate {
 namespace {
-std::atomic<Speaker> last_speaker{&print_error};  // set once at start-up, read on the way down
+std::atomic<Speaker> last_speaker{&print_error};  // set at start-up, read before aborting
 }
 
 void stop_process(std::string_view sentence) {
@@ -27,7 +27,7 @@ void say_last(std::string_view sentence) {
 
 void print_error(std::string_view line) {
   constexpr int kMillisecondsMax = 2000;
-  // A pipe that poll(2) calls writable has room for this much (pipe(7)).
+  // If poll(2) reports a pipe as writable, the pipe has space for PIPE_BUF bytes (pipe(7)).
   const std::string text = std::string{line.substr(0, PIPE_BUF - 1)} + '\n';
   pollfd space{STDERR_FILENO, POLLOUT, 0};
   if (::poll(&space, 1, kMillisecondsMax) <= 0) return;

@@ -1,16 +1,16 @@
-// The end of the road: something failed in a way after which going on could lose data.
+// Ends the process after a failure, when going on could lose data.
 #pragma once
 
 #include <string_view>
 
 namespace quorate {
 
-// Says one sentence and aborts, without running destructors. For disk failures and damaged
+// Reports `sentence` and aborts, without running destructors. For disk failures and damaged
 // records; broken invariants use ENSURE.
 [[noreturn]] void stop_process(std::string_view sentence);
 
-// The last sentence of a process that aborts. print_error() says it, unless main has set another
-// speaker: its log.
+// say_last() reports why the process is about to abort. It uses print_error(), unless the server
+// has set a speaker that writes to its log.
 using Speaker = void (*)(std::string_view sentence);
 void set_last_speaker(Speaker speaker);
 void say_last(std::string_view sentence);

@@ -1,4 +1,5 @@
-// The thread that owns an object. Each public method of an owned object begins `home_.check();`.
+// Checks that only one thread uses an object. Each public method of such an object begins with
+// `thread_checker_.check();`.
 #pragma once
 
 #include <thread>

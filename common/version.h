@@ -1,17 +1,17 @@
-// What this program calls itself.
+// The versions that this program reports.
 #pragma once
 
 #include <string_view>
 
 namespace quorate {
 
-// The etcd whose interfaces are completely served: what clients and members ask for to learn which
-// calls they may make.
+// The etcd release whose interfaces we serve completely. Clients and members ask for this version
+// to learn which calls they may make.
 inline constexpr std::string_view kApiVersion = "3.5.30";
 // Members older than this cannot take part.
 inline constexpr std::string_view kMinClusterVersion = "3.0.0";
 
-// Where etcd names the Go it was made with, and its commit.
+// Reported in the places where etcd reports its Go version and its commit.
 inline constexpr std::string_view kGoVersion = "none (C++20)";
 inline constexpr std::string_view kGitSha = "none";
 #if defined(__aarch64__)
@@ -20,7 +20,7 @@ inline constexpr std::string_view kPlatform = "linux/arm64";
 inline constexpr std::string_view kPlatform = "linux/amd64";
 #endif
 
-// Our own, "0.1.0", independent of the above.
+// Quorate's own version, such as "0.1.0". It is independent of kApiVersion.
 [[nodiscard]] std::string_view project_version();
 
 }  // namespace quorate

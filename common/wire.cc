@@ -28,8 +28,8 @@ std::optional<std::uint64_t> Reader::varint() {
   return {};
 }
 
-// Up to the end of the group whose beginning was just read; a loop, since they nest as deeply as
-// somebody likes.
+// Skips to the end of the group whose start was just read. It does not recurse, because the sender
+// can nest groups to any depth.
 [[gnu::noinline]] bool Reader::skip_group(std::uint32_t number) {
   std::vector<std::uint32_t> open{number};
   while (!open.empty()) {
@@ -78,7 +78,7 @@ std::optional<Reader::Field> Reader::read() {
       return fail();
   }
   if (rest_.size() < size) return fail();
-  std::memcpy(&field.value, rest_.data(), size);  // little-endian, as this machine
+  std::memcpy(&field.value, rest_.data(), size);  // assumes a little-endian processor
   rest_.remove_prefix(size);
   return field;
 }

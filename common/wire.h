@@ -1,5 +1,5 @@
-// The few pieces of protobuf's wire form that are written by hand where a message object would only
-// cost time. https://protobuf.dev/programming-guides/encoding/
+// Reads and writes parts of protobuf's wire format by hand, for places where a message object would
+// only cost time. https://protobuf.dev/programming-guides/encoding/
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace quorate::wire {
 
-// Writes to where there is room for ten bytes; returns the place behind.
+// Returns the position after the written bytes. Requires: `at` has space for ten bytes.
 inline char* put_varint(std::uint64_t value, char* at) {
   while (value >= 0x80) {
     *at++ = static_cast<char>(value | 0x80);
@@ -36,7 +36,7 @@ enum class Type : std::uint8_t {
   varint = 0,
   fixed64 = 1,
   bytes = 2,
-  group_begin = 3,  // proto2's; nobody writes them, every reader skips them
+  group_begin = 3,  // from proto2; we never write groups, and skip them when reading
   group_end = 4,
   fixed32 = 5,
 };
@@ -62,7 +62,7 @@ inline void append_number(std::uint32_t field, std::int64_t value, std::string& 
   return value == 0 ? 0 : varint_size(tag(field, Type::varint)) + varint_size(value);
 }
 
-// Bytes, a string or a message, even when empty.
+// Bytes, a string or a message. The field is written even when it is empty.
 inline void append_bytes(std::uint32_t field, std::string_view value, std::string& out) {
   append_varint(tag(field, Type::bytes), out);
   append_varint(value.size(), out);
@@ -77,7 +77,7 @@ inline char* put_bytes(std::uint32_t field, std::string_view value, char* at) {
   return varint_size(tag(field, Type::bytes)) + varint_size(size) + size;
 }
 
-// Reads fields one by one from hostile bytes.
+// Reads fields one by one from untrusted bytes.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : rest_{bytes} {}
@@ -88,10 +88,10 @@ class Reader {
     std::uint64_t value = 0;  // varint and fixed
     std::string_view bytes;   // Type::bytes
   };
-  // Nothing at the end and after malformed bytes; is_sound() tells which. Groups are skipped.
+  // Returns nothing at the end and after malformed bytes; is_sound() tells which. Skips groups.
   std::optional<Field> next();
   [[nodiscard]] bool is_sound() const { return is_sound_; }
-  [[nodiscard]] bool has_groups() const { return has_groups_; }  // among what was read so far
+  [[nodiscard]] bool has_groups() const { return has_groups_; }  // in the bytes read so far
 
  private:
   std::optional<Field> fail() {

@@ -1,5 +1,5 @@
-// Single questions to a bucket: one page per level, so no page can be met more often than the tree
-// is deep.
+// Point lookups in a bucket. A lookup reads one page per level and stops after kLevelsMax levels,
+// so it ends even if the pages form a cycle.
 #include "common/boltfile/cursor.h"
 #include "common/boltfile/file.h"
 
@@ -34,7 +34,7 @@ Result<std::optional<std::string_view>> Bucket::find(std::string_view key) const
       if (!is_here) return std::optional<std::string_view>{};
       return std::optional{page->value(at)};
     }
-    // Everything before the first child's key is nowhere.
+    // The key sorts before the first child's key, so no child holds it.
     if (at == 0 && !is_here) return std::optional<std::string_view>{};
     page = file_->page(page->child(is_here ? at : at - 1), nullptr);
   }

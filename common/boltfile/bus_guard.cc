@@ -15,7 +15,7 @@ struct Range {
   std::atomic<std::uintptr_t> end{0};
 };
 
-// Global, because a signal handler finds nothing else.
+// Global, because a signal handler can reach only globals.
 std::array<Range, 8> ranges;
 struct sigaction previous;
 
@@ -27,7 +27,8 @@ bool is_guarded(std::uintptr_t address) {
   return false;
 }
 
-// mmap(2) is a plain system call on Linux; libwayland does the same with the memory of its clients.
+// Calling mmap(2) in a signal handler is safe on Linux, where it is a plain system call. libwayland
+// does the same for the memory of its clients.
 void on_bus_error(int /*signal*/, siginfo_t* info, void* /*context*/) {
   const auto address = reinterpret_cast<std::uintptr_t>(info->si_addr);
   const auto page_bytes = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
@@ -36,7 +37,7 @@ void on_bus_error(int /*signal*/, siginfo_t* info, void* /*context*/) {
                                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
     return;
   }
-  ::sigaction(SIGBUS, &previous, nullptr);  // the fault comes again, and is somebody else's
+  ::sigaction(SIGBUS, &previous, nullptr);  // the fault repeats and goes to the previous handler
 }
 
 bool install() {

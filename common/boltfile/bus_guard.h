@@ -1,13 +1,13 @@
-// Mapped files that get shorter. Looking at a page behind the new end raises SIGBUS, which would
-// end the process. Instead the page is replaced by zeros, and no reader takes those for a part of a
-// database: so a file that somebody cuts is a damaged file, not a crash.
+// Protects readers of a mapped file that is truncated. Reading a page beyond the new end raises
+// SIGBUS, which would end the process. Our handler maps a page of zeros there instead. Readers
+// reject zeros as invalid, so a truncated file causes an error, not a crash.
 #pragma once
 
 #include <cstddef>
 
 namespace quorate::boltfile {
 
-// From now on until unguard(), on all threads. Does nothing if too many are guarded already.
+// Guards the range on all threads until unguard(). Does nothing if too many ranges are guarded.
 void guard(const void* address, std::size_t size);
 void unguard(const void* address);
 

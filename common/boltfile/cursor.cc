@@ -27,7 +27,7 @@ Status Cursor::begin() {
   const auto root = bucket_.root_page(claims_.get());
   if (!root) return root.error();
   levels_.push_back({*root, 0, {}, {}, false});
-  // An empty leaf may only be the root; a branch without children may not be at all.
+  // Only the root may be an empty leaf. A branch must always have children.
   if (root->is_leaf()) return {};
   if (root->count() == 0) return Error{Code::data_loss, "a branch page without children"};
   return descend();

@@ -24,8 +24,8 @@ class Cursor {
   Result<std::optional<Pair>> next();
 
  private:
-  // A page on the way to the current pair, and the bounds its parents set: keys from `from` on, and
-  // if it is bounded before `end`.
+  // A page on the path to the current pair, with the bounds that its parents set. Its keys must be
+  // at least `from` and, if `is_bounded`, less than `end`.
   struct Level {
     Page page;
     std::uint32_t at;
@@ -36,9 +36,9 @@ class Cursor {
 
   Status begin();
   Status push(const Page& page, const Level& bounds);
-  // From the branch at the top down to the first leaf below its current child.
+  // Descends from the last branch in `levels_` to the first leaf below its current child.
   Status descend();
-  Status next_leaf();  // or to the end: no levels
+  Status next_leaf();  // leaves `levels_` empty if there is no next leaf
 
   Bucket bucket_;
   std::shared_ptr<PageClaims> claims_;

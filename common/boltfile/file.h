@@ -1,6 +1,6 @@
-// Reading a bbolt file as etcd's snapshots are, from anyone: nothing in it is believed before it is
-// checked. Memory stays small (the file is mapped, a walk keeps one bit per page), and the work is
-// bounded by the size of the file.
+// Reads a bbolt file, the format of etcd's snapshots. The file is untrusted, so all content is
+// checked before use. Memory stays small (the file is mapped, a walk keeps one bit per page), and
+// the work is bounded by the size of the file.
 //
 // All errors about the content have Code::data_loss.
 #pragma once
@@ -25,10 +25,10 @@ class PageClaims;
 struct Pair {
   std::string_view key;
   std::string_view value;
-  bool is_bucket = false;  // then the value says where its pages are
+  bool is_bucket = false;  // if true, the value locates the bucket's pages
 };
 
-// A tree of pairs. A value, valid as long as the file is open and not moved.
+// A tree of pairs. A Bucket may be copied, and is valid while its File is open and not moved.
 class Bucket {
  public:
   // In key order, from the first pair on.
@@ -46,35 +46,36 @@ class Bucket {
 
   const File* file_;
   PageId root_;                   // 0: the bucket is inline
-  std::string_view inline_page_;  // then its page
+  std::string_view inline_page_;  // the page of an inline bucket
 };
 
 // Thread: none; constant after open, any thread may read.
 class File {
  public:
-  // The file may have a trailer (trailer.h) or other bytes behind its pages. Errors: those of
-  // parse_meta, and when the file is shorter than it says.
+  // The file may have a trailer (trailer.h) or other bytes after its pages. Fails with the errors
+  // of parse_meta(), or if the file is shorter than its meta page says.
   static Result<File> open(const std::filesystem::path& path);
 
   [[nodiscard]] std::uint32_t page_bytes() const { return meta_.page_bytes; }
   [[nodiscard]] std::uint64_t page_count() const { return meta_.high_water; }
-  // Without what is behind: the size that `snapshot status` prints.
+  // The size of the pages, without a trailer. `snapshot status` prints this size.
   [[nodiscard]] std::uint64_t database_bytes() const { return page_count() * page_bytes(); }
   [[nodiscard]] std::uint64_t transaction() const { return meta_.transaction; }
 
-  // Whose pairs are the buckets.
+  // The root bucket. Each of its pairs is a bucket.
   [[nodiscard]] Bucket root() const { return {*this, meta_.root, {}}; }
   // Nothing when there is no bucket of that name.
   Result<std::optional<Bucket>> bucket(std::string_view name) const;
-  // The bucket a pair of root() stands for. Buckets in buckets, which etcd has not, are refused.
+  // The bucket that a pair of root() stands for. Nested buckets are refused; etcd has none.
   Result<Bucket> bucket_of(const Pair& pair) const;
 
-  // Walks all of it: every page reachable once, within its parent's bounds, keys in order; with a
-  // freelist, every page in use or free and none both.
+  // Walks the whole file. Checks that each page is reached only once and stays within its parent's
+  // bounds, and that keys are in order. If there is a freelist, also checks that each page is
+  // either in use or free.
   [[nodiscard]] Status check() const;
 
-  // What `snapshot status` says: a CRC-32C over the name of each bucket and all keys and values in
-  // it, and how many pairs that are.
+  // The figures that `snapshot status` prints: a CRC-32C over each bucket's name, keys and values,
+  // and the number of pairs.
   struct Digest {
     std::uint32_t crc = 0;
     std::uint64_t pairs = 0;
@@ -86,7 +87,7 @@ class File {
   friend class Cursor;
   File(MappedFile mapped, const Meta& meta) : mapped_{std::move(mapped)}, meta_{meta} {}
 
-  // The bytes of page `id` with its overflow. Claims them, if `claims` is given.
+  // The bytes of page `id` with its overflow pages. Claims those pages if `claims` is given.
   Result<std::string_view> page_span(PageId id, PageClaims* claims) const;
   Result<Page> page(PageId id, PageClaims* claims) const;
   [[nodiscard]] Status check_freelist(PageClaims& claims) const;

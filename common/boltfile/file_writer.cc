@@ -30,7 +30,7 @@ std::string bucket_head(PageId root) {
   return head;
 }
 
-// What the first walk found out about a bucket.
+// A bucket's layout, computed from the lengths of its pairs.
 struct BucketPlan {
   bool is_inline = false;
   std::uint64_t leaf_bytes = 0;
@@ -65,22 +65,22 @@ struct FileWriter::State {
   std::uint64_t page_count = 0;
   PageId root = 0;
 
-  std::string out;        // made and not yet taken
-  std::size_t taken = 0;  // of its bytes
+  std::string out;        // output that has been produced
+  std::size_t taken = 0;  // bytes of `out` that next() has returned
   bool has_metas = false;
   std::optional<Error> failed;
 
   PageId next_page = 2;
-  std::size_t current = 0;          // bucket; all of them: the tree of buckets is next
+  std::size_t current = 0;          // index into `buckets`; at the end, the tree of buckets is next
   std::optional<TreeWriter> tree;   // of the current bucket, unless it is inline
-  LeafBuffer inline_pairs;          // of the current bucket, if it is
+  LeafBuffer inline_pairs;          // of the current bucket, if it is inline
   std::string last_key;             // of the current bucket
-  std::vector<std::string> values;  // of the buckets done
+  std::vector<std::string> values;  // of the finished buckets, for the tree of buckets
   bool is_complete = false;
 
   [[nodiscard]] std::uint64_t database_bytes() const { return page_count * options.page_bytes; }
   Status plan();
-  // Makes some more of the image.
+  // Appends the next part of the file to `out`.
   Status step();
   void write_metas();
   Status step_bucket();
@@ -158,7 +158,7 @@ Status FileWriter::State::add(const PairSource::Entry& entry) {
     return {};
   }
   tree->add(0, entry.key, entry.value, out);
-  // Noticed at once, not at the end: whoever reads the stream was told its size.
+  // Fail at once, not at the end of the bucket: the reader of the stream was told its size.
   if (tree->next_page() - next_page > plans[current].pages) return has_changed();
   return {};
 }

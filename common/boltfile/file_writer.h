@@ -1,10 +1,10 @@
-// Writes a bbolt file as a stream, from the first byte to the last, its size known beforehand. The
-// memory it takes does not grow with the file: a few pages, or the largest value.
+// Writes a bbolt file as a stream, from the first byte to the last. The size is known in advance.
+// Memory does not grow with the file: the writer holds a few pages, or the largest value.
 //
 //   | meta | meta | pages of the first bucket | of the second ... | the tree of buckets |
 //
-// Source: what etcd accepts: `etcdctl snapshot status` and `restore`, and servers of 3.4 and 3.5
-// that go on writing to such files.
+// Source: the files that etcd accepts in `etcdctl snapshot status` and `restore`. Servers of 3.4
+// and 3.5 can go on writing to them.
 #pragma once
 
 #include <cstdint>
@@ -30,8 +30,8 @@ class FileWriter {
     std::uint64_t transaction = 2;  // of the newer meta; the other one has one less
   };
 
-  // Walks the lengths. Requires: names ascend. Errors: those of the sources, and a key or value
-  // that a file cannot hold.
+  // Computes the layout from the lengths of the pairs. Requires: bucket names ascend. Fails if a
+  // source fails, or if a key or value does not fit the format.
   static Result<FileWriter> plan(std::vector<BucketSource> buckets, const Options& options);
   static Result<FileWriter> plan(std::vector<BucketSource> buckets);
   ~FileWriter();
@@ -40,12 +40,13 @@ class FileWriter {
 
   [[nodiscard]] std::uint64_t database_bytes() const;
 
-  // The next `bytes` bytes, fewer only at the end, none after it. Valid until the next call.
-  // Errors: those of the sources, keys out of order, and pairs that differ from the first walk;
-  // what came out so far is useless then.
+  // Returns the next `bytes` bytes: fewer only at the end, and none after the end. The view is
+  // valid until the next call. Fails if a source fails, if keys are out of order, or if the pairs
+  // differ from those that plan() saw. After a failure, the output so far is useless.
   Result<std::string_view> next(std::size_t bytes);
 
-  // All of it, in chunks of `chunk_bytes`; stops at the first error, its own or the sink's.
+  // Passes the whole file to `sink` in chunks of `chunk_bytes`. Stops at the first error of the
+  // writer or the sink.
   using Sink = FunctionRef<Status(std::string_view chunk)>;
   [[nodiscard]] Status write_to(Sink sink, std::size_t chunk_bytes = 32768);
 

@@ -29,7 +29,7 @@
 
 namespace quorate::boltfile {
 
-// A tree this deep would hold more than any file: pages have two children at least.
+// No valid tree is this deep: each branch has at least two children, so no file could hold it.
 inline constexpr std::size_t kLevelsMax = 64;
 
 using PageId = std::uint64_t;
@@ -53,7 +53,7 @@ constexpr std::size_t kPageElementsMax = 0xfffe;
 // A terabyte in pages of the usual size. Walks keep a bit per page.
 constexpr std::uint64_t kPagesMax = std::uint64_t{1} << 28;
 
-// Requires: the bytes are there.
+// Requires: `bytes` has sizeof(T) bytes at offset `at`.
 template <class T>
 [[nodiscard]] T load(std::string_view bytes, std::size_t at) {
   T value;
@@ -74,7 +74,7 @@ struct Head {
   std::uint32_t overflow = 0;
 };
 
-[[nodiscard]] Head load_head(std::string_view page);  // Requires: kHeadBytes
+[[nodiscard]] Head load_head(std::string_view page);  // Requires: page.size() >= kHeadBytes
 void append_head(const Head& head, std::string& out);
 
 }  // namespace quorate::boltfile

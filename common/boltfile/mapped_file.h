@@ -1,4 +1,4 @@
-// A file's bytes in memory without reading them.
+// A file that is mapped into memory, read-only.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace quorate::boltfile {
 
-// If somebody shortens the file meanwhile, what is missing reads as zeros (bus_guard.h).
+// If the file is truncated while it is mapped, the missing part reads as zeros (bus_guard.h).
 class MappedFile {
  public:
   static Result<MappedFile> open(const std::filesystem::path& path);
@@ -26,8 +26,8 @@ class MappedFile {
   [[nodiscard]] std::string_view bytes() const {
     return {static_cast<const char*>(address_), size_};
   }
-  // This part no longer counts as the process's memory, until it is read again.
-  // Requires: a page of the system begins at `offset`, inside the file.
+  // Removes this range from the process's resident memory until it is read again.
+  // Requires: `offset` is inside the file, and is a multiple of the system's page size.
   void release_memory(std::size_t offset, std::size_t bytes) const;
 
  private:

@@ -1,4 +1,4 @@
-// The meta page: where everything else begins.
+// The meta page, which locates the root page and the freelist.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ struct Meta {
   friend bool operator==(const Meta&, const Meta&) = default;
 };
 
-// Of a page that begins with `page`. The errors are bbolt's: "invalid database", "version
+// Parses the meta page at the start of `page`. The errors are bbolt's: "invalid database", "version
 // mismatch", "checksum error".
 Result<Meta> parse_meta(std::string_view page);
 // A whole meta page, padded with zeros.
 [[nodiscard]] std::string make_meta_page(PageId id, const Meta& meta);
 
-// Of both metas of a file, the one that counts.
+// Returns the newest valid one of the file's two meta pages.
 Result<Meta> choose_meta(std::string_view file);
 
 }  // namespace quorate::boltfile

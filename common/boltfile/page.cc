@@ -31,8 +31,8 @@ Page::Element Page::element(std::uint32_t i) const {
 }
 
 Status Page::check() const {
-  // Data lies behind all elements and in their order. So the bytes of all of them together are no
-  // more than the page, however many times a hostile page could name the same ones.
+  // Keys and values must follow the element array, in element order and without overlap. So their
+  // total size is at most the page's size, and a hostile page cannot reuse the same bytes.
   std::uint64_t free_from = kHeadBytes + std::uint64_t{count_} * kElementBytes;
   if (free_from > bytes_.size()) return damaged("more elements than the page has room for");
   std::string_view previous;

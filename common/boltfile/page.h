@@ -20,10 +20,10 @@ class Page {
   [[nodiscard]] bool is_leaf() const { return is_leaf_; }
   [[nodiscard]] std::uint32_t count() const { return count_; }
   [[nodiscard]] std::string_view key(std::uint32_t i) const;
-  // Of a leaf.
+  // Requires: the page is a leaf.
   [[nodiscard]] std::string_view value(std::uint32_t i) const;
   [[nodiscard]] bool is_bucket(std::uint32_t i) const;
-  // Of a branch.
+  // Requires: the page is a branch.
   [[nodiscard]] PageId child(std::uint32_t i) const;
   // How many keys are less than `key`.
   [[nodiscard]] std::uint32_t lower_bound(std::string_view key) const;

@@ -20,7 +20,7 @@ void LeafBuffer::write_page(PageId id, std::uint32_t overflow, std::string& out)
     append(element.key_bytes, out);
     append(element.value_bytes, out);
     pos += element.key_bytes + element.value_bytes;
-    pos -= kElementBytes;  // the next one counts from where it begins itself
+    pos -= kElementBytes;  // `pos` is relative to the start of each element
   }
   out += data_;
   elements_.clear();

@@ -1,4 +1,4 @@
-// Elements on their way into pages.
+// Buffers that collect elements until their page is written.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,13 @@
 
 namespace quorate::boltfile {
 
-// What the next leaf page will hold.
+// The pairs of the next leaf page.
 class LeafBuffer {
  public:
   void add(std::uint32_t flags, std::string_view key, std::string_view value);
   [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(elements_.size()); }
   [[nodiscard]] const std::string& first_key() const { return first_key_; }
-  // Appends all as one page, without padding, and begins anew.
+  // Appends all pairs as one page, without padding, and empties the buffer.
   void write_page(PageId id, std::uint32_t overflow, std::string& out);
 
  private:
@@ -31,12 +31,12 @@ class LeafBuffer {
   std::string first_key_;
 };
 
-// What the next branch pages of one level will hold.
+// The children of the next branch pages of one level.
 class BranchBuffer {
  public:
   void add(std::string_view key, PageId child) { children_.push_back({std::string{key}, child}); }
   [[nodiscard]] const std::string& first_key() const { return children_.front().key; }
-  // Appends the first `count` as one page, without padding, and forgets them.
+  // Appends the first `count` children as one page, without padding, and removes them.
   void write_page(PageId id, std::uint32_t overflow, std::uint32_t count, std::string& out);
 
  private:

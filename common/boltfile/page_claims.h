@@ -1,5 +1,5 @@
-// Which pages a walk has been to. A sound file leads to each page once; one that leads to the same
-// page over and over could keep a reader busy for ever.
+// Records which pages a walk has visited. A valid file leads to each page once. A file that leads
+// to the same page again and again could keep a reader busy for ever.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,8 @@ class PageClaims {
  public:
   explicit PageClaims(std::size_t pages) : is_claimed_(pages, false) {}
 
-  // False when one of the `count` pages from `id` on was claimed before.
-  // Requires: they are pages of the file.
+  // Claims `count` pages, starting at `id`. Returns false if one of them was claimed before.
+  // Requires: the pages are inside the file.
   [[nodiscard]] bool claim(PageId id, std::uint64_t count) {
     for (PageId page = id; page < id + count; ++page) {
       if (is_claimed_[page]) return false;

@@ -1,4 +1,4 @@
-// Where the pairs of a bucket come from when a file is written.
+// Supplies the pairs of a bucket to FileWriter.
 #pragma once
 
 #include <cstddef>
@@ -11,8 +11,8 @@
 
 namespace quorate::boltfile {
 
-// Walked twice, each time from the first pair to the end: once for the lengths, once for the bytes.
-// Both walks must see the same: a read transaction, or pairs in memory.
+// The writer walks the source twice: first for the lengths, then for the bytes. Both walks must see
+// the same pairs, so use a read transaction or pairs in memory.
 class PairSource {
  public:
   struct Size {
@@ -25,9 +25,9 @@ class PairSource {
   };
 
   virtual ~PairSource() = default;
-  // Nothing at the end.
+  // The first walk. Returns nothing at the end.
   virtual Result<std::optional<Size>> next_size() = 0;
-  // Begins anew. Keys ascend.
+  // The second walk, which starts at the first pair again. Keys ascend.
   virtual Result<std::optional<Entry>> next() = 0;
 };
 

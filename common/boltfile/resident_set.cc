@@ -8,7 +8,7 @@ namespace {
 
 // The reach of one page table: a page fault maps nothing beyond it.
 constexpr std::size_t kWindowBytes = std::size_t{2} << 20;
-// Besides those of the bytes in use. Enough for the branches above a leaf.
+// Kept in addition to the windows of the bytes in use. Enough for the branches above a leaf.
 constexpr std::size_t kWindowsKept = 6;
 
 std::uintptr_t address_of(std::string_view bytes) {

@@ -9,8 +9,9 @@
 
 namespace quorate::boltfile {
 
-// Reading one byte can map up to 2 MiB around it, and etcd scatters the pages of a bucket all over
-// its file. So this counts such windows, not bytes, and releases the one that was used longest ago.
+// Reading one byte can map a window of up to 2 MiB around it, and etcd scatters the pages of a
+// bucket all over its file. So this class counts windows, not bytes, and releases the least
+// recently used window.
 class ResidentSet {
  public:
   explicit ResidentSet(const MappedFile& file) : file_{&file} {}

@@ -1,5 +1,5 @@
-// What etcd's snapshot files have behind the pages: the SHA-256 of all before it, as 32 raw bytes.
-// A database's length is a multiple of 512, so the length tells whether it is there.
+// The trailer of etcd's snapshot files: the SHA-256 of all preceding bytes, as 32 raw bytes. A
+// database's length is a multiple of 512, so a file's length shows whether it has a trailer.
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ constexpr std::size_t kTrailerBytes = 32;
   return file_bytes % 512 == kTrailerBytes;
 }
 
-// SHA-256 (FIPS 180-4), fed piece by piece.
+// SHA-256 (FIPS 180-4), computed incrementally.
 class Sha256 {
  public:
   using Digest = std::array<unsigned char, kTrailerBytes>;
@@ -35,12 +35,12 @@ class Sha256 {
   std::unique_ptr<State> state_;
 };
 
-// What the file's last bytes say and what its content gives; they should be equal.
+// The hash in the file's last bytes and the hash of its content. They should be equal.
 struct Trailer {
   Sha256::Digest stored;
   Sha256::Digest computed;
 };
-// Of a whole file's bytes; nothing when there is none.
+// `file` is the whole file. Returns nothing if the file has no trailer.
 [[nodiscard]] std::optional<Trailer> read_trailer(std::string_view file);
 
 }  // namespace quorate::boltfile

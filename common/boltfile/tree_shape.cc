@@ -43,8 +43,8 @@ void TreeShape::close_run(std::uint32_t level, Run Level::*run, Outlet close) {
   add_child(level + 1, closed.first_key, close);
 }
 
-// A page at the end with one child takes another from the page before; if that has none to spare,
-// the three share a page.
+// If the last page of a level has only one child, it takes a child from the page before. If that
+// page has only two children, all three children share one page.
 void TreeShape::share_last_two(Level& level) {
   Run& full = level.full;
   Run& open = level.open;

@@ -1,12 +1,12 @@
-// How the pairs of a tree fall into pages, decided by their lengths alone: so the size of a file is
-// known before its first byte, from one pass over the lengths.
+// Assigns the pairs of a tree to pages, using only their lengths. So one pass over the lengths
+// gives the size of a file before its first byte is written.
 //
-// Pages are closed as soon as they are full, leaves and branches in one sequence, and each branch
-// behind all of its children: written in this order they need no memory but one or two pages per
-// level. The last page closed is the root.
+// A page is closed as soon as it is full. Leaves and branches form one sequence, in which each
+// branch follows all of its children. A writer that follows this order holds only one or two pages
+// per level. The last page closed is the root.
 //
-// A branch always gets two children at least: bbolt stops the process when it meets a leaf that is
-// an only child while it removes keys.
+// A branch always gets at least two children: bbolt stops the process if it removes keys from a
+// leaf that is an only child.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@
 
 namespace quorate::boltfile {
 
-// A page that is complete: it takes the `count` oldest elements of its level not in a page yet.
+// A complete page. It takes the `count` oldest elements of its level that have no page yet.
 struct ClosedPage {
   std::uint32_t level = 0;  // 0: a leaf
   std::uint32_t count = 0;
@@ -30,12 +30,12 @@ class TreeShape {
 
   explicit TreeShape(std::uint32_t page_bytes) : page_bytes_{page_bytes} {}
 
-  // The next pair, in key order. Pages it has no room in are closed first.
+  // Adds the next pair, in key order. First closes the open leaf if the pair does not fit into it.
   void add(std::size_t key_bytes, std::size_t value_bytes, Outlet close);
-  // Closes all that is open. A tree without pairs gets one empty leaf.
+  // Closes all open pages. A tree without pairs gets one empty leaf.
   void finish(Outlet close);
 
-  // What the pairs so far would take in a single leaf.
+  // The bytes that the pairs so far would take in a single leaf.
   [[nodiscard]] std::uint64_t leaf_bytes() const { return leaf_bytes_; }
 
  private:
@@ -48,7 +48,7 @@ class TreeShape {
 
     void add(std::size_t key_bytes, std::size_t value_bytes);
   };
-  // `full` waits until it is certain that `open` gets a second element without its help.
+  // `full` is not closed at once, because `open` may need one of its elements to have two.
   struct Level {
     Run full;
     Run open;

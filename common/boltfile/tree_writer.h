@@ -18,7 +18,7 @@ class TreeWriter {
   TreeWriter(std::uint32_t page_bytes, PageId next_page)
       : page_bytes_{page_bytes}, next_page_{next_page}, shape_{page_bytes} {}
 
-  // In key order. Appends the pages that this completes to `out`.
+  // Requires: keys ascend. Appends to `out` the pages that this pair completes.
   void add(std::uint32_t flags, std::string_view key, std::string_view value, std::string& out);
   void finish(std::string& out);
 

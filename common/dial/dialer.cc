@@ -88,7 +88,7 @@ struct Dialer::State : std::enable_shared_from_this<State> {
 
   EventLoop& loop;
   Addresses addresses;                     // not yet tried, the next one at the back
-  Callback<void(Result<Connected>)> done;  // null: it is over
+  Callback<void(Result<Connected>)> done;  // null once finished or stopped
   Timer head_start;
   std::list<Attempt> attempts;
 };

@@ -1,4 +1,4 @@
-// A connection to whichever of several addresses answers first (RFC 8305, "Happy Eyeballs").
+// Connects to the first of several addresses that responds (RFC 8305, "Happy Eyeballs").
 #pragma once
 
 #include <memory>
@@ -10,12 +10,12 @@
 
 namespace quorate::dial {
 
-// The order in which to try them: that of the system, but the families take turns, so that a broken
-// IPv6 network costs one attempt only (RFC 8305 §4).
+// Keeps the system's order of the addresses, but alternates the address families. So a broken IPv6
+// network costs only one attempt (RFC 8305 §4).
 [[nodiscard]] Addresses alternate_families(const Addresses& addresses);
 
-// Tries one address after the other. The next one begins when the one before has failed or has said
-// nothing for a quarter of a second; all go on until one of them is connected.
+// Tries the addresses in order. The next attempt starts when the previous one has failed or has
+// been pending for 250 ms. All attempts go on until one of them connects.
 // Thread: the loop's thread.
 class Dialer {
  public:

@@ -1,4 +1,4 @@
-// The addresses behind a host name, found without holding up the event loop.
+// Resolves host names without blocking the event loop.
 #pragma once
 
 #include <memory>
@@ -22,8 +22,7 @@ using NameLookup = BlockingCall<Addresses>;
                                                   std::string port,
                                                   Callback<void(Result<Addresses>)> done);
 
-// The address that `host` and `port` are already, without asking anybody; an error if they are a
-// name.
+// Parses a numeric `host` and `port` without a lookup. Fails if either is a name.
 [[nodiscard]] Result<Addresses> parse_address(const std::string& host, const std::string& port);
 
 }  // namespace quorate::dial

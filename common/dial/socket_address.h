@@ -1,4 +1,4 @@
-// Where a socket connects to: an address and port of IPv4 or IPv6, or a path.
+// The address that a socket connects to: an IPv4 or IPv6 address with a port, or a path.
 #pragma once
 
 #include <cstring>

@@ -1,4 +1,4 @@
-// What went wrong on the way to another program.
+// The errors of an outgoing connection.
 #pragma once
 
 #include <cctype>

@@ -29,7 +29,8 @@ namespace {
 
 constexpr std::size_t kReadBytes = std::size_t{64} * 1024;
 
-// RFC 6066 §3: names only, not addresses. Spelled out, for OpenSSL's macro has an old-style cast.
+// RFC 6066 §3 allows only names, not addresses. We call SSL_ctrl() directly, because OpenSSL's
+// macro has an old-style cast.
 void send_server_name(SSL* tls, const std::string& name) {
   error_code not_an_address;
   (void)asio::ip::make_address(name, not_an_address);
@@ -56,7 +57,7 @@ Result<SocketAddress> unix_address(const std::string& path) {
 
 }  // namespace
 
-// Every operation holds the state, and returns at once when it finds it closed.
+// Each pending operation keeps the state alive, and returns at once if the stream is closed.
 struct Stream::State : std::enable_shared_from_this<State> {
   State(EventLoop& l, Destination d, StreamOptions o, Events ev)
       : loop{l},
@@ -73,7 +74,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
   std::unique_ptr<NameLookup> lookup;
   std::optional<Dialer> dialer;
   std::optional<BlockingCall<TlsContext>> tls_call;
-  Status verdict;  // of the hook, on the server's certificates
+  Status verdict;  // the result of `hooks.check` for the server's certificates
   Protocol::socket socket;
   std::optional<asio::ssl::stream<Protocol::socket&>> tls;
   std::array<char, kReadBytes> input{};
@@ -163,7 +164,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
 
   void on_open() {
     awaited.clear();
-    const auto self = shared_from_this();  // whoever is told may destroy the stream
+    const auto self = shared_from_this();  // the event may destroy the stream
     events.opened();
     if (!is_closed) read();
   }
@@ -213,10 +214,10 @@ struct Stream::State : std::enable_shared_from_this<State> {
     });
   }
 
-  // ---- The end
+  // ---- Closing
 
   void fail(const Error& error) {
-    const auto self = shared_from_this();  // whoever is told may destroy the stream
+    const auto self = shared_from_this();  // the event may destroy the stream
     close();
     events.failed(error);
   }

@@ -1,5 +1,5 @@
-// A connection that this program makes to another one: bytes both ways, over TLS if asked for. What
-// is spoken on it is for its user to say: HTTP/2 for gRPC, HTTP/1.1 for plain pages and peers.
+// An outgoing connection: a stream of bytes in both directions, optionally over TLS. The user
+// chooses the protocol: HTTP/2 for gRPC, HTTP/1.1 for plain HTTP paths and for peers.
 #pragma once
 
 #include <functional>
@@ -25,34 +25,35 @@ struct StreamOptions {
   std::string server_name;  // expected in the certificate
   std::string protocol;     // offered in the TLS handshake (RFC 7301): "h2", "http/1.1"
   TlsHooks hooks{};
-  // In place of `tls`. Requires: the hooks have a worker, on which it runs.
+  // An alternative to `tls` that makes the context. It runs on `hooks.worker`, which must be set.
   std::function<Result<TlsContext>()> make_tls{};
 };
 
 // Thread: the loop's thread.
 class Stream {
  public:
-  // Called from the loop, never from within a method of the stream. Any of them may destroy it.
+  // Called from the loop, never from within a method of the stream. Any event may destroy the
+  // stream.
   struct Events {
     Callback<void()> opened;
     Callback<void(std::string_view)> received;  // some bytes, valid during the call
-    Callback<void()> written;                   // the next write() may come
-    Callback<void()> ended;                     // the other side has said all; the last event
+    Callback<void()> written;                   // write() may be called again
+    Callback<void()> ended;                     // the other end has closed; the last event
     Callback<void(const Error&)> failed;        // "connect: connection refused"; the last event
   };
 
   Stream(EventLoop& loop, Destination destination, StreamOptions options, Events events);
   ~Stream();
 
-  // Takes the bytes to send all of them, and leaves the empty string of the write before, whose
-  // memory can be used again. Requires: `opened` has come, and `written` for the write before.
+  // Sends all of `bytes`. Leaves in `bytes` the emptied buffer of the previous write, for reuse.
+  // Requires: `opened` was called, and so was `written` for the previous write.
   void write(std::string& bytes);
   // When the stream is destroyed, it resets the connection, and the kernel drops unsent bytes.
   void discard_unsent();
 
   // The protocol that both sides chose in the TLS handshake; empty when they chose none.
   [[nodiscard]] std::string protocol() const;
-  // What has not come about yet: "lookup db1", "connect", "TLS handshake"; empty once it is open.
+  // The pending step: "lookup db1", "connect" or "TLS handshake". Empty once the stream is open.
   [[nodiscard]] std::string awaited() const;
 
  private:

@@ -26,7 +26,7 @@ Status use_pair(ssl::context& context, const TlsSettings& settings) {
   if (error) return tls_error(settings.cert_file, error);
   context.use_private_key(boost::asio::buffer(*key), ssl::context::pem, error);
   if (error) return tls_error(settings.key_file, error);
-  // The library takes a key of another algorithm for the half of a second pair.
+  // OpenSSL accepts a key of another algorithm without an error: it takes it for a second pair's.
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
     ERR_clear_error();
     return Error{
@@ -40,14 +40,15 @@ Status trust(ssl::context& context, const std::string& ca_file) {
   error_code error;
   if (ca_file.empty()) {
     context.set_default_verify_paths(error);
-    return {};  // without system authorities every certificate is unknown, which says so itself
+    // If the system has no authorities, the handshake reports an unknown certificate.
+    return {};
   }
   auto authorities = read_pem_file(ca_file);
   if (!authorities) return authorities.error();
   context.add_certificate_authority(boost::asio::buffer(*authorities), error);
   if (error) return tls_error(ca_file, error);
-  // As in Go, every certificate in the file is an authority: also one that another has signed, and
-  // the server's own.
+  // As in Go, every certificate in the file is trusted: intermediate certificates and the server's
+  // own certificate too.
   X509_STORE_set_flags(SSL_CTX_get_cert_store(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
   return {};
 }
@@ -74,7 +75,8 @@ Result<TlsContext> make_tls_context(const TlsSettings& settings) {
 }
 
 Result<TlsContext> RenewableTlsContext::newest() {
-  // The contents come first, so that a file which changes meanwhile is read again the next time.
+  // Read the contents before making the context. If a file changes in between, the next call sees
+  // the change.
   std::string contents;
   for (const std::string& file : {settings_.cert_file, settings_.key_file, settings_.ca_file}) {
     if (file.empty()) continue;

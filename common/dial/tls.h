@@ -1,4 +1,4 @@
-// What a client needs for TLS, and the context made of it.
+// A client's TLS settings, and the context that is made from them.
 #pragma once
 
 #include <functional>
@@ -35,7 +35,8 @@ using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
 // "KeyFile and CertFile must both be present[key: K, cert: C]", "open F: no such file or directory"
 Result<TlsContext> make_tls_context(const TlsSettings& settings);
 
-// The context of a program that runs long, while its files may be replaced. Thread: one thread.
+// A TLS context for a long-running program, whose certificate files may be replaced.
+// Thread: one thread.
 class RenewableTlsContext {
  public:
   // `adjust` is called for each new context, before any connection has it.
@@ -43,8 +44,8 @@ class RenewableTlsContext {
   RenewableTlsContext(TlsSettings settings, Adjust adjust)
       : settings_{std::move(settings)}, adjust_{std::move(adjust)} {}
 
-  // Reads the files, and makes a new context only if they have changed. While they cannot be used,
-  // as in the middle of a renewal, it returns the last context.
+  // Reads the files, and makes a new context only if they have changed. Returns the previous
+  // context while the files are unusable, as in the middle of a renewal.
   [[nodiscard]] Result<TlsContext> newest();
 
  private:
@@ -54,13 +55,13 @@ class RenewableTlsContext {
   TlsContext last_;
 };
 
-// What a server needs of its outgoing connections beyond the context. Both may be empty.
+// Hooks for the server's outgoing connections. Both may be empty.
 struct TlsHooks {
   // Contexts are made on this thread, and only once the other end has accepted the connection.
   // Shared by all connections that use it.
   std::shared_ptr<Executor> worker{};
-  // Decides on each certificate of the other end's chain. `is_trusted` is the library's verdict.
-  // The error becomes that of the connection.
+  // Checks each certificate of the other end's chain. `is_trusted` is OpenSSL's verdict. An error
+  // fails the connection, and its message is reported.
   std::function<Status(bool is_trusted, x509_store_ctx_st* chain)> check{};
 };
 

@@ -1,4 +1,4 @@
-// One call under way, as its caller holds it: unary or a stream in either or both directions.
+// The caller's side of one gRPC call: unary, or streaming in one or both directions.
 #pragma once
 
 #include <cstddef>
@@ -17,19 +17,19 @@ namespace quorate::grpc {
 class CallState;
 
 struct CallOptions {
-  std::optional<EventLoop::Instant> deadline;  // sent along; none = as long as it takes
+  std::optional<EventLoop::Instant> deadline;  // sent to the server; none = no deadline
   Metadata metadata;                           // names in lower case
 };
 
-// What the caller hears, from the loop and never from within a method of the call or channel. Any
-// of them may destroy the call or the channel. Those left empty are not called.
+// Events are called from the loop, never from within a method of the call or the channel. Any event
+// may destroy the call or the channel. Empty callbacks are skipped.
 struct CallEvents {
-  Callback<void(const Metadata&)> headers;  // the server has taken the call up
-  Callback<void(std::string)> message;      // one whole answer message
+  Callback<void(const Metadata&)> headers;  // the server has accepted the call
+  Callback<void(std::string)> message;      // one whole response message
   Callback<void(Finished)> finished;        // the last event
 };
 
-// A handle. Destroying it gives the call up without a further event; the server is told.
+// A handle. Destroying it cancels the call at the server, and no further event is called.
 // Thread: the channel's loop.
 class Call {
  public:
@@ -45,8 +45,8 @@ class Call {
     return *this;
   }
 
-  // Queues one message; unsent_bytes() says what has not left yet, for a caller that must pace
-  // itself. A message above the channel's limit ends the call with ResourceExhausted.
+  // Queues one message. A caller that must pace itself watches unsent_bytes(). A message above the
+  // channel's limit ends the call with ResourceExhausted.
   void send(std::string_view message);
   void end_sending();  // half close: no more messages from this side
   // Ends the call: `finished` follows with Cancelled, "context canceled".
@@ -61,7 +61,7 @@ class Call {
  private:
   void abandon();
 
-  std::shared_ptr<CallState> state_;  // shared with the channel's tables while under way
+  std::shared_ptr<CallState> state_;  // shared with the channel while the call is under way
 };
 
 }  // namespace quorate::grpc

@@ -42,7 +42,7 @@ void CallState::leave() {
   std::exchange(link_, nullptr)->forget(stream_);
 }
 
-// After this nothing is heard of the call any more.
+// After this, the call delivers no more headers or messages.
 void CallState::end() {
   is_finished_ = true;
   deadline_.cancel();
@@ -78,7 +78,7 @@ void CallState::deliver() {
   }
 }
 
-// True when there was something to tell. The caller who was told may have ended the call.
+// Delivers one event, and returns false if there was none. The event may end the call.
 bool CallState::deliver_one(ResponseReader& reader) {
   if (reader.headers()) {
     const Metadata headers = *std::exchange(reader.headers(), std::nullopt);

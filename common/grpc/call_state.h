@@ -1,8 +1,8 @@
-// A call as the channel sees it: what was sent, where it runs, what its caller has yet to hear.
+// The channel's side of a call: the messages sent, the link in use and the caller's events.
 //
 //   waiting --attach--> running --finish--> finished
 //      ^                   |
-//      +----- refused -----+   the server said it did not begin: sent again
+//      +----- refused -----+   the server did not start the call, so the call is retried
 //
 // Thread: the loop's thread.
 #pragma once
@@ -22,7 +22,7 @@ class Link;
 
 class CallState : public std::enable_shared_from_this<CallState> {
  public:
-  // The channel, which outlives its calls or tells them with abandon().
+  // The channel. If it is destroyed before a call has ended, it calls abandon() on the call.
   class Host {
    public:
     virtual ~Host() = default;
@@ -37,10 +37,10 @@ class CallState : public std::enable_shared_from_this<CallState> {
   // ---- From the channel
 
   void start_deadline();
-  void attach(Link& link, StreamNumber stream);  // sends what waited
-  void detach();                                 // the link goes; what it knew is lost
-  void deliver();                                // tells the caller what the stream has brought
-  void finish(Finished finished);                // from the loop only
+  void attach(Link& link, StreamNumber stream);  // sends the queued messages
+  void detach();                                 // the link is going away with its stream
+  void deliver();                  // passes newly received data to the caller's events
+  void finish(Finished finished);  // from the loop only
   void finish_soon(Error error);
   [[nodiscard]] const std::string& method() const { return method_; }
   [[nodiscard]] const CallOptions& options() const { return options_; }
@@ -56,9 +56,9 @@ class CallState : public std::enable_shared_from_this<CallState> {
   [[nodiscard]] std::size_t unsent_bytes() const;
 
  private:
-  // A call is sent again at most this often: servers that refuse every time are not asked forever.
+  // The limit of attempts, so that a call is not retried for ever if the servers always refuse it.
   static constexpr int kAttemptsMax = 5;
-  // More than this is not kept for sending again.
+  // A call that has sent more than this cannot be retried.
   static constexpr std::size_t kReplayBytesMax = std::size_t{4} << 20;
 
   void deliver_soon();
@@ -74,7 +74,7 @@ class CallState : public std::enable_shared_from_this<CallState> {
   Timer deadline_;
   Link* link_ = nullptr;
   StreamNumber stream_ = 0;
-  std::string replay_;  // all that was sent, framed, until the server has taken the call up
+  std::string replay_;  // all frames sent so far, kept until the server accepts the call
   bool is_replayable_ = true;
   bool has_ended_sending_ = false;
   bool is_held_ = false;

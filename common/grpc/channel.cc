@@ -18,7 +18,7 @@ using std::chrono::nanoseconds;
 
 constexpr std::uint32_t kEnhanceYourCalm = 11;  // RFC 9113 §7
 
-// One endpoint and how it goes with it.
+// One endpoint and the state of its connection.
 struct Target {
   Target(EventLoop& loop, std::string_view text) : endpoint{parse_endpoint(text)}, retry{loop} {}
 
@@ -69,7 +69,7 @@ class Channel::State final : public CallState::Host {
   const ChannelOptions options_;
   Rng rng_;
   std::vector<std::unique_ptr<Target>> targets_;
-  std::vector<std::unique_ptr<Link>> retired_;  // told to go away, with calls still running
+  std::vector<std::unique_ptr<Link>> retired_;  // got a GOAWAY, but still have running calls
   std::size_t next_target_ = 0;
   bool has_started_ = false;
   std::deque<std::shared_ptr<CallState>> waiting_;        // for a connection
@@ -141,14 +141,14 @@ void Channel::State::on_closed(Target& target, const Error& error) {
   bury(std::move(link), error);
 }
 
-// The peer wants no new calls: those that run stay, the next go over a new connection.
+// The peer sent GOAWAY. Running calls stay on this connection; new calls use a new connection.
 void Channel::State::on_going_away(Target& target) {
   target.last_error = {Code::unavailable, "the server is closing the connection"};
   const GoAway& go_away = *target.link->h2().go_away();
   if (go_away.http2_error == kEnhanceYourCalm && go_away.text == "too_many_pings") {
     target.keepalive_time *= 2;
   }
-  // A server that says goodbye before it was ready is one that cannot be reached.
+  // A GOAWAY before the connection was ready counts as a failed attempt, so back off.
   const bool was_ready = std::exchange(target.is_ready, false);
   Link* link = target.link.get();
   retired_.push_back(std::move(target.link));
@@ -166,7 +166,8 @@ void Channel::State::on_retired_closed(Link* link, const Error& error) {
   bury(std::move(owned), error);
 }
 
-// Ends the calls of a link that is lost. It may be its own event that we are in: it goes later.
+// Fails the calls of a lost link. This may run inside an event of the link, so the link is
+// destroyed later.
 void Channel::State::bury(std::unique_ptr<Link> link, const Error& error) {
   const Link::Calls calls = link->take_calls();
   loop_.post([link = std::move(link)] {});
@@ -224,7 +225,7 @@ Metadata Channel::State::request_fields(const Target& target, const CallState& c
   return fields;
 }
 
-// ---- Looking in
+// ---- Inspection
 
 bool Channel::State::has_connection() const {
   return std::any_of(targets_.begin(), targets_.end(),

@@ -1,9 +1,9 @@
-// Calls to a cluster through any of its endpoints, as etcd's client makes them:
-//  - all endpoints are connected to, when the first call is made; calls go round robin over those
-//    that answer, and wait while there is none, until their deadline;
-//  - a lost connection is made again in the background, waiting longer after each failure;
-//  - a call that its server surely did not begin with is sent again elsewhere, unnoticed. All else
-//    is for the caller to repeat: only it knows what may be done twice.
+// Makes calls to a cluster through any of its endpoints, as etcd's client does:
+//  - The first call connects to all endpoints. Calls go round robin over the connected endpoints.
+//    While there is none, calls wait until their deadline.
+//  - The channel reconnects in the background, and waits longer after each failure.
+//  - The channel silently retries a call that the server certainly did not start. The caller must
+//    retry any other call, because only the caller knows what may be done twice.
 #pragma once
 
 #include <chrono>
@@ -34,14 +34,15 @@ struct ChannelOptions {
   std::chrono::nanoseconds connect_timeout = std::chrono::seconds{20};
   std::chrono::nanoseconds backoff_first = std::chrono::milliseconds{200};
   std::chrono::nanoseconds backoff_max = std::chrono::seconds{10};
-  std::size_t waiting_calls_max = 100'000;  // without a connection; more end with Unavailable
+  // The limit of calls that wait for a connection; more fail with Unavailable.
+  std::size_t waiting_calls_max = 100'000;
 };
 
-// Whether calls to these endpoints go over TLS: the first one's scheme decides for all, and if it
-// says nothing, whether TLS was configured.
+// True if calls to these endpoints use TLS. The first endpoint's scheme decides for all. If that
+// scheme does not decide, `is_tls_configured` does.
 [[nodiscard]] bool wants_tls(const std::vector<std::string>& endpoints, bool is_tls_configured);
 
-// Thread: the loop's thread. The loop must outlive it.
+// Thread: the loop's thread. The loop must outlive the channel.
 class Channel {
  public:
   Channel(EventLoop& loop, ChannelOptions options, Rng rng);
@@ -51,8 +52,8 @@ class Channel {
   [[nodiscard]] Call start(std::string_view method, const CallOptions& options, CallEvents events);
 
   [[nodiscard]] bool has_connection() const;
-  // Why there is no connection: for each endpoint that is not connected now its last failure, or
-  // what nobody has answered yet: "connect: no answer so far".
+  // Why an endpoint is not connected: its last failure or, if it has not failed, the pending step
+  // (such as "connect").
   struct Trouble {
     std::string endpoint;
     Error error;

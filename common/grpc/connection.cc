@@ -12,7 +12,7 @@ constexpr std::size_t kWriteBytesMax = std::size_t{256} * 1024;  // of one write
 
 }  // namespace
 
-// The stream opens, the peer says that it speaks HTTP/2, then calls run until it is closed.
+// The stream opens, the peer's SETTINGS arrive, and then calls run until the connection closes.
 struct Connection::State : std::enable_shared_from_this<State> {
   State(EventLoop& l, const Endpoint& endpoint, const ConnectionOptions& o, Events ev)
       : options{o},
@@ -69,7 +69,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
   // ---- Reading and writing
 
   void on_received(std::string_view bytes) {
-    const auto self = shared_from_this();  // whoever is told may destroy the connection
+    const auto self = shared_from_this();  // an event may destroy the connection
     last_heard = steady_clock::now();
     if (is_ping_awaited) arm_keepalive();
     const Status ok = h2.receive(bytes);
@@ -89,7 +89,8 @@ struct Connection::State : std::enable_shared_from_this<State> {
     events.ready();
   }
 
-  // Tells what receive() and take_output() noted. Each call may close or destroy the connection.
+  // Reports the changes that receive() and take_output() recorded. Each event may close or destroy
+  // the connection.
   void dispatch() {
     const auto self = shared_from_this();
     if (stream && h2.go_away() && !is_going_away) {
@@ -144,13 +145,13 @@ struct Connection::State : std::enable_shared_from_this<State> {
     }
     h2.ping();
     flush();
-    is_ping_awaited = true;  // until anything at all is heard
+    is_ping_awaited = true;  // any received bytes clear this
     keepalive_timer.set(options.keepalive_timeout, [this] {
       close({Code::unavailable, "keepalive ping failed to receive ACK within timeout"});
     });
   }
 
-  // ---- The end
+  // ---- Closing
 
   void close(const Error& error) {
     if (!stream) return;

@@ -1,4 +1,4 @@
-// HTTP/2 on one stream to one endpoint. Thread: the loop's thread.
+// One HTTP/2 connection to one endpoint, over a dial::Stream. Thread: the loop's thread.
 #pragma once
 
 #include <chrono>
@@ -20,13 +20,13 @@ struct ConnectionOptions {
   std::chrono::nanoseconds connect_timeout{};  // from resolving to the peer's SETTINGS
   // A peer that was silent for this long while calls are open is pinged; 0 = never.
   std::chrono::nanoseconds keepalive_time{};
-  std::chrono::nanoseconds keepalive_timeout{};  // and must say something within this
+  std::chrono::nanoseconds keepalive_timeout{};  // the peer must respond within this time
 };
 
 class Connection {
  public:
-  // Called from the loop, never from within a method of the connection. Whoever is called may
-  // destroy it; then nothing more is called.
+  // Called from the loop, never from within a method of the connection. Any event may destroy the
+  // connection; no further event is called then.
   struct Events {
     Callback<void()> ready;                // calls may be opened
     Callback<void(StreamNumber)> touched;  // look at the stream's reader
@@ -38,11 +38,11 @@ class Connection {
              Events events);
   ~Connection();
 
-  // Streams are opened and fed here; flush() afterwards.
+  // Use this to open streams and to send on them. Call flush() afterwards.
   [[nodiscard]] H2Client& h2();
-  // What has not come about yet: "lookup db1", "connect"; empty once it is ready.
+  // The pending step, such as "lookup db1" or "connect". Empty once the connection is ready.
   [[nodiscard]] std::string awaited() const;
-  // Sends what h2() has to say, at the end of this turn of the loop.
+  // Sends the pending output of h2() at the end of this turn of the loop.
   void flush();
 
  private:

@@ -21,7 +21,8 @@ void set_host_and_port(Endpoint& endpoint, std::string_view address) {
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']') {
     host = host.substr(1, host.size() - 2);
   }
-  // The zone of a link's own address, in a URL behind "%25" (RFC 6874), is no part of its name.
+  // The zone of a link-local address is not part of the server name. In a URL, the zone follows
+  // "%25" (RFC 6874).
   endpoint.server_name = host.substr(0, host.find('%'));
   endpoint.host = host;
   if (const auto zone = host.find("%25"); zone != std::string_view::npos) {
@@ -37,7 +38,8 @@ void set_path(Endpoint& endpoint, std::string_view path) {
   endpoint.authority = "localhost";
 }
 
-// True, and the rest behind "unix:" or "unixs:", with or without "//".
+// If `text` starts with `scheme`, sets `path` to the rest (without a leading "//") and returns
+// true.
 bool split_unix(std::string_view text, std::string_view scheme, std::string_view& path) {
   if (!text.starts_with(scheme)) return false;
   path = text.substr(scheme.size());
@@ -63,11 +65,11 @@ Endpoint parse_endpoint(std::string_view text) {
   std::string_view address = text;
   if (const auto scheme_end = text.find(kSchemeEnd); scheme_end != std::string_view::npos) {
     const std::string scheme = boost::algorithm::to_lower_copy(endpoint.text.substr(0, scheme_end));
-    if (scheme != "http" && scheme != "https") return endpoint;  // no host: nobody answers there
+    if (scheme != "http" && scheme != "https") return endpoint;  // no host, so connecting will fail
     endpoint.tls_need = scheme == "http" ? TlsNeed::never : TlsNeed::always;
     address.remove_prefix(scheme_end + kSchemeEnd.size());
     address = address.substr(0, address.find('/'));
-    address.remove_prefix(address.rfind('@') + 1);  // user:password@, which gRPC has no use for
+    address.remove_prefix(address.rfind('@') + 1);  // gRPC does not use user:password@
   }
   set_host_and_port(endpoint, address);
   return endpoint;

@@ -7,9 +7,9 @@
 
 namespace quorate::grpc {
 
-// What an endpoint's scheme says about TLS, as etcd's client reads it.
+// Whether an endpoint's scheme demands TLS, by the rules of etcd's client.
 enum class TlsNeed : std::uint8_t {
-  settings_decide,  // host:port, unix:path and schemes nobody knows: with TLS if it is configured
+  settings_decide,  // host:port, unix:path and unknown schemes: TLS if it is configured
   never,            // http://
   always,           // https:// and unixs:
 };
@@ -17,7 +17,7 @@ enum class TlsNeed : std::uint8_t {
 struct Endpoint {
   std::string text;         // as given
   std::string host;         // TCP: name or address, without the brackets of an IPv6 one
-  std::string port;         // TCP: decimal; without one nobody can be reached there
+  std::string port;         // TCP: decimal; connecting fails if it is empty
   std::string path;         // the socket's path; empty for TCP
   std::string server_name;  // checked against the certificate
   std::string authority;    // the :authority of requests
@@ -26,7 +26,7 @@ struct Endpoint {
   [[nodiscard]] bool is_unix() const { return !path.empty(); }
 };
 
-// Never fails: what cannot be understood is an address that nobody will answer at, as with etcd.
+// Never fails. As with etcd, a malformed text gives an endpoint that cannot be reached. Examples:
 //   127.0.0.1:2379  http://h:1  https://[::1]:1  unix:///run/x.sock  unix:rel.sock  unixs:rel.sock
 [[nodiscard]] Endpoint parse_endpoint(std::string_view text);
 

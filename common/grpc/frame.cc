@@ -9,7 +9,7 @@
 namespace quorate::grpc {
 namespace {
 
-// How much is reserved on the word of a length field; beyond, memory grows with what arrives.
+// A length field alone reserves at most this much. Beyond that, memory grows as bytes arrive.
 constexpr std::size_t kReserveBytesMax = std::size_t{64} * 1024;
 
 std::string quoted(std::string_view text) {
@@ -71,7 +71,7 @@ Status FrameSplitter::read_prefix() {
   return {};
 }
 
-// Requires: the rest of the message is in `bytes`. A message that came in one piece is not copied.
+// Requires: the rest of the message is in `bytes`. A message that came in one chunk is not copied.
 std::string_view FrameSplitter::fill_message(std::string_view bytes, const Take& take) {
   const std::size_t rest = message_bytes_ - message_.size();
   Frame frame{.message = bytes.substr(0, rest), .is_compressed = prefix_[0] == 1};

@@ -28,27 +28,27 @@ void append_frame(std::string& out, std::string_view message);
 struct Frame {
   std::string_view message;
   bool is_compressed = false;
-  std::string* joined = nullptr;  // has the message, if that came in pieces
+  std::string* joined = nullptr;  // owns the message if it arrived in several chunks
 
-  // The message for its receiver to keep; once.
+  // Returns the message as a string that the caller owns. Call at most once.
   [[nodiscard]] std::string take() const {
     return joined != nullptr ? std::move(*joined) : std::string{message};
   }
 };
 
-// Cuts a stream of bytes into messages, however the bytes arrive. Memory is taken as bytes arrive,
-// never on the word of a length field alone.
+// Splits a stream of bytes into messages, wherever its chunks end. Memory grows as bytes arrive; a
+// length field alone cannot cause a large allocation.
 class FrameSplitter {
  public:
   explicit FrameSplitter(std::size_t message_bytes_max) : message_bytes_max_{message_bytes_max} {}
 
   using Take = std::function<void(const Frame&)>;
-  // Calls `take` for every message that is complete, in order. Errors are worded and coded as Go's
-  // gRPC does, since its users see them: a message above the limit is ResourceExhausted, a flag
-  // other than 0 and 1 is Internal. After an error nothing more is taken.
+  // Calls `take` for every complete message, in order. Errors have the texts and codes of Go's
+  // gRPC, because users see them: a message above the limit is ResourceExhausted, and a flag other
+  // than 0 or 1 is Internal. After an error, no more input is accepted.
   Status feed(std::string_view bytes, const Take& take);
 
-  // The stream has ended: an error (Internal, "unexpected EOF") in the middle of a message.
+  // Call at the end of the stream. Fails (Internal, "unexpected EOF") if a message is incomplete.
   [[nodiscard]] Status finish() const;
 
   [[nodiscard]] std::size_t buffered_bytes() const { return prefix_bytes_ + message_.size(); }
@@ -63,12 +63,12 @@ class FrameSplitter {
   unsigned char prefix_[kFramePrefixBytes] = {};
   std::size_t prefix_bytes_ = 0;   // how much of the prefix is there
   std::size_t message_bytes_ = 0;  // known once the prefix is whole
-  std::string message_;            // the part of the message that came in earlier pieces
+  std::string message_;            // the part of the message that came in earlier chunks
   bool is_broken_ = false;
 };
 
-// What to say to a message marked as compressed, as Go's gRPC does. `encoding` is the sender's
-// grpc-encoding header ("" = none); `is_installed` says whether we can undo it.
+// Checks a message that is marked as compressed, with the errors of Go's gRPC. `encoding` is the
+// sender's grpc-encoding header ("" = none). `is_installed` is true if we can decompress it.
 enum class Receiver : std::uint8_t { client, server };
 [[nodiscard]] Status check_compression(std::string_view encoding, bool is_installed,
                                        Receiver receiver);

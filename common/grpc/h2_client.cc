@@ -21,7 +21,7 @@ struct Stream {
   std::size_t held_bytes = 0;  // received while held: acknowledged when it is released
   bool is_held = false;
   bool has_ended_sending = false;
-  bool is_closed = false;  // for nghttp2 it is over: nothing can be submitted any more
+  bool is_closed = false;  // nghttp2 has closed the stream: nothing more can be submitted
   bool was_refused = false;
   bool is_touched = false;
 };
@@ -102,7 +102,7 @@ void H2Client::State::start() {
   nghttp2_session_callbacks_set_on_frame_not_send_callback(callbacks, on_frame_not_sent);
   nghttp2_option* option = nullptr;
   ENSURE(nghttp2_option_new(&option) == 0);
-  nghttp2_option_set_no_auto_window_update(option, 1);  // windows open as bytes are dealt with
+  nghttp2_option_set_no_auto_window_update(option, 1);  // we open the windows as we consume bytes
   const int created = nghttp2_session_client_new2(&session, callbacks, this, option);
   nghttp2_option_del(option);
   nghttp2_session_callbacks_del(callbacks);
@@ -257,7 +257,7 @@ Status H2Client::take_output(std::string& out, std::size_t bytes_max) {
     if (size <= 0) break;
     out.append(view(bytes, static_cast<std::size_t>(size)));
   }
-  // nghttp2 answers a broken rule with a GOAWAY of its own and then wants to read no more.
+  // After a protocol violation, nghttp2 sends its own GOAWAY and stops reading.
   if (nghttp2_session_want_read(state_->session) != 0 || state_->go_away) return {};
   return Error{Code::unavailable, "the peer does not speak HTTP/2: " + state_->broken_rule};
 }

@@ -1,6 +1,6 @@
-// The client's half of an HTTP/2 connection that carries gRPC calls, without I/O: bytes from the
-// peer go in, bytes for the peer come out, and each stream's reader says what was answered.
-// nghttp2 does the protocol (RFC 9113). Thread: the thread of its connection.
+// The client's half of an HTTP/2 connection that carries gRPC calls, without I/O. Bytes from the
+// peer go in, bytes for the peer come out, and each stream's reader holds the response.
+// nghttp2 implements the protocol (RFC 9113). Thread: the thread of its connection.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +19,11 @@ namespace quorate::grpc {
 using StreamNumber = std::int32_t;
 
 struct H2Options {
-  // What a peer may send ahead of its reader: per stream (a stream that is held takes this much
-  // memory at most beyond its unfinished message) and over all streams.
+  // Flow-control windows, per stream and for the whole connection. A held stream buffers at most
+  // one window in addition to its unfinished message.
   std::int32_t stream_window_bytes = 1 << 20;
   std::int32_t connection_window_bytes = 16 << 20;
-  std::size_t message_bytes_max = 0x7fffffff;  // of one answer message
+  std::size_t message_bytes_max = 0x7fffffff;  // of one response message
 };
 
 // Why a peer takes no more calls.
@@ -39,12 +39,12 @@ class H2Client {
 
   // ---- The wire
 
-  // Takes bytes from the peer. An error means that the connection is of no more use.
+  // Takes bytes from the peer. After an error the connection is unusable.
   Status receive(std::string_view bytes);
-  // Appends what is to be sent now, about `bytes_max` of it. An error means that the peer has
-  // broken the protocol: what was appended is the goodbye.
+  // Appends about `bytes_max` bytes of pending output. An error means that the peer has broken the
+  // protocol; `out` then ends with our GOAWAY.
   Status take_output(std::string& out, std::size_t bytes_max);
-  // The streams whose reader or refusal changed since the last time this was asked.
+  // The streams whose reader or refusal has changed since the last call.
   [[nodiscard]] std::vector<StreamNumber> take_touched();
   // The peer's SETTINGS have come: it speaks HTTP/2 and calls may be sent.
   [[nodiscard]] bool is_ready() const;
@@ -52,23 +52,23 @@ class H2Client {
 
   // ---- Streams
 
-  // Sends the header fields of a call, pseudo fields first. Never answers the number of an earlier
-  // stream. Nothing when the numbers have run out.
+  // Sends the header fields of a call, pseudo fields first. Returns a new stream number, or nothing
+  // if the numbers have run out.
   std::optional<StreamNumber> open(const Metadata& fields);
   // Queues bytes, framed already. Ignored when the stream has ended.
   void send(StreamNumber stream, std::string_view bytes);
   void end_sending(StreamNumber stream);  // half close, after what is queued
-  // Forgets the stream; the peer is told unless the stream has ended on both sides.
+  // Forgets the stream. Sends RST_STREAM unless the stream has ended on both sides.
   void drop(StreamNumber stream);
-  // While a stream is held its window is not opened again: the peer pauses after it is used up.
+  // A held stream sends no window updates, so the peer pauses when it has used up the window.
   void hold(StreamNumber stream);
   void release(StreamNumber stream);
 
-  // Null for a stream that was dropped or never was. Valid until the next call but receive().
+  // Null for a dropped or unknown stream. Valid until the next call other than receive().
   [[nodiscard]] ResponseReader* reader(StreamNumber stream);
   [[nodiscard]] std::size_t unsent_bytes(StreamNumber stream) const;
-  // True when the peer says, or its GOAWAY implies, that it never began with this call: it may be
-  // sent again elsewhere.
+  // True if the peer says, or its GOAWAY implies, that it never started this call. The call may
+  // then be retried elsewhere.
   [[nodiscard]] bool was_refused(StreamNumber stream) const;
   [[nodiscard]] std::size_t open_streams() const;  // not yet dropped
 

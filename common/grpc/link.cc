@@ -64,7 +64,7 @@ Link::Calls Link::take_calls() {
 void Link::on_touched(StreamNumber stream) {
   const auto found = calls_.find(stream);
   if (found == calls_.end()) return;
-  const std::shared_ptr<CallState> call = found->second;  // it may end, and the link with it
+  const std::shared_ptr<CallState> call = found->second;  // deliver() may end the call and the link
   call->deliver();
 }
 

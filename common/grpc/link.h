@@ -13,7 +13,7 @@ namespace quorate::grpc {
 
 class Link {
  public:
-  // As the connection's events; what concerns streams is dealt with here.
+  // The connection's events, except `touched`, which the link handles itself.
   struct Events {
     Callback<void()> ready;
     Callback<void()> going_away;
@@ -23,22 +23,22 @@ class Link {
   Link(EventLoop& loop, const Endpoint& endpoint, const ConnectionOptions& options, Events events);
   ~Link();
 
-  // Opens a stream for the call. False when the connection has no numbers left.
+  // Opens a stream for the call. Returns false if the connection has no stream numbers left.
   bool begin(const std::shared_ptr<CallState>& call, const Metadata& fields);
   void forget(StreamNumber stream);  // its call has ended or goes elsewhere
   void flush() { connection_.flush(); }
   [[nodiscard]] H2Client& h2() { return connection_.h2(); }
   [[nodiscard]] std::string awaited() const { return connection_.awaited(); }
 
-  // No more calls will begin here. What is told from now on: that the last call has ended, or that
-  // the connection was lost before. Whoever is called must not destroy the link at once.
+  // After retire(), no more calls start on this link, and it reports only these events: the last
+  // call has ended, or the connection was lost first. An event must not destroy the link at once.
   struct RetiredEvents {
     Callback<void()> drained;
     Callback<void(const Error&)> closed;
   };
   void retire(RetiredEvents events);
 
-  // Takes the calls out, for the time after the connection is lost.
+  // Removes and returns all calls. Use it after the connection is lost.
   using Calls = std::unordered_map<StreamNumber, std::shared_ptr<CallState>>;
   [[nodiscard]] Calls take_calls();
 
@@ -50,7 +50,7 @@ class Link {
   EventLoop& loop_;
   Events events_;
   std::optional<RetiredEvents> retired_;
-  Timer drained_;  // makes it an event of the loop, not of the call that ended
+  Timer drained_;  // so that `drained` is called from the loop, not from the call that ended
   Calls calls_;    // shared with the handles of their callers
   Connection connection_;
 };

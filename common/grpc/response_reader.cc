@@ -54,7 +54,7 @@ void ResponseReader::on_headers_complete(EndStream end) {
 
 void ResponseReader::read_headers() {
   const int status = http_status(block_);
-  if (status >= 100 && status < 200) return;  // the final answer is still to come
+  if (status >= 100 && status < 200) return;  // informational; the final response follows
   if (auto error = protocol_error()) {
     fail(std::move(*error));
     return;
@@ -64,7 +64,7 @@ void ResponseReader::read_headers() {
   headers_ = without_pseudo_fields(std::move(block_));
 }
 
-// Says why a block that begins an answer is none of gRPC's.
+// Returns an error if the first header block is not that of a gRPC response.
 std::optional<Error> ResponseReader::protocol_error() const {
   if (saw_headers_) return std::nullopt;
   const int status = http_status(block_);

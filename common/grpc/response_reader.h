@@ -1,8 +1,8 @@
-// Makes messages and an outcome of what an HTTP/2 stream delivers in answer to a call. Pure.
+// Turns the HTTP/2 frames of a call's response into messages and a final status. Pure.
 //
 //   headers ---> message* ---> trailers       the ordinary way
-//   headers that end the stream               an answer of a status alone ("trailers-only")
-//   reset, end without trailers, not gRPC     an error made up here, as Go's gRPC words it
+//   headers that end the stream               a response with only a status ("trailers-only")
+//   reset, end without trailers, not gRPC     a local error, in the words of Go's gRPC
 #pragma once
 
 #include <cstddef>
@@ -28,12 +28,12 @@ struct Finished {
 
 class ResponseReader {
  public:
-  // Header fields of one answer, in bytes; more fails the call.
+  // The limit for the header fields of one response, in bytes. More fails the call.
   static constexpr std::size_t kMetadataBytesMax = std::size_t{64} * 1024;
 
   explicit ResponseReader(std::size_t message_bytes_max) : splitter_{message_bytes_max} {}
 
-  // ---- What the stream delivers, in order. Nothing counts any more once finished() is set.
+  // ---- Input from the stream, in order. Input is ignored once finished() is set.
 
   enum class EndStream : bool { no, yes };
   void on_header(std::string_view name, std::string_view value);
@@ -43,15 +43,15 @@ class ResponseReader {
   void on_reset(std::uint32_t http2_error);
   void fail(Error error);  // the connection broke, the deadline passed, the caller gave up
 
-  // ---- What it means
+  // ---- Results
 
-  // Set once when the headers are there, and taken by the reader of this object.
+  // Set once, when the headers have arrived. The caller takes them out.
   std::optional<Metadata>& headers() { return headers_; }
   std::deque<std::string>& messages() { return messages_; }
-  // Comes after the last message. When it was set by us and not by the peer's last frame, the
-  // stream must be reset.
+  // Follows the last message. If a local error set it, and not the peer's last frame, the caller
+  // must reset the stream.
   [[nodiscard]] const std::optional<Finished>& finished() const { return finished_; }
-  // True once the server has shown that it took the call up: it must not be sent again unasked.
+  // True once the server has accepted the call. The call must then not be retried automatically.
   [[nodiscard]] bool has_response() const { return saw_headers_; }
 
  private:

@@ -12,8 +12,8 @@
 
 namespace quorate::grpc {
 
-// grpc-message: bytes outside 0x20-0x7e and '%' are written %XX. Decoding keeps a '%' that two
-// hexadecimal digits do not follow as it is, so that a bad peer's text is not lost.
+// grpc-message: '%' and bytes outside 0x20-0x7e are written as %XX. Decoding keeps a '%' unchanged
+// unless two hexadecimal digits follow it, so that a faulty peer's text is not lost.
 [[nodiscard]] std::string percent_encode(std::string_view text);
 [[nodiscard]] std::string percent_decode(std::string_view text);
 
@@ -21,18 +21,18 @@ namespace quorate::grpc {
 // timeout too long for nanoseconds becomes the longest one.
 [[nodiscard]] std::optional<std::chrono::nanoseconds> parse_timeout(std::string_view text,
                                                                     std::size_t digits_max = 8);
-// The finest unit that needs at most eight digits, rounded up; "0n" for none left.
+// Uses the finest unit that needs at most eight digits, and rounds up. "0n" if no time is left.
 [[nodiscard]] std::string format_timeout(std::chrono::nanoseconds timeout);
 
 // grpc-status: a decimal number; codes above 16 stay as they are. Nothing when malformed.
 [[nodiscard]] std::optional<Code> parse_status(std::string_view text);
 
-// What an HTTP status means when no grpc-status came with it.
+// The gRPC code for an HTTP status that came without a grpc-status.
 [[nodiscard]] Code code_of_http_status(int http_status);
-// "Not Found"; empty for one without a name.
+// "Not Found" for 404; empty for an unknown status.
 [[nodiscard]] std::string_view http_status_text(int http_status);
 
-// What a stream reset means (error codes of RFC 9113 §7), and the code's name.
+// The gRPC code and the name for the error code of a stream reset (RFC 9113 §7).
 [[nodiscard]] Code code_of_reset(std::uint32_t http2_error);
 [[nodiscard]] std::string http2_error_name(std::uint32_t http2_error);
 

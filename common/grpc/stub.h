@@ -1,5 +1,5 @@
-// The calls of channel.h and unary.h in terms of generated protobuf messages. Thin: nothing here
-// but turning messages into bytes and back.
+// Typed wrappers for the calls of channel.h and unary.h. They only serialize and parse the
+// generated protobuf messages.
 #pragma once
 
 #include <string>

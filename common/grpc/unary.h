@@ -1,4 +1,4 @@
-// Calls with one request and one answer.
+// Calls with one request and one response.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace quorate::grpc {
 
-// Calls `answered` from the loop once the answer or an error is there. Destroying the handle gives
-// the call up and nothing is called.
+// Calls `responded` from the loop with the response or an error. Destroying the handle cancels the
+// call, and `responded` is not called.
 [[nodiscard]] Call start_unary(Channel& channel, std::string_view method, std::string_view request,
                                const CallOptions& options,
                                Callback<void(Result<std::string>)> responded);
 
-// Runs the channel's loop until the answer is there. Must not be called from the loop's own work.
+// Runs the channel's loop until the call ends. Must not be called from work that the loop runs.
 Result<std::string> call_unary(Channel& channel, std::string_view method, std::string_view request,
                                const CallOptions& options);
 

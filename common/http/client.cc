@@ -28,7 +28,8 @@ struct Client::State {
     return std::make_shared<Connection>(loop, server, std::move(stream), options.connect_timeout);
   }
 
-  // The one that was used last, as the others are closest to their end. Null when there is none.
+  // Takes the most recently used idle connection, which is the furthest from its idle timeout.
+  // Returns null if there is none.
   std::shared_ptr<Connection> take_resting() {
     while (!resting.empty()) {
       auto connection = std::move(resting.back());
@@ -64,12 +65,12 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
   ResponseParser::Body expected;
   bool is_idempotent;
   std::shared_ptr<Connection> connection;
-  bool may_repeat = false;  // the connection was kept, and the server may have closed it
-  bool is_over = false;     // nobody waits any more
-  bool was_opened = false;  // one of the connections that it has let go
+  bool may_repeat = false;  // the connection is reused, and the server may have closed it
+  bool is_over = false;     // the caller has given up
+  bool was_opened = false;  // true if an earlier connection of this call was opened
 
   void start() {
-    // What is sent in pieces cannot be sent twice.
+    // A body that is sent in chunks cannot be repeated, so it gets a new connection.
     if (body_rest == 0) connection = client->take_resting();
     if (connection == nullptr) return start_anew();
     may_repeat = is_idempotent;
@@ -89,7 +90,7 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
     });
   }
 
-  // May come from within an event, whose function must live until it returns.
+  // May be called from within an event, so it must not destroy the callbacks.
   void give_up() {
     is_over = true;
     if (connection == nullptr) return;
@@ -98,7 +99,7 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
     std::exchange(connection, nullptr)->close();
   }
 
-  // ---- Asker
+  // ---- Requester
 
   void on_head(const ResponseHead& head) override {
     if (!is_over && events.head) events.head(head);

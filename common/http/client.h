@@ -1,7 +1,7 @@
-// Requests in HTTP/1.1 to one server: other members, and the pages of a server that the command
-// line asks. Connections are kept for the next request while the server keeps them.
+// An HTTP/1.1 client for one server. Members use it for their peers, and the command line uses it
+// for a server's HTTP paths. Connections are reused while the server keeps them open.
 //
-// If a kept connection breaks before the response, the server may have carried out the request or
+// If a reused connection breaks before the response, the server may have carried out the request or
 // not. The client then repeats only an idempotent request (RFC 9110 §9.2.2); any other one fails.
 #pragma once
 
@@ -20,11 +20,11 @@
 
 namespace quorate::http {
 
-// What becomes of a request. Called from the loop, never from within a method; any of them may
-// destroy the call, whose end is `ended` or `failed`.
+// The events of a request. They are called from the loop, never from within a method. Any event may
+// destroy the call. The last event is `ended` or `failed`.
 struct CallEvents {
   Callback<void(const ResponseHead&)> head;
-  Callback<void(std::string_view)> body;  // a piece, valid during the event
+  Callback<void(std::string_view)> body;  // one chunk, valid during the event
   Callback<void()> ended;
   Callback<void(const Error&)> failed;  // "connect: connection refused"
   Callback<void()> written{};           // Call::write() may be called: more of the body is wanted
@@ -37,10 +37,10 @@ class Call {
   Call(Call&&) noexcept;
   Call& operator=(Call&&) noexcept;
 
-  // More of a body that was announced as longer. Requires: `written` was called, and this was not
-  // called since.
+  // Sends the next chunk of a body whose length Request::body_bytes announced.
+  // Requires: `written` was called since the last write().
   void write(std::string chunk);
-  // False if the server cannot have got any of the request so far.
+  // False if no byte of the request can have reached the server yet.
   [[nodiscard]] bool may_have_left() const;
 
   struct State;
@@ -52,15 +52,16 @@ class Call {
 };
 
 struct ClientOptions {
-  // Asked before each connection to an https URL, so that files may be renewed meanwhile.
+  // Called before each connection to an https URL, so that renewed certificate files take effect.
   std::function<Result<dial::TlsContext>()> tls{};
   dial::TlsHooks tls_hooks{};  // a worker requires `tls`
   std::chrono::nanoseconds connect_timeout = std::chrono::seconds{5};
-  // Shorter than that of etcd's servers (5 s): a request that meets their end would be lost.
+  // Shorter than the idle timeout of etcd's servers (5 s). A request would be lost if the server
+  // closed the connection just as the request was sent.
   std::chrono::nanoseconds idle_timeout = std::chrono::seconds{4};
 };
 
-// Thread: the loop's thread. The loop outlives it.
+// Thread: the loop's thread. The loop must outlive the client.
 class Client {
  public:
   Client(EventLoop& loop, const Url& server, ClientOptions options = {});
@@ -75,7 +76,7 @@ class Client {
   std::shared_ptr<State> state_;  // shared with the calls, whose connections come back to it
 };
 
-// The whole answer at once.
+// Sends a request and collects the whole response.
 class Fetch {
  public:
   struct Limits {

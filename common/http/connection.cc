@@ -83,7 +83,7 @@ void Connection::on_written() {
 }
 
 void Connection::on_received(std::string_view bytes) {
-  if (!parser_) return close();  // an answer that nobody asked for
+  if (!parser_) return close();  // a response without a request
   const auto self = shared_from_this();
   was_heard_ = true;
   const Status ok = parser_->put(bytes);
@@ -102,7 +102,7 @@ void Connection::on_ended() {
   finish();
 }
 
-// An answer may come before the whole request has left: then the rest of it is in the way.
+// The response may arrive before the whole request is sent. The connection cannot be reused then.
 void Connection::finish() {
   if (!parser_->is_keep_alive() || is_writing_ || body_rest_ > 0) close();
   parser_.reset();

@@ -1,4 +1,4 @@
-// One connection to a server of HTTP/1.1: one request after the other.
+// One HTTP/1.1 connection to a server. It carries one request at a time.
 #pragma once
 
 #include <chrono>
@@ -15,19 +15,19 @@
 
 namespace quorate::http {
 
-// Who has asked. May let the connection go in any of these calls.
+// Receives the events of one request. It may release the connection in any of these calls.
 class Requester {
  public:
   virtual ~Requester() = default;
   virtual void on_head(const ResponseHead& head) = 0;
   virtual void on_body(std::string_view chunk) = 0;
-  virtual void on_written() = 0;  // everything given so far is on its way
+  virtual void on_written() = 0;  // all bytes given so far were written
   virtual void on_responded() = 0;
-  // `was_heard`: some of an answer had come.
+  // `was_heard` is true if a part of the response had arrived.
   virtual void on_failed(const Error& error, bool was_heard) = 0;
 };
 
-// Thread: the loop's thread. Whoever holds it may let it go at any time.
+// Thread: the loop's thread. The owner may release the connection at any time.
 class Connection final : public std::enable_shared_from_this<Connection>, private ResponseEvents {
  public:
   Connection(EventLoop& loop, const Url& server, dial::StreamOptions options,
@@ -37,16 +37,16 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   // `body_rest`: bytes of the request that follow with write(). Requires: is_free().
   void ask(std::weak_ptr<Requester> requester, std::string request, std::uint64_t body_rest,
            ResponseParser::Body body);
-  // Requires: on_written() was called since the last one.
+  // Requires: on_written() was called since the last write.
   void write(std::string chunk);
-  // Nobody asks: closes itself after this time, or when the server does.
+  // Marks the connection as idle. It closes after `time`, or when the server closes it.
   void rest(std::chrono::nanoseconds time);
   void close();
-  // As dial::Stream says.
+  // See dial::Stream::discard_unsent().
   void discard_unsent();
 
   [[nodiscard]] bool is_free() const { return stream_.has_value() && !parser_; }
-  // False until the first byte of a request may leave.
+  // While this is false, no byte of a request has been sent.
   [[nodiscard]] bool was_opened() const { return is_open_; }
 
  private:
@@ -64,7 +64,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   void on_body(std::string_view chunk) override;
   void on_end() override {}
 
-  Timer timer_;  // for connecting, then for the rest
+  Timer timer_;  // the connect timeout, later the idle timeout
   std::weak_ptr<Requester> requester_;
   std::optional<ResponseParser> parser_;  // while a request is under way
   std::string output_;

@@ -1,4 +1,4 @@
-// What a client and a server say to each other in HTTP/1.1 (RFC 9112).
+// The requests and responses of HTTP/1.1 (RFC 9112).
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Request {
   std::string target;  // "/v2/keys/a?wait=true"
   Headers headers{};   // without Host and Content-Length, which the client adds
   std::string body{};
-  // Of the whole body, when more of it follows with Call::write().
+  // The length of the whole body, if more of it follows with Call::write().
   std::optional<std::uint64_t> body_bytes{};
   // The server may carry the request out twice without harm. GET and HEAD need not say so.
   bool is_idempotent = false;
@@ -39,7 +39,7 @@ struct Response {
   std::string body{};
 };
 
-// The request as it is sent, up to and with the empty line.
+// The request line and the headers, including the empty line after them.
 [[nodiscard]] std::string head_of(const Request& request, std::string_view host);
 
 }  // namespace quorate::http

@@ -13,8 +13,8 @@ using beast::string_view;
 namespace {
 
 constexpr std::uint32_t kHeadBytesMax = 1024 * 1024;
-// The shortest end of a chunked body. The library ends the process (an assertion) when it gets its
-// first three bytes and then only one more.
+// The length of the shortest end of a chunked body. Beast fails an assertion, and so ends the
+// process, if it gets the first three of these bytes and then only one more.
 constexpr std::size_t kChunkedEndBytes = 5;
 
 std::string_view std_view(string_view text) {
@@ -27,16 +27,16 @@ class ResponseParser::Impl final : public beast::http::basic_parser<false> {
  public:
   Impl(ResponseEvents& events, Body body) : events_{events} {
     header_limit(kHeadBytesMax);
-    body_limit(boost::none);  // whoever takes the body bounds it
+    body_limit(boost::none);  // the consumer of the body enforces a limit
     eager(true);
     skip(body == Body::none);
   }
 
-  // True when the head is complete and what follows is not the inside of a chunk.
+  // True if the head is complete and the parser is between two chunks.
   [[nodiscard]] bool awaits_chunk() const {
     return is_header_done() && chunked() && chunk_rest_ == 0;
   }
-  // "100 Continue" and the like come before the answer.
+  // True for a 1xx response, such as "100 Continue". The final response follows it.
   [[nodiscard]] bool is_preliminary() const { return head_.status / 100 == 1; }
 
  private:
@@ -75,7 +75,7 @@ class ResponseParser::Impl final : public beast::http::basic_parser<false> {
 
   ResponseEvents& events_;
   ResponseHead head_;
-  std::uint64_t chunk_rest_ = 0;  // what is missing of the chunk under way
+  std::uint64_t chunk_rest_ = 0;  // bytes still missing from the current chunk
 };
 
 ResponseParser::ResponseParser(ResponseEvents& events, Body body)

@@ -1,4 +1,4 @@
-// Answers of HTTP/1.1 out of bytes, on Beast's parser; no I/O.
+// Parses HTTP/1.1 responses with Beast's parser; no I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace quorate::http {
 
-// What the parser finds, in order: head, body pieces, end.
+// The parser's events, in order: the head, the body's chunks, the end.
 class ResponseEvents {
  public:
   virtual ~ResponseEvents() = default;
@@ -20,17 +20,18 @@ class ResponseEvents {
   virtual void on_end() = 0;
 };
 
-// One answer. Thread: its connection's. Lives until a call to it has returned.
+// Parses one response. An event must not destroy the parser. Thread: that of its connection.
 class ResponseParser {
  public:
-  enum class Body : std::uint8_t { as_said, none };  // none: this answers HEAD
+  enum class Body : std::uint8_t { as_said, none };  // none: the response to HEAD
 
   ResponseParser(ResponseEvents& events, Body body);
   ~ResponseParser();
 
-  // Bytes behind the answer's end are an error: nothing was asked yet.
+  // Bytes after the end of the response are an error, because no further request was sent.
   [[nodiscard]] Status put(std::string_view bytes);
-  // The server has closed the connection, which ends some answers and cuts the others.
+  // Call when the server has closed the connection. This completes a body without a length; any
+  // other unfinished response is an error.
   [[nodiscard]] Status put_end();
   [[nodiscard]] bool is_done() const;
   [[nodiscard]] bool is_keep_alive() const;  // another request may follow
@@ -42,7 +43,7 @@ class ResponseParser {
   ResponseEvents& events_;
   Body body_;
   std::unique_ptr<Impl> impl_;
-  std::string input_;  // not yet understood
+  std::string input_;  // not yet parsed
 };
 
 }  // namespace quorate::http

@@ -33,7 +33,7 @@ std::size_t skip_line_breaks(std::string_view text, std::size_t at) {
   return at;
 }
 
-// What follows the first '=' at `at`; `digits` of the last group came before it.
+// Checks the padding. The first '=' is at `at`, and the last group has `digits` digits before it.
 std::optional<std::size_t> check_padding(std::string_view text, std::size_t at, int digits) {
   if (digits < 2) return at;
   std::size_t next = skip_line_breaks(text, at + 1);
@@ -67,7 +67,7 @@ std::optional<std::size_t> decode_base64(std::string_view text, std::string& out
   out.resize(text.size() / 4 * 3 + 3);
   char* to = out.data();
   std::uint32_t group = 0;
-  int digits = 0;  // of the group begun
+  int digits = 0;  // in the current group
   std::size_t at = 0;
   for (; at < text.size(); ++at) {
     const std::uint8_t value = value_of(text[at]);

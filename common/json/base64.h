@@ -11,8 +11,8 @@ namespace quorate::json {
 // Appends `bytes` in the standard alphabet with padding.
 void append_base64(std::string_view bytes, std::string& out);
 
-// Makes `out` what `text` says: standard or URL-safe alphabet, padding optional, line breaks
-// skipped. Returns the offset of what is wrong, as Go's encoding/base64 counts it, or nothing.
+// Decodes `text` into `out`: standard or URL-safe alphabet, padding optional, line breaks skipped.
+// Returns the offset of the first error, as Go's encoding/base64 counts it, or nothing on success.
 std::optional<std::size_t> decode_base64(std::string_view text, std::string& out);
 
 }  // namespace quorate::json

@@ -65,7 +65,7 @@ std::string go_name(const EnumDescriptor& type) {
   return name;
 }
 
-// Where a value goes: a field, or one more element of a repeated field.
+// The destination of a value: a field, or a new element of a repeated field.
 class Slot {
  public:
   Slot(Message& message, const FieldDescriptor& field)
@@ -108,7 +108,8 @@ class Decoder {
   Status message(std::uint32_t at, Message& out, int depth) const;
 
  private:
-  // Which of an object's values a field takes; 0 = none, since 0 is the outermost value.
+  // The index of the token that a field gets its value from. 0 = none: token 0 is the outermost
+  // value.
   struct Source {
     std::uint32_t value = 0;
     bool is_camel = false;  // named in lowerCamelCase
@@ -137,8 +138,9 @@ class Decoder {
   const std::vector<Token>& tokens_;
 };
 
-// As Go's jsonpb: first it is settled which value each field takes, then fields are read in the
-// order of their declaration, members of oneofs last. So of two mistakes the same one is reported.
+// Works like Go's jsonpb: first finds each field's value, then reads the fields in the order of
+// their declaration, with members of oneofs last. So if there are two errors, both report the same
+// one.
 Status Decoder::message(std::uint32_t at, Message& out, int depth) const {
   const Token& token = tokens_[at];
   if (token.kind != Kind::object) {
@@ -183,7 +185,7 @@ void Decoder::note(std::uint32_t key, const google::protobuf::Descriptor& type,
   }
 }
 
-// In the order of the text: of two members of one oneof the later one stays.
+// Reads in the order of the text. If two members of one oneof are given, the later one wins.
 Status Decoder::oneof_members(const Sources& found, Message& out, int depth) const {
   const google::protobuf::Descriptor& type = *out.GetDescriptor();
   boost::container::small_vector<std::pair<std::uint32_t, int>, 8> members;
@@ -241,8 +243,8 @@ Status Decoder::value(std::uint32_t at, const Slot& slot, int depth) const {
   return {};
 }
 
-// What an integer written as a string says: Go reads the string's content as JSON once more. Null
-// is no number.
+// Extracts the number from an integer that is written as a string. Like Go, it parses the string's
+// content as JSON again. "null" gives 0.
 Result<std::string_view> quoted_number(std::string_view content, std::string_view go_type) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   if (!content.empty() && content[0] != '0' &&

@@ -13,11 +13,11 @@ class Message;
 
 namespace quorate::json {
 
-// Messages within messages. Transactions nest deepest: with the default limit of 128 operations,
-// 128 of them within each other, two messages each.
+// The limit for nested messages. Transactions nest deepest: the default limit of 128 operations
+// allows 128 levels, with two messages each.
 inline constexpr int kMessageDepthMax = 300;
 
-// Requires: `tokens` are a Scanner's, done with `text`; `out` is empty.
+// Requires: a Scanner has produced `tokens` from `text` and is done; `out` is empty.
 // Error: invalid_argument, worded as Go's jsonpb does.
 Status decode(std::string_view text, const std::vector<Token>& tokens,
               google::protobuf::Message& out);

@@ -19,7 +19,7 @@ void append_hex(char32_t number, int digits, std::string& out) {
   }
 }
 
-// Spaces other than the plain one, controls, format characters, private use, not characters.
+// False for spaces other than U+0020, controls, format characters, private use and noncharacters.
 bool is_visible(char32_t code) {
   using Block = std::pair<char32_t, char32_t>;
   static constexpr std::array<Block, 11> kHidden{{{0x0000, 0x001f},

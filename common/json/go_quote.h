@@ -6,8 +6,8 @@
 
 namespace quorate::json {
 
-// Appends `text` in double quotes. Bytes that are not UTF-8 print as \xff, characters that cannot
-// be seen as \u200b. What can be seen is decided by blocks, not by the whole Unicode table.
+// Appends `text` in double quotes. Bytes that are not UTF-8 print as \xff, invisible characters as
+// \u200b. A short list of ranges decides what is invisible, not the whole Unicode table.
 void append_quoted(std::string_view text, std::string& out);
 
 // One byte, taken as the character of that number, in single quotes: 'a', '\n', '\'', 'ÿ'.

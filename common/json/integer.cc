@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::ptrdiff_t kDigitsMax = 20;  // of a 64-bit integer
 
-// The exponent, cut to +-10^6: beyond the length of any number we are given.
+// The exponent, clamped to +-10^9. That is more than the length of any number that we are given.
 std::ptrdiff_t exponent_of(std::string_view text) {
   if (text.empty()) return 0;
   const bool is_negative = text[0] == '-';

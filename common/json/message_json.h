@@ -1,7 +1,7 @@
-// Protobuf messages as JSON and back, by the rules of the gRPC gateway that etcd uses:
-// https://protobuf.dev/programming-guides/json with etcd's habits, named at each function.
+// Converts protobuf messages to JSON and back, by the rules of the gRPC gateway that etcd uses:
+// https://protobuf.dev/programming-guides/json. Each function lists etcd's own choices.
 //
-// Message types may have what etcd's API has: no maps, floats, groups or extensions.
+// Supports only the types that etcd's API uses: no maps, floats, groups or extensions.
 #pragma once
 
 #include <cstddef>
@@ -22,33 +22,33 @@ namespace quorate {
 // chosen member of a oneof are shown even when they are empty.
 void append_json(const google::protobuf::Message& message, std::string& out);
 
-// Reads the first JSON value of `text` into `out`, which is cleared before. What follows the value
-// is not looked at. No text, and null, give an empty message. A byte-order mark may come first.
+// Clears `out`, and reads the first JSON value of `text` into it. Text after the value is ignored.
+// An empty text and null give an empty message. A byte-order mark may come first.
 //
 // Accepts proto names and lowerCamelCase (which wins), unknown fields (ignored), null (not set),
-// bytes in either base64 alphabet with or without padding, integers as numbers or strings, enums
-// by name or number. Of equal names the last one counts.
+// bytes in either base64 alphabet with or without padding, integers as numbers or strings, enums by
+// name or number. If a name is repeated, the last value wins.
 //
 // Error: invalid_argument, worded as by etcd; `out` then holds a part of the message.
 Status parse_json(std::string_view text, google::protobuf::Message& out);
 
-// The messages of a stream: JSON values one behind the other, arriving in pieces.
+// Parses a stream of messages: consecutive JSON values that arrive in chunks.
 class JsonStream {
  public:
-  // A value longer than this is refused. Memory is bounded to about ten times as much, if the next
-  // piece is only appended once next() asked for more.
+  // A value longer than `value_bytes_max` is refused. Memory stays below about ten times that
+  // limit, if the caller appends a chunk only after next() has returned `more`.
   explicit JsonStream(std::size_t value_bytes_max);
   ~JsonStream();
   JsonStream(JsonStream&&) noexcept;
   JsonStream& operator=(JsonStream&&) noexcept;
 
   void append(std::string_view chunk);
-  void finish();  // no more pieces will come
+  void finish();  // no more chunks will come
 
   enum class Next { message, more, end };
-  // Takes the next message off the stream into `out`, as parse_json does. `more`: it has not fully
-  // arrived; `end`: the stream is finished and everything was taken.
-  // Errors: as parse_json, and resource_exhausted; the stream is of no use afterwards.
+  // Parses the next message into `out`, as parse_json() does. Returns `more` if the message is
+  // incomplete, and `end` if the stream is finished and has no message left.
+  // Errors: those of parse_json(), and resource_exhausted. The stream is unusable after an error.
   Result<Next> next(google::protobuf::Message& out);
 
  private:

@@ -10,13 +10,13 @@ namespace quorate {
 
 namespace {
 
-// Of a value that does not end, or not as it should.
+// The error for a value that is malformed or incomplete.
 Error failure(const json::Scanner& scanner, json::Scanner::State state) {
   return {Code::invalid_argument,
           state == json::Scanner::State::failed ? scanner.error() : "unexpected EOF"};
 }
 
-// Editors and PowerShell write it before a text. It means nothing (RFC 8259 §8.1).
+// Editors and PowerShell write this mark before a text. We ignore it (RFC 8259 §8.1).
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 
 }  // namespace
@@ -34,13 +34,13 @@ Status parse_json(std::string_view text, google::protobuf::Message& out) {
 struct JsonStream::State {
   explicit State(std::size_t bytes_max) : value_bytes_max{bytes_max} {}
 
-  // What has arrived and was not taken yet.
+  // The text that has not been consumed yet.
   [[nodiscard]] std::string_view rest() const { return std::string_view{text}.substr(taken); }
   void take(std::size_t bytes) {
     taken += bytes;
     scanner.reset();
   }
-  // False while more bytes have to tell whether the text begins with a mark.
+  // Returns false if more bytes are needed to tell whether the text begins with a mark.
   bool skip_byte_order_mark() {
     if (is_begun) return true;
     if (!is_finished && kByteOrderMark.starts_with(rest())) return false;
@@ -51,9 +51,9 @@ struct JsonStream::State {
 
   std::size_t value_bytes_max;
   std::string text;
-  std::size_t taken = 0;  // so many bytes of the text are done with
-  json::Scanner scanner;  // of the rest's first value
-  bool is_begun = false;  // the text's first bytes are known
+  std::size_t taken = 0;  // bytes of `text` that were consumed
+  json::Scanner scanner;  // scans the first value of rest()
+  bool is_begun = false;  // the check for a byte-order mark is done
   bool is_finished = false;
 };
 
@@ -65,7 +65,7 @@ JsonStream& JsonStream::operator=(JsonStream&&) noexcept = default;
 
 void JsonStream::append(std::string_view chunk) {
   State& s = *state_;
-  if (s.taken > s.text.size() / 2) {  // now and then, not at each value: that would be quadratic
+  if (s.taken > s.text.size() / 2) {  // erasing after each value would be quadratic
     s.text.erase(0, s.taken);
     s.taken = 0;
   }

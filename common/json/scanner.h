@@ -1,6 +1,6 @@
-// Finds one JSON value (RFC 8259) in text that may still be growing, checks its syntax and notes
-// where its parts are. Iterative, so depth costs no stack; what is wrong is said in the words of
-// Go's encoding/json, which etcd's clients see in error answers.
+// Finds one JSON value (RFC 8259) in text that may still be growing, checks its syntax and records
+// where its parts are. It does not recurse, so depth costs no stack. Errors use the words of Go's
+// encoding/json, which etcd's clients see in error responses.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ struct Token {
   bool has_escapes = false;  // strings: a backslash is in it
   std::uint32_t begin = 0;   // strings: behind the opening quote
   std::uint32_t end = 0;     // strings: at the closing quote; otherwise behind the last character
-  std::uint32_t next = 0;    // index of the token that follows the value with all that is in it
+  std::uint32_t next = 0;    // index of the first token after this value and its content
 };
 
 class Scanner {
@@ -32,8 +32,8 @@ class Scanner {
   // Offsets have 32 bits.
   static constexpr std::size_t kTextBytesMax = std::size_t{1} << 30;
 
-  // Goes on where the last call stopped; `text` is what that call got, with or without more behind
-  // it. Once done or failed it stays so.
+  // Continues where the last call stopped. `text` must begin with the text of that call. The states
+  // done and failed are final.
   State scan(std::string_view text);
   // As scan, with no more text to come: a number at the end is then complete.
   State finish(std::string_view text);

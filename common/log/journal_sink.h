@@ -1,4 +1,4 @@
-// The system journal as a place for log lines: one datagram each, in journald's native protocol
+// Sends log lines to the system journal: one datagram each, in journald's native protocol
 // (systemd.io/JOURNAL_NATIVE_PROTOCOL), with the level as priority.
 #pragma once
 

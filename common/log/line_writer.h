@@ -7,12 +7,13 @@ namespace quorate {
 
 class LineWriter {
  public:
-  // Waits until `file` takes the line, which ends with a newline. False if it does not: a full
-  // disk, a pipe whose reader is gone. A line that was written in part is ended before the next.
+  // Writes the line, which ends with a newline, and waits if necessary. Returns false on failure: a
+  // full disk, a pipe without a reader. After a partial write, the next call first writes a
+  // newline.
   bool write(int file, std::string_view line);
 
  private:
-  bool is_torn_ = false;  // the last line has no end
+  bool is_torn_ = false;  // the last line was written only in part
 };
 
 }  // namespace quorate

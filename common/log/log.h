@@ -39,7 +39,7 @@ struct LogField {
       : name{n}, value{std::span<const std::string>{v}} {}
 };
 
-// What is being said, and where in the source: made implicitly from the message's text.
+// A message's text and its source location. It converts implicitly from the text.
 struct LogMessage {
   std::string_view text;
   std::source_location where;
@@ -52,18 +52,18 @@ struct LogMessage {
 
 using LogFields = std::initializer_list<LogField>;
 
-// Where lines go. Thread: any thread.
+// The destination of log lines. Thread: any thread.
 class LogSink {
  public:
   virtual ~LogSink() = default;
   virtual void write(LogLevel level, const LogMessage& message, LogFields fields) = 0;
 };
 
-// A cheap handle, passed down by value. Without a sink it says nothing.
+// A cheap handle, passed down by value. Without a sink it logs nothing.
 class Log {
  public:
   Log() = default;
-  // shared_ptr: every object that logs keeps the sink alive until the last has spoken.
+  // shared_ptr: all objects that log share the sink and keep it alive.
   Log(std::shared_ptr<LogSink> sink, LogLevel least) : sink_{std::move(sink)}, least_{least} {}
 
   [[nodiscard]] bool says(LogLevel level) const { return sink_ != nullptr && level >= least_; }

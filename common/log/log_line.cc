@@ -75,14 +75,14 @@ void append_string(std::string& out, std::string_view text) {
   out += '"';
 }
 
-// Never with an exponent; what JSON has no number for becomes a string.
+// Writes no exponent if the digits fit. NaN and the infinities become strings.
 void append_double(std::string& out, double value) {
   if (std::isnan(value)) {
     out += "\"NaN\"";
   } else if (std::isinf(value)) {
     out += value > 0 ? "\"+Inf\"" : "\"-Inf\"";
   } else {
-    std::array<char, 400> digits;  // the longest double has 309 before or 1074 behind the point
+    std::array<char, 400> digits;  // if that is too short, fmt writes the number below
     const auto [end, error] = std::to_chars(digits.data(), digits.data() + digits.size(), value,
                                             std::chars_format::fixed);
     if (error == std::errc{}) {

@@ -17,7 +17,7 @@
 namespace quorate {
 
 enum class LogFormat : std::uint8_t { json, console };
-enum class LogTime : std::uint8_t { microseconds, seconds };  // how finely a line's time is given
+enum class LogTime : std::uint8_t { microseconds, seconds };  // the precision of a line's time
 
 // "debug" to "fatal".
 [[nodiscard]] std::string_view log_level_name(LogLevel level);

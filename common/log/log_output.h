@@ -1,4 +1,4 @@
-// One place that takes log lines: a file, standard error, the system's journal.
+// One destination for log lines: a file, standard error, the system's journal.
 #pragma once
 
 #include <string_view>
@@ -11,8 +11,8 @@ class LogOutput {
  public:
   virtual ~LogOutput() = default;
 
-  // Takes one line, which ends with a newline. This can take as long as the place makes it wait:
-  // LogQueue calls it from a thread of its own. False: the line is lost.
+  // Writes one line, which ends with a newline. It may block for any time, so LogQueue calls it on
+  // a separate thread. Returns false if the line is lost.
   virtual bool write(LogLevel level, std::string_view line) = 0;
 };
 

@@ -14,8 +14,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kBytesMax = std::size_t{1} << 20;
-constexpr auto kTimeout = 2s;       // at the end, with an output that takes nothing
-constexpr auto kNoteInterval = 1s;  // between attempts to say that lines were dropped
+constexpr auto kTimeout = 2s;       // how long the destructor waits for a blocked output
+constexpr auto kNoteInterval = 1s;  // between attempts to report dropped lines
 
 struct Line {
   LogLevel level;
@@ -30,21 +30,21 @@ struct LogQueue::State {
       : output{std::move(to)}, note{std::move(make_note)} {}
 
   // ---- Shared between the threads
-  std::mutex mutex;  // guards the next four: the only door between the threads
+  std::mutex mutex;  // guards the next four members, which both threads use
   std::vector<Line> lines;
-  std::uint64_t dropped = 0;  // behind the last of `lines`
+  std::uint64_t dropped = 0;  // lines dropped after the last of `lines`
   bool is_stopping = false;
   bool has_ended = false;
   std::condition_variable wake;
   std::condition_variable ended;
   std::atomic<std::size_t> unwritten{0};  // lines, also those that the thread holds
-  std::atomic<std::size_t> bytes{0};      // of them
+  std::atomic<std::size_t> bytes{0};      // the size of the unwritten lines
   std::atomic<bool> is_given_up{false};
 
-  // ---- The thread's own
+  // ---- Used only by the queue's thread
   const std::unique_ptr<LogOutput> output;
   const Note note;
-  std::uint64_t untold = 0;  // dropped, and the output does not say so yet
+  std::uint64_t untold = 0;  // dropped lines that no note has reported yet
 
   void run() {
     std::vector<Line> batch;
@@ -65,7 +65,8 @@ struct LogQueue::State {
     ended.notify_one();
   }
 
-  // All lines that wait, none when it is time to try the note again. False at the end.
+  // Takes all waiting lines. `batch` stays empty if only the note is due. Returns false when the
+  // queue is stopping and has no lines left.
   bool take(std::vector<Line>& batch) {
     std::unique_lock lock{mutex};
     const auto has_work = [this] { return is_stopping || !lines.empty() || dropped > 0; };
@@ -79,7 +80,7 @@ struct LogQueue::State {
     return !batch.empty() || !is_stopping;
   }
 
-  // False if lines were dropped and the output does not even take the note.
+  // Writes the note about dropped lines, if there are any. Returns false if that write fails.
   bool tell() {
     if (untold > 0 && output->write(LogLevel::warn, note(untold))) untold = 0;
     return untold == 0;

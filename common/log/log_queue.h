@@ -1,8 +1,8 @@
-// Log lines on their way to one output. A thread of the queue's own waits for the output, so that
-// nobody else has to: for a pipe that nobody reads, a disk that hangs, a journal that is busy.
+// Queues log lines for one output. The queue's own thread writes them, so no other thread waits for
+// a pipe that nobody reads, a disk that hangs or a journal that is busy.
 //
-// The queue holds a megabyte. Lines that come when it is full are dropped, and so are lines that
-// the output refuses, as a full disk does. Once there is room, one more line says how many.
+// The queue holds a megabyte. It drops lines when it is full, and when the output refuses them, as
+// a full disk does. Once lines can be written again, an extra line reports how many were dropped.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +17,12 @@ namespace quorate {
 // Thread: any thread.
 class LogQueue {
  public:
-  // The line that says that lines were dropped before it.
+  // Makes the line that reports dropped lines.
   using Note = std::function<std::string(std::uint64_t dropped)>;
 
   LogQueue(std::unique_ptr<LogOutput> output, Note note);
-  // Writes what is left. An output that takes nothing is given up after two seconds: its thread
-  // then ends with the process.
+  // Writes the remaining lines, but waits at most two seconds. A thread that is still blocked then
+  // ends with the process.
   ~LogQueue();
   LogQueue(const LogQueue&) = delete;
   LogQueue& operator=(const LogQueue&) = delete;

@@ -1,5 +1,5 @@
-// Keeps a message that is said again and again from filling the disk. Of lines with the same level
-// and text, each second lets the first hundred through and after that every hundredth.
+// Keeps a repeated message from filling the disk. Among lines with the same level and text, the
+// first hundred in each second pass, and after that every hundredth.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@
 
 namespace quorate {
 
-// Thread: any thread; counts may be off by a few when threads meet at the turn of a second.
+// Thread: any thread. Counts may be off by a few if threads race at the start of a second.
 class LogSampler {
  public:
   // True if the line is to be written. Panic and fatal lines always are.

@@ -21,7 +21,7 @@
 namespace quorate {
 namespace {
 
-// Standard error or output. They are the process's and stay open.
+// Standard error or output. The descriptor belongs to the process, so it is not closed.
 class StandardOutput final : public LogOutput {
  public:
   explicit StandardOutput(int file) : file_{file} {}
@@ -70,7 +70,7 @@ Result<std::unique_ptr<LogOutput>> open_output(const std::string& name,
   return open_file(name);
 }
 
-// How lines look. Atomic: the queues' threads write lines of their own.
+// The format of lines. Atomic, because the queues' threads format their notes with it.
 struct Form {
   std::atomic<LogFormat> format{LogFormat::json};
   std::atomic<LogTime> time{LogTime::microseconds};
@@ -91,7 +91,7 @@ struct OutputSink::State {
   bool is_sampled = true;
   LogSampler sampler;
   std::map<std::string, std::shared_ptr<LogQueue>> queues;  // by name; shared while open() runs
-  std::vector<std::shared_ptr<LogQueue>> left;  // by open(), before they had written everything
+  std::vector<std::shared_ptr<LogQueue>> left;              // replaced by open(), but still writing
 
   [[nodiscard]] LogQueue::Note note() const {
     return [&time = clock, own_form = form](std::uint64_t dropped) {
@@ -148,7 +148,7 @@ void OutputSink::write(LogLevel level, const LogMessage& message, LogFields fiel
 
 void OutputSink::finish() const noexcept {
   constexpr int kMillisecondsMax = 2000;
-  const int error = errno;  // of the code that a signal interrupted
+  const int error = errno;  // restored below, for the code that a signal interrupted
   for (int i = 0; i < kMillisecondsMax && !state_->is_written(); ++i) ::poll(nullptr, 0, 1);
   errno = error;
 }

@@ -32,9 +32,9 @@ class OutputSink final : public LogSink {
   explicit OutputSink(const Clock& clock);
   ~OutputSink() override;
 
-  // From now on lines go where `options` say. Outputs that were open and are named again stay open.
-  // Requires: no other thread uses the sink yet. Errors: an output that cannot be opened; then
-  // everything stays as it was.
+  // Switches to the outputs in `options`. An open output that is named again stays open.
+  // Requires: no other thread uses the sink yet. Fails, and changes nothing, if an output cannot be
+  // opened.
   Status open(const LogSinkOptions& options);
 
   void write(LogLevel level, const LogMessage& message, LogFields fields) override;
@@ -48,7 +48,7 @@ class OutputSink final : public LogSink {
   std::unique_ptr<State> state_;
 };
 
-// An open sink.
+// Makes an OutputSink and opens it.
 Result<std::shared_ptr<LogSink>> make_log_sink(const LogSinkOptions& options, const Clock& clock);
 
 // "debug" to "fatal" in any case, "" is info. Error: unrecognized level: "x".

@@ -50,13 +50,13 @@ class RotatingFile final : public LogOutput {
 
   void rotate() {
     close();
-    std::error_code ignored;  // if it cannot be moved, it goes on growing
+    std::error_code ignored;  // if the rename fails, the file goes on growing
     fs::rename(path_, backup_name(clock_.wall()), ignored);
     open();
     drop_backups();
   }
 
-  // "dir/etcd-" and ".log": what stands before and behind the time in an old file's name.
+  // The text before and after the time in a rotated file's name: "dir/etcd-" and ".log".
   [[nodiscard]] std::string prefix() const {
     return (path_.parent_path() / path_.stem()).string() + '-';
   }

@@ -7,7 +7,8 @@
 namespace quorate {
 
 Status start_detached(Callback<void()> work) {
-  // A new thread has its parent's signal mask. Signals are for threads that wait for them.
+  // A new thread inherits the signal mask. Block all signals, so that they go to the threads that
+  // handle them.
   sigset_t all;
   sigset_t before;
   ::sigfillset(&all);

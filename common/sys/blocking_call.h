@@ -1,6 +1,6 @@
-// A call that blocks and cannot be interrupted, such as a question to the DNS, made beside an event
-// loop. It has a thread of its own, which is left to itself once nobody waits for the answer.
-// Short calls may share a worker instead.
+// Runs a call that blocks and cannot be interrupted, such as a DNS lookup, outside the event loop.
+// The call gets its own detached thread, which runs on if the caller stops waiting. Short calls may
+// share a worker instead.
 #pragma once
 
 #include <memory>
@@ -22,8 +22,8 @@ Status start_detached(Callback<void()> work);
 template <class T>
 class BlockingCall {
  public:
-  // `work` may run on after everything here is gone, so it owns all that it uses. `done` is called
-  // from the loop.
+  // `work` may outlive this object and the loop, so it must own everything that it uses. `done` is
+  // called from the loop.
   BlockingCall(Executor& loop, Callback<Result<T>()> work, Callback<void(Result<T>)> done)
       : state_{std::make_shared<State>()} {
     state_->loop = &loop;
@@ -32,7 +32,7 @@ class BlockingCall {
         [state = state_, work = std::move(work)]() mutable { respond(state, work()); });
     if (!started) respond(state_, started.error());
   }
-  // The same on `worker`, after the work that waits there.
+  // Runs `work` on `worker`, after the work that is already queued there.
   BlockingCall(Executor& loop, Executor& worker, Callback<Result<T>()> work,
                Callback<void(Result<T>)> done)
       : state_{std::make_shared<State>()} {
@@ -40,7 +40,7 @@ class BlockingCall {
     state_->done = std::move(done);
     worker.post([state = state_, work = std::move(work)]() mutable { respond(state, work()); });
   }
-  // Nothing is called afterwards.
+  // `done` is not called afterwards.
   ~BlockingCall() {
     state_->done = nullptr;
     const std::lock_guard lock{state_->guard};
@@ -51,7 +51,7 @@ class BlockingCall {
 
  private:
   struct State {
-    std::mutex guard;                // the thread may find its answer while the loop is taken down
+    std::mutex guard;  // guards `loop`: the work may finish while the loop is being destroyed
     Executor* loop = nullptr;        // null once nobody waits
     Callback<void(Result<T>)> done;  // only touched on the loop
   };
@@ -66,7 +66,7 @@ class BlockingCall {
     });
   }
 
-  std::shared_ptr<State> state_;  // shared with the thread and the answer on its way
+  std::shared_ptr<State> state_;  // shared with the thread and with the posted result
 };
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-// How much room a disk has, and how much of it is not for data.
+// The free space of a disk, and the part of it that is reserved.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,11 @@ namespace quorate {
 
 struct DiskSpace {
   std::uint64_t free_bytes = 0;  // for this user: some file systems keep a part for root
-  // Kept free, so that deletes, compactions and the log itself still get through: two log segments,
-  // on a small disk a quarter of it.
+  // Reserved, so that deletes, compactions and the log itself still succeed: the size of two log
+  // segments, but at most a quarter of the disk.
   std::uint64_t kept_bytes = 0;
 
-  // For data.
+  // The space that is available for data.
   [[nodiscard]] std::uint64_t bytes() const {
     return free_bytes > kept_bytes ? free_bytes - kept_bytes : 0;
   }
@@ -22,7 +22,7 @@ struct DiskSpace {
   }
 };
 
-// Of the disk that holds `path`; nothing when the system does not say.
+// The space of the disk that holds `path`. Returns nothing if statvfs(3) fails.
 [[nodiscard]] std::optional<DiskSpace> disk_space(const std::filesystem::path& path);
 [[nodiscard]] std::optional<DiskSpace> disk_space(int descriptor);
 

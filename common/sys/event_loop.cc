@@ -13,7 +13,7 @@ namespace quorate {
 namespace asio = boost::asio;
 
 struct EventLoop::State {
-  std::unique_ptr<asio::io_context> own;  // null when somebody else runs it
+  std::unique_ptr<asio::io_context> own;  // null if another owner runs the context
   asio::io_context& context;
   asio::executor_work_guard<asio::io_context::executor_type> guard{context.get_executor()};
   bool is_running = false;
@@ -73,7 +73,7 @@ struct Timer::State {
 
   asio::steady_timer timer;
   Callback<void()> work;
-  std::uint64_t generation = 0;  // tells a wait that was replaced from the one that counts
+  std::uint64_t generation = 0;  // lets a replaced or cancelled wait see that it is stale
 };
 
 Timer::Timer(EventLoop& loop) : state_{std::make_shared<State>(loop.context())} {}

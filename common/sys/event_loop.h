@@ -1,5 +1,5 @@
-// One thread's loop: sockets, timers, signals and posted work, on Asio. The headers of Asio stay
-// in the files that do I/O; they reach its context through context().
+// One thread's event loop on Asio: sockets, timers, signals and posted work. Only files that do I/O
+// include Asio's headers; they get the io_context from context().
 #pragma once
 
 #include <chrono>
@@ -22,15 +22,15 @@ class EventLoop final : public Executor {
   using Instant = std::chrono::steady_clock::time_point;
 
   EventLoop();
-  // Work for a context that somebody else runs, and that outlives this: the run and stop calls
-  // below are not for it.
+  // Wraps a context that another owner runs. The context must outlive this loop. Do not call run(),
+  // run_until() or stop() on such a loop.
   explicit EventLoop(boost::asio::io_context& context);
   ~EventLoop() override;
 
   void post(Callback<void()> work) override;
 
-  // Runs work as it comes until `done` says so, which is asked before the first piece of work and
-  // after each. Must not be called from within the loop's own work.
+  // Runs work until `done` returns true. `done` is checked at the start and after each item of
+  // work. Must not be called from work that the loop runs.
   void run_until(const std::function<bool()>& done);
   // As above, but gives up at `deadline`; false when that came first.
   bool run_until(const std::function<bool()>& done, Instant deadline);
@@ -45,7 +45,7 @@ class EventLoop final : public Executor {
   std::unique_ptr<State> state_;
 };
 
-// Runs a piece of work later. Destruction cancels it. Thread: the loop's thread.
+// Runs work at a later time. Destroying the timer cancels the work. Thread: the loop's thread.
 class Timer {
  public:
   explicit Timer(EventLoop& loop);
@@ -64,7 +64,7 @@ class Timer {
   std::shared_ptr<State> state_;  // shared with the wait under way, which outlives a cancel
 };
 
-// Takes signals over from their default action for as long as it lives.
+// Handles the given signals on the loop, instead of their default action, while it exists.
 class SignalWatch {
  public:
   SignalWatch(EventLoop& loop, std::initializer_list<int> signals, Callback<void(int)> on_signal);

@@ -9,8 +9,8 @@
 #ifdef QUORATE_JEMALLOC
 #include <jemalloc/jemalloc.h>
 
-// Read by jemalloc before main. One arena: what one thread allocates and another frees is found
-// again. What is unused for a second goes back to the system.
+// jemalloc reads this before main. With one arena, memory that one thread allocates and another
+// frees is reused. Memory that is unused for a second goes back to the system.
 const char* malloc_conf = "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true";
 #else
 #include <malloc.h>
@@ -30,7 +30,7 @@ std::size_t statistic(const char* name) {
 }  // namespace
 
 HeapUse heap_use() {
-  std::uint64_t epoch = 1;  // statistics are of the moment the epoch was last raised
+  std::uint64_t epoch = 1;  // writing the epoch refreshes the statistics
   std::size_t size = sizeof epoch;
   ::mallctl("epoch", &epoch, &size, &epoch, size);
   return {statistic("stats.allocated"), statistic("stats.mapped")};
@@ -52,8 +52,8 @@ void release_free_heap() {
 }
 #endif
 
-// Only mappings that cannot be written and of which no page was ever made private are dropped: what
-// the loader relocated exists nowhere else.
+// Drops only read-only file mappings without private pages. A page that the loader has relocated
+// cannot be read again from the file.
 void release_start_pages() {
   std::ifstream maps{"/proc/self/smaps"};
   std::uintptr_t begin = 0;

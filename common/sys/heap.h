@@ -1,7 +1,8 @@
-// The process's heap and pages: what they hold, what they can give back to the system.
+// Measures the process's heap, and returns unused memory to the system.
 //
-// The heap is jemalloc's: requests are allocated on one thread and freed on another, which costs
-// glibc's a third of a put's CPU time. Builds with a sanitizer use the sanitizer's.
+// We use jemalloc. Requests are allocated on one thread and freed on another, which takes a third
+// of a put's CPU time with glibc's allocator. Builds with a sanitizer use the sanitizer's
+// allocator.
 #pragma once
 
 #include <cstddef>
@@ -15,11 +16,11 @@ struct HeapUse {
 // Thread: any thread.
 [[nodiscard]] HeapUse heap_use();
 
-// Free memory goes back to the system now instead of in a while.
+// Returns free memory to the system now, without the allocator's delay.
 void release_free_heap();
 
-// Pages of code and constants that were only needed to start go back: those still needed come again
-// from the page cache. Changes nothing where /proc is missing.
+// Releases the pages of code and constants, many of which were needed only at start-up. Pages that
+// are still needed come back from the page cache. Does nothing if /proc is missing.
 void release_start_pages();
 
 }  // namespace quorate

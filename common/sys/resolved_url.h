@@ -1,4 +1,4 @@
-// Addresses in place of names.
+// Resolves the host name of a URL.
 #pragma once
 
 #include "common/result.h"
@@ -6,8 +6,7 @@
 
 namespace quorate {
 
-// The URL with its host's first address in place of its name. Asks DNS if it has to, once, and
-// waits for the answer.
+// Returns the URL with the host name replaced by its first address. Blocks during the DNS lookup.
 Result<Url> resolved(const Url& url);
 
 }  // namespace quorate

@@ -19,7 +19,7 @@ Error lookup_error(const std::string& service, int reason) {
   return {Code::unavailable, fmt::format("lookup {}: {}", service, text)};
 }
 
-// Appends what one record says, if it is an SRV record that is whole.
+// Appends the record's host, if the record is a well-formed SRV record.
 void add_host(const ns_msg& message, const ns_rr& record, std::vector<ServiceHost>& hosts) {
   if (ns_rr_type(record) != ns_t_srv || ns_rr_rdlen(record) <= kFixedBytes) return;
   const unsigned char* data = ns_rr_rdata(record);

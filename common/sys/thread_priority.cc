@@ -8,22 +8,22 @@
 namespace quorate {
 namespace {
 
-// The C library has no function for it (sched_setattr(2)).
+// The argument of sched_setattr(2), for which the C library has no wrapper.
 struct SchedulingAttributes {
   std::uint32_t size;
   std::uint32_t policy;
   std::uint64_t flags;
   std::int32_t nice;
   std::uint32_t priority;
-  std::uint64_t runtime;  // of an ordinary thread: its share at a time, in nanoseconds
+  std::uint64_t runtime;  // for an ordinary thread: its time slice, in nanoseconds
   std::uint64_t deadline;
   std::uint64_t period;
 };
 
 constexpr int kNiceMax = 19;
 
-// Of the calling thread only. It then runs for a tenth of a millisecond at a time: long enough for
-// what others wait for, and soon over when others wait for the processor.
+// Gives the calling thread a time slice of 0.1 ms. That is long enough for a burst of work, and
+// short enough that other threads soon get the processor.
 void take_short_turns(int more_nice) {
   SchedulingAttributes attributes{};
   if (::syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0) return;

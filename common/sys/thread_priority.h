@@ -1,15 +1,14 @@
-// How eagerly the system lets a thread run while others want the processors too.
+// Sets how the system schedules a thread when threads compete for the processors.
 #pragma once
 
 namespace quorate {
 
-// For a thread that works for a moment at a time while others wait for the result: it runs as soon
-// as it has something to do, also when all processors are busy. Systems before Linux 6.12 cannot do
-// this: nothing changes there.
+// For a thread that works in short bursts while others wait for the result. The thread runs as soon
+// as it has work, even if all processors are busy. Has no effect before Linux 6.12.
 void make_this_thread_prompt();
 
-// For long work that clients must not notice: the thread gets a small share of the processors while
-// others want them, and all it can use otherwise.
+// For long work that clients must not notice. The thread gets a small share of the processors while
+// other threads want them, and otherwise all that it can use.
 void make_this_thread_modest();
 
 }  // namespace quorate

@@ -9,7 +9,7 @@
 namespace quorate {
 
 struct WorkerThread::State {
-  std::mutex mutex;  // guards queue and stopping: the only door between the threads
+  std::mutex mutex;  // guards `queue` and `stopping`, which both threads use
   std::condition_variable wake;
   std::vector<Callback<void()>> queue;
   bool stopping = false;
@@ -23,7 +23,8 @@ struct WorkerThread::State {
     }
   }
 
-  // All that waits, in order; false when there is nothing left and never will be.
+  // Takes all queued work, in order. Returns false when the worker is stopping and has no work
+  // left.
   bool take(std::vector<Callback<void()>>& batch) {
     std::unique_lock lock{mutex};
     wake.wait(lock, [&] { return stopping || !queue.empty(); });

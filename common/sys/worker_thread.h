@@ -1,4 +1,4 @@
-// One thread with a queue: the home of something slow (the log's disk, the table, a reader).
+// One thread with a queue, for slow work such as writing the log or accessing the backend.
 #pragma once
 
 #include <memory>

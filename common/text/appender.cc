@@ -4,7 +4,7 @@
 
 namespace quorate {
 
-// Takes some more for the next pieces, but never moves the string for their sake.
+// Also adds spare bytes for later appends, but never reallocates only for those.
 void Appender::grow(std::size_t bytes) {
   constexpr std::size_t kAheadBytes = 256;
   const std::size_t used = size();

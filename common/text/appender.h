@@ -1,5 +1,5 @@
-// Appends many short pieces to a string. Each std::string::append is a call of some 40
-// instructions; here a piece of known length takes a handful.
+// Appends many short texts to a string. Each std::string::append is a call of some 40 instructions;
+// here a text of known length takes a handful.
 #pragma once
 
 #include <charconv>
@@ -11,7 +11,8 @@
 
 namespace quorate {
 
-// Requires: nothing else uses the string while this lives. It is longer than its text until then.
+// Requires: nothing else uses the string while the appender exists. The string has extra bytes at
+// its end until the destructor removes them.
 class Appender {
  public:
   explicit Appender(std::string& out) : out_{out}, at_{out.data() + out.size()}, end_{at_} {}

@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-// What stands between the commas, as it is; one empty piece for an empty text.
+// Splits at every comma, without trimming. An empty text gives one empty item.
 [[nodiscard]] std::vector<std::string> split_commas(std::string_view text);
 [[nodiscard]] std::string join_commas(const std::vector<std::string>& chunks);
 // Without blanks and line breaks at both ends.

@@ -69,7 +69,7 @@ std::optional<std::uint64_t> unit_ns(std::string_view name) {
 struct Amount {
   std::uint64_t whole = 0;
   std::uint64_t fraction = 0;  // digits behind the point, as many as fit
-  double scale = 1;            // 10 to the number of them
+  double scale = 1;            // 10 to the power of the number of digits in `fraction`
 };
 
 // "1.5" off the front of `text`. Nothing if there is no digit or the number is too large.
@@ -279,7 +279,7 @@ Result<bool> parse_go_bool(std::string_view text) {
 }
 
 std::string go_errno(int number) {
-  // Go's table is Linux's with a small letter in front.
+  // Go's texts are Linux's, with the first letter in lower case.
   std::string text = std::generic_category().message(number);
   if (text.size() > 1 && std::islower(static_cast<unsigned char>(text[1])) != 0) {
     text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(text[0])));

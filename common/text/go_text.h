@@ -14,7 +14,7 @@ namespace quorate {
 
 // "1h2m3.5s", "100ms", "822.813µs", "0s": time.Duration.String.
 [[nodiscard]] std::string go_duration(std::chrono::nanoseconds duration);
-// The same forms back, and every mix of units ("1.5h30m"): time.ParseDuration, with its error
+// Parses such durations, with any mix of units ("1.5h30m"): time.ParseDuration, with its error
 // texts (time: missing unit in duration "5").
 Result<std::chrono::nanoseconds> parse_go_duration(std::string_view text);
 

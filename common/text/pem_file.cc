@@ -12,12 +12,12 @@ namespace quorate {
 
 std::string tidy_pem(const std::string& bytes) {
   const auto decoded = decode_text(bytes);
-  std::istringstream lines{decoded ? *decoded : bytes};  // remarks may be in any encoding
+  std::istringstream lines{decoded ? *decoded : bytes};  // comments may be in any encoding
   std::string text;
   for (std::string whole; std::getline(lines, whole);) {
     std::string_view line = trimmed(whole);
-    // `cat` joins two files in one line if the first has no line end. A block behind "#" stays a
-    // remark.
+    // `cat` joins two files in one line if the first has no final newline. Split only after an END
+    // marker, so that a block that is commented out with "#" stays a comment.
     const auto begin = line.find("-----BEGIN ");
     if (begin != std::string_view::npos && line.starts_with("-----END ")) {
       text.append(line.substr(0, begin)).push_back('\n');

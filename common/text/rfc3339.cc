@@ -11,12 +11,12 @@ namespace {
 
 using namespace std::chrono;
 
-// Takes what it has read off the front of the text.
+// Each method removes the characters that it has read from the front of the text.
 class Rfc3339Reader {
  public:
   explicit Rfc3339Reader(std::string_view text) : rest_{text} {}
 
-  // Exactly so many digits.
+  // Reads exactly `digits` digits.
   std::optional<int> number(std::size_t digits) {
     if (rest_.size() < digits) return {};
     int value = 0;
@@ -32,7 +32,7 @@ class Rfc3339Reader {
     rest_.remove_prefix(1);
     return true;
   }
-  // What follows a dot; at least one digit.
+  // Reads the digits after the dot. There must be at least one.
   std::optional<nanoseconds> fraction() {
     nanoseconds value{0};
     std::size_t digits = 0;
@@ -94,9 +94,9 @@ std::optional<minutes> offset_of(Rfc3339Reader& in) {
 
 constexpr std::int64_t kSecond = 1'000'000'000;
 
-// Nothing where a count of nanoseconds does not reach.
+// Returns nothing if the time does not fit into 64 bits of nanoseconds.
 std::optional<Clock::Wall> moment(std::int64_t seconds, std::int64_t nanoseconds) {
-  // The first second there is begins before the first nanosecond.
+  // The start of the earliest second is outside the range of nanoseconds, so count from its end.
   if (seconds < 0) {
     ++seconds;
     nanoseconds -= kSecond;
@@ -114,7 +114,7 @@ std::optional<Clock::Wall> moment(std::int64_t seconds, std::int64_t nanoseconds
 std::string rfc3339(Clock::Wall time) {
   const std::int64_t count = time.time_since_epoch().count();
   const std::int64_t fraction = (count % kSecond + kSecond) % kSecond;
-  // Counted in seconds: the first day there is begins before the first nanosecond.
+  // Count in seconds: the start of the earliest day is outside the range of nanoseconds.
   const sys_seconds second{seconds{count / kSecond - (count < 0 && fraction != 0 ? 1 : 0)}};
   const auto day = floor<days>(second);
   const year_month_day date{day};

@@ -1,5 +1,5 @@
-// Moments as RFC 3339 writes them, the way Go's encoding/json does: UTC, as many digits of the
-// second as it takes.
+// Timestamps in RFC 3339, as Go's encoding/json writes them: in UTC, and without trailing zeros in
+// the fraction.
 #pragma once
 
 #include <string>
@@ -13,8 +13,8 @@ namespace quorate {
 // "2026-11-22T21:49:26.036274678Z"
 [[nodiscard]] std::string rfc3339(Clock::Wall time);
 
-// Any offset from UTC is understood, and digits beyond nanoseconds are dropped. An error also for
-// moments that a clock cannot show: it reaches from September 1677 to April 2262.
+// Accepts any offset from UTC, and drops digits beyond nanoseconds. Also fails for a time outside
+// the clock's range, which is September 1677 to April 2262.
 [[nodiscard]] Result<Clock::Wall> parse_rfc3339(std::string_view text);
 
 }  // namespace quorate

@@ -8,8 +8,8 @@
 
 namespace quorate {
 
-// The text in UTF-8 without a byte-order mark. Without a mark it has to be UTF-8 already.
-// Error: a sentence that names the line where the bytes are no text.
+// Returns the text in UTF-8 without a byte-order mark. Input without a mark must be UTF-8.
+// Error: a sentence that names the first line with invalid bytes.
 Result<std::string> decode_text(std::string_view bytes);
 
 }  // namespace quorate

@@ -6,8 +6,8 @@
 
 namespace quorate {
 
-// The path without blanks and line ends at both ends, and with `home` in place of a leading "~/".
-// A path that exists as it was typed stays as it is, because it may hold data.
+// Trims blanks and line ends from the path, and replaces a leading "~" with the home directory (the
+// second argument). A path that exists as it was typed is not changed, because it may hold data.
 [[nodiscard]] std::string meant_path(const std::string& typed, std::string_view executor);
 
 // Names the shell syntax that is left in a text: "quotes around it", "a variable" or "a ~". Empty

@@ -33,7 +33,7 @@ unsigned hex_value(char c) {
 // quotes and angle brackets in host names that browsers allow).
 constexpr std::string_view kPlainInHost = "-_.~!$&'()*+,;=:[]<>\"";
 constexpr std::string_view kPlainInPath = "-_.~$&+,/:;=@";
-// Allowed in a path as written, although they would be escaped when written anew.
+// Accepted in a path as written, although escape() would encode them.
 constexpr std::string_view kToleratedInPath = "!'()*[]";
 
 bool is_plain(char c, std::string_view others) {
@@ -57,7 +57,8 @@ Result<std::string> unescape(std::string_view text, Part part) {
     const char c = text[i];
     if (c == '%') {
       const bool is_whole = i + 2 < text.size() && is_hex(text[i + 1]) && is_hex(text[i + 2]);
-      // A host name may hide only what is not ASCII, and the % before an IPv6 zone (RFC 6874).
+      // In a host name, only non-ASCII bytes and the % before an IPv6 zone may be escaped (RFC
+      // 6874).
       const bool is_allowed = is_whole && (part == Part::path || hex_value(text[i + 1]) >= 8 ||
                                            text.substr(i, 3) == "%25");
       if (!is_allowed) return bad_url("invalid URL escape " + go_quoted(text.substr(i, 3)));
@@ -74,14 +75,14 @@ Result<std::string> unescape(std::string_view text, Part part) {
   return out;
 }
 
-// What a URL is cut into; views into the text being parsed.
+// The parts of a URL. The views point into the text that is being parsed.
 struct Chunks {
   std::string scheme;
   bool has_authority = false;
   std::string_view user;  // with its @
   std::string_view host;
   std::string_view path;
-  std::string_view opaque;  // what follows the colon when that is no slash
+  std::string_view opaque;  // the text after the scheme's colon, unless it starts with a slash
   std::string_view query;   // with its ?
   std::string_view fragment;
 };
@@ -174,7 +175,7 @@ Result<Chunks> cut(std::string_view text) {
   return chunks;
 }
 
-// A path keeps its spelling if that is a proper one.
+// Keeps the path as written if it is validly escaped; otherwise escapes it anew.
 std::string path_text(std::string_view written, std::string_view path) {
   for (const char c : written) {
     if (c != '%' && !is_plain(c, kPlainInPath) &&

@@ -11,7 +11,7 @@
 
 namespace quorate {
 
-// Immutable. Compares by text, which is also what member ids are made of.
+// Immutable. URLs compare by their text, from which member ids are also computed.
 class Url {
  public:
   // http and https: "host:port" without a path (the port may be empty). unix and unixs: anything.
@@ -39,8 +39,8 @@ class Url {
   std::string text_;
 };
 
-// "http://a:1,https://b:2": comma-separated, blanks around each dropped, sorted. The first bad one
-// is the error; an empty text has one, empty, URL.
+// Parses a comma-separated list ("http://a:1,https://b:2"), trims each URL and sorts them. Returns
+// the error of the first bad URL. An empty text counts as one empty URL.
 Result<std::vector<Url>> parse_urls(std::string_view comma_separated);
 // The same with duplicates dropped.
 Result<std::vector<Url>> parse_unique_urls(std::string_view comma_separated);

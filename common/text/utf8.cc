@@ -7,7 +7,7 @@
 namespace quorate {
 namespace {
 
-// What the first byte promises: how many bytes follow and the range of the second one.
+// Derived from a character's first byte: the character's length and the range of its second byte.
 struct Lead {
   std::size_t length = 0;
   std::uint8_t second_low = 0x80;

@@ -13,7 +13,7 @@ inline constexpr char32_t kReplacementCharacter = 0xfffd;
 // with none.
 [[nodiscard]] std::size_t utf8_length(std::string_view bytes);
 
-// That character. Requires: utf8_length(bytes) > 0.
+// The character that `bytes` begins with. Requires: utf8_length(bytes) > 0.
 [[nodiscard]] char32_t utf8_character(std::string_view bytes);
 
 // Requires: `code` <= 0x10ffff; a surrogate is written as the replacement character.

@@ -21,7 +21,7 @@ namespace {
 
 using membership::InitialCluster;
 
-// A cluster that has just begun says so, for some seconds.
+// A new cluster reports this as its version for a few seconds.
 constexpr std::string_view kUndecided = "not_decided";
 constexpr int kQuestionsMax = 50;
 constexpr std::chrono::milliseconds kPauseBetween{200};
@@ -48,7 +48,7 @@ std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
   return urls;
 }
 
-// How to come back is etcd's way, too; it does not say so.
+// etcd needs the same steps to bring such a member back, but its message does not name them.
 [[noreturn]] void refuse_wiped(MemberId member) {
   throw std::runtime_error{"member " + to_hex(member) +
                            " has already been bootstrapped, and its data is gone: remove it from "

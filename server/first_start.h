@@ -1,4 +1,4 @@
-// What a member without data begins with: it forms a cluster, or joins one.
+// The first start of a member without data: it forms a new cluster or joins an existing one.
 #pragma once
 
 #include "server/config/config.h"
@@ -6,8 +6,8 @@
 
 namespace quorate {
 
-// Asks the other members first. Throws std::runtime_error, in etcd's words, when they know that
-// this one has run before: its disk was wiped then, and what it had promised went with it.
+// Asks the other members first. Throws std::runtime_error, in etcd's words, if they know that this
+// member has run before. Its disk was wiped then, and it has forgotten its votes and entries.
 [[nodiscard]] datadir::FirstCluster first_cluster(const config::Config& config);
 
 // At the first start after `snapshot restore`: throws std::runtime_error with a sentence if the

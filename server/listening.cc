@@ -31,7 +31,7 @@ net::Address address_of(const Url& url) {
 
 // `secure` is for the URLs with TLS.
 void bind_all(net::Port& port, const std::vector<Url>& urls, const net::Accepts& secure) {
-  // One address may be named with both schemes: then it takes both.
+  // An address that is listed with both schemes accepts both plaintext and TLS.
   std::map<std::string, net::Accepts> accepts;
   for (const Url& url : urls) {
     auto& entry =

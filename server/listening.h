@@ -14,17 +14,17 @@ namespace quorate {
 [[nodiscard]] net::TlsServerSettings tls_settings(const config::TlsConfig& tls,
                                                   const config::TlsPolicy& policy);
 
-// What the URLs ask for; `purpose` names the folder of a certificate of our own (--auto-tls). Null:
-// none is asked for.
+// The TLS context for `urls`, or null if neither a certificate nor --auto-tls is configured.
+// `purpose` names the folder of the self-signed certificate that --auto-tls makes.
 [[nodiscard]] std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config,
                                                                   const config::TlsConfig& tls,
                                                                   const std::vector<Url>& urls,
                                                                   const char* purpose);
 
-// Binds all of them; throws std::runtime_error with a sentence when one cannot be had.
+// Binds all URLs. Throws std::runtime_error with a sentence if one cannot be bound.
 void listen(net::Port& port, const std::vector<Url>& urls,
             const std::shared_ptr<boost::asio::ssl::context>& tls);
-// The same for the peer URLs, where a certificate must also fit the address that it comes from.
+// Binds the peer URLs. There, a client's certificate must also match the client's address.
 void listen_for_peers(net::Port& port, const config::Config& config);
 
 }  // namespace quorate

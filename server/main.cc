@@ -41,7 +41,7 @@ int serve(const quorate::config::Loaded& loaded, const quorate::Clock& clock) {
     quorate::say_fatal(loaded, error.what());
     return quorate::config::kExitRefused;
   }
-  // Whoever sent the signal sees that it was obeyed; process 1 of a container just ends.
+  // Raise the signal again, so that the exit status shows it. Process 1 of a container just exits.
   if (::getpid() == 1) return 0;
   loaded.sink->finish();
   std::signal(signal, SIG_DFL);
@@ -64,7 +64,7 @@ int main(int argc, char** argv) {
   quorate::print_no_parse_errors();
   static const quorate::SystemClock clock;  // a thread of the log can outlive main()
   try {
-    // Static for the same reason: a crash may look for the log until the process is gone.
+    // Static too: a crash handler may use the log until the process is gone.
     static const auto loaded = quorate::config::load(surroundings(argc, argv), clock);
     return serve(loaded, clock);
   } catch (const quorate::config::ConfigError& error) {

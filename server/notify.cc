@@ -18,7 +18,7 @@ struct Address {
   socklen_t size = 0;
 };
 
-// Takes over the socket. With no flags it waits while systemd is busy.
+// Takes ownership of the socket. Without MSG_DONTWAIT in `flags`, waits while systemd is busy.
 void send_ready(int socket, const Address& to, int flags) {
   constexpr std::string_view kReady = "READY=1";
   ssize_t sent = -1;

@@ -25,14 +25,14 @@ std::size_t reader_count(const config::StorageConfig& storage) {
   return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, 4);
 }
 
-// 0 stands for no limit: nobody waits for a century.
+// 0 means no limit, which we represent as a century.
 milliseconds limit_of(std::chrono::nanoseconds time) {
   constexpr std::chrono::hours kCentury{24 * 365 * 100};
   return time.count() == 0 ? kCentury : duration_cast<milliseconds>(time);
 }
 
-// Descriptors that connections never get: files of the log and the table, peers. As many as etcd
-// keeps back.
+// File descriptors reserved for the log, the backend and peers; connections never get them. etcd
+// reserves the same number.
 constexpr std::size_t kDescriptorsKept = 150;
 
 }  // namespace
@@ -56,8 +56,8 @@ std::size_t client_threads(const config::ClientLimits& limits) {
   return std::clamp(std::thread::hardware_concurrency(), 2u, 6u) - 2;
 }
 
-// A row of the table has at most a billion bytes (https://sqlite.org/limits.html): what is larger
-// could be written to the log, and then never be applied.
+// A row of the backend holds at most a billion bytes (https://sqlite.org/limits.html). A larger
+// request could be written to the log, but never applied.
 std::size_t request_bytes_max(const config::ClientLimits& limits) {
   constexpr std::uint64_t kMost = 999'000'000;
   return std::min(limits.max_request_bytes, kMost);
@@ -102,7 +102,7 @@ datadir::Layout data_layout(const config::MemberConfig& member) {
 }
 
 datadir::Settings data_settings(const config::Config& config) {
-  // Decided before anything is created.
+  // Ask the other members before any file is created.
   std::optional<datadir::FirstCluster> first;
   if (!datadir::has_data(data_layout(config.member))) first = first_cluster(config);
   return {.layout = data_layout(config.member),

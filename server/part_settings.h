@@ -1,4 +1,4 @@
-// The configuration in the parts' own terms.
+// Translates the configuration into the settings of each part.
 #pragma once
 
 #include <cstddef>
@@ -12,13 +12,13 @@
 namespace quorate {
 
 [[nodiscard]] net::Limits connection_limits(const config::ClientLimits& limits);
-// Beside the main one.
+// The number of threads for client connections, in addition to the main thread.
 [[nodiscard]] std::size_t client_threads(const config::ClientLimits& limits);
 [[nodiscard]] std::size_t request_bytes_max(const config::ClientLimits& limits);
 [[nodiscard]] replica::Config replica_config(const config::Config& config,
                                              const wal::Identity& identity);
 [[nodiscard]] datadir::Layout data_layout(const config::MemberConfig& member);
-// `config` outlives the settings.
+// `config` must outlive the settings.
 [[nodiscard]] datadir::Settings data_settings(const config::Config& config);
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-// Everything a running member is made of.
+// All parts of a running member.
 #pragma once
 
 #include <memory>
@@ -30,7 +30,7 @@
 
 namespace quorate {
 
-// Members in the order in which they depend on each other. Thread: the thread that runs the loop.
+// Each field may depend on the fields before it. Thread: main.
 struct Server::Parts {
   Parts(const config::Config& c, const Clock& clock_in, Log log_in);
   ~Parts();
@@ -57,7 +57,7 @@ struct Server::Parts {
   const config::Config& config;
   const Clock& clock;
   Log log;
-  metrics::Metrics metrics;  // outlives the loop, whose work may hold cells
+  metrics::Metrics metrics;  // outlives the loop, whose posted work may hold metric cells
   net::Loop loop;
   net::TimerWheel timers;
   net::WheelClock timers_clock{loop, timers};
@@ -86,19 +86,20 @@ struct Server::Parts {
   http::ResponseBudget budget;
   http::RequestBudget request_budget{budget.bytes_max()};
   std::optional<v3::Services> services;
-  std::optional<v2::Context> v2_context;  // its users guard snapshots without --enable-v2 too
+  // Exists even without --enable-v2, because v2 users also guard snapshots.
+  std::optional<v2::Context> v2_context;
   std::optional<v3::Application> application;
   std::optional<v3::PeerHandlers> peer_handlers;
   std::optional<peer::RaftHandlers> raft_handlers;
   std::optional<v3::MetricsHandlers> metrics_handlers;
   std::uint64_t heartbeats_without_leader = 0;
   int stop_signal = 0;
-  Clock::Steady stop_deadline{};  // of the present step of a stop
+  Clock::Steady stop_deadline{};  // of the current step of the shutdown
   bool has_ended = false;         // end() was called
   bool is_disk_full = false;
   bool is_asking_disks = false;
   WorkerThread disk_worker{"disks"};
-  WorkerThread helper{"helper"};  // what takes long and belongs to nobody; ends first
+  WorkerThread helper{"helper"};  // for miscellaneous slow work; destroyed first
 };
 
 }  // namespace quorate

@@ -38,16 +38,16 @@ http::ClientOptions peer_client_options(const config::Config& config) {
   shown.cert_file = tls.client_cert_file.empty() ? tls.cert_file : tls.client_cert_file;
   shown.key_file = tls.client_key_file.empty() ? tls.key_file : tls.client_key_file;
   shown.ca_file = tls.trusted_ca_file;
-  // Nobody could vouch for a certificate that each member has made for itself.
+  // With --peer-auto-tls each member signs its own certificate, so none can be verified.
   shown.skip_verify = tls.auto_tls && !tls.has_certificate();
   const net::TlsServerSettings settings = tls_settings(tls, config.tls_policy);
-  // The worker and the connections share both.
+  // The worker and the connections share `rules` and `context`.
   const auto rules = std::make_shared<net::CertificateCheck>(settings.client_rules);
   const auto context = std::make_shared<dial::RenewableTlsContext>(
       shown, [settings](auto& made) { return net::limit_protocols(settings, made); });
   http::ClientOptions options;
   options.tls = [context, rules] {
-    (void)rules->renew();  // without its list, the check refuses every certificate
+    (void)rules->renew();  // if the revocation list is unreadable, all certificates are refused
     return context->newest();
   };
   options.tls_hooks.worker = std::make_shared<WorkerThread>("certificates");
@@ -98,7 +98,8 @@ void Peers::snapshot_reported(MemberId peer, bool arrived) {
   if (replica_ != nullptr) replica_->snapshot_reported(peer, arrived);
 }
 
-// Asked in error, this member would ask on, perhaps in a circle.
+// The handlers below serve only on the leader. A follower would forward the request again, perhaps
+// in a circle.
 bool Peers::leads() const {
   return replica_ != nullptr && replica_->raft_status().role == raft::Role::leader;
 }

@@ -14,7 +14,7 @@
 
 namespace quorate {
 
-// How this member shows itself to the others when it connects to them.
+// The TLS settings and the timeout for this member's connections to its peers.
 [[nodiscard]] http::ClientOptions peer_client_options(const config::Config& config);
 
 // Thread: main.
@@ -27,10 +27,11 @@ class Peers final : private replica::PeerListener {
 
   [[nodiscard]] replica::PeerPort& port() { return transport_; }
   [[nodiscard]] peer::Transport& transport() { return transport_; }
-  // The voter that has been reached for the longest time, to hand the lead to. Nobody if there is
-  // none, or if this member does not lead.
+  // The target for a leadership transfer: the voter that has been connected for the longest time.
+  // Returns the zero id if there is none, or if this member is not the leader.
   [[nodiscard]] MemberId heir() const;
-  // What the others say goes to this replica; until then it is lost, as on a bad day.
+  // Passes messages from peers to `replica` from now on. Earlier messages are dropped, which Raft
+  // tolerates.
   void open(replica::Replica& replica) { replica_ = &replica; }
 
  private:

@@ -11,17 +11,17 @@
 namespace quorate {
 namespace {
 
-// What a signal handler and ENSURE can find; set once, before the server starts.
+// Global, so that the signal handler and ENSURE can reach it. Set once, before the server starts.
 const config::Loaded* running = nullptr;
 
 void say_last_in_log(std::string_view sentence) {
   say_fatal(*running, sentence);
 }
 
-// The queues of the log go on being written while this waits in the thread that crashed.
+// Waits in the thread that crashed while the log's threads write their queued lines.
 void finish_log(int signal) {
   running->sink->finish();
-  ::raise(signal);  // comes when this returns, and meets the default action
+  ::raise(signal);  // delivered when this handler returns, with the default action
 }
 
 }  // namespace

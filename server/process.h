@@ -1,4 +1,4 @@
-// The process around the server: what it was started with, and how it ends.
+// Sets up the server's process: standard files, signals, and the report of why it ends.
 #pragma once
 
 #include <string_view>
@@ -12,19 +12,19 @@ namespace quorate {
 // file would get one of these numbers, and log lines could end up in the database.
 void open_standard_files();
 
-// Ignores the signals that say something but do not ask the process to end. Their default action
-// ends it (signal(7)); etcd ignores them, too.
+// Ignores the signals that only notify, such as SIGPIPE. Their default action ends the process
+// (signal(7)). etcd ignores them too.
 void ignore_notices();
 
-// The signals that ask the server to end: SIGTERM, SIGINT and SIGHUP. Without SIGHUP if the process
-// was started to ignore it, as nohup(1) does.
+// The signals that ask the server to end: SIGTERM, SIGINT and SIGHUP. SIGHUP is left out if the
+// process was started with it ignored, as nohup(1) does.
 [[nodiscard]] std::vector<int> requests_to_end();
 
 // From now on the log says why the process aborts, and a process that aborts or crashes first waits
 // until its log is written. Requires: `loaded` stays where it is until the process ends.
 void speak_last_through(const config::Loaded& loaded);
 
-// Prints why the process ends, behind the name that it was started by: "quorate: ..".
+// Prints why the process ends, after the program's name: "quorate: ..".
 void print_reason(std::string_view why);
 
 // Says why the server ends: in the log and, if that goes elsewhere, on standard error.

@@ -1,4 +1,4 @@
-// The replica's ports on the edges: the log and the event loop.
+// Implements two of the replica's ports: one on the write-ahead log, one on the event loop.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ namespace quorate {
 
 class WalPort final : public replica::LogPort {
  public:
-  // `is_only_member`: asked for each batch.
+  // `is_only_member` is called for each batch.
   WalPort(wal::Wal& wal, metrics::Disk& metrics, net::Loop& loop, const Clock& clock,
           std::function<bool()> is_only_member)
       : wal_{wal},
@@ -46,15 +46,16 @@ class WalPort final : public replica::LogPort {
   void release(Index index) override {
     if (index > released_) wal_.release(released_ = index);
   }
-  // For how long the disk has finished nothing that it was asked for; 0 when it has done all.
+  // How long the disk has had pending writes without finishing one; 0 if none is pending.
   [[nodiscard]] std::chrono::nanoseconds waits() const {
     return under_way_ == 0 ? std::chrono::nanoseconds{0} : clock_.now() - progressed_;
   }
 
  private:
-  // A client that sends one change after the other causes two events for each: the request and the
-  // log's answer. With no more than these nobody else needs this thread. Other members would miss
-  // its heartbeats if the disk stood still.
+  // Decides whether the main thread may write the batch itself. A client that sends one change at a
+  // time causes two loop events for each: the request and the end of the log's write. If there were
+  // no more events, no other client needs the main thread. This is only for a single member: in a
+  // cluster, a stalled disk would also stop the heartbeats.
   wal::WrittenBy writer_of(const raft::Persist& batch) {
     const std::uint64_t event = loop_.events();
     const bool is_one_client = event - std::exchange(last_event_, event) <= 2;
@@ -63,8 +64,8 @@ class WalPort final : public replica::LogPort {
                                                                : wal::WrittenBy::log;
   }
 
-  // The clients of a large batch will soon send again. In a cluster they wait for the network
-  // too, and the pauses are too long for that.
+  // Keeps the loop awake after a large batch, because its clients will soon send again. In a
+  // cluster the clients also wait for the network, so the pauses are too long to stay awake.
   void expect_writers(std::size_t count) {
     constexpr std::size_t kLargeBatch = 16;
     constexpr std::chrono::microseconds kAwakeForEach{24};
@@ -83,10 +84,10 @@ class WalPort final : public replica::LogPort {
   net::Loop& loop_;
   const Clock& clock_;
   std::function<bool()> is_only_member_;
-  std::uint64_t last_event_ = 0;  // that led to a batch
+  std::uint64_t last_event_ = 0;  // the loop's event count at the last batch
   Index released_;
   std::size_t under_way_ = 0;
-  Clock::Steady progressed_;  // while something is under way
+  Clock::Steady progressed_;  // when the disk last made progress; valid while under_way_ > 0
 };
 
 class LoopTasks final : public replica::TaskPort {

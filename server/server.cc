@@ -41,7 +41,7 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   listen_for_peers(peer_port, config);
   const auto& listens = config.listen;
   const auto client_side = listens.client_side_urls();
-  // Beside http alone, etcd does not read these files either.
+  // Like etcd, read the certificate files only if a URL uses TLS.
   const bool has_tls = std::ranges::any_of(client_side, &Url::is_tls);
   const auto client_tls =
       has_tls ? make_tls(config, config.client_tls, client_side, "client") : nullptr;
@@ -90,9 +90,9 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   peer_port.flush_at_turn_end();
   metrics_port.flush_at_turn_end();
 }
-// Requests under way refer to everything, reads to the replica, wherever they wait: with a
-// client, with the file, with the passwords, in the loop. They end first; and so does the file's
-// writer, who looks at rows that the replica holds.
+// Requests under way refer to the other parts, and reads refer to the replica. So first end the
+// requests wherever they wait: on a connection, in the backend, in the password checker or in the
+// loop. The backend's writer must end early too, because it reads rows that the replica holds.
 Server::Parts::~Parts() {
   port.close();
   peer_port.close();
@@ -134,7 +134,7 @@ v3::HandlerSources Server::Parts::handler_sources() {
     sample(*replica, metrics);
     metrics.server.snapshot_apply_in_progress.set(replica->is_installing_snapshot() ? 1 : 0);
     metrics.disk.defrag_inflight.set(data.backend->is_defragmenting() ? 1 : 0);
-    // Rendering takes a millisecond: not on this thread.
+    // Rendering takes a millisecond, so it runs on the helper thread.
     helper.post([this, done = std::move(done)]() mutable {
       loop.post([text = metrics.registry.scrape(), done = std::move(done)]() mutable {
         done(std::move(text));
@@ -178,7 +178,7 @@ void Server::Parts::restore_state() {
   data.state = {};
   data.backend->on_checkpoint(
       [this](const replica::BackendWritten& written) { replica->backend_advanced(written); });
-  // What reading the log and the rows took goes back to the system.
+  // Return the memory that was used to read the log and the rows.
   release_free_heap();
   log.info("kvstore restored", {{"current-rev", replica->store().revision().value()}});
   if (config.storage.bootstrap_defrag_threshold_megabytes > 0) {

@@ -13,7 +13,7 @@ namespace quorate {
 class Server {
  public:
   // Binds the addresses, then opens the data directory. Throws std::runtime_error with a sentence
-  // when one cannot be used; nothing was changed then.
+  // if an address or the directory cannot be used; nothing was changed then.
   Server(const config::Config& config, const Clock& clock, Log log);
   ~Server();
 

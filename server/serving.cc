@@ -1,4 +1,4 @@
-// The member starts to serve, looks after itself, and stops.
+// The member's start, its periodic checks and its shutdown.
 #include <algorithm>
 #include <chrono>
 #include <csignal>
@@ -16,22 +16,23 @@
 namespace quorate {
 namespace {
 
-// Between wake-ups while nothing waits for a time. Each costs a tenth of a millisecond, most of it
-// for cold caches. Whatever comes meanwhile is looked after so much later: the shortest TTL is a
-// second.
+// The interval between ticks while the replica is at rest. Each wake-up costs a tenth of a
+// millisecond, mostly for cold caches. A timer that starts in between may be late by this much; the
+// shortest TTL is a second.
 constexpr std::chrono::milliseconds kRest{500};
 
-// With less the disk counts as full: most puts would be refused.
+// With fewer free bytes the disk counts as full, because most puts would be refused.
 constexpr std::uint64_t kDiskSpaceMin = 1'000'000;
 
 // As in etcd, a stream that needs a leader outlasts an ordinary election.
 constexpr std::uint64_t kElectionsWithoutLeader = 3;
 
-// A stop: a request may arrive so long after the signal, if its client could not know of it.
+// Requests are still accepted for this long after the signal to stop, because their clients may not
+// know of the shutdown yet.
 constexpr std::chrono::milliseconds kStopGrace{500};
-// Calls under way get so long, and two election timeouts more.
+// Calls under way get this long to finish, plus two election timeouts.
 constexpr std::chrono::seconds kStopTimeout{3};
-// Then the last responses and messages get so long to leave.
+// After that, the last responses and messages get this long to be sent.
 constexpr std::chrono::milliseconds kLastWords{500};
 constexpr std::chrono::milliseconds kStopStep{10};
 
@@ -61,7 +62,8 @@ void Server::Parts::start() {
   const auto heartbeats_at_rest = static_cast<std::uint64_t>(std::max<long>(kRest / heartbeat, 1));
   loop.at_pace(heartbeat, [this, heartbeats_at_rest](std::uint64_t heartbeats) {
     if (heartbeats > 2) count_late_heartbeats();
-    // More than these have passed only if the process stood still.
+    // Make up the ticks that were skipped at rest. More than `heartbeats_at_rest` can have passed
+    // only if the process was stalled.
     const bool has_rested = heartbeats <= heartbeats_at_rest && replica->is_at_rest();
     for (auto ticks = has_rested ? heartbeats : 1; ticks > 0; --ticks) replica->tick();
     look_at_leader();
@@ -80,9 +82,10 @@ void Server::Parts::start() {
   loop.on_signals(signals, [this](int signal) {
     signal == SIGUSR1 ? log_state(*replica, *data.wal, log) : stop(signal);
   });
-  // The questions of six followers fit into the connections that the leader keeps for members.
+  // The calls that six followers forward fit into the connections that the leader reserves for
+  // members.
   services->leader_gate.set_limit(std::clamp<std::size_t>(limits.connections_max / 64, 4, 128));
-  // Probes are answered from now on. Clients wait until serve_clients().
+  // Probes are served from now on. Clients wait until serve_clients().
   services->phase = v3::Phase::starting;
   port.delay_prefaces();
   port.admit_probes(v3::is_monitor_path);
@@ -94,7 +97,7 @@ void Server::Parts::start() {
   }
 }
 
-// A file system can take long to say how much room it has, so another thread asks.
+// A file system can take long to report its free space, so a worker thread asks.
 void Server::Parts::look_at_disks() {
   step_down->look_at_disk(wal_port->waits(), is_disk_full);
   if (std::exchange(is_asking_disks, true)) return;
@@ -125,7 +128,7 @@ void Server::Parts::note_disk_space(std::uint64_t free_bytes) {
 void Server::Parts::start_replica() {
   snapshots.serve(*replica);
   peers->open(*replica);
-  // The replica is in the middle of its work when it calls back.
+  // Post the call, because the replica is in the middle of its work when it calls back.
   replica->start([this] { loop.post([this] { serve_clients(); }); });
 }
 
@@ -144,23 +147,23 @@ void Server::Parts::serve_clients() {
   application->release_early_requests();
 }
 
-// The others have told so. What is on the disk is of no use to any cluster.
+// Called when peers report that this member was removed. Its data is of no use to any cluster.
 void Server::Parts::removed() {
   log.warn("server error", {{"error", "the member has been permanently removed from the cluster"}});
   log.warn("data-dir used by this member must be removed");
   loop.stop();
 }
 
-// The member sends its clients elsewhere, hands its leadership over, and takes part in Raft until
+// The member sends its clients elsewhere, transfers its leadership, and takes part in Raft until
 // the calls under way have finished.
 void Server::Parts::stop(int signal) {
-  if (std::exchange(stop_signal, signal) != 0) return loop.stop();  // asked twice: at once
+  if (std::exchange(stop_signal, signal) != 0) return loop.stop();  // a second signal stops at once
   const char* const name =
       signal == SIGTERM ? "terminated" : (signal == SIGINT ? "interrupt" : "hangup");
   log.info("received signal; shutting down", {{"signal", name}});
   if (services->phase == v3::Phase::serving) services->phase = v3::Phase::stopping;
   stop_deadline = clock.now() + kStopTimeout + 2 * config.raft.election_timeout;
-  // Clients must hear of the stop before their streams end, or they would open them here again.
+  // Clients must learn of the shutdown before their streams end, or they would reopen them here.
   port.drain(kStopGrace);
   continue_stop();
   application->release_early_requests();

@@ -58,9 +58,9 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
       : owner_{owner},
         job_{std::make_unique<Job>(owner.layout_, place, form, std::move(document))} {
     if (owner.replica_ == nullptr) return;
-    // Earlier states that were not taken over, since the log had come so far meanwhile.
+    // Remove snapshots that were received earlier but not installed, because the log had caught up.
     job_->thread.post([layout = owner.layout_, applied = owner.replica_->applied()] {
-      // A founder may be about to install the one at its own applied index.
+      // Keep the snapshot at the applied index: a founding member may be about to install it.
       if (applied != Index{}) datadir::remove_received(layout, applied.prev());
     });
   }
@@ -85,7 +85,8 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
 
     std::atomic<bool> is_cancelled = false;
     datadir::SnapshotReceiver receiver;
-    WorkerThread thread{"snapshot-in"};  // last: ends before what it works on
+    // Declared last, so that it stops before the fields that it uses are destroyed.
+    WorkerThread thread{"snapshot-in"};
   };
 
   template <class Work>
@@ -108,7 +109,7 @@ void Snapshots::stop() {
 
 void Snapshots::open(replica::SnapshotFormat form, Opened done) {
   if (replica_ == nullptr) return done(Error{Code::unavailable, "this member is not ready"});
-  // What was applied before now is in it: consensus counts on that.
+  // Raft requires that the snapshot holds every entry applied so far, so wait for the backend.
   replica_->when_written(
       [this, form, done = std::move(done)]() mutable { begin(form, std::move(done)); });
 }

@@ -1,5 +1,5 @@
-// The whole state between members: an image of the table on its way to another one, and what a
-// leader sends on its way to the disk.
+// Snapshots between members: reads the backend to send a snapshot to a follower, and writes a
+// snapshot from the leader to disk.
 #pragma once
 
 #include <memory>
@@ -15,17 +15,17 @@
 
 namespace quorate {
 
-// Thread: main. The files are threads' of their own, one for each snapshot.
+// Thread: main. Each snapshot has its own thread for file access.
 class Snapshots final : public peer::SnapshotStore {
  public:
-  // `home` outlives it.
+  // `executor` must outlive this object.
   Snapshots(datadir::Layout layout, Executor& executor)
       : layout_{std::move(layout)}, executor_{executor} {}
   ~Snapshots() override { stop(); }
 
-  // Until then there is nothing to send.
+  // open() fails until this is called.
   void serve(replica::Replica& replica) { replica_ = &replica; }
-  // Ends what is under way. Nobody looks at the table afterwards.
+  // Stops the outgoing snapshots. No snapshot reads the backend afterwards.
   void stop();
 
   void open(replica::SnapshotFormat form, Opened done) override;
@@ -42,7 +42,7 @@ class Snapshots final : public peer::SnapshotStore {
   datadir::Layout layout_;
   Executor& executor_;
   replica::Replica* replica_ = nullptr;
-  std::set<Outgoing*> outgoing_;  // all there are
+  std::set<Outgoing*> outgoing_;  // each Outgoing adds and removes itself
   backend::Disposer disposer_;
 };
 

@@ -1,4 +1,4 @@
-// What the parts of a running member know, for people who look for a fault.
+// Logs the state of a running member, for debugging.
 #pragma once
 
 #include "common/log/log.h"

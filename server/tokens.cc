@@ -12,9 +12,9 @@
 namespace quorate {
 namespace {
 
-// What is larger is no key.
+// No key file is larger than this.
 constexpr std::size_t kKeyFileBytesMax = std::size_t{1} << 20;
-// As good as for ever.
+// A century, which is as good as no limit.
 constexpr std::uint64_t kTtlSecondsMax = std::uint64_t{3600} * 24 * 365 * 100;
 
 [[noreturn]] void refuse_option(const std::string& why) {

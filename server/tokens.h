@@ -1,4 +1,4 @@
-// Tokens and passwords as the flags want them.
+// Makes the token provider and the password hash from the flags.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,13 @@
 
 namespace quorate {
 
-// What --auth-token asks for. Throws std::runtime_error with a sentence when it cannot be had.
+// The provider that --auth-token asks for. Throws std::runtime_error with a sentence on failure.
 [[nodiscard]] std::unique_ptr<auth::TokenProvider> make_tokens(const config::AuthConfig& config,
                                                                const Clock& clock,
                                                                auth::SecretSource& secrets,
                                                                const Log& log);
 
-// With --bcrypt-cost. `secrets` outlives it.
+// Hashes with the cost from --bcrypt-cost. `secrets` must outlive the returned function.
 [[nodiscard]] auth::Store::PasswordHash make_password_hash(const config::AuthConfig& config,
                                                            auth::SecretSource& secrets);
 

@@ -36,7 +36,7 @@ Archiver::Archiver(replica::BackendPort& backend, metrics::Backup& metrics, Exec
 Archiver::~Archiver() {
   thread_.stop();
   if (!writer_) return;
-  // The writer skips the blocks that it has.
+  // The writer skips the blocks that it has already written.
   Blocks blocks;
   for (const Unsynced& each : unsynced_) blocks.push_back(each.block);
   if (const Status written = write_blocks(*writer_, blocks, true); !written) {

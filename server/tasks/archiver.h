@@ -1,11 +1,12 @@
 // Writes every batch of applied changes to the archive of --backup-continuous.
 //
 // The archiver stands between the replica and the backend, and passes a batch on only after the
-// archive's file has it. So a killed member finds its backend no further than its archive, applies
-// the rest of the log again, and leaves no gap. Clients wait for neither of the two.
+// archive's file has it. So the backend of a killed member is never ahead of its archive. The
+// member applies the rest of the log again, and leaves no gap. Clients wait for neither the archive
+// nor the backend.
 //
-// If the archive's disk fails or stands still, the backend goes ahead. The changes then wait in
-// memory up to a limit, and beyond the limit the archive gets a gap.
+// If the archive's disk fails or stalls, the backend goes ahead. The changes then wait in memory up
+// to a limit, and beyond the limit the archive gets a gap.
 #pragma once
 
 #include <deque>
@@ -19,7 +20,7 @@
 
 namespace quorate {
 
-// Thread: main. The files belong to a thread of their own.
+// Thread: main. A worker thread does all file access.
 class Archiver final : public replica::BackendPort {
  public:
   // The referenced arguments must outlive this archiver.
@@ -50,7 +51,7 @@ class Archiver final : public replica::BackendPort {
     std::shared_ptr<const backup::EncodedBlock> block;  // shared with the file's thread
     Clock::Steady made;
   };
-  // A call to the backend that waits until so many blocks in all have been written.
+  // A call to the backend that waits until the archive has written a total of `blocks` blocks.
   struct Held {
     std::uint64_t blocks = 0;
     Clock::Steady since;
@@ -74,7 +75,7 @@ class Archiver final : public replica::BackendPort {
 
   std::deque<Unsynced> unsynced_;
   std::size_t unsynced_bytes_ = 0;
-  std::size_t written_ = 0;  // of unsynced_, from the front
+  std::size_t written_ = 0;  // how many blocks at the front of unsynced_ are written
   std::uint64_t added_ = 0;  // blocks since the start
   std::deque<Held> held_;
 
@@ -82,9 +83,9 @@ class Archiver final : public replica::BackendPort {
   bool is_sync_due_ = false;
   bool is_failing_ = false;   // until a sync succeeds; only tick() tries again
   bool is_dropping_ = false;  // the memory was full, and the old blocks are not synced yet
-  bool is_overdue_ = false;   // the backend does not wait until the archive has caught up
+  bool is_overdue_ = false;   // the backend no longer waits; cleared when the archive catches up
 
-  std::optional<backup::ArchiveRun> run_;  // synced
+  std::optional<backup::ArchiveRun> run_;  // as of the last sync
   std::optional<Index> snapshot_;          // the newest one
   Clock::Steady last_added_;
   Clock::Steady restorable_at_;  // the state of this moment can be restored

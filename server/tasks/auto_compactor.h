@@ -14,11 +14,11 @@ namespace quorate {
 // Thread: main.
 class AutoCompactor {
  public:
-  // Replica and clock outlive it.
+  // `replica` and `clock` must outlive the compactor.
   AutoCompactor(const config::CompactionConfig& config, replica::Replica& replica,
                 const Clock& clock, Log log);
 
-  void tick();  // some times a second
+  void tick();  // call several times a second
 
  private:
   void compact(Revision at);

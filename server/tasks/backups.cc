@@ -9,9 +9,9 @@
 namespace quorate {
 namespace {
 
-// After a failure, unless backups are more frequent anyway.
+// The delay after a failure, unless the backup interval is shorter.
 constexpr std::chrono::minutes kRetryAfter{1};
-// Changes for the archive pile up in memory until the directory can be opened.
+// Short, because changes for the archive pile up in memory until the directory is open.
 constexpr std::chrono::seconds kReopenAfter{5};
 
 double seconds_of(Clock::Wall time) {
@@ -121,7 +121,7 @@ void Backups::finish(replica::Replica& replica) {
 void Backups::make(backup::Occasion occasion) {
   ENSURE(folder_.has_value());
   auto snapshot = folder_->add(backend_path_, occasion, clock_, is_cancelled_);
-  // Old snapshots go only when there is a new one that is good.
+  // Delete old snapshots only after a new one was made successfully.
   const Status cleaned = snapshot ? folder_->keep_newest(config_.keep) : Status{};
   if (is_cancelled_) return;
   executor_.post([this, snapshot = std::move(snapshot), cleaned] { made(snapshot, cleaned); });

@@ -1,4 +1,4 @@
-// Makes the backups that --backup-dir and the flags beside it ask for.
+// Makes the backups that --backup-dir and the related flags ask for.
 #pragma once
 
 #include <atomic>
@@ -22,7 +22,7 @@ namespace replica {
 class Replica;
 }
 
-// Thread: main. The files belong to a thread of their own.
+// Thread: main. A worker thread does all file access.
 class Backups {
  public:
   // The backend of `data`, the metrics, the executor and the clock must outlive this object.
@@ -35,13 +35,13 @@ class Backups {
   [[nodiscard]] replica::BackendPort& backend() { return archiver_ ? *archiver_ : backend_; }
 
   void tick(replica::Replica& replica);  // about every second
-  // Before the replica stops: the archive gets the last changes.
+  // Call before the replica stops, so that the archive gets the last changes.
   void finish(replica::Replica& replica);
 
  private:
   void open();
   void opened(Result<backup::OpenHistory> history);
-  void make(backup::Occasion occasion);  // on the thread
+  void make(backup::Occasion occasion);  // runs on the worker thread
   void made(const Result<backup::SnapshotInfo>& snapshot, const Status& cleaned);
   void failed(const Error& error, std::chrono::nanoseconds retry_after);
 
@@ -58,7 +58,7 @@ class Backups {
   std::optional<backup::BackupFolder> folder_;  // nothing: not opened yet
   std::optional<Archiver> archiver_;
   Clock::Steady due_;       // of the next scheduled snapshot
-  Clock::Steady retry_at_;  // nothing is tried before, after a failure
+  Clock::Steady retry_at_;  // after a failure, the earliest time for the next attempt
   bool is_busy_ = false;
   std::atomic<bool> is_cancelled_{false};
   std::optional<WorkerThread> thread_;  // nothing: there are no backups to make

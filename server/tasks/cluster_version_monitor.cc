@@ -5,8 +5,8 @@
 namespace quorate {
 namespace {
 
-// So long the leader waits for members that it has never reached; then the oldest version that any
-// member could have is sure to be right.
+// The leader waits this many ticks for the members' versions. If the cluster still has no version,
+// the leader then sets kMinClusterVersion, which every member supports.
 constexpr int kUndecidedTicks = 2;
 
 // Clusters agree on minor versions only: "3.5.30" is "3.5.0".
@@ -20,7 +20,8 @@ bool is_later(std::string_view version, std::string_view than) {
 
 }  // namespace
 
-// Too high a version would end the members that do not know it; etcd never lowers it before 3.5.
+// Too high a cluster version would stop the members that do not support it, and etcd before 3.5
+// never lowers it.
 void ClusterVersionMonitor::tick() {
   const std::string& present = replica_.cluster_version();
   if (replica_.raft_status().role != raft::Role::leader) {

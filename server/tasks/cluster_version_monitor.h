@@ -1,5 +1,5 @@
-// What version a cluster of different members works as: that of the oldest of them. The leader says
-// it, and goes on to a later one once all members have been replaced.
+// Sets the cluster version, which is the version of the oldest member. The leader proposes it, and
+// raises it once all members have been upgraded.
 #pragma once
 
 #include <optional>
@@ -13,14 +13,15 @@ namespace quorate {
 // Thread: main.
 class ClusterVersionMonitor {
  public:
-  // Both outlive it.
+  // The arguments must outlive the monitor.
   ClusterVersionMonitor(replica::Replica& replica, Peers& peers)
       : replica_{replica}, peers_{peers} {}
 
   void tick();  // about once a second
 
  private:
-  // Nothing while a member cannot be asked.
+  // The oldest version among the members. Nothing while a peer is inactive or its version is
+  // unknown.
   [[nodiscard]] std::optional<std::string> oldest() const;
 
   replica::Replica& replica_;

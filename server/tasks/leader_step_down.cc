@@ -5,7 +5,7 @@
 namespace quorate {
 namespace {
 
-// Where all disks are bad, the lead does not go round and round.
+// The least time between transfers, so that leadership does not circle if all disks are bad.
 constexpr std::chrono::minutes kPause{1};
 // Members that stop together may hand the leadership back and forth.
 constexpr int kTransfersBeforeStopMax = 2;

@@ -1,5 +1,5 @@
-// A leader gives the lead away before it can no longer lead well: otherwise the others would write
-// nothing until they have missed it and held an election.
+// Transfers leadership when the leader is about to stop, or its disk is bad. Otherwise the cluster
+// would accept no writes until the followers had timed out and elected a new leader.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,8 @@ namespace quorate {
 // Thread: main.
 class LeaderStepDown {
  public:
-  // All but the log outlive it. An election takes `election_timeout` or a little more.
+  // The referenced arguments must outlive this object. An election takes `election_timeout` or a
+  // little more.
   LeaderStepDown(replica::Replica& replica, const Peers& peers, net::TimerWheel& timers,
                  const Clock& clock, std::chrono::nanoseconds election_timeout, Log log)
       : replica_{replica},
@@ -26,11 +27,11 @@ class LeaderStepDown {
         election_timeout_{election_timeout},
         log_{std::move(log)} {}
 
-  // Call again and again while this member stops: it may become the leader meanwhile. False while
-  // the leadership is on its way to another member, for at most one election timeout.
+  // Call repeatedly while this member stops, because it may become the leader meanwhile. Returns
+  // false while a leadership transfer is under way, for at most one election timeout.
   [[nodiscard]] bool before_stop();
-  // Call from time to time. `log_waits`: for how long the log's disk has finished nothing that it
-  // was asked for. A full disk refuses puts: see docs/limits.md.
+  // Call from time to time. `log_waits` is how long the log's disk has had pending writes without
+  // finishing one. A full disk refuses puts: see docs/limits.md.
   void look_at_disk(std::chrono::nanoseconds log_waits, bool is_full);
 
  private:
@@ -40,7 +41,7 @@ class LeaderStepDown {
   const Clock& clock_;
   std::chrono::nanoseconds election_timeout_;
   Log log_;
-  net::Timer timeout_;  // armed while another member is asked before a stop
+  net::Timer timeout_;  // armed during a transfer that before_stop() started
   int transfers_before_stop_ = 0;
   std::optional<Clock::Steady> given_away_;
 };

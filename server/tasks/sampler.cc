@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-// Counters only grow: what is missing is added.
+// Sets the counter to `value`. A counter has no set(), so add the difference.
 void raise(metrics::Counter& counter, std::uint64_t value) {
   counter.add(value - counter.value());
 }
@@ -34,7 +34,7 @@ void sample_raft(const replica::Replica& replica, metrics::Server& out) {
   raise(out.read_indexes_failed, replica.read_index_queue().timeouts());
 }
 
-// What was raised once stays on the page, as 0 when it is over.
+// An alarm that was raised once stays in the metrics, with the value 0 after it is cleared.
 void sample_alarms(const replica::Replica& replica, metrics::Server& out) {
   std::vector<std::vector<std::string>> known;
   out.alarms.for_each([&](const auto& labels, const auto&) { known.push_back(labels); });
@@ -77,7 +77,7 @@ void sample_leases(const replica::Counters& counters, metrics::Metrics& out) {
   out.lease.ttl.mirror(counters.lease_ttls.counts, static_cast<double>(counters.lease_ttls.total));
 }
 
-// The statistics are stored, and replaced with a leader's state: these counters may jump.
+// The statistics are part of the v2 store, which a snapshot replaces. So these counters may jump.
 void sample_v2_store(const v2store::Store& tree, metrics::Store& out) {
   using enum v2store::Counter;
   const auto show = [&](auto& family, const char* action, auto success, auto failure) {
@@ -109,7 +109,6 @@ const char* state_name(raft::Role role) {
   return "StateFollower";
 }
 
-// The command line as the kernel has it: the arguments, each ended by a zero byte.
 // --discovery-user may be "user:password". A flag begins with one dash or two.
 bool is_secret_flag(std::string_view word) {
   if (!word.starts_with('-')) return false;
@@ -117,11 +116,12 @@ bool is_secret_flag(std::string_view word) {
   return word == "discovery-password" || word == "discovery-user";
 }
 
-// Clients read it without a login, so passwords are left out.
+// The kernel's copy of the command line, in which a zero byte ends each argument. Clients can read
+// the result without a login, so passwords are hidden.
 nlohmann::ordered_json command_line() {
   nlohmann::ordered_json words = nlohmann::ordered_json::array();
   std::ifstream file{"/proc/self/cmdline"};
-  bool is_secret = false;  // the word before was such a flag
+  bool is_secret = false;  // the previous word was a secret flag
   for (std::string word; std::getline(file, word, '\0');) {
     const std::string flag = word.substr(0, word.find('='));
     if (std::exchange(is_secret, is_secret_flag(word))) {

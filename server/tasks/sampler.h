@@ -1,4 +1,4 @@
-// Brings the metrics that mirror a state up to date before they are shown.
+// Copies the replica's state into the metrics before they are scraped.
 #pragma once
 
 #include <string>

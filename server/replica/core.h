@@ -1,4 +1,4 @@
-// What the parts of a replica share, and how they get something into the log.
+// The state that the parts of a replica share, and their interface for proposing log entries.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ class Ticks {
   explicit Ticks(std::uint32_t timeout) : timeout_{timeout} {}
   void pass_one() { ++now_; }
   [[nodiscard]] std::uint64_t now() const { return now_; }
-  // When a request that comes now is given up.
+  // The tick at which a request that arrives now times out.
   [[nodiscard]] std::uint64_t deadline() const { return now_ + timeout_; }
 
  private:
@@ -31,7 +31,7 @@ class Ticks {
   std::uint64_t now_ = 0;
 };
 
-// Calls back with what came of a request of version 2; its node is valid in the call.
+// Receives the outcome of a v2 request. The node in it is valid only during the call.
 using V2Done = Callback<void(Result<V2Outcome>)>;
 
 // Thread: main.
@@ -39,7 +39,7 @@ class Consensus {
  public:
   virtual ~Consensus() = default;
 
-  // Becomes an entry of the log at the end of the turn, or later when there is no leader.
+  // The request becomes a log entry at the end of the turn, or later if there is no leader.
   // `wire`: the bytes `request` was parsed from; they go into the log as they are.
   virtual void propose(auth::Identity who, Request request, std::string_view wire,
                        CommandDone done) = 0;
@@ -49,25 +49,25 @@ class Consensus {
     const std::string wire = request.SerializeAsString();
     propose(std::move(who), std::move(request), wire, std::move(done));
   }
-  // Something that the cluster keeps about itself in version 2: see cluster_keys.h. It always has
-  // room.
+  // Proposes a write of the cluster's own nodes in the v2 store: see apply/cluster_keys.h. The
+  // quota never refuses it.
   virtual void publish(v2store::Command node, CommandDone done) = 0;
-  // The same for a change of the members: a raftpb.ConfChange.
+  // Proposes a membership change. `change` is a serialized raftpb.ConfChange.
   virtual void propose_change(RequestId id, std::string change) = 0;
-  // True when what is proposed now leaves with this turn.
+  // True if a proposal made now goes to Raft in this turn.
   [[nodiscard]] virtual bool may_propose() const = 0;
-  // Calls back when a read of the state as it is then is linearizable.
+  // Calls back as soon as a read of the local state is linearizable.
   virtual void confirm_read(ReadWaiter waiter) = 0;
 
   [[nodiscard]] virtual const raft::Node& node() const = 0;
   virtual void step(const raft::Event& event) = 0;
 
   [[nodiscard]] virtual Position position() const = 0;
-  // As TaskPort says. This member takes no more part in the cluster.
+  // Takes this member out of service for good. See TaskPort::halt().
   virtual void halt(std::string sentence) = 0;
 };
 
-// All of it outlives the parts.
+// Everything referenced here must outlive the parts of the replica.
 struct Core {
   const Config& config;
   const Clock& clock;

@@ -38,8 +38,8 @@ bool is_granted(const raft::Node& node, const raft::Message& request) {
   return node.term() == request.term && node.hard_state().vote == request.from;
 }
 
-// Why a request for a vote was turned down; the order is that in which Raft looks. Empty: it was
-// not.
+// Returns why a vote request was rejected, or an empty string if it was granted. The checks are in
+// the same order as Raft's.
 std::string_view refusal(const raft::Node& node, const raft::Message& request) {
   if (request.term < node.term()) return "this member is at a newer term";
   if (node.leader() != MemberId{}) return "there is a leader";
@@ -66,8 +66,7 @@ void ElectionLog::told_to_stand(const raft::Message& message) const {
             " and starts an election to get leadership");
 }
 
-// A member that only asks whether it could win is answered, and nothing is remembered of that: just
-// its refusals are worth a line.
+// A pre-vote changes no state, so it is logged only if it is rejected.
 void ElectionLog::was_asked(const raft::Message& request) {
   const bool is_real = request.type == MessageType::vote;
   const std::string_view reason = refusal(node_, request);

@@ -1,5 +1,5 @@
-// What an operator sees of elections: who stood, who voted for whom or why not, and who leads. The
-// words are etcd's, for people and tools that search logs for them.
+// Logs elections: candidacies, votes cast or rejected, and leader changes. The texts are etcd's,
+// because people and tools search logs for them.
 #pragma once
 
 #include <string_view>
@@ -12,12 +12,12 @@ namespace quorate::replica {
 // Thread: main.
 class ElectionLog {
  public:
-  // `node` outlives it.
+  // `node` must outlive this object.
   ElectionLog(const raft::Node& node, Log log) : node_{node}, log_{std::move(log)} {}
 
-  // The node has taken this message.
+  // Call after the node has processed this message.
   void heard(const raft::Message& message);
-  // The node has another role or another leader.
+  // Call after the node's role or leader has changed.
   void changed();
 
  private:
@@ -28,9 +28,10 @@ class ElectionLog {
 
   const raft::Node& node_;
   Log log_;
-  raft::SoftState before_;  // as it was last told
+  raft::SoftState before_;  // as last logged
   Term term_before_;
-  // The refusal that was last told: a member that is cut off asks again with each election timeout.
+  // The last logged refusal. A member that is cut off asks again at each election timeout, and the
+  // repeats are not logged.
   MemberId refused_;
   std::string_view refused_for_;
 };

@@ -1,4 +1,4 @@
-// Why a request was not carried out; etcd's texts and codes.
+// The errors of requests, with etcd's texts and codes.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace quorate::replica {
 
-// The next step for the operator of a member whose data is of no use any more.
+// Advice for the operator of a member whose data can no longer be used.
 inline constexpr std::string_view kHowToReplaceMember =
     "Remove this member with `quoratectl member remove`, move its data directory away, and add the "
     "member again with `quoratectl member add`";

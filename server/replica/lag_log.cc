@@ -6,7 +6,7 @@
 namespace quorate::replica {
 namespace {
 
-// Whoever lacks an entry that is as old as this lags.
+// A member lags if it lacks an entry that is this many ticks old.
 constexpr std::uint64_t kTicksPerLook = 50;
 
 }  // namespace

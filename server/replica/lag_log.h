@@ -1,4 +1,4 @@
-// A leader says which members lag, and when they have caught up.
+// On the leader, logs which members lag and when they have caught up.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace quorate::replica {
 // Thread: main.
 class LagLog {
  public:
-  // `node` outlives it.
+  // `node` must outlive this object.
   LagLog(const raft::Node& node, Log log) : node_{node}, log_{std::move(log)} {}
 
   void tick();  // once per heartbeat interval
@@ -23,7 +23,7 @@ class LagLog {
   const raft::Node& node_;
   Log log_;
   std::uint64_t ticks_ = 0;
-  Index last_index_;  // when it last looked; 0 while another member leads
+  Index last_index_;  // at the last check; 0 while another member leads
   std::set<MemberId> lagging_;
 };
 

@@ -9,11 +9,11 @@
 namespace quorate::replica {
 namespace {
 
-// Timers looked at in one turn: some 3 ms of the main thread.
+// The most timers handled in one turn: about 3 ms of the main thread.
 constexpr std::size_t kTimersPerTurn = 2000;
 
-// Heartbeats without an entry applied, though there are some, after which the disk or the cluster
-// stands still. Less than Timekeeper::kRetryAfter.
+// The disk or the cluster counts as stalled if entries wait and none was applied for this many
+// ticks. Shorter than ExpiryTracker::kRetryAfter.
 constexpr std::uint64_t kStandstillTicks = 10;
 
 constexpr std::size_t kOrphansPerTick = 500;
@@ -25,17 +25,19 @@ void LeaseCoordinator::tick() {
   wake();
 }
 
-// This process, or its machine, may have stood still so long that another member leads.
+// True if this process or its host was paused for so long that another member may lead by now.
 bool LeaseCoordinator::was_stopped() const {
   return core_.clock.now() - running_at_ > core_.config.election_timeout / 3;
 }
 
-// A leader's first entry comes after all of earlier terms. Only from then on are ends counted.
+// Leases begin to expire only once this leader has applied its first entry, and thus all entries of
+// earlier terms.
 void LeaseCoordinator::term_began(Term term) {
   const raft::Node& node = core_.consensus.node();
   const bool is_ours = node.role() == raft::Role::leader && term == node.term();
   if (!is_ours || expiry().is_primary()) return;
-  // So long the last leader may have gone on renewing: that is when it finds out at the latest.
+  // The previous leader may go on renewing leases for two election timeouts. By then it has noticed
+  // that it no longer leads.
   expiry().promote(core_.clock.now(), 2 * core_.config.election_timeout);
 }
 
@@ -43,17 +45,17 @@ void LeaseCoordinator::leadership_lost() {
   expiry().demote();
 }
 
-// Revokes are proposed in our own term and never forwarded: a leader that was replaced can end
-// nothing.
+// Revokes are proposed in our own term and never forwarded, so a deposed leader cannot expire a
+// lease.
 void LeaseCoordinator::end_turn() {
   const bool stands_still = is_standing_still();
   respond_to_renewals();
   give_up_look_ups();
   if (!std::exchange(is_awake_, false) || !expiry().is_primary()) return;
-  // What is asked for now must leave in this turn. If it waited, the lead could be lost meanwhile:
-  // another leader would get it, under whom the clients have renewed their leases.
+  // A revoke must go to Raft in this turn. If it waited, this member could lose leadership and
+  // forward it to a new leader, with which the client has renewed the lease.
   if (!core_.consensus.may_propose()) return;
-  // What was asked for is in the log: asking again would only make that longer.
+  // The earlier revokes are still in the log. Proposing them again would only make the log longer.
   if (stands_still) return;
   const auto due = expiry().poll(core_.clock.now(), kTimersPerTurn);
   for (const LeaseId id : due.revokes) revoke(id);
@@ -75,7 +77,7 @@ void LeaseCoordinator::delete_orphans() {
   for (const std::string& key : keys) delete_orphan(key);
 }
 
-// The comparison spares a key that a client puts anew in the meantime.
+// The transaction's compare protects a key that a client puts again in the meantime.
 void LeaseCoordinator::delete_orphan(const std::string& key) {
   const auto state = core_.machine.store().index().find(key);
   if (!state) return core_.machine.leases().attachments().detach(key);
@@ -158,12 +160,12 @@ void LeaseCoordinator::renew(Renewal renewal) {
   }
   ++core_.machine.counters().leases_renewed;
   if (!renewed.must_clear_checkpoint) return renewal.done(renewed.ttl);
-  // A leader that came next would count by the checkpoint.
+  // Clear the checkpoint, or the next leader would expire the lease too early.
   checkpoint({{renewal.id, 0}}, std::move(renewal.done), renewed.ttl);
 }
 
-// Whoever asks may know of a grant that this member has yet to apply, or that another leader has
-// written meanwhile. Its lease must not be taken for ended.
+// The client may know of a grant that this member has not applied yet, or that another leader has
+// committed. So the lease counts as gone only after a read index is confirmed.
 void LeaseCoordinator::confirm_with_read_index(Renewal renewal) {
   core_.consensus.confirm_read([this, renewal = std::move(renewal)](const Status& status) mutable {
     if (!status) return renewals_.push_back(std::move(renewal));  // the next tick tries again
@@ -188,9 +190,9 @@ void LeaseCoordinator::ask_leader(Renewal& renewal) {
 
 void LeaseCoordinator::leader_responded(RequestId question, const Result<std::int64_t>& ttl) {
   const auto asked = std::ranges::find(renewals_, question, &Renewal::question);
-  if (asked == renewals_.end()) return;  // its time was over
+  if (asked == renewals_.end()) return;  // it has timed out
   if (!ttl) {
-    asked->question = {};  // asked again with the next tick
+    asked->question = {};  // the next tick asks again
     return;
   }
   LeaseRenewed done = std::move(asked->done);
@@ -198,7 +200,7 @@ void LeaseCoordinator::leader_responded(RequestId question, const Result<std::in
   done(*ttl);
 }
 
-// Those that wait for a leader, or for a lease that has ended to be gone.
+// Retries the renewals that wait for a leader, or for the revoke of an expired lease.
 void LeaseCoordinator::respond_to_renewals() {
   if (renewals_.empty() || !is_awake_) return;
   for (auto& each : std::exchange(renewals_, {})) {
@@ -210,7 +212,7 @@ void LeaseCoordinator::respond_to_renewals() {
   }
 }
 
-// ---- What is left of a lease
+// ---- TTL lookups
 
 void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
   if (expiry().is_primary()) {
@@ -226,7 +228,7 @@ void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
   });
 }
 
-// As for renewals.
+// As for renewals, a lease counts as gone only after a read index is confirmed.
 void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done) {
   core_.consensus.confirm_read(
       [this, unknown, done = std::move(done)](const Status& status) mutable {
@@ -238,7 +240,7 @@ void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done)
 
 void LeaseCoordinator::leader_found(RequestId question, const Result<LeaseView>& lease) {
   const auto asked = std::ranges::find(look_ups_, question, &LookUp::question);
-  if (asked == look_ups_.end()) return;  // its time was over
+  if (asked == look_ups_.end()) return;  // it has timed out
   LookUp responded = std::move(*asked);
   look_ups_.erase(asked);
   if (!lease) return responded.done(lease.error());
@@ -253,7 +255,7 @@ void LeaseCoordinator::give_up_look_ups() {
   }
 }
 
-// The leader has the time, this member the rest.
+// `remaining` comes from the leader. The granted TTL and the keys come from the local lease table.
 LeaseView LeaseCoordinator::view(LeaseId id, std::optional<std::int64_t> remaining) const {
   const auto& lease_table = core_.machine.leases().lease_table();
   LeaseView lease{.remaining = remaining};

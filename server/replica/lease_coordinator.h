@@ -1,4 +1,5 @@
-// The time of leases: the leader ends them, and everybody's keep-alives go to the leader.
+// Expires and renews leases. The leader revokes expired leases; the other members forward their
+// keep-alives to the leader.
 #pragma once
 
 #include <cstdint>
@@ -17,34 +18,34 @@ class LeaseCoordinator {
  public:
   LeaseCoordinator(const Core& core, PeerPort& peers) : core_{core}, peers_{peers} {}
 
-  // ---- What happens
+  // ---- Events
 
   void tick();
-  // Time passed, or a lease was revoked: the end of this turn looks at what is due.
+  // Makes the end of this turn check what is due. Call after a tick or a revoke.
   void wake() { is_awake_ = true; }
-  // The first entry of a term was applied, and with it all of earlier terms.
+  // Call when the first entry of a term is applied. All entries of earlier terms are applied then.
   void term_began(Term term);
   void leadership_lost();
   // Call right before the turn's proposals leave.
   void end_turn();
-  // Answers everybody who waits.
+  // Fails all waiting requests.
   void stop(const Error& error);
 
-  // ---- Requests: as Replica says
+  // ---- Requests: see Replica
 
   void renew(LeaseId id, LeaseRenewed done);
   void look_up(LeaseId id, LeaseFound done);
 
  private:
-  // Waits for the leader, or for a lease that has ended to be revoked.
+  // A keep-alive that waits for the leader, or for the revoke of its expired lease.
   struct Renewal {
     LeaseId id;
     std::uint64_t deadline_tick;
     LeaseRenewed done;
-    RequestId question = {};  // that the leader was asked; none: it was not, or has not answered
+    RequestId question = {};  // the open request to the leader; 0: none was sent, or it failed
   };
 
-  // Waits for the leader's answer.
+  // A TTL lookup that waits for the leader's response.
   struct LookUp {
     LeaseId id;
     std::uint64_t deadline_tick;
@@ -75,8 +76,8 @@ class LeaseCoordinator {
   std::deque<Renewal> renewals_;
   std::deque<LookUp> look_ups_;
   bool is_awake_ = false;
-  std::chrono::steady_clock::time_point running_at_;  // this process ran then
-  Index applied_;                                     // the last time we looked
+  std::chrono::steady_clock::time_point running_at_;  // when this process was last seen running
+  Index applied_;                                     // at the last check
   std::uint64_t applied_tick_ = 0;
   std::size_t orphans_under_way_ = 0;
   std::uint64_t orphans_retry_tick_ = 0;  // after a failure

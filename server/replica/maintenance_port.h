@@ -1,4 +1,4 @@
-// What operators ask of the table's file beside its daily work. An edge implements it.
+// Maintenance operations on the backend: snapshots and defragmentation. An edge implements them.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +10,18 @@
 
 namespace quorate::replica {
 
-// A copy of everything the file holds, of one moment, as etcd's snapshot file. Dropping it gives up
-// what is under way. Thread: main.
+// A point-in-time copy of the backend, in the format of etcd's snapshot file. Destroying the stream
+// cancels the copy. Thread: main.
 class SnapshotStream {
  public:
   struct Chunk {
-    std::string bytes;            // empty: there are no more
-    std::uint64_t remaining = 0;  // of the image, behind this piece
+    std::string bytes;            // empty: the end of the stream
+    std::uint64_t remaining = 0;  // bytes of the snapshot after this chunk
   };
 
   virtual ~SnapshotStream() = default;
-  // The pieces of the image, then its SHA-256 as a piece of its own. Called back on the main
-  // thread. Requires: the piece before has come.
+  // Delivers the next chunk of the snapshot. The last chunk is the snapshot's SHA-256. Calls back
+  // on the main thread. Requires: the previous chunk has arrived.
   virtual void next(Callback<void(Result<Chunk>)> done) = 0;
 };
 
@@ -29,7 +29,7 @@ class MaintenancePort {
  public:
   virtual ~MaintenancePort() = default;
   [[nodiscard]] virtual std::unique_ptr<SnapshotStream> open_snapshot() = 0;
-  // Gives the pages that are empty now back to the file system, in slices between other work.
+  // Returns the free pages to the file system, in slices between other work.
   virtual void defragment() = 0;
 };
 

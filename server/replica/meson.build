@@ -1,4 +1,4 @@
-# One member's decisions: requests to log entries, entries to state, state to answers. Pure.
+# One member's logic: requests to log entries, entries to state, state to responses. Pure.
 replica_lib = static_library(
   'replica',
   'apply/access.cc',

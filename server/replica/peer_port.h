@@ -1,4 +1,4 @@
-// Between the replica and the other members.
+// The interfaces between the replica and the other members.
 #pragma once
 
 #include <cstdint>
@@ -13,24 +13,24 @@
 
 namespace quorate::replica {
 
-// Seconds that a lease runs from now on; 0 when there is no such lease.
+// Receives the lease's new TTL in seconds; 0 if there is no such lease.
 using LeaseRenewed = Callback<void(Result<std::int64_t>)>;
 
 struct LeaseView {
   std::optional<std::int64_t> remaining{};  // whole seconds; nothing: there is no such lease
   std::int64_t granted = 0;
-  std::vector<std::string> keys{};  // that hang on it; empty when another member was asked
+  std::vector<std::string> keys{};  // the attached keys; empty in a response from another member
 };
 using LeaseFound = Callback<void(Result<LeaseView>)>;
 
-// All members, once the change is applied.
+// Receives all members, once the change is applied.
 using MembersChanged = Callback<void(Result<std::vector<membership::Member>>)>;
 
-// HashKV: the checksum of a member's history. Members with the same history have the same.
+// HashKV: the hash of a member's history. Members with the same history have the same hash.
 struct KvHash {
-  Revision at;         // up to here
-  Revision compacted;  // until then
-  Revision newest;     // of the whole store
+  Revision at;         // the last revision hashed
+  Revision compacted;  // the compacted revision at the time of hashing
+  Revision newest;     // the store's current revision
   std::uint32_t value = 0;
 };
 using KvHashed = Callback<void(Result<KvHash>)>;
@@ -41,52 +41,53 @@ struct Position {
   Index applied;
   Revision revision;
   Revision compacted;
-  bool has_first_entry = false;  // false: its log begins behind a snapshot
+  bool has_first_entry = false;  // false: its log begins after a snapshot
   bool is_serving = false;       // it has passed its own check, and serves clients
-  Term leads{};                  // 0 unless it is the leader
-  Index last{};                  // of its log
+  Term leads{};                  // its term if it is the leader, otherwise 0
+  Index last{};                  // the last index of its log
 };
-// An error: the member does not respond. Nothing: it responds, but its version tells no position.
+// An error means that the member does not respond. An empty optional means that it responds, but
+// its version reports no position.
 using Probed = Callback<void(Result<std::optional<Position>>)>;
 
-// To the others. Messages may be lost, never changed.
+// Sends to the other members. Messages may be lost, but never changed.
 class PeerPort {
  public:
   virtual ~PeerPort() = default;
   virtual void send(std::vector<raft::Message> messages) = 0;
-  // Who belongs to the cluster from now on, this member included.
+  // Sets the members of the cluster, this member included.
   virtual void set_members(const membership::Members& /*members*/) {}
-  // Asks the leader, which alone measures the time of leases. Calls back later, or never if the
-  // leader is no member any more.
+  // These two ask the leader, because only the leader tracks when leases expire. They call back
+  // later, or never if the leader has been removed from the cluster.
   virtual void renew_lease(MemberId /*leader*/, LeaseId /*id*/, LeaseRenewed /*done*/) {}
   virtual void look_up_lease(MemberId /*leader*/, LeaseId /*id*/, LeaseFound /*done*/) {}
-  // The same: it alone knows how far a learner is.
+  // Also asks the leader, because only the leader knows a learner's progress.
   virtual void promote_member(MemberId /*leader*/, MemberId /*id*/, MembersChanged /*done*/) {}
-  // Asks for the checksum of its history up to `at`; 0 is its newest revision. Calls back likewise.
-  // The error `unimplemented` says that its version makes no checksum comparable to ours.
+  // Asks a member for the hash of its history up to `at`; 0 means its newest revision. Calls back
+  // as above. The error `unimplemented` means that its version has no hash comparable to ours.
   virtual void ask_hash(MemberId /*member*/, Revision /*at*/, KvHashed /*done*/) {}
-  // Asks for its position. Calls back likewise.
+  // Asks a member for its position. Calls back as above.
   virtual void probe(MemberId /*member*/, Probed /*done*/) {}
 };
 
-// From the others, and what became of messages to them. Never called from within send().
+// Receives messages from the other members, and delivery reports. Never called from within send().
 class PeerListener {
  public:
   virtual ~PeerListener() = default;
-  // With a snapshot's message its state has come, and is safe on the disk.
+  // A snapshot message arrives only after the snapshot's data is durable on the disk.
   virtual void receive(raft::Message message) = 0;
-  // A message to this member was lost.
+  // A message to `peer` was lost.
   virtual void unreachable(MemberId peer) = 0;
-  // The snapshot for this member has arrived, or was lost.
+  // The snapshot for `peer` has arrived, or was lost.
   virtual void snapshot_reported(MemberId peer, bool arrived) = 0;
-  // A member takes this one for the leader. An error when it is not.
+  // Requests from other members. The first three are for the leader, and fail on any other member.
   virtual void renew_lease(LeaseId id, LeaseRenewed done) = 0;
   virtual void look_up_lease(LeaseId id, LeaseFound done) = 0;
   virtual void promote_member(MemberId id, MembersChanged done) = 0;
   virtual void hash_kv(Revision at, KvHashed done) = 0;
   // Nothing until the member has started.
   [[nodiscard]] virtual std::optional<Position> position() const { return {}; }
-  // Another member says that this one was removed: nobody will speak with it any more.
+  // Another member reports that this member was removed from the cluster.
   virtual void removed() = 0;
 };
 

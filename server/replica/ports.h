@@ -1,5 +1,5 @@
-// What the replica needs done: the disk, the table's file, the peers. Edges implement these; so do
-// simulations. Everything is called on the main thread, and every callback comes back there.
+// The replica's ports to the log, the backend and the event loop. Edges and simulations implement
+// them. All calls and all callbacks happen on the main thread.
 #pragma once
 
 #include <chrono>
@@ -28,7 +28,7 @@ class LogPort {
   virtual void release(Index index) = 0;
 };
 
-// Which small table a change belongs to.
+// The buckets of the backend: small key-value tables beside the rows.
 enum class Bucket : std::uint8_t {
   meta,             // counters: names as in etcd's snapshot files
   members,          // hex id -> JSON
@@ -36,21 +36,20 @@ enum class Bucket : std::uint8_t {
   cluster,          // clusterVersion, downgrade
   lease,            // as lease::stored() says
   alarm,            // as stored_key() of alarms.h says
-  auth,             // these three: as auth::Area says
+  auth,             // these three: see auth::Bucket
   auth_users,
   auth_roles,
 };
 
-// Puts a value, or takes the key away.
+// Puts a value, or deletes the key if there is no value.
 struct BucketChange {
   Bucket bucket = Bucket::meta;
   std::string key;
   std::optional<std::string> value;
 };
 
-// The state of a batch just before a log entry is applied. The entry's changes of the small tables
-// and of version 2 reach from this mark to the next one. An entry that changes only rows may have
-// no mark.
+// The state of a batch just before a log entry is applied. The entry's changes to the buckets and
+// the v2 store reach from this mark to the next. An entry that changes only rows may have no mark.
 struct EntryMark {
   Index entry;
   Revision revision;
@@ -61,12 +60,12 @@ struct EntryMark {
 
 // Written as one transaction: after a crash either all of it is there or nothing.
 struct BackendBatch {
-  std::vector<const mvcc::Row*> rows;  // appended; they exist until `written` is called
+  std::vector<const mvcc::Row*> rows;  // to append; valid until `written` is called
   std::vector<BucketChange> changes;
-  v2store::Changes v2_store;  // of version 2
-  Index applied;              // the log up to here is in
+  v2store::Changes v2_store;
+  Index applied;              // the batch brings the backend up to this entry
   Term term;                  // of that entry
-  std::size_t log_bytes = 0;  // of the entries since the batch before
+  std::size_t log_bytes = 0;  // of the entries since the previous batch
   // For the archive. The backend does not read these fields.
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch
@@ -80,21 +79,21 @@ struct BackendBatch {
 struct BackendSize {
   std::int64_t allocated_bytes = 0;
   std::int64_t used_bytes = 0;
-  // Two parts of used_bytes: the nodes and the last events of version 2.
+  // Two parts of used_bytes: the nodes and the recent events of the v2 store.
   std::int64_t node_bytes = 0;
   std::int64_t event_bytes = 0;
 };
 
-// What became of a batch.
+// The backend's state after a write.
 struct BackendWritten {
   RowNumber last_row;  // readers see everything up to here
-  Index durable;       // the log up to here is not needed to rebuild the table
+  Index durable;       // the log up to here is not needed to rebuild the backend
   BackendSize size;
   std::chrono::nanoseconds commit_time{};  // of the transaction the batch was part of
 };
 
-// Rows with after < number <= last that were not dropped: at most so many, and no more once they
-// are so large together.
+// Selects the rows with after < number <= last that were not dropped. The part ends after
+// `rows_max` rows, or once the rows reach `bytes_max`.
 struct HistoryPart {
   RowNumber after;
   RowNumber last;
@@ -102,13 +101,13 @@ struct HistoryPart {
   std::size_t bytes_max = 0;
 };
 
-// The table's file. A write that fails stops the process.
+// The backend. A write that fails stops the process.
 class BackendPort {
  public:
   virtual ~BackendPort() = default;
   virtual void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) = 0;
-  // Deletes rows, the oldest first, in slices between batches; `done` when all are gone. After a
-  // crash some of them may be there again, but never one without those after it.
+  // Deletes rows, the oldest first, in slices between batches, then calls `done`. A crash may bring
+  // some rows back, but if it brings back one, it also brings back all later ones.
   // Requires: they were given to write() before.
   virtual void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) = 0;
   // Rows in the order asked for. Requires: they were written and not dropped.
@@ -116,8 +115,8 @@ class BackendPort {
   virtual void read(std::vector<RowNumber> rows, RowsRead done) = 0;
   // The next rows of a part of the history, ascending; none when the part holds no more.
   virtual void scan(const HistoryPart& part, RowsRead done) = 0;
-  // The first row of this revision or a later one, as far as the file has them; where there is
-  // none, one past the last.
+  // Finds the first row in the backend with this revision or a later one. If there is none, the
+  // result is one past the last row.
   virtual void locate(Revision main, Callback<void(Result<RowNumber>)> done) = 0;
 };
 
@@ -127,13 +126,13 @@ struct Restored;
 class SnapshotPort {
  public:
   virtual ~SnapshotPort() = default;
-  // Puts the snapshot in the place of the backend's file, and reads it. Requires: no read or write
-  // of the backend is under way, and none begins before `loaded` is called.
+  // Replaces the backend's file with the snapshot, and reads it. Requires: no read or write of the
+  // backend is under way, and none begins before `loaded` is called.
   virtual void load(const raft::SnapshotMeta& snapshot,
                     Callback<void(Result<Restored>)> loaded) = 0;
 };
 
-// Work of the replica's own that must not hold up the turn: runs soon, after what is ready now.
+// Runs work that must not hold up the current turn: soon, after the work that is ready now.
 class TaskPort {
  public:
   virtual ~TaskPort() = default;

@@ -75,7 +75,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
   machine_.batch().after = machine_.batch().applied = applied_;
 }
 
-// ---- The owner's side
+// ---- Called by the owner
 
 Status Replica::restore_state(const Restored& restored) {
   thread_checker_.check();
@@ -90,7 +90,7 @@ Status Replica::restore_state(const Restored& restored) {
   return {};
 }
 
-// Reads under way fail. Watchers get what they have missed out of the new history.
+// Reads under way fail. Watchers read the events that they have missed from the new history.
 Status Replica::restore_snapshot(const Restored& restored) {
   ENSURE(to_apply_.empty());
   const Revision before = store().revision();
@@ -120,11 +120,11 @@ void Replica::start(std::function<void()> ready) {
     });
   });
   ports_.peers.set_members(members());
-  step(raft::Tick{});  // what the log holds as committed is applied now, not with the next tick
+  step(raft::Tick{});  // applies the committed entries now, not at the next tick
 }
 
-// Who is the only voter need not wait for an election timeout. Before everything known as committed
-// is applied a conf change may be among it, and nobody may stand.
+// A sole voter need not wait for an election timeout. But it must first apply all committed
+// entries, because one of them may be a conf change.
 void Replica::campaign_alone() {
   if (!publication_.is_under_way()) return;
   if (node_.leader() != MemberId{} || node_.role() != raft::Role::follower) return;
@@ -190,7 +190,7 @@ void Replica::flush() {
   tell_watchers();
   if (!installer_.is_busy()) flusher_.end_turn();
   if (to_apply_.empty()) installer_.end_turn();
-  // Whoever was answered above may have asked for more: that gets a turn of its own, now.
+  // The callbacks above may have proposed more. Start another turn for those proposals.
   if (proposals_.size() > 0 && may_propose() && batching_.is_due()) later([] {});
 }
 
@@ -211,7 +211,7 @@ void Replica::stop() {
   changes_.stop(stopped());
   transfers_.stop(stopped());
   reads_.stop(stopped());
-  leases_.stop(stopped());  // after the reads: renewals wait for those
+  leases_.stop(stopped());  // after reads_.stop(), which queues renewals again
 }
 
 void Replica::halt(std::string sentence) {

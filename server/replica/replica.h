@@ -1,17 +1,17 @@
-// One member's whole state and its one thread of decisions: requests become log entries, committed
-// entries become state, state becomes answers. Pure: everything outside goes through ports.
+// One member's state and logic, on one thread. Requests become log entries, committed entries
+// become state, and state becomes responses. Pure: all I/O goes through ports.
 //
 //   propose() --> turn's batch --> raft::Node --> LogPort --> committed --> apply --> CommandDone
 //                                                                            |
 //                                                             BackendBatch --> BackendPort
 //
-// What else a member does are parts with files of their own. They propose as everybody else does:
+// The other jobs of a member are parts in files of their own. They propose through Consensus:
 //
-//   LeaseCoordinator    ends leases, renews them        MemberChanges  checks and proposes them
-//   BackendFlusher    the table's file, compaction    LeaderTransfer  waits for the next leader
-//   Quota          turns away what has no room     Publication    says that this member is there
-//   Comparison     finds members that differ       HistoryCheck   the same at the start
-//   StartGuard     holds a foreign log back        SnapshotInstaller
+//   LeaseCoordinator    expires and renews leases      MemberChanges      changes the membership
+//   BackendFlusher      writes the backend, compacts   LeaderTransfer     transfers leadership
+//   Quota               refuses writes without space   Publication        publishes name and URLs
+//   CorruptionChecker   compares the members' hashes   HistoryCheck       does so at the start
+//   StartGuard          holds a foreign log back       SnapshotInstaller  installs snapshots
 #pragma once
 
 #include <deque>
@@ -55,81 +55,81 @@ namespace quorate::replica {
 // Thread: main.
 class Replica final : private Consensus {
  public:
-  // The ports and the clock outlive the replica. What the disk holds beside the log goes to adopt()
+  // The ports and the clock must outlive the replica. Pass the backend's content to restore_state()
   // before start().
   Replica(Config config, Ports ports, raft::Restored restored, Rng rng, const Clock& clock,
           Log log);
 
-  // ---- The owner's side
+  // ---- Called by the owner
 
-  // Takes the state that the backend holds: keys, leases, members, users, roles, alarms.
+  // Loads the state that the backend holds: keys, leases, members, users, roles, alarms.
   [[nodiscard]] Status restore_state(const Restored& restored);
   // `ready` is called once: this member has caught up, published itself and checked its history.
   void start(std::function<void()> ready);
   void tick();  // once per heartbeat interval
-  // Nothing here waits for a time, or sends heartbeats: some ticks may come late, and together.
+  // True if no timer or heartbeat is due soon, so ticks may be delayed and delivered together.
   [[nodiscard]] bool is_at_rest() const;
   void receive(raft::Message message);
-  // As PeerListener says.
+  // See PeerListener.
   void unreachable(MemberId peer) { step(raft::Unreachable{peer}); }
   void snapshot_reported(MemberId peer, bool arrived) {
     step(raft::SnapshotReported{peer, arrived});
   }
-  void flush();  // the turn ends: propose and write what came together
-  void backend_advanced(const BackendWritten& written);  // more of the file is durable
-  // Answers everybody who waits with "server stopped".
+  void flush();  // call at the end of every turn: proposes and writes what has accumulated
+  void backend_advanced(const BackendWritten& written);  // more of the backend is durable
+  // Fails all waiting requests with "server stopped".
   void stop();
 
-  // Runs soon, when nobody is in the middle of anything.
+  // Runs `work` soon, outside the current call stack.
   void later(Callback<void()> work) { ports_.tasks.later(std::move(work)); }
 
   // ---- Requests
 
-  // As Consensus says. In nobody's name unless there is one.
+  // See Consensus. The first overload proposes as an anonymous client.
   void propose(Request request, std::string_view wire, CommandDone done) {
     propose(auth::Identity{}, std::move(request), wire, std::move(done));
   }
   void propose(auth::Identity who, Request request, std::string_view wire,
                CommandDone done) override;
-  // It gets its id and time here.
+  // Also sets the request's id and time.
   void propose(v2store::Command request, V2Done done) override;
   // The id of the latest propose().
   [[nodiscard]] RequestId last_proposed() const { return last_proposed_; }
-  // The caller has gone. If the proposal is still here, it never leaves, and its callback is called
-  // with an error. Otherwise nothing happens.
+  // Call when the caller has gone. If Raft has not got the proposal yet, it is dropped and its
+  // callback gets an error. Otherwise nothing happens.
   void withdraw(RequestId id);
   void confirm_read(ReadWaiter waiter) override;
   [[nodiscard]] std::shared_ptr<RangeRead> make_range_read(RangeQuery query,
                                                            RangeConsumer& consumer);
   [[nodiscard]] std::shared_ptr<HistoryRead> make_history_read(RowNumber after,
                                                                HistoryConsumer& consumer);
-  // A transaction without writes, on the state as it is once its rows are at hand. `op` lives until
-  // then.
+  // Runs a read-only transaction on the current state, once its rows are in memory. `op` must live
+  // until `done` is called.
   void read_txn(const mvcc::TxnOp& op, StateReader::TxnRead done);
-  // Rows an outcome names, which compaction spares until they are there.
+  // Fetches the rows that an outcome names. Compaction keeps them until they are read.
   void fetch_rows(const std::vector<RowNumber>& rows, Rows::Done done);
-  // The lease runs for its whole time again; 0 when there is no such lease, or none any more.
+  // Resets the lease to its full TTL. `done` gets 0 if the lease does not exist.
   void renew_lease(LeaseId id, LeaseRenewed done);
   void look_up_lease(LeaseId id, LeaseFound done);
   [[nodiscard]] LeaseId unused_lease_id();
-  // As PeerListener says.
+  // See PeerListener.
   void hash_kv(Revision at, KvHashed done);
-  // Changes of the members. Answered with all members once they are applied.
+  // Membership changes. `done` gets all members once the change is applied.
   void add_member(const std::vector<Url>& peer_urls, membership::MemberKind kind,
                   MembersChanged done);
   void remove_member(MemberId id, MembersChanged done);
   void update_member(MemberId id, std::vector<std::string> peer_urls, MembersChanged done);
   void promote_member(MemberId id, MembersChanged done);
-  // What all members understand; the leader's part.
+  // Proposes the version that all members understand. The leader calls this.
   void set_cluster_version(std::string_view version);
-  // What was asked is answered at the ends of turns. `port` outlives the stream.
+  // The stream sends its responses at the ends of turns. `port` must outlive the stream.
   [[nodiscard]] std::unique_ptr<watch::WatchStream> open_watch(watch::StreamPort& port);
   [[nodiscard]] watch::Stats watch_stats() const { return watches_.stats(); }
-  // Calls back when everything compacted so far is gone from the file.
+  // Calls back when everything compacted so far is gone from the backend.
   void when_compacted(Callback<void()> done);
-  // Calls back when the file has everything applied so far.
+  // Calls back when the backend has everything applied so far.
   void when_written(Callback<void()> done);
-  // Hands the lead to this member; calls back when it leads.
+  // Transfers leadership to `to`. Calls back when `to` leads, or after a timeout.
   void move_leader(MemberId to, LeaderTransfer::Done done);
 
   // ---- State

@@ -11,7 +11,7 @@
 namespace quorate::replica {
 namespace {
 
-constexpr std::chrono::milliseconds kSlowApply{100};  // etcd's
+constexpr std::chrono::milliseconds kSlowApply{100};  // as in etcd
 
 raft::ConfChangeType to_type(raftpb::ConfChangeType type) {
   switch (type) {
@@ -57,8 +57,8 @@ bool Replica::apply(const raft::Entry& entry) {
     halt_at(entry, "it is not a conf change that this version knows");
     return false;
   }
-  // With its effects, not after them: whoever is answered meanwhile may want the batch in the file,
-  // and what that holds without saying so would be applied again after a restart.
+  // Record the applied index before the entry's effects. A callback below may write the batch. If
+  // the backend held the effects without the index, a restart would apply the entry again.
   machine_.batch().applied = entry.index;
   machine_.batch().log_bytes += raft::cost_bytes(entry);
   machine_.batch().term = entry.term;
@@ -107,8 +107,8 @@ void Replica::halt_at(const raft::Entry& entry, const std::string& why) {
        "from a snapshot");
 }
 
-// True when the command must wait for rows that are only in the file; then nothing is applied until
-// they are there.
+// True if the command needs rows that are only in the backend. Applying then pauses until the rows
+// arrive.
 bool Replica::fetch_needed_rows() {
   const mvcc::Store::Loan loan{store(), in_progress_->held};
   const auto needed = machine_.needed_rows(in_progress_->work);

@@ -110,7 +110,8 @@ void Replica::fail_proposal(RequestId id, const Error& error) {
   changes_.respond(id, error);
 }
 
-// Would be refused when it is applied; strangers shall not fill the log until then.
+// Applying would refuse such a request anyway. Refusing it now keeps anonymous clients from filling
+// the log.
 Status Replica::check_anonymous(const auth::Identity& who, const Request& request) const {
   return who.is_nobody() ? access().permits(who, request) : Status{};
 }
@@ -118,7 +119,7 @@ Status Replica::check_anonymous(const auth::Identity& who, const Request& reques
 Status Replica::has_capacity() const {
   const auto backlog = node_.commit_index().value() - applied_.value();
   const auto unwritten = proposals_.bytes() + flusher_.unflushed_bytes();
-  // Beside what is kept for followers, the log holds entries that wait for their disk.
+  // Besides the entries kept for followers, the log holds entries that wait to be written.
   const bool is_stuck = node_.log_bytes() > 2 * config_.unflushed_bytes_max;
   if (is_stuck || backlog > config_.apply_backlog_max || unwritten > config_.unflushed_bytes_max) {
     return too_many_requests();
@@ -126,7 +127,7 @@ Status Replica::has_capacity() const {
   return {};
 }
 
-// Raft drops proposals without a leader, and during a transfer of the leadership.
+// Raft drops proposals while there is no leader, and during a leadership transfer.
 bool Replica::has_steady_leader() const {
   return node_.leader() != MemberId{} && node_.transferring_to() == MemberId{};
 }
@@ -141,7 +142,7 @@ bool Replica::may_take_forwarded() const {
   return has_steady_leader() && !is_backend_behind();
 }
 
-// The disk writes these while the turn reads more requests.
+// Proposes a full batch at once, so that the disk writes it while this turn reads more requests.
 void Replica::propose_if_full() {
   if (batching_.is_full(proposals_.size())) propose_batch();
 }

@@ -1,4 +1,4 @@
-// What else clients ask for: reads, and what the parts of the replica do.
+// The requests that are not plain proposals: reads, leases and membership changes.
 #include <utility>
 
 #include "server/replica/apply/cluster_keys.h"

@@ -1,4 +1,4 @@
-// The replica's part in watching: what was applied is shown to the hub.
+// Connects the replica to the watch hub, which gets the rows of every applied command.
 #include <boost/container/small_vector.hpp>
 
 #include "server/replica/replica.h"
@@ -7,7 +7,7 @@ namespace quorate::replica {
 
 std::unique_ptr<watch::WatchStream> Replica::open_watch(watch::StreamPort& port) {
   thread_checker_.check();
-  // While nobody watches the hub is told nothing.
+  // The hub gets no rows while there are no streams, so update its revision first.
   if (!watches_.has_streams()) watches_.on_restored(store().revision());
   return watches_.open(port);
 }
@@ -26,7 +26,7 @@ void Replica::show_rows(std::size_t from) {
 
 void Replica::tell_watchers() {
   watches_.on_time();
-  if (watches_.flush()) ports_.tasks.later([] {});  // another turn, which ends here again
+  if (watches_.flush()) ports_.tasks.later([] {});  // starts another turn, which calls this again
 }
 
 }  // namespace quorate::replica

@@ -1,4 +1,4 @@
-// How a whole state travels from one member to another.
+// The format in which a snapshot travels from one member to another.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@ namespace quorate::replica {
 
 enum class SnapshotFormat : std::uint8_t {
   etcd,    // etcd's file: every member understands it
-  sqlite,  // the table's own file: nothing to convert, for members with the same format
+  sqlite,  // the backend's own file: needs no conversion, but both members must use this format
 };
 
 }  // namespace quorate::replica

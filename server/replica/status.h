@@ -1,4 +1,4 @@
-// What a replica tells of itself.
+// The status and the counters that a replica reports.
 #pragma once
 
 #include <array>
@@ -20,7 +20,8 @@ struct RaftStatus {
   raft::Role role = raft::Role::follower;
 };
 
-// How many granted leases were to live no longer than 1, 2, 4, ... seconds, and the rest.
+// A histogram of the granted TTLs: up to 1, 2, 4, ... seconds. The last count takes all longer
+// TTLs.
 struct TtlCounts {
   std::array<std::uint64_t, 25> counts{};
   std::uint64_t total = 0;  // seconds
@@ -33,7 +34,7 @@ struct TtlCounts {
   }
 };
 
-// What happened so far, for metrics.
+// Totals since the start, for metrics.
 struct Counters {
   std::uint64_t puts = 0;
   std::uint64_t deletes = 0;  // keys deleted

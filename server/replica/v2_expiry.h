@@ -1,4 +1,4 @@
-// The end of what has a TTL in the keyspace of version 2.
+// Expires the nodes of the v2 store whose TTL has run out.
 #pragma once
 
 #include "server/replica/core.h"
@@ -10,13 +10,13 @@ class V2Expiry {
  public:
   explicit V2Expiry(const Core& core) : core_{core} {}
 
-  // Only the leader's clock counts. A leader that was replaced meanwhile does no harm: what its
-  // command ends had ended by its clock.
+  // Only the leader's clock counts. A deposed leader does no harm: its command removes only the
+  // nodes that had expired by its clock.
   void tick();
 
  private:
   Core core_;
-  bool is_expiring_ = false;  // the command that ends it is on its way
+  bool is_expiring_ = false;  // an expire command is under way
 };
 
 }  // namespace quorate::replica

@@ -5,7 +5,7 @@
 namespace quorate::replica {
 namespace {
 
-// What each kind of request asks of the authorizer when it is applied.
+// Maps each kind of request to the authorizer's check for it.
 struct Check {
   const auth::Authorizer& authorizer;
   const auth::Identity& who;

@@ -1,4 +1,4 @@
-// Who may do what: users and roles as applied entries made them, asked about keys and leases.
+// Access control for keys and leases, based on the users and roles that applied entries have made.
 #pragma once
 
 #include <concepts>
@@ -11,7 +11,7 @@
 
 namespace quorate::replica {
 
-// Requests that change users, roles, permissions or whether they are asked for.
+// Requests that change users, roles or permissions, or turn authentication on or off.
 template <class Message>
 concept ChangesAccess = requires(auth::Store& store, const Message& request) {
   { store.apply(request) } -> std::same_as<Status>;
@@ -20,7 +20,7 @@ concept ChangesAccess = requires(auth::Store& store, const Message& request) {
 // Thread: main.
 class Access {
  public:
-  // `tokens` and `leases` outlive it.
+  // `tokens` and `leases` must outlive this object.
   Access(auth::TokenProvider& tokens, auth::Store::PasswordHash hash_password,
          const lease::LeaseTable& leases);
 
@@ -30,16 +30,17 @@ class Access {
   [[nodiscard]] const auth::Authorizer& authorizer() const { return authorizer_; }
   [[nodiscard]] auth::TokenProvider& tokens() const { return tokens_; }
 
-  // Whether a request may be applied in the name of `who`. Every member decides the same, and as
-  // etcd does: requests whose entries etcd applies for everybody are checked at the call instead.
+  // Checks whether `who` may apply the request. Every member decides the same way, and as etcd
+  // does. Requests that etcd applies without a check pass here, and are checked when the call
+  // arrives.
   [[nodiscard]] Status permits(const auth::Identity& who, const Request& request) const {
     return is_on() ? check(who, request) : Status{};
   }
-  // Whom this member's own requests stand for.
+  // The identity for this member's own requests.
   [[nodiscard]] auth::Identity root() const;
 
  private:
-  // The lease book, as the authorizer asks it.
+  // Adapts the lease table for the authorizer.
   class LeaseKeys final : public auth::LeaseKeys {
    public:
     explicit LeaseKeys(const lease::LeaseTable& lease_table) : lease_table_{lease_table} {}

@@ -1,5 +1,5 @@
-// Alarms: what keeps the cluster from writing until an operator has looked. Replicated: all members
-// know the alarms of all.
+// Alarms block writes to the cluster until an operator clears them. They are replicated, so every
+// member knows the alarms of all members.
 //
 // Stored with etcdserverpb.AlarmMember as the key and nothing as the value, as in etcd's files.
 #pragma once
@@ -23,7 +23,7 @@ struct Alarm {
   friend auto operator<=>(const Alarm&, const Alarm&) = default;
 };
 
-// "memberID:5 alarm:NOSPACE ", as protobuf's text format of Go has it; a status says it so.
+// "memberID:5 alarm:NOSPACE ", in Go's protobuf text format. The Status response uses this form.
 [[nodiscard]] std::string to_text(const Alarm& alarm);
 [[nodiscard]] std::string stored_key(const Alarm& alarm);
 [[nodiscard]] Result<Alarm> parse_alarm_key(std::string_view key);
@@ -31,13 +31,13 @@ struct Alarm {
 class Alarms {
  public:
   void raise(const Alarm& alarm) { raised_.insert(alarm); }
-  // False when there was none.
+  // False if the alarm was not raised.
   bool clear(const Alarm& alarm) { return raised_.erase(alarm) > 0; }
 
   [[nodiscard]] bool has(const Alarm& alarm) const { return raised_.contains(alarm); }
-  // By any member.
+  // True if any member has an alarm of this type.
   [[nodiscard]] bool is_raised(etcdserverpb::AlarmType type) const;
-  // NONE: of every type.
+  // NONE lists the alarms of every type.
   [[nodiscard]] std::vector<Alarm> list(etcdserverpb::AlarmType type) const;
 
  private:

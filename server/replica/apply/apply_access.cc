@@ -1,4 +1,4 @@
-// Users and roles as replicated state, and the tokens of those who log in.
+// Users and roles as replicated state, and the tokens that logins create.
 #include <utility>
 
 #include "server/replica/apply/state_machine.h"
@@ -25,7 +25,7 @@ std::optional<auth::Bucket> auth_bucket(Bucket bucket) {
   return std::nullopt;
 }
 
-// etcd counts a token by the entry before its own since 3.5.
+// Since 3.5, etcd numbers a token with the index of the entry before the login's own.
 Index token_number(Index entry) {
   return Index{entry.value() - 1};
 }
@@ -52,7 +52,7 @@ Status StateMachine::restore_access(const std::vector<BucketChange>& rows) {
   return {};
 }
 
-// Once per batch: a role with thousands of permissions is encoded once, not for each grant.
+// Runs once per batch, so a role with thousands of permissions is not encoded for each grant.
 void StateMachine::save_access() {
   if (!std::exchange(has_access_changes_, false)) return;
   for (auto& change : access_.store().take_changes()) {

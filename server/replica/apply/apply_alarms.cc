@@ -1,4 +1,4 @@
-// Alarms as replicated state, and what they hold back.
+// Alarms as replicated state, and the requests that they block.
 #include <utility>
 
 #include "common/text/hex.h"
@@ -15,7 +15,7 @@ Status StateMachine::check_alarms(const Request& request) const {
   return {};
 }
 
-// The outcome is the alarms the request is about: those that are there now, or no more.
+// The outcome lists the alarms that the request found, raised or cleared.
 Result<Applied> StateMachine::run(const Work& /*work*/, const etcdserverpb::AlarmRequest& request) {
   using etcdserverpb::AlarmRequest;
   const Alarm alarm{request.alarm(), MemberId{request.memberid()}};
@@ -31,7 +31,7 @@ Result<Applied> StateMachine::run(const Work& /*work*/, const etcdserverpb::Alar
       change_bucket(Bucket::alarm, stored_key(alarm), std::nullopt);
       log_.warn("alarm disarmed", {{"alarm", to_text(alarm)}});
       return applied(std::vector{alarm});
-    default:  // of a later version: nothing this one could do
+    default:  // an action of a later version: ignored
       break;
   }
   return applied(std::vector<Alarm>{});

@@ -1,5 +1,4 @@
-// Leases as replicated state. What is due to be revoked the leader decides: see
-// lease_coordinator.h.
+// Leases as replicated state. The leader decides when a lease expires: see lease_coordinator.h.
 #include <utility>
 
 #include "server/replica/apply/state_machine.h"

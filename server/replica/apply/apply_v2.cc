@@ -1,4 +1,4 @@
-// The keyspace of version 2 as replicated state, and the cluster's entries in it.
+// The v2 store as replicated state, and the cluster's own nodes in it.
 #include <utility>
 
 #include "common/ensure.h"

@@ -43,7 +43,7 @@ std::string raft_attributes(const membership::Member& member) {
   return out + (member.is_learner ? R"(,"isLearner":true})" : "}");
 }
 
-// {"name":"a","clientURLs":["http://a:2379"]}, without what is empty
+// {"name":"a","clientURLs":["http://a:2379"]}; empty fields are left out.
 std::string attributes(const membership::Member& member) {
   std::string out = "{";
   if (!member.name.empty()) json::append_string(member.name, out += R"("name":)");

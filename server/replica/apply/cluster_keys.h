@@ -1,5 +1,5 @@
-// The cluster as etcd 3.4 keeps it in the keyspace of version 2: members and version are nodes
-// there. Each change of them counts in that keyspace's index, which clients see.
+// etcd 3.4 keeps the members and the cluster version as nodes of the v2 store. Each change of these
+// nodes raises the v2 store's index, which clients see.
 //
 //   /0/members/<hex id>/raftAttributes   {"peerURLs":["http://a:2380"]}
 //   /0/members/<hex id>/attributes       {"name":"a","clientURLs":["http://a:2379"]}
@@ -24,8 +24,8 @@ namespace quorate::replica {
 [[nodiscard]] std::vector<v2store::Command> keys_of_removal(MemberId id);
 [[nodiscard]] v2store::Command version_key(std::string_view version);
 
-// Members of etcd 3.4 and 3.5 publish themselves and set the version by writing these nodes. What
-// such a write means; nothing if it is any other.
+// Members of etcd 3.4 and 3.5 publish themselves and set the version by writing these nodes.
+// Translates such a write into the equivalent request. Returns nothing for any other command.
 using Published =
     std::variant<membershippb::ClusterMemberAttrSetRequest, membershippb::ClusterVersionSetRequest>;
 [[nodiscard]] std::optional<Published> published_by(const v2store::Command& command);

@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::uint32_t kHeaderField = 100;
 
-// Field numbers of InternalRaftRequest, in the order of the variant's alternatives. The last one,
-// of version 2, is not written as one of its fields.
+// Field numbers of InternalRaftRequest, in the order of the variant's alternatives. The last
+// alternative, the v2 request, is encoded separately and has no number here.
 constexpr std::size_t kKinds = std::variant_size_v<Request> - 1;
 constexpr std::array<std::uint32_t, kKinds> kFields{
     4,    5,    6,    7,    8,    9,    10,   11,                            // keys, leases, alarms
@@ -36,7 +36,7 @@ char* put_header(const CommandHeader& header, char* at) {
   return wire::put_number(3, header.who.revision.value(), at);
 }
 
-// False when the bytes are no header.
+// False if the bytes are not a valid header.
 bool decode_header(std::string_view bytes, CommandHeader& header) {
   wire::Reader reader{bytes};
   while (const auto field = reader.next()) {
@@ -88,7 +88,7 @@ Command make_command(CommandHeader header, Request request, std::string_view wir
   const char* copy = nullptr;  // of the request's bytes
   command.data = SharedBytes::make(size, [&](char* at) {
     const char* end = at + size;
-    // The header's number lies between those of the data and those of the administration.
+    // Keep the fields in ascending order: the header's number lies between those of the requests.
     if (field > kHeaderField) at = put_header(command.header, at);
     at = wire::put_bytes(field, wire, at);
     copy = at - wire.size();

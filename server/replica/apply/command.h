@@ -1,6 +1,6 @@
-// One request as it stands in the log: who asked, and what for. The bytes of the request go into
-// the entry as they came; they are parsed once. Requests of version 2 of the API have a form of
-// their own there: see v2/store/command.h.
+// A command is one request as a log entry: the caller's identity and the request. The request's
+// bytes go into the entry unchanged, and are parsed only once. Requests of the v2 API have their
+// own entry format: see v2/store/command.h.
 #pragma once
 
 #include <memory>
@@ -29,10 +29,10 @@ namespace quorate::replica {
 
 struct CommandHeader {
   RequestId id;        // pairs the applied entry with the call that waits for it
-  auth::Identity who;  // nobody while authentication is off
+  auth::Identity who;  // anonymous while authentication is off
 };
 
-// Of version 2. Shared by who waits for it and who applies it.
+// A v2 request, shared by the waiting caller and the state machine.
 using V2CommandPtr = std::shared_ptr<const v2store::Command>;
 
 // One alternative for each kind of entry, in the order of kFields in command.cc.
@@ -51,24 +51,24 @@ using Request = std::variant<
 struct Command {
   CommandHeader header;
   Request request;
-  SharedBytes data;  // the entry's; a PutView points into it
+  SharedBytes data;  // the entry's data; a PutView points into it
 };
 
-// A command with its entry's data (etcdserverpb.InternalRaftRequest), made of the request's own
-// bytes. Fields stand in ascending order, as other members write them.
+// Builds a command and its entry's data (etcdserverpb.InternalRaftRequest) from the request's own
+// bytes. The fields are in ascending order, as other members write them.
 // Requires: `wire` is what `request` was parsed from.
 [[nodiscard]] Command make_command(CommandHeader header, Request request, std::string_view wire);
-// The same for a request of version 2.
+// The same for a v2 request.
 [[nodiscard]] Command make_command(v2store::Command request);
-// How long its data will be.
+// The size of the data that make_command() would build.
 [[nodiscard]] std::size_t encoded_size(const CommandHeader& header, const Request& request,
                                        std::size_t wire_size);
 
-// The id in an entry's data, 0 if there is none; cheap.
+// Returns the request id in an entry's data, or 0 if there is none. Cheap.
 [[nodiscard]] RequestId command_id(std::string_view data);
 
-// From an entry's data; an entry of a kind this version does not know is an error, not a crash.
-// `now` stands in for the time that etcd's own requests of version 2 lack.
+// Decodes an entry's data. An entry of a kind that this version does not know gives an error.
+// `now` stands in for the time that etcd's own v2 requests lack.
 [[nodiscard]] Result<Command> decode_command(SharedBytes data, Clock::Wall now = {});
 // The same for an entry that changes the members. False if this version does not know its form.
 [[nodiscard]] bool decode_change(const raft::Entry& entry, raftpb::ConfChange& change);

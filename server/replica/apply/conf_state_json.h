@@ -1,4 +1,4 @@
-// Consensus's configuration and revisions as they stand in the table, in the forms of etcd's
+// The Raft configuration and revisions as the backend stores them, in the formats of etcd's
 // snapshot files.
 #pragma once
 

@@ -1,4 +1,4 @@
-// What applying a command gave.
+// The result of applying a command.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@
 namespace quorate::replica {
 
 struct Nothing {};
-// Made for a user who has logged in.
+// The token of a user who has logged in.
 struct Token {
   std::string text;
 };
-// Of a request of version 2. A node in it is valid until the next command is applied.
+// The outcome of a v2 request. A node in it is valid until the next command is applied.
 using V2Outcome = v2store::Response<v2store::Applied>;
-// Which alternative follows from the command.
+// The kind of the command determines the alternative.
 using Outcome = std::variant<Nothing, mvcc::PutOutcome, mvcc::DeleteOutcome, mvcc::TxnOutcome,
                              lease::Record, std::vector<Alarm>, Token, V2Outcome>;
 

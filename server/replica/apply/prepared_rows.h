@@ -1,4 +1,4 @@
-// The largest part of Replica::adopt(), done ahead and on any thread.
+// The slowest part of Replica::restore_state(), done in advance and on any thread.
 #pragma once
 
 #include <map>
@@ -12,11 +12,11 @@ namespace quorate::replica {
 
 struct PreparedRows {
   mvcc::RestoredRows rows;
-  std::map<std::string, LeaseId> leases;  // by key; of those that have one
+  std::map<std::string, LeaseId> leases;  // the lease of each key that has one
   v2store::Store v2_store;
 };
 
-// Reads all rows and the keys of version 2, so that adopt() need not.
+// Reads all rows and the v2 store, so that restore_state() need not.
 void prepare(Restored& restored);
 
 }  // namespace quorate::replica

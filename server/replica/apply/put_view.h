@@ -1,4 +1,4 @@
-// A put as it stands in its bytes: the request that is worth not being copied.
+// A put request that is read in place. Puts are frequent enough to make a copy worth avoiding.
 #pragma once
 
 #include <string_view>
@@ -17,8 +17,8 @@ struct PutView {
   bool ignore_lease = false;
 };
 
-// False when the bytes are no PutRequest. Neither is one whose fields have other types, or groups:
-// the bytes go into the log as they are, and every member has to read them, etcd too.
+// False if the bytes are not a PutRequest. Fields of the wrong type and groups are refused too,
+// because the bytes go into the log unchanged and every member must parse them, etcd included.
 [[nodiscard]] bool parse_put(std::string_view wire, PutView& out);
 
 }  // namespace quorate::replica

@@ -1,4 +1,4 @@
-// The machine takes over a whole state that another process, or another member, has written.
+// Restores the state machine from a backend that an earlier process or another member has written.
 #include <algorithm>
 #include <utility>
 
@@ -11,14 +11,14 @@
 namespace quorate::replica {
 namespace {
 
-// The small tables, read.
+// The parsed content of the buckets.
 struct SmallParts {
   membership::Members members;
   std::string cluster_version;
   membership::Downgrade downgrade;
   std::vector<lease::Record> leases;
   Alarms alarms;
-  Revision scheduled{-1};  // compactions: begun and finished
+  Revision scheduled{-1};  // the last compaction that was begun, and the last that was finished
   Revision finished{-1};
 
   Status take(const BucketChange& pair);
@@ -28,7 +28,7 @@ struct SmallParts {
   Status take_cluster(const BucketChange& pair);
 };
 
-// `parsed` is a Result; what it holds goes to `use`.
+// Passes the value of `parsed` to `use`, or returns its error.
 template <class T, class Use>
 Status take_parsed(Result<T> parsed, Use&& use) {
   if (!parsed) return parsed.error();

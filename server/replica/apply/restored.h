@@ -1,4 +1,4 @@
-// A whole state that comes from outside: from the table's file at a start, later from a leader.
+// The state to restore from: the backend's content at a start, or a snapshot from the leader.
 #pragma once
 
 #include <functional>
@@ -15,20 +15,21 @@ namespace quorate::replica {
 
 struct PreparedRows;
 
-// The content of a table's file at one moment. All of it is in the file already.
+// The content of a backend at one moment. All of it is already in the backend's file.
 struct Restored {
   Index applied;                      // it holds the log up to here
   Term term;                          // of that entry
-  std::vector<BucketChange> buckets;  // every pair of the small tables; values are always set
+  std::vector<BucketChange> buckets;  // every pair of every bucket; values are always set
   BackendSize size;
-  // Gives all rows without their values, those of each key in order. Called once; null: none.
+  // Passes all rows, without values; the rows of each key come in order. Called once. Null: no
+  // rows.
   using TakeRow = std::function<void(const mvcc::Row&)>;
   std::function<void(const TakeRow&)> rows;
-  // Instead of the rows, if prepare() was called. adopt() takes it. shared_ptr: a state can be
-  // copied.
+  // Set by prepare(), and used instead of `rows`. restore_state() moves the content out. It is a
+  // shared_ptr so that this struct can be copied.
   std::shared_ptr<PreparedRows> prepared;
-  // Replaces the keyspace of version 2. An error says that what was stored is damaged. Null: there
-  // is none.
+  // Replaces the content of the given v2 store. An error means that the stored data is damaged.
+  // Null: there is no v2 data.
   std::function<Status(v2store::Store&)> v2_store;
 };
 

@@ -13,7 +13,7 @@ using etcdserverpb::LeaseGrantRequest;
 using etcdserverpb::LeaseRevokeRequest;
 using etcdserverpb::TxnRequest;
 
-// etcd's guesses of what a row and a lease take beside key and value.
+// etcd's estimates of the size of a row beyond its key and value, and of a lease.
 constexpr std::uint64_t kPutBytes = 256;
 constexpr std::uint64_t kLeaseBytes = 64;
 
@@ -73,8 +73,8 @@ bool fits_in_place(const v2store::Command& request, const v2store::Tree& tree) {
   return node != nullptr && request.value.size() <= node->value.size();
 }
 
-// Members of 3.5 and older let puts of inner transactions pass here, so the others beside them must
-// too, or states would differ. They are refused where they come in.
+// etcd 3.5 and older ignore puts in nested transactions here. We must do the same, or the states in
+// a mixed cluster would differ. Quota::is_held_back() refuses such puts before they are proposed.
 bool needs_space(const Request& request) {
   if (const auto* txn = std::get_if<TxnPtr>(&request)) {
     return has_put((*txn)->success()) || has_put((*txn)->failure());

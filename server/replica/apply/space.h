@@ -1,4 +1,4 @@
-// What a request adds to the store: how the quota is kept.
+// How much space a request adds to the store, and which requests an alarm blocks.
 #pragma once
 
 #include <cstdint>
@@ -8,20 +8,20 @@
 
 namespace quorate::replica {
 
-// About so many bytes, as etcd counts them; 0 for what adds nothing. A transaction costs what its
-// dearer branch puts, in transactions within it too.
+// An estimate in bytes, as etcd counts them; 0 for a request that adds nothing. A transaction costs
+// as much as the puts of its larger branch, nested transactions included.
 [[nodiscard]] std::uint64_t space_cost(const Request& request);
 
-// The same for a request of version 2, at most.
+// The same for a v2 request. This is an upper bound.
 [[nodiscard]] std::uint64_t space_cost(const v2store::Command& request);
 // True if the request changes a node that exists, and does not make it larger. A full store still
 // takes it, so that a client can renew its lock.
 [[nodiscard]] bool fits_in_place(const v2store::Command& request, const v2store::Tree& tree);
 
-// What no member applies while there is an alarm about space.
+// True if no member applies the request while a NOSPACE alarm is raised.
 [[nodiscard]] bool needs_space(const Request& request);
 
-// What no member applies while there is an alarm about damage.
+// True if no member applies the request while a CORRUPT alarm is raised.
 [[nodiscard]] bool is_blocked_by_corrupt_alarm(const Request& request);
 
 }  // namespace quorate::replica

@@ -1,5 +1,5 @@
-// The replicated state machine: what applied commands make of the state. The same commands in the
-// same order give the same state, answers and rows on every member.
+// The replicated state machine, which applies commands to the state. The same commands in the same
+// order give the same state, responses and rows on every member.
 #pragma once
 
 #include <chrono>
@@ -40,19 +40,19 @@ class StateMachine {
     std::chrono::seconds lease_checkpoint_interval{};
     std::size_t learners_max = 1;
     bool marks_entries = false;  // see EntryMark
-    // Nothing before this revision can be read any more: its rows may be walked and dropped.
+    // Called when reads before `at` are refused, so that the old rows may be dropped.
     std::function<void(Revision at, Revision before)> compacted;
     auth::Store::PasswordHash hash_password;
   };
-  // Clock and tokens outlive the machine; the clock is for the leader's view of leases only, never
-  // for what is replicated.
+  // `tokens` and `clock` must outlive the state machine. The clock serves only the leader's lease
+  // timers, never replicated state.
   StateMachine(Options options, auth::TokenProvider& tokens, const Clock& clock, Log log);
-  // This state takes the place of everything there was. On an error, at most the keyspace of
-  // version 2 has changed. Returns the revision of a compaction that was begun and not finished.
+  // Replaces all state. After an error, at most the v2 store has changed. Returns the revision of a
+  // compaction that was begun and not finished.
   [[nodiscard]] Result<std::optional<Revision>> restore_state(const Restored& restored);
 
-  // A command on its way through: made once, applied when no row is missing. Views into `command`,
-  // which outlives it.
+  // A command that is being applied. It is built once, and applied when no row is missing. It
+  // points into `command`, which must outlive it.
   struct Work {
     using Waiting = auth::Store::Waiting;
     Work(const Command& work, Index entry, Waiting waits);
@@ -61,7 +61,7 @@ class StateMachine {
     Waiting waiting;
     std::optional<mvcc::TxnOp> txn;
   };
-  // Rows that must be held by the table before the command can be applied.
+  // The rows that the store must have in memory before the command can be applied.
   [[nodiscard]] std::vector<RowNumber> needed_rows(const Work& work) const;
   [[nodiscard]] Result<Applied> apply(const Work& work);
   [[nodiscard]] Status change_members(const raftpb::ConfChange& change);
@@ -80,8 +80,8 @@ class StateMachine {
   [[nodiscard]] Counters& counters() { return counters_; }
   [[nodiscard]] const Counters& counters() const { return counters_; }
 
-  // What was changed and not yet given to the table's file. Users, roles and the keyspace's part
-  // come with take_batch().
+  // The changes that the backend has not been given yet. take_batch() adds the changes of users,
+  // roles and the v2 store.
   [[nodiscard]] BackendBatch& batch() { return batch_; }
   [[nodiscard]] bool has_changes() const {
     return !batch_.is_empty() || has_access_changes_ || v2_store_.has_changes();
@@ -123,8 +123,8 @@ class StateMachine {
   void restore(const mvcc::Row& row);
   void take(PreparedRows& prepared);
   [[nodiscard]] Status restore_access(const std::vector<BucketChange>& rows);
-  // Members and version are entered, as when they change, if they are missing: an older version
-  // wrote the file, or it came out of a snapshot.
+  // Adds the members and the cluster version to the v2 store if they are missing. They are missing
+  // if an older version wrote the backend, or if it came from a snapshot.
   void complete_v2_store();
   void save(lease::RecordChange change);
   void save_access();

@@ -103,7 +103,7 @@ mvcc::RangeOp to_op(const RangeRequest& request) {
   op.at = Revision{request.revision()};
   op.limit = request.limit();
   op.order = to_order(request.sort_order());
-  // With an unknown order nothing is sorted, by whatever it may be: as etcd before 3.6.
+  // An unknown sort order disables sorting, whatever the sort target is, as in etcd before 3.6.
   const bool is_known = RangeRequest::SortOrder_IsValid(request.sort_order());
   op.target = is_known ? to_target(request.sort_target()) : mvcc::SortTarget::key;
   op.min_mod = Revision{request.min_mod_revision()};

@@ -1,4 +1,4 @@
-// Requests of the wire in the store's own terms. The operations view into the requests.
+// Translates protobuf requests into the store's operations, which point into the requests.
 #pragma once
 
 #include "proto/rpc.pb.h"
@@ -11,7 +11,7 @@ namespace quorate::replica {
 [[nodiscard]] mvcc::PutOp to_op(const PutView& request);
 [[nodiscard]] mvcc::PutOp to_op(const etcdserverpb::PutRequest& request);
 [[nodiscard]] mvcc::DeleteOp to_op(const etcdserverpb::DeleteRangeRequest& request);
-// Requires: every operation is set (check_txn in api/ saw to it).
+// Requires: every operation is set (v3/services/check.h checks that).
 [[nodiscard]] mvcc::TxnOp to_op(const etcdserverpb::TxnRequest& request);
 
 }  // namespace quorate::replica

@@ -20,7 +20,7 @@ struct Parsed {
 }  // namespace
 
 TxnPtr parse_txn(std::string_view wire) {
-  // Parsed, small operations take about twice what they take on the wire.
+  // Once parsed, small operations take about twice their size on the wire.
   google::protobuf::ArenaOptions options;
   options.start_block_size = std::clamp<std::size_t>(2 * wire.size(), 512, 32 * 1024);
   const auto parsed = std::make_shared<Parsed>(options);

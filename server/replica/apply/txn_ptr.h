@@ -1,4 +1,4 @@
-// A transaction's request, shared by who checks it, applies it and answers it.
+// A transaction request, shared by the code that checks it, applies it and responds to it.
 #pragma once
 
 #include <memory>
@@ -10,8 +10,8 @@ namespace quorate::replica {
 
 using TxnPtr = std::shared_ptr<const etcdserverpb::TxnRequest>;
 
-// Null when the bytes are no TxnRequest. Its hundreds of parts lie side by side, and are taken from
-// the heap and given back together: one by one they would cost more than applying them.
+// Null if the bytes are not a TxnRequest. The request is parsed into an arena, because allocating
+// its hundreds of parts one by one would cost more than applying them.
 [[nodiscard]] TxnPtr parse_txn(std::string_view wire);
 
 }  // namespace quorate::replica

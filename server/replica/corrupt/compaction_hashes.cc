@@ -42,7 +42,7 @@ void CompactionHashes::on_end() {
   finish(making_->result);
 }
 
-// The compaction goes on without: it would find the same fault, or none.
+// The compaction goes on without a hash. If the fault affects it, it will meet the fault itself.
 void CompactionHashes::on_failed(const Error& /*error*/) {
   finish(std::nullopt);
 }

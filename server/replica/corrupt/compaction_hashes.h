@@ -1,5 +1,5 @@
-// The checksums of the history as it was before each compaction. Members compare them: what HashKV
-// said of a revision stays true when that revision is compacted.
+// The hashes of the history as it was before each compaction. Members compare them. They also let
+// HashKV return the same hash for a revision after a compaction at that revision.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace quorate::replica {
 
 struct CompactionHash {
   Revision at;      // the compaction's revision
-  Revision before;  // compacted until then
+  Revision before;  // the previous compaction's revision
   std::uint32_t value = 0;
 };
 
@@ -34,12 +34,12 @@ class CompactionHashes final : private HistoryConsumer {
   CompactionHashes(const CompactionHashes&) = delete;
   CompactionHashes& operator=(const CompactionHashes&) = delete;
 
-  // Reads the history before anything of it is dropped; `done` runs when it has been read, or
-  // cannot be. One at a time.
+  // Hashes the history before the compaction drops any rows. `done` runs when the read has ended or
+  // failed. Requires: no other hash is being computed.
   void add(Revision at, Revision before, Callback<void()> done);
 
-  // Calls back with the hash of the compaction at this revision, nothing when there is none; waits
-  // for one that is being made.
+  // Calls back with the hash of the compaction at this revision, or with nothing if there is none.
+  // Waits if that hash is being computed.
   using Found = Callback<void(std::optional<CompactionHash>)>;
   void find(Revision at, Found found);
   [[nodiscard]] std::optional<CompactionHash> newest() const {

@@ -49,7 +49,7 @@ void CorruptionChecker::begin(const CompactionHash& own, std::uint64_t deadline_
 
 void CorruptionChecker::responded(RequestId round, MemberId from, const Result<KvHash>& theirs) {
   if (!round_ || round_->id != round) return;
-  // One that has compacted another part of its history has another checksum for the rest.
+  // Hashes are comparable only if both members had compacted up to the same revision.
   if (theirs && theirs->compacted == round_->own.before) {
     round_->holders[theirs->value].push_back(from);
   }
@@ -58,8 +58,8 @@ void CorruptionChecker::responded(RequestId round, MemberId from, const Result<K
 
 void CorruptionChecker::finish() {
   const Round round = *std::exchange(round_, std::nullopt);
-  // Whoever did not answer is asked after the next compaction. To ask again now could make a member
-  // that restarted read all of its history each time.
+  // A member that did not respond is asked again after the next compaction. Asking again now could
+  // make a member that has restarted read its whole history each time.
   compared_ = round.own.at;
   if (round.holders.size() == 1) return;
   const std::size_t majority = core_.machine.members().size() / 2 + 1;
@@ -84,7 +84,7 @@ void CorruptionChecker::raise_alarm(MemberId member) {
   request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
   request.set_memberid(member.value());
   request.set_alarm(etcdserverpb::CORRUPT);
-  // Should it get lost, the next compaction finds the same.
+  // If the proposal is lost, the check after the next compaction finds the same mismatch.
   core_.consensus.propose_own({}, std::move(request),
                               [](const Command&, const Result<Applied>&) {});
 }

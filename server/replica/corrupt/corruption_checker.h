@@ -1,9 +1,9 @@
-// Members that hold the same log hold the same history. The leader compares theirs with its own,
-// and raises an alarm when they differ: something is broken that no copy will mend.
+// The periodic corruption check. Members with the same log must have the same history. The leader
+// compares the members' hashes with its own, and raises a CORRUPT alarm if they differ.
 //
-// As in etcd's check, what is compared are the checksums that each member makes before it compacts:
-// they cost nothing more. Who asks for it with --corrupt-check-time gets the whole history compared
-// as well, which every member then reads.
+// As in etcd, the check uses the hashes that each member computes before it compacts, so it costs
+// nothing extra. With --corrupt-check-time it also compares the whole history, which every member
+// must then read.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ namespace quorate::replica {
 // Thread: main.
 class CorruptionChecker {
  public:
-  // All of them outlive it.
+  // The arguments must outlive this checker.
   CorruptionChecker(const Core& core, const CompactionHashes& hashes, KvHasher& hasher,
                     PeerPort& peers)
       : core_{core}, hashes_{hashes}, hasher_{hasher}, peers_{peers} {}
@@ -34,7 +34,7 @@ class CorruptionChecker {
     CompactionHash own;
     std::uint64_t deadline_tick = 0;
     std::size_t awaiting_response = 0;
-    std::map<std::uint32_t, std::vector<MemberId>> holders;  // by their checksums
+    std::map<std::uint32_t, std::vector<MemberId>> holders;  // the members, grouped by their hashes
   };
 
   void compare_everything();
@@ -50,7 +50,7 @@ class CorruptionChecker {
   std::optional<Round> round_;
   std::uint64_t next_tick_ = 0;
   std::uint64_t next_whole_tick_ = 0;
-  Revision compared_;  // the newest that others were asked for
+  Revision compared_;  // the revision of the last finished round
 };
 
 }  // namespace quorate::replica

@@ -150,7 +150,8 @@ void HistoryCheck::hash(MemberId id, Voter& voter) {
   if (const Tally now = tally(); now.same + now.hashing >= now.majority()) return;
   enter(voter, Step::hashing, core_.config.hash_timeout_ticks());
   voter.first_hash.reset();
-  // For the revision of a compaction, a member names the hash from before it, if it still has that.
+  // At the revision of a compaction, a member may return the hash that it kept from before that
+  // compaction. So ask for the newest revision instead.
   const Revision at = theirs.revision == own.compacted ? Revision{} : theirs.revision;
   const auto take = [this, id, attempt = voter.attempt](const Result<KvHash>& hash) {
     if (Voter* const asked = find(id, attempt)) hashed(*asked, hash);

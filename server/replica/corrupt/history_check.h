@@ -33,22 +33,22 @@ class HistoryCheck {
   enum class Step : std::uint8_t {
     pausing,      // until `due_tick`
     probing,      // waits for its position
-    catching_up,  // with that position
+    catching_up,  // waits until this member has reached that position
     hashing,
     // The verdicts.
     same,
     different,
-    incomparable,  // its version cannot tell
+    incomparable,  // its version has no comparable hash
   };
   struct Voter {
     Step step = Step::pausing;
     RequestId attempt{};           // responses to earlier attempts are ignored
-    std::uint64_t since_tick = 0;  // of the step
+    std::uint64_t since_tick = 0;  // when the step began
     std::uint64_t due_tick = 0;
     bool has_failed = false;
-    int blind_attempts = 0;  // to compare hashes without a position
+    int blind_attempts = 0;  // attempts to compare hashes without a position
     std::optional<Position> position{};
-    std::optional<KvHash> first_hash{};  // of the two, whichever came first
+    std::optional<KvHash> first_hash{};  // ours or the voter's, whichever came first
   };
   struct Tally {
     std::size_t voters = 0;
@@ -56,7 +56,7 @@ class HistoryCheck {
     std::size_t different = 0;
     std::size_t incomparable = 0;
     std::size_t untried = 0;  // no verdict and no failure yet
-    std::size_t hashing = 0;  // and not slow at it
+    std::size_t hashing = 0;  // not counting those that have taken longer than a request timeout
 
     [[nodiscard]] std::size_t majority() const { return voters / 2 + 1; }
   };

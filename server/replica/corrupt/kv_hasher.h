@@ -1,5 +1,5 @@
-// HashKV, for the members that ask each other for it. Always the one that a compaction at the
-// revision makes: where nothing but a deletion is left, etcd's other one differs.
+// Computes HashKV for the requests between members. It always returns the hash that a compaction at
+// the revision would compute. etcd's other variant differs where only a tombstone is left.
 #pragma once
 
 #include <list>
@@ -12,14 +12,14 @@ namespace quorate::replica {
 // Thread: main.
 class KvHasher {
  public:
-  // All of them outlive it. `make_read` reads the history from its beginning.
+  // The arguments must outlive this hasher. `make_read` reads the history from its beginning.
   KvHasher(const mvcc::Store& store, CompactionHashes& compactions,
            CompactionHashes::MakeRead make_read);
   ~KvHasher();
   KvHasher(const KvHasher&) = delete;
   KvHasher& operator=(const KvHasher&) = delete;
 
-  // Reads the history for it, unless the sum was kept when this revision was compacted.
+  // Reads the history, unless a compaction at this revision has left its hash.
   void find(Revision at, KvHashed done);
 
  private:

@@ -1,4 +1,4 @@
-// Handing over the lead, as operators ask for it.
+// Leadership transfers that an operator has requested.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,9 @@ class LeaderTransfer {
 
   explicit LeaderTransfer(const Core& core) : core_{core} {}
 
-  // Calls back when this member leads, or does not in time.
+  // Calls back when `to` leads, or with an error after the request timeout.
   void move_to(MemberId to, Done done);
-  // Answers those whose transfer is over.
+  // Responds to the callers whose transfer has succeeded or timed out.
   void end_turn();
   void stop(const Error& error);
 

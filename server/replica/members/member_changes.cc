@@ -12,7 +12,7 @@
 namespace quorate::replica {
 namespace {
 
-// Proposed and not yet applied; each waits for the one before.
+// The most changes that may be pending. Each one waits for the one before.
 constexpr std::size_t kChangesMax = 100;
 
 raftpb::ConfChange make_change(raftpb::ConfChangeType type,
@@ -71,7 +71,7 @@ void MemberChanges::update(RequestId call, MemberId id, std::vector<std::string>
   membership::Member member;
   member.id = id;
   member.peer_urls = std::move(peer_urls);
-  // Applying it replaces all that consensus knows of a member: a learner is to stay one.
+  // Applying an update also overwrites is_learner, so a learner must be sent as a learner.
   if (const auto* known = members().find(id)) member.is_learner = known->is_learner;
   propose(call, make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
 }
@@ -97,7 +97,7 @@ void MemberChanges::promote(RequestId call, MemberId id, Done done) {
       std::move(done));
 }
 
-// Only the leader knows how far others are.
+// Only the leader knows how much of the log a learner has.
 void MemberChanges::ask_leader_to_promote(MemberId id, Done done) {
   const MemberId leader = core_.consensus.node().leader();
   if (leader == MemberId{}) return done(no_leader());
@@ -130,7 +130,7 @@ void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change
   auto decide = [this, call, is_safe, change = std::move(change)](const auto& present) mutable {
     Done waiting = pending_.take(call);
     if (!waiting) return;
-    // The cluster loses nothing with a member that does not respond.
+    // Removing a member that does not respond cannot cost the quorum.
     const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
                                 !present.contains(MemberId{change.node_id()});
     if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));

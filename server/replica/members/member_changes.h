@@ -1,5 +1,6 @@
-// Changes of the members that are asked for here. What etcd checks before it proposes one is
-// checked here, in its order; the rest when the change is applied.
+// Membership changes that are requested on this member. The checks that etcd makes before it
+// proposes a change are made here, in etcd's order. The other checks run when the change is
+// applied.
 #pragma once
 
 #include <string>
@@ -25,7 +26,7 @@ class MemberChanges {
   MemberChanges(const Core& core, PeerPort& peers)
       : core_{core}, peers_{peers}, roll_call_{core, peers} {}
 
-  // Each is answered with all members once it is applied. `call` is a new id for withdraw().
+  // `done` gets all members once the change is applied. `call` is a new id for withdraw().
   void add(RequestId call, const std::vector<Url>& peer_urls, membership::MemberKind kind,
            Done done);
   void remove(RequestId call, MemberId id, Done done);

@@ -18,8 +18,8 @@ class PendingChanges {
  public:
   using Done = Callback<void(Result<std::vector<membership::Member>>)>;
 
-  // The caller is answered at `deadline_tick` at the latest. `id` names the present step of the
-  // change, and `call` the whole change.
+  // `done` is called at `deadline_tick` at the latest. `id` names the present step of the change,
+  // and `call` the whole change.
   void add(RequestId id, RequestId call, Done done, std::uint64_t deadline_tick) {
     waiting_.emplace(id, Waiting{call, std::move(done), deadline_tick});
   }
@@ -35,7 +35,7 @@ class PendingChanges {
     const auto node = waiting_.extract(id);
     return node.empty() ? Done{} : std::move(node.mapped().done);
   }
-  // Answers those whose time has come. Their changes may still be applied.
+  // Fails the callers whose deadline has passed. Their changes may still be applied.
   void expire(std::uint64_t tick, const Error& error) {
     for (auto each = waiting_.begin(); each != waiting_.end();) {
       const auto current = each++;

@@ -7,12 +7,12 @@
 
 namespace quorate::replica {
 
-// In version 2: members of etcd before 3.5 end at anything else.
+// Publishes with a v2 request, because members of etcd before 3.5 crash on the newer request.
 void Publication::end_turn() {
   if (!ready_ || is_asked_ || core_.consensus.node().leader() == MemberId{}) return;
   const Config& config = core_.config;
   const auto* const known = core_.machine.members().find(config.id);
-  if (known == nullptr) return;  // the entry that adds it is still to come
+  if (known == nullptr) return;  // the entry that adds this member is not applied yet
   is_asked_ = true;
   membership::Member member = *known;
   member.name = config.name;
@@ -32,7 +32,7 @@ void Publication::published(const Result<Applied>& result) {
   core_.log.info(
       "published local member to cluster through raft",
       {{"local-member-id", to_hex(core_.config.id)}, {"cluster-id", core_.config.cluster.value()}});
-  // In a larger cluster somebody has to ask the others first.
+  // In a larger cluster, the leader must first ask the other members for their versions.
   const bool is_alone = core_.machine.members().size() == 1;
   if (is_alone && core_.machine.cluster_version().empty()) return set_version();
   become_ready();

@@ -1,5 +1,5 @@
-// After every start a member tells the others its name and where clients find it; it serves clients
-// from then on.
+// After every start, a member publishes its name and client URLs through the log. It serves clients
+// only after that.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,7 @@ class Publication {
  public:
   explicit Publication(const Core& core) : core_{core} {}
 
-  // `ready` is called once, when the others know.
+  // `ready` is called once, after the publication has been applied.
   void start(std::function<void()> ready) { ready_ = std::move(ready); }
   [[nodiscard]] bool is_under_way() const { return ready_ != nullptr; }
   void end_turn();

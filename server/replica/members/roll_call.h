@@ -1,5 +1,5 @@
-// Finds out which members respond right now. An open connection says too little: it stays open for
-// seconds after the other machine has lost its power.
+// Finds out which members respond right now. An open connection is no proof: it stays open for
+// seconds after the other host has lost power.
 #pragma once
 
 #include <functional>

@@ -31,7 +31,7 @@ class StartGuard {
 
   Core core_;
   PeerPort& peers_;
-  std::set<MemberId> asked_;           // and yet to respond
+  std::set<MemberId> asked_;           // the voters that have yet to respond
   std::uint64_t data_until_tick_ = 0;  // another founder counts as holding data until then
   std::map<MemberId, std::uint64_t> serves_until_tick_;  // likewise
 };

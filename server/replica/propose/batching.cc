@@ -6,7 +6,7 @@
 namespace quorate::replica {
 namespace {
 
-// So many are worth a write of their own: the log need not wait for the end of the turn.
+// This many commands are worth a write of their own, before the end of the turn.
 constexpr std::size_t kCommandsPerWrite = 16;
 constexpr std::size_t kWritesPerPeriod = 32;
 

@@ -1,12 +1,13 @@
-// Decides when the commands that wait become a write of the log.
+// Decides when the waiting commands are written to the log.
 //
 // Usually that is at the end of the turn. But a sync costs as much processor time as several
-// commands do. So many writers, each of which waits for its answer, are served in two halves:
+// commands. So if many clients write and wait for their responses, they are served in two halves:
 //
-//   event loop:  answers A, reads A | answers B, reads B | answers A, reads A
-//   disk:        writes B           | writes A           | writes B
+//   event loop:  responds to A, reads A | responds to B, reads B | responds to A, reads A
+//   disk:        writes B               | writes A               | writes B
 //
-// One group would leave loop and disk idle in turn. More groups would only add syncs.
+// With one group, the loop and the disk would take turns being idle. More groups would only add
+// syncs.
 #pragma once
 
 #include <cstddef>
@@ -17,10 +18,10 @@ namespace quorate::replica {
 class Batching {
  public:
   void write_began() { ++writes_under_way_; }
-  // `writers`: so many commands wait for their answers, those of this write included.
+  // `writers`: the number of commands that wait for a response, those of this write included.
   void write_ended(std::size_t writers);
 
-  // True if so many commands are written at once, in the middle of a turn.
+  // True if this many commands should be written at once, without waiting for the turn to end.
   [[nodiscard]] bool is_full(std::size_t commands) const;
   // True if a batch that is not full is written at the end of this turn. Otherwise a write is
   // under way, and its end brings another turn.
@@ -33,8 +34,8 @@ class Batching {
 
   std::size_t writes_under_way_ = 0;
   std::size_t writes_ = 0;
-  // The most writers in this period and in the one before. A single count would miss the clients
-  // that are just reading their answers.
+  // The peak number of writers in this period and in the one before. A single sample would miss the
+  // clients that are just reading their responses.
   std::size_t writers_ = 0;
   std::size_t writers_before_ = 0;
 };

@@ -18,7 +18,7 @@ void PendingCommands::add(Command command, CommandDone done, std::uint64_t deadl
 }
 
 std::optional<PendingCommands::Entry> PendingCommands::take(const SharedBytes& data) {
-  // Commands are mostly applied in the order they came, and with the very bytes they came with.
+  // The fast path: most commands are applied in the order proposed, and from the same buffer.
   if (!waiting_.empty()) {
     Waiting& first = waiting_.front();
     if (first.entry->command.data.view().data() == data.view().data()) return take(first);

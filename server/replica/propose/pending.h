@@ -12,7 +12,7 @@
 
 namespace quorate::replica {
 
-// Called once with the command as proposed and what came of it.
+// Called once, with the command as proposed and its result.
 using CommandDone = Callback<void(const Command&, Result<Applied>)>;
 
 // Thread: main.
@@ -23,14 +23,13 @@ class PendingCommands {
     CommandDone done;
   };
 
-  // The caller is answered at `deadline_tick` at the latest. Request ids and deadlines are added in
-  // ascending order.
+  // `done` is called at `deadline_tick` at the latest. Requires: request ids and deadlines ascend.
   void add(Command command, CommandDone done, std::uint64_t deadline_tick);
-  // Takes out the command that this request id was given to; nothing if nobody waits here.
+  // Removes and returns the command with this request id; nothing if it is not pending.
   [[nodiscard]] std::optional<Entry> take(RequestId id);
-  // The same for the command that has exactly these bytes of a log entry.
+  // The same for the command whose data equals these bytes of a log entry.
   [[nodiscard]] std::optional<Entry> take(const SharedBytes& data);
-  // Answers those whose time has come. Commands that have left this member may still be applied.
+  // Fails the commands whose deadline has passed. Those that Raft has got may still be applied.
   void expire(std::uint64_t tick, const Error& error);
   void fail_all(const Error& error);
   [[nodiscard]] std::size_t size() const { return size_; }
@@ -44,7 +43,8 @@ class PendingCommands {
   [[nodiscard]] Waiting* find(RequestId id);  // null: nobody waits
   std::optional<Entry> take(Waiting& waiting);
 
-  // The first was not taken. The standard's deque takes memory for each single one of this size.
+  // The first element always has its entry. Boost's deque is used because std::deque would allocate
+  // once for each element of this size.
   static constexpr std::size_t kBlock = 64;
   using Options = boost::container::deque_options_t<boost::container::block_size<kBlock>>;
   boost::container::deque<Waiting, void, Options> waiting_;

@@ -15,7 +15,7 @@ namespace quorate::replica {
 // Thread: main.
 class ProposalQueue {
  public:
-  // Ticks stand still while the process does not run, so the clock has a say too.
+  // Ticks stop while the process is paused, so a deadline has a time as well as a tick.
   struct Deadline {
     std::uint64_t tick = 0;
     Clock::Steady time;

@@ -9,7 +9,7 @@
 namespace quorate::replica {
 namespace {
 
-// The log has each change, then SQLite's write-ahead file, then the table.
+// Each change is written three times: to the log, to SQLite's write-ahead file, and to the backend.
 constexpr std::uint64_t kCopies = 3;
 
 }  // namespace
@@ -27,12 +27,12 @@ bool Quota::is_below_quota(std::int64_t stored_bytes, std::uint64_t more_bytes) 
   return quota < 0 || stored + more_bytes < static_cast<std::uint64_t>(quota);
 }
 
-// The quota limits the part of the file in use, not its length as in etcd: empty pages take new
-// rows before the file grows, and go back to the file system in the background. Rows on their way
-// to the file count already, or a burst would pass because the file has yet to grow.
+// The quota limits the used part of the backend's file, not its length as in etcd. Free pages take
+// new rows before the file grows, and return to the file system in the background. Unflushed rows
+// count too, or a burst of writes would pass before the file has grown.
 //
-// The events of version 2 never count, because no client can delete them. Its nodes do not count
-// while authentication is on, because their writers need no login of version 3.
+// The v2 events never count, because no client can delete them. The v2 nodes do not count while
+// authentication is on, because their writers need no v3 login.
 bool Quota::has_space_for(std::uint64_t cost) const {
   if (cost == 0) return true;
   const BackendSize size = flusher_.size();
@@ -54,8 +54,8 @@ Status Quota::admit(const v2store::Command& request) {
   return {};
 }
 
-// The disk may be smaller than the quota. While authentication is on, version 2 grows only as long
-// as it leaves as much room as it takes.
+// The disk may be smaller than the quota. While authentication is on, the v2 store may grow only as
+// long as it leaves as much space free as it uses.
 bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
   if (!core_.machine.access().is_on()) return true;
   const BackendSize size = flusher_.size();
@@ -63,7 +63,7 @@ bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
   return taken + cost * kCopies < disk_space_;
 }
 
-// Inner transactions get past needs_space(); not here.
+// needs_space() ignores puts in nested transactions, so they are refused here.
 bool Quota::is_held_back(const Request& request) const {
   return core_.machine.alarms().is_raised(etcdserverpb::NOSPACE) && !needs_space(request) &&
          space_cost(request) > 0;
@@ -72,7 +72,7 @@ bool Quota::is_held_back(const Request& request) const {
 // Raises the alarm before refusing, so that clients see why.
 void Quota::refuse(Request refused, CommandDone done) {
   const MemberId self = core_.config.id;
-  // Its bytes are the caller's, who may be gone by the time of the answer.
+  // A PutView points into the caller's bytes, which may be gone by the time of the response.
   if (auto* put = std::get_if<PutView>(&refused)) *put = {};
   Command command{{}, std::move(refused), {}};
   if (core_.machine.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
@@ -84,7 +84,8 @@ void Quota::refuse(Request refused, CommandDone done) {
   request.set_alarm(etcdserverpb::NOSPACE);
   core_.consensus.propose_own({}, std::move(request),
                               [this](const Command&, const Result<Applied>&) {
-                                // Without the alarm the next one over the quota tries again.
+                                // If raising the alarm failed, the next request over the quota
+                                // tries again.
                                 for (auto& each : std::exchange(refused_, {}))
                                   each.done(each.command, no_space());
                               });

@@ -1,4 +1,4 @@
-// Turns away what the store has no room for: over the quota, or on a disk that is nearly full.
+// Refuses requests that would exceed the quota, or fill a disk that is nearly full.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,21 @@ class Quota {
  public:
   Quota(const Core& core, const BackendFlusher& flusher) : core_{core}, flusher_{flusher} {}
 
-  // For a request of version 3. `cost`: as space_cost() says.
+  // Checks a v3 request against the quota. `cost` comes from space_cost().
   [[nodiscard]] bool has_space_for(std::uint64_t cost) const;
-  // Checks a request of version 2 against the quota and the disk, and takes its part of the disk's
-  // room. A refusal raises no alarm.
+  // Checks a v2 request against the quota and the disk, and reserves disk space for it. A refusal
+  // raises no alarm.
   [[nodiscard]] Status admit(const v2store::Command& request);
-  // Answers it, after an alarm has told all members why.
+  // Raises this member's NOSPACE alarm, then fails the request.
   void refuse(Request refused, CommandDone done);
-  // An alarm of any member keeps such a request out.
+  // True if any member has a NOSPACE alarm, and the request adds data that applying would not
+  // refuse.
   [[nodiscard]] bool is_held_back(const Request& request) const;
 
-  // What may still be added to the disk; told about once a second. When it is used up, deletes and
-  // compactions go on.
+  // Sets the usable disk space; called about once a second. Deletes and compactions go on even when
+  // the space is used up.
   void set_disk_space(std::uint64_t bytes) { disk_space_ = bytes; }
-  // Takes its part of the room. False: there is too little, and nothing is taken.
+  // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost);
 
  private:
@@ -37,7 +38,7 @@ class Quota {
 
   Core core_;
   const BackendFlusher& flusher_;
-  std::vector<PendingCommands::Entry> refused_;  // until the alarm is there
+  std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
 };
 

@@ -1,4 +1,4 @@
-// Ids that no other member gives out: paired with entries, read rounds, leases.
+// Makes ids that no other member makes. They pair entries and read index rounds with their callers.
 #pragma once
 
 #include "common/id.h"
@@ -6,8 +6,8 @@
 namespace quorate::replica {
 
 // | 16 bits of the member's id, as in etcd | 48 bits: a counter that begins at a random number |
-// Two members may share the 16 bits, and a member's clock may be set back between two starts.
-// Counters that began at the time of the start would then meet. Thread: main.
+// The counter does not begin at the start time: two members may share the 16 bits, and a clock may
+// be set back between two starts, so such counters could collide. Thread: main.
 class RequestIds {
  public:
   RequestIds(MemberId member, std::uint64_t random);

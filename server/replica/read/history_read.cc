@@ -8,7 +8,7 @@
 namespace quorate::replica {
 namespace {
 
-// Some 100 us of the main thread, and a bounded amount of memory however large the values are.
+// A slice takes about 100 us of the main thread, and bounded memory however large the values are.
 constexpr std::size_t kRowsPerSlice = 500;
 constexpr std::size_t kBytesPerSlice = std::size_t{1} << 20;
 
@@ -56,7 +56,7 @@ std::vector<mvcc::RowPtr> HistoryRead::take_from_memory() {
   return rows;
 }
 
-// Up to `last`, which memory no longer holds and the file therefore does, unless it was dropped.
+// Rows up to `last` are no longer in memory, so the backend has them unless they were dropped.
 void HistoryRead::read_from_file(RowNumber last) {
   context_.file.scan({at_, last, kRowsPerSlice, kBytesPerSlice},
                      [self = shared_from_this(), last](Result<std::vector<mvcc::RowPtr>> rows) {

@@ -1,4 +1,4 @@
-// The history from some row on, in order: what hashes, snapshots and watchers that lag are made of.
+// Reads the history in order from a given row on, for hashes, snapshots and slow watchers.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@
 
 namespace quorate::replica {
 
-// Who takes the rows. Thread: main.
+// Receives the rows. Thread: main.
 class HistoryConsumer {
  public:
   virtual ~HistoryConsumer() = default;
@@ -21,10 +21,11 @@ class HistoryConsumer {
   virtual void on_failed(const Error& error) = 0;
 };
 
-// Rows after `after`, up to the newest one when it begins. Holds a pin: what is there at the
-// beginning stays until the end. One slice a turn, from the file or, where they are, from memory.
-// Thread: main. Keeps itself alive while the file or the loop owes it an answer; the taker
-// outlives it or cancels it.
+// Reads the rows after `after`, up to the newest row at the time of construction. It holds a pin,
+// so compaction drops none of them meanwhile. It delivers one slice per turn, from memory if
+// possible, otherwise from the backend.
+// Thread: main. The read keeps itself alive while it waits for the backend or the event loop. The
+// consumer must outlive the read or cancel it.
 class HistoryRead : public std::enable_shared_from_this<HistoryRead> {
  public:
   HistoryRead(const ReadContext& context, RowNumber after, HistoryConsumer& consumer);
@@ -45,7 +46,7 @@ class HistoryRead : public std::enable_shared_from_this<HistoryRead> {
   HistoryConsumer* consumer_;  // null: cancelled or done
   ReadPin pin_;
   RowNumber at_;    // everything up to here was delivered
-  RowNumber last_;  // the end
+  RowNumber last_;  // the last row to deliver
 };
 
 }  // namespace quorate::replica

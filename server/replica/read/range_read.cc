@@ -10,14 +10,15 @@
 namespace quorate::replica {
 namespace {
 
-// Of a page of 1,000 keys every reader gets a part.
+// Small enough to spread a list of 1,000 keys over all reader threads.
 constexpr std::size_t kKeysPerSlice = 250;
-// Before any row was seen each may be as large as a request.
+// The first slice is small, because each row may be as large as a request.
 constexpr std::size_t kKeysOfFirstSlice = 16;
 constexpr std::size_t kBytesPerRangeSlice = std::size_t{1} << 20;
-// From memory, without waiting for a turn: what a thousand reads of one turn may take each.
+// The most bytes that a slice takes from memory without passing the gate. A thousand reads in one
+// turn may each take this much.
 constexpr std::size_t kBytesAtOnce = std::size_t{128} << 10;
-// Two readers stay busy while the third slice is taken.
+// Keeps two reader threads busy while the consumer takes another slice.
 constexpr std::size_t kSlicesAhead = 4;
 
 }  // namespace
@@ -30,18 +31,18 @@ RangeRead::RangeRead(const ReadContext& context, RangeQuery query, RangeConsumer
   query_.op.range = mvcc::KeyRange::of(query_.key, query_.range_end);
 }
 
-// Answers in another order than that of the keys, or filtered by what only rows tell.
+// True if the response needs all rows first: it is not sorted by key, or it filters on the rows.
 bool RangeRead::is_arranged() const {
   return mvcc::needs_all_rows(query_.op) || query_.op.target != mvcc::SortTarget::key;
 }
 
-// The index has all but the values.
+// True if the index alone can serve the read. It has everything but the values.
 bool RangeRead::needs_no_values() const {
   return query_.op.is_keys_only && query_.op.target != mvcc::SortTarget::value;
 }
 
 void RangeRead::start() {
-  const auto self = shared_from_this();  // the taker may let go of it when it is done
+  const auto self = shared_from_this();  // the consumer may release this read when it is done
   const auto at = context_.store.read_revision(query_.op.at);
   if (!at) return fail(at.error());
   pin_ = context_.pins.take();
@@ -66,7 +67,7 @@ RangeQuery RangeRead::take_back() {
   return std::move(query_);
 }
 
-// Keeps slices ahead of the taker. One slice a turn: other work goes on in between.
+// Fetches slices ahead of the consumer, one per turn so that other work goes on in between.
 void RangeRead::fill() {
   is_scheduled_ = false;
   if (consumer_ == nullptr) return;
@@ -110,7 +111,7 @@ void RangeRead::fetch_in_turn(std::size_t slice, std::vector<RowNumber> numbers)
     const std::size_t looked_up =
         rows.fetch(numbers, [self, slice](Result<std::vector<mvcc::RowPtr>> read) {
           self->arrived(slice, std::move(read));
-          // The next one in another turn: rows from memory are here at once.
+          // Admit the next read in another turn, because rows from memory arrive at once.
           self->context_.tasks.later([&gate = self->context_.gate] { gate.leave(); });
         });
     self->context_.warmer.looked_up(looked_up, self->context_.store_bytes);
@@ -174,7 +175,7 @@ void RangeRead::finish() {
   if (is_arranged()) {
     has_more_ = mvcc::arrange(query_.op, all_);
     consumer_->on_rows(all_);
-    if (consumer_ == nullptr) return;  // it has cancelled
+    if (consumer_ == nullptr) return;  // the consumer has cancelled
   }
   std::exchange(consumer_, nullptr)->on_done(scan_->count(), has_more_);
 }

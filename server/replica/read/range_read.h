@@ -1,5 +1,5 @@
-// One range read from start to end: slices of the index, rows from memory or file, in order, as
-// fast as the taker takes them.
+// One range read. It walks the index in slices, fetches the rows from memory or the backend, and
+// delivers them in order, as fast as the consumer takes them.
 #pragma once
 
 #include <deque>
@@ -16,29 +16,29 @@
 
 namespace quorate::replica {
 
-// What is asked, with bounds of its own.
+// The request. It owns the bounds of its range.
 struct RangeQuery {
   std::string key;
   std::string range_end;
-  mvcc::RangeOp op;  // its range is made from the two above when the read begins
+  mvcc::RangeOp op;  // RangeRead points op.range at the two strings above
 };
 
-// Who takes the answer. Thread: main.
+// Receives the response. Thread: main.
 class RangeConsumer {
  public:
   virtual ~RangeConsumer() = default;
-  // The read may begin: it is at revision `at` of a store that is at `newest`.
+  // The read begins. It reads at revision `at`, and the store is at `newest`.
   virtual void on_begin(Revision newest, Revision at) = 0;
-  // Asked before rows are read from the file. False: there is no room for them, and the taker has
-  // cancelled the read.
+  // Called before rows are read from the backend. False means that the consumer has no capacity for
+  // them, and has cancelled the read.
   [[nodiscard]] virtual bool has_capacity() = 0;
-  // The next rows of the answer. Return false to get no more until RangeRead::resume().
+  // The next rows of the response. Return false to get no more until RangeRead::resume().
   virtual bool on_rows(std::span<const mvcc::RowPtr> rows) = 0;
   virtual void on_done(std::int64_t count, bool has_more) = 0;
   virtual void on_failed(const Error& error) = 0;
 };
 
-// What a read works with. Outlives it.
+// Everything referenced here must outlive the read.
 struct ReadContext {
   mvcc::Store& store;
   ReadPins& pins;
@@ -46,11 +46,11 @@ struct ReadContext {
   TaskPort& tasks;
   ReadGate& gate;
   RowWarmer& warmer;
-  std::int64_t store_bytes;  // of the file, when the read was made
+  std::int64_t store_bytes;  // the backend's used bytes when the read was made
 };
 
-// Thread: main. Keeps itself alive while the file or the loop owes it an answer; the taker
-// must outlive it or have cancelled it.
+// Thread: main. The read keeps itself alive while it waits for the backend or the event loop. The
+// consumer must outlive the read or cancel it.
 class RangeRead : public std::enable_shared_from_this<RangeRead> {
  public:
   RangeRead(const ReadContext& context, RangeQuery query, RangeConsumer& consumer);
@@ -58,7 +58,7 @@ class RangeRead : public std::enable_shared_from_this<RangeRead> {
   void start();
   void resume();
   void cancel();
-  // Cancels, and returns what was asked.
+  // Cancels the read, and returns its query.
   [[nodiscard]] RangeQuery take_back();
 
  private:
@@ -88,9 +88,9 @@ class RangeRead : public std::enable_shared_from_this<RangeRead> {
   std::unique_ptr<mvcc::RangeScan> scan_;
   std::deque<Slice> slices_;     // fetched or being fetched
   std::size_t first_slice_ = 0;  // number of slices_.front()
-  std::size_t keys_per_slice_;   // as many as make a good size, once rows have been seen
+  std::size_t keys_per_slice_;   // adjusted to the size of the rows seen
   bool has_seen_rows_ = false;
-  std::vector<mvcc::RowPtr> all_;  // answers that can only be arranged whole
+  std::vector<mvcc::RowPtr> all_;  // collects the rows if is_arranged()
   std::int64_t delivered_ = 0;
   bool is_scanned_ = false;
   bool is_paused_ = false;

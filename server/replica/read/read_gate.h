@@ -1,5 +1,5 @@
-// How many reads of cold or many rows may be under way: what they bring counts nowhere until it is
-// taken, and what many of them bring at once would keep everybody else waiting.
+// Limits how many reads of cold rows or of many rows are under way. Their rows count against no
+// budget until they are delivered, and too many at once would delay all other requests.
 #pragma once
 
 #include <cstddef>
@@ -10,24 +10,24 @@
 
 namespace quorate::replica {
 
-// Thread: main. Outlives the reads.
+// Thread: main. The gate must outlive the reads.
 class ReadGate {
  public:
   explicit ReadGate(std::size_t reads_max) : reads_max_{reads_max} {}
 
-  // Runs `read` now, or once others have left, in order. It may leave at once.
+  // Runs `read` now, or in order once other reads have left. `read` may call leave() at once.
   void enter(Callback<void()> read) {
     waiting_.push_back(std::move(read));
     let_in();
   }
-  // What entered has its rows.
+  // Call when a read that entered has got its rows.
   void leave() {
     --reads_;
     let_in();
   }
 
  private:
-  // Not from within itself: thousands that leave at once would each need the stack.
+  // Does not recurse: thousands of reads that leave at once would overflow the stack.
   void let_in() {
     if (std::exchange(is_letting_in_, true)) return;
     while (reads_ < reads_max_ && !waiting_.empty()) {

@@ -51,7 +51,7 @@ void ReadIndexQueue::applied(Index index) {
 }
 
 void ReadIndexQueue::tick(const Error& timeout) {
-  begin_round();  // the time of those runs too for whom there is nobody to ask
+  begin_round();  // readers must time out even while there is no leader to ask
   ++now_;
   // This member may be unable to apply for a long time.
   while (!confirmed_.empty() && confirmed_.front().deadline_tick <= now_) {

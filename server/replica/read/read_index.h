@@ -1,5 +1,5 @@
-// Reads that wait until they are linearizable (thesis §6.4): one confirmation of leadership serves
-// everything that was waiting when it was asked for.
+// Reads that wait until they are linearizable (thesis §6.4). One confirmation of leadership, a
+// round, serves all reads that were waiting when it was requested.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,17 @@ namespace quorate::replica {
 
 using ReadWaiter = Callback<void(Status)>;
 
-// Thread: main. A machine without I/O: its owner asks consensus what it says to ask.
+// Thread: main. It does no I/O: the owner passes next_question() to Raft.
 class ReadIndexQueue {
  public:
-  // `retry_ticks`: a round without an answer is asked again after so many; `timeout_ticks`: after
-  // so many its readers fail.
+  // An unconfirmed round is asked again every `retry_ticks`. Its readers fail after
+  // `timeout_ticks`.
   ReadIndexQueue(std::uint32_t retry_ticks, std::uint32_t timeout_ticks)
       : retry_ticks_{retry_ticks}, timeout_ticks_{timeout_ticks} {}
 
   void add(ReadWaiter waiter) { waiting_.push_back(std::move(waiter)); }
 
-  // The question to ask now, if one is due: none while a round is under way.
+  // Returns the context of a read index request, if a new round or a retry is due.
   [[nodiscard]] std::optional<SharedBytes> next_question(RequestId fresh);
   // Consensus confirmed this context. Any question of the round will do, because each was asked
   // after all its readers had come. Questions of earlier rounds are ignored.
@@ -35,18 +35,18 @@ class ReadIndexQueue {
   void applied(Index index);
   // Time passed. Sets up a retry or fails readers that waited too long.
   void tick(const Error& timeout);
-  // The old leader may never answer, so the new one is asked at once.
+  // The old leader may never respond, so the new one is asked at once.
   void leader_changed();
   // Fails all readers.
   void stop(const Error& error);
   [[nodiscard]] bool is_idle() const { return waiting_.empty() && !round_; }
 
-  // So far: how often a round was asked again, and how many rounds have run out of time.
+  // Totals for metrics: rounds that were asked again, and rounds that timed out.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
   [[nodiscard]] std::uint64_t timeouts() const { return timeouts_; }
 
  private:
-  void begin_round();  // of those who wait, unless one is under way
+  void begin_round();  // for the waiting readers, unless a round is under way
 
   struct Round {
     std::vector<SharedBytes> contexts;

@@ -1,4 +1,4 @@
-// Reads under way hold what they look at: physical compaction waits for those that began before it.
+// Reads pin the history: a physical compaction waits for the reads that began before it.
 #pragma once
 
 #include <cstdint>
@@ -9,18 +9,18 @@
 
 namespace quorate::replica {
 
-// What the pins and those who look at them share.
+// The state that ReadPins shares with its pins.
 struct Readers {
   void release(std::uint64_t of);
 
   std::uint64_t epoch = 0;
-  std::uint64_t valid_from = 0;                     // epochs before are of a state that is gone
-  std::map<std::uint64_t, std::uint64_t> by_epoch;  // how many of each, never 0
+  std::uint64_t valid_from = 0;  // earlier epochs belong to a state that a snapshot has replaced
+  std::map<std::uint64_t, std::uint64_t> by_epoch;  // the number of pins in each epoch, never 0
   std::function<void()> cleared;
 };
 
-// Holds the history as of when it was taken. A read that was given up may keep it until after the
-// replica has gone. Thread: main.
+// Keeps the history as it was when the pin was taken. A cancelled read may keep its pin until after
+// the replica is destroyed. Thread: main.
 class ReadPin {
  public:
   ReadPin() = default;
@@ -31,7 +31,7 @@ class ReadPin {
     return *this;
   }
   ~ReadPin();
-  // The state that was read is gone: what was found in it means nothing in the present one.
+  // True if a snapshot has replaced the state. Row numbers found earlier are meaningless then.
   [[nodiscard]] bool is_void() const;
 
  private:
@@ -50,7 +50,7 @@ class ReadPins {
   std::uint64_t begin_epoch() { return ++readers_->epoch; }
   // True when no read that began before this epoch is under way.
   [[nodiscard]] bool is_clear_before(std::uint64_t epoch) const;
-  // All pins taken until now are void.
+  // Makes all existing pins void.
   void make_void() { readers_->valid_from = begin_epoch(); }
   // Called whenever the oldest epoch has lost its last reader.
   void on_cleared(std::function<void()> callback) { readers_->cleared = std::move(callback); }

@@ -6,15 +6,15 @@
 namespace quorate::replica {
 namespace {
 
-// A pass over all keys begins once lists have looked up a row for so many of them.
+// A pass over all keys begins once lists have looked up one row per this many keys.
 constexpr std::size_t kKeysPerLookedUp = 64;
-// What a row takes in memory beyond its bytes in the file.
+// The memory that a row needs beyond its bytes in the backend.
 constexpr std::int64_t kExtraBytesPerRow = 64;
 constexpr std::size_t kKeysPerTurn = 1000;
 constexpr std::size_t kRowsPerScan = 1000;  // some 0.3 ms of the main thread
 constexpr std::size_t kBytesPerScan = std::size_t{1} << 20;
-constexpr std::int64_t kLanes = 2;  // two readers stay busy
-// Ten minutes of the default interval.
+constexpr std::int64_t kLanes = 2;  // keeps two reader threads busy
+// Ten minutes at the default heartbeat interval.
 constexpr std::uint32_t kIdleTicksMax = 6000;
 
 }  // namespace
@@ -45,12 +45,12 @@ void RowWarmer::begin() {
   walk({});
 }
 
-// The state is another one, or there was no room.
+// True if a snapshot has replaced the state, or if the rows did not fit into memory.
 bool RowWarmer::is_given_up() const {
   return pin_.is_void() || store_.current().is_off();
 }
 
-// Some keys a turn. Those behind `from` may change before they are visited.
+// Visits some keys per turn. Keys after `from` may change before they are visited.
 void RowWarmer::walk(std::string from) {
   if (is_given_up()) return end();
   mvcc::CurrentRows& current = store_.current();
@@ -64,7 +64,7 @@ void RowWarmer::walk(std::string from) {
     }
     is_done = ++visited < kKeysPerTurn;
     if (is_done) return mvcc::KeyIndex::Visit::go_on;
-    from.assign(found.key).push_back('\0');  // the next key there can be
+    from.assign(found.key).push_back('\0');  // the next possible key
     return mvcc::KeyIndex::Visit::stop;
   });
   if (is_done) return scan();

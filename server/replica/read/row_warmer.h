@@ -1,6 +1,6 @@
-// Brings the newest rows of all keys into memory when clients read lists. A row that is looked up
-// in the file costs about five times as much as one in a pass over all of it. So once lists have
-// looked up a small share of the rows, one pass pays.
+// Loads the newest rows of all keys into memory when clients read lists. Looking up a row in the
+// backend costs about five times as much as reading it in a sequential pass. So a pass pays off
+// once lists have looked up a small share of the rows.
 #pragma once
 
 #include <cstddef>
@@ -14,10 +14,10 @@
 
 namespace quorate::replica {
 
-// Thread: main. All that it works with outlives it, and it the file's answers.
+// Thread: main. The arguments must outlive the warmer. The warmer must outlive its backend reads.
 class RowWarmer {
  public:
-  // `looked_up_min`: rows that lists look up before a pass.
+  // `looked_up_min`: the fewest lookups that start a pass.
   RowWarmer(mvcc::Store& store, ReadPins& pins, const Ports& ports, std::size_t looked_up_min)
       : store_{store},
         pins_{pins},
@@ -25,15 +25,15 @@ class RowWarmer {
         tasks_{ports.tasks},
         looked_up_min_{looked_up_min} {}
 
-  // A list looks up so many rows in the file. `store_bytes`: what the file holds.
+  // Call when a list looks up rows in the backend. `store_bytes`: the backend's used bytes.
   void looked_up(std::size_t rows, std::int64_t store_bytes);
-  // A list is read.
+  // Call whenever a list is read.
   void used() { idle_ticks_ = 0; }
-  // Once per heartbeat interval: rows that no list has read for long go.
+  // Call once per heartbeat interval. Frees the rows if no list was read for a long time.
   void tick();
 
  private:
-  // A part of the file, read from one end to the other.
+  // A range of rows that is scanned in order.
   struct Lane {
     RowNumber after;
     RowNumber last;

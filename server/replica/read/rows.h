@@ -1,4 +1,4 @@
-// Fetches rows by number, from memory where they are, else from the table's file.
+// Fetches rows by number: from memory if possible, otherwise from the backend.
 #pragma once
 
 #include <cstddef>
@@ -17,18 +17,18 @@ class Rows {
  public:
   Rows(mvcc::Store& store, BackendPort& file) : store_{store}, file_{file} {}
 
-  // All of them, in the order asked for; nothing when some are in the file only, or when they are
-  // larger than `bytes_max` together.
+  // Returns the rows in the order asked for. Returns nothing if some are only in the backend, or if
+  // together they are larger than `bytes_max`.
   [[nodiscard]] std::optional<std::vector<mvcc::RowPtr>> find_in_memory(
       const std::vector<RowNumber>& numbers, std::size_t bytes_max) const;
   using Done = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
-  // In the order asked for. `done` runs inside the call when all are in memory. The caller holds a
-  // pin that is older than any compaction that could drop them. `done` may outlive this object.
-  // Returns how many are looked up in the file.
+  // Delivers the rows in the order asked for. `done` runs inside the call if all are in memory, and
+  // may outlive this object. Returns how many rows are looked up in the backend.
+  // Requires: the caller holds a pin that is older than any compaction that could drop the rows.
   std::size_t fetch(const std::vector<RowNumber>& numbers, Done done) const;
 
  private:
-  [[nodiscard]] mvcc::RowPtr find(RowNumber number) const;  // null: in the file only
+  [[nodiscard]] mvcc::RowPtr find(RowNumber number) const;  // null: only in the backend
 
   mvcc::Store& store_;
   BackendPort& file_;

@@ -28,7 +28,7 @@ void StateReader::read_txn(const mvcc::TxnOp& op, std::unique_ptr<mvcc::HeldRows
   const mvcc::Store::Loan loan{store_, *held};
   const auto needed = store_.needed_rows(op);
   if (!needed.empty()) {
-    // Meanwhile the state moves on, and other rows may be needed: look again then.
+    // The state may change during the fetch, so check again afterwards which rows are needed.
     fetch_rows(needed, [this, &op, held = std::move(held),
                         done = std::move(done)](Result<std::vector<mvcc::RowPtr>> rows) mutable {
       if (!rows) return done(rows.error());

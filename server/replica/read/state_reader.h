@@ -1,4 +1,4 @@
-// Reads of this member's state as it is now. Whether that is new enough their callers know.
+// Reads this member's current state. The caller decides whether that state is recent enough.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace quorate::replica {
 // Thread: main.
 class StateReader {
  public:
-  // All of them outlive it, and it the reads.
+  // The arguments must outlive this reader. The reader must outlive its reads.
   StateReader(mvcc::Store& store, const Ports& ports, ReadPins& pins, std::size_t looked_up_min)
       : store_{store},
         file_{ports.backend},
@@ -23,20 +23,20 @@ class StateReader {
         warmer_{store, pins, ports, looked_up_min},
         rows_{store, ports.backend} {}
 
-  // `store_bytes`: of the file in use.
+  // `store_bytes`: the backend's used bytes.
   [[nodiscard]] ReadContext context(std::int64_t store_bytes) {
     return {store_, pins_, file_, tasks_, gate_, warmer_, store_bytes};
   }
   void tick() { warmer_.tick(); }
   [[nodiscard]] Rows& rows() { return rows_; }
 
-  // As Replica says.
+  // See Replica.
   void fetch_rows(const std::vector<RowNumber>& rows, Rows::Done done);
   using TxnRead = Callback<void(Result<mvcc::TxnOutcome>)>;
   void read_txn(const mvcc::TxnOp& op, TxnRead done);
 
  private:
-  // Each brings some megabytes at most.
+  // Each cold read loads a few megabytes at most.
   static constexpr std::size_t kColdReadsMax = 16;
 
   void read_txn(const mvcc::TxnOp& op, std::unique_ptr<mvcc::HeldRows> held, TxnRead done);
@@ -50,7 +50,7 @@ class StateReader {
   Rows rows_;
 };
 
-// Keeps these rows at hand for the table.
+// Adds the rows to `held`, so that the store can use them without a read of the backend.
 void hold(std::vector<mvcc::RowPtr> rows, mvcc::HeldRows& held);
 
 }  // namespace quorate::replica

@@ -6,11 +6,11 @@
 namespace quorate::replica {
 namespace {
 
-// Rows looked at for one slice, however few of them are wanted: some 10 ms of a reader.
+// The most rows examined for one slice, however few match: about 10 ms of a reader thread.
 constexpr std::size_t kRowsSeenMax = 20'000;
 
-// The rows of one slice: found by their revision, read in order, taken until the slice is full and
-// its last revision whole.
+// Collects one slice. It finds the first row by revision, then reads in order until the slice is
+// full and its last revision is complete.
 class Search : public HistoryConsumer, public std::enable_shared_from_this<Search> {
  public:
   Search(const ReadContext& context, watch::HistoryQuery query, watch::History::Slice done)
@@ -26,8 +26,8 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
   }
 
  private:
-  // Rows in memory have consecutive numbers, so that the first one of a revision is found by
-  // halving. Nothing when it may lie before them.
+  // Finds the first row of the revision by binary search; rows in memory have consecutive numbers.
+  // Returns nothing if that row may be older than the rows in memory.
   [[nodiscard]] std::optional<RowNumber> find_in_memory() const {
     const auto& cache = context_.store.cache();
     const RowNumber first = cache.first();

@@ -1,4 +1,4 @@
-// The store's past, as watchers that lag ask for it.
+// Reads the store's history for watchers that have fallen behind.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@ namespace quorate::replica {
 // Thread: main.
 class WatchHistory final : public watch::History {
  public:
-  // All of them outlive it.
+  // The arguments must outlive this object.
   WatchHistory(const ReadContext& context, replica::Rows& rows, std::function<Term()> term)
       : context_{context}, rows_{rows}, term_{std::move(term)} {}
 

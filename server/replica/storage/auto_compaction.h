@@ -1,5 +1,5 @@
-// When the history is compacted without being asked, and at which revision. Every member keeps
-// count, the leader compacts: so a new leader knows what to do at once.
+// Decides when the history is compacted automatically, and at which revision. Only the leader
+// compacts, but every member tracks the revisions, so that a new leader can go on at once.
 #pragma once
 
 #include <chrono>
@@ -17,21 +17,21 @@ namespace quorate::replica {
 // Thread: main.
 class AutoCompaction {
  public:
-  enum class Duty : std::uint8_t { compact, watch };  // of the leader; of the others
+  enum class Duty : std::uint8_t { compact, watch };  // the leader compacts; the others only track
 
   virtual ~AutoCompaction() = default;
-  // The revision to compact at, when it is time. Asked often, but not while one is under way.
+  // Returns the revision to compact at, if one is due. Call often, but not during a compaction.
   [[nodiscard]] virtual std::optional<Revision> poll(Revision newest, Duty duty) = 0;
-  // What poll() wanted was done, or somebody had done it. Not called when it failed.
+  // Call when the store is compacted at the revision from poll(), even if somebody else did it.
   virtual void succeeded(Revision at) = 0;
 };
 
-// Keeps the history of so long a time: a compaction at the latest every hour, at the revision that
-// was the newest one then. As etcd: the time is cut into steps, each step notes a revision, and the
-// first compaction comes when the whole time has passed.
+// Keeps the history of the last `period`. It compacts once per period, but at least hourly, at the
+// revision that was current one period ago. As in etcd, time is cut into steps, each step records a
+// revision, and the first compaction comes after a full period.
 class PeriodicCompaction final : public AutoCompaction {
  public:
-  // The clock outlives it. Requires: period > 0.
+  // `clock` must outlive this object. Requires: period > 0.
   PeriodicCompaction(std::chrono::nanoseconds period, const Clock& clock);
   [[nodiscard]] std::optional<Revision> poll(Revision newest, Duty duty) override;
   void succeeded(Revision at) override;
@@ -42,18 +42,18 @@ class PeriodicCompaction final : public AutoCompaction {
   const Clock& clock_;
   std::chrono::nanoseconds step_;
   std::chrono::nanoseconds interval_;  // between compactions
-  std::size_t kept_;                   // revisions noted, the oldest one the period ago
+  std::size_t kept_;                   // how many recorded revisions span the period
   std::deque<Revision> noted_;
-  Clock::Steady next_;              // step
-  Clock::Steady last_;              // success; at first the beginning
-  std::chrono::nanoseconds pause_;  // before the next one
+  Clock::Steady next_;              // of the next step
+  Clock::Steady last_;              // of the last success; at first, of the construction
+  std::chrono::nanoseconds pause_;  // from last_ to the next compaction
   Revision done_{-1};
 };
 
-// Keeps so many revisions: looks every five minutes.
+// Keeps a fixed number of revisions, and checks every five minutes.
 class RevisionCompaction final : public AutoCompaction {
  public:
-  // The clock outlives it. Requires: revisions > 0.
+  // `clock` must outlive this object. Requires: revisions > 0.
   RevisionCompaction(std::int64_t revisions, const Clock& clock);
   [[nodiscard]] std::optional<Revision> poll(Revision newest, Duty duty) override;
   void succeeded(Revision at) override { done_ = at; }

@@ -10,11 +10,11 @@ namespace {
 
 constexpr std::size_t kRowsPerWrite = 2000;
 constexpr std::size_t kBytesPerWrite = std::size_t{4} << 20;
-// So long it may take until the file says that entries without an effect were applied.
+// Entries that changed nothing are recorded as applied after this many ticks at the latest.
 constexpr std::uint64_t kTicksPerQuietWrite = 50;
-// A transaction rewrites up to a thousand events of version 2, and each changed node once, however
-// often it changed. No request reads those from the file. So a tree with this much of changes is
-// written less often.
+// A transaction rewrites up to a thousand v2 events, and each changed node once, however often it
+// changed. No request reads those from the backend. So a v2 store with this many bytes of changes
+// is written less often.
 constexpr std::size_t kBusyTreeBytes = std::size_t{64} << 10;
 constexpr std::uint64_t kTicksPerBusyTreeWrite = 10;
 }  // namespace
@@ -33,10 +33,10 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
                   },
                   [this](Revision at) { compacted(at); }} {}
 
-// A transaction costs as much as a hundred of its rows, and the log already has what the rows say:
-// they wait for the next tick, or until they are many. Entries that changed nothing (a lock that is
-// asked for again and again) wait until they are many: the log is kept for as long as the file does
-// not say that they were applied.
+// A transaction costs as much as a hundred rows, and the log already makes the rows durable. So
+// rows wait for the next tick, or until there are many. Entries that changed nothing, such as
+// repeated attempts to take a lock, wait longer. But they too need a write, because the log is kept
+// until the backend records them as applied.
 void BackendFlusher::end_turn() {
   const StateMachine& machine = core_.machine;
   const BackendBatch& batch = core_.machine.batch();
@@ -80,7 +80,7 @@ void BackendFlusher::advanced(const BackendWritten& written) {
   core_.machine.store().cache().flushed(written.last_row);
   size_ = written.size;
   trim_log();
-  // What followers may still need must be there after a restart too.
+  // Entries that followers may still need must survive a restart too.
   const Index needed = core_.consensus.node().first_index();
   log_file_.release(is_alone() ? written.durable : std::min(written.durable, needed.prev()));
 }
@@ -89,14 +89,14 @@ void BackendFlusher::when_written(Callback<void()> done) {
   write(std::move(done));
 }
 
-// Followers that lag are served from memory; nobody else needs entries that were applied.
+// Trims the log in memory. Applied entries are kept only for followers that lag.
 void BackendFlusher::trim_log() {
   const raft::Node& node = core_.consensus.node();
   const Index applied = node.applied_index();
   const std::uint64_t kept = is_alone() ? 0 : core_.config.catchup_entries;
   const std::size_t bytes_kept = is_alone() ? 0 : core_.config.unflushed_bytes_max / 4;
   const std::uint64_t held = applied.value() - std::min(applied, node.first_index()).value();
-  // In larger steps: each costs a walk over what is dropped.
+  // Trim in large steps, because each trim walks over the dropped entries.
   const bool has_many = held >= kept + std::max<std::uint64_t>(kept / 4, 1000);
   const bool has_large = node.log_bytes() >= bytes_kept + core_.config.unflushed_bytes_max / 64;
   if (!has_many && !has_large) return;
@@ -110,8 +110,8 @@ void BackendFlusher::trim_log() {
   }
 }
 
-// A follower that is there lags for a moment, or goes on from the snapshot that it gets. Without
-// the entries that it needs next it would have to get another one.
+// Returns the index before the first entry that an active follower needs. Such a follower lags
+// briefly, or is receiving a snapshot. Without its next entries it would need another snapshot.
 Index BackendFlusher::before_needed_entries() const {
   const raft::Node& node = core_.consensus.node();
   Index before = node.applied_index();
@@ -128,8 +128,8 @@ Index BackendFlusher::before_needed_entries() const {
 void BackendFlusher::drop_rows(mvcc::RowSet rows, Callback<void()> done) {
   if (rows.is_empty()) return done();
   core_.machine.counters().rows_compacted += rows.size();
-  // What is there to write may hold some of them, and says that they were compacted: a file that
-  // lacks them without saying so would give its history another checksum.
+  // Write the pending batch first. It may hold some of these rows, and it records the compaction. A
+  // backend that lacked the rows without that record would give its history a different hash.
   if (core_.machine.has_changes()) write([] {});
   file_.drop(std::move(rows),
              [this, done = std::move(done)](const BackendWritten& written) mutable {
@@ -144,7 +144,7 @@ void BackendFlusher::compacted(Revision at) {
       std::chrono::floor<std::chrono::seconds>(core_.clock.wall().time_since_epoch());
   core_.log.info("finished scheduled compaction", {{"compact-revision", at.value()}});
   if (compaction_.has_next()) return;
-  // Whoever waits is told once the file no longer holds the rows.
+  // The waiters are called once the backend no longer holds the rows.
   auto waiters = std::exchange(compaction_waiters_, {});
   write([waiters = std::move(waiters)]() mutable {
     for (auto& waiter : waiters) waiter();

@@ -1,5 +1,5 @@
-// Keeps the table's file up with the state: batches of what was applied, and compaction. Forgets
-// the part of the log that the file has made unnecessary.
+// Writes the applied changes to the backend in batches, and runs compactions. Releases the log
+// entries that the backend has made unnecessary.
 #pragma once
 
 #include <cstdint>
@@ -13,27 +13,27 @@ namespace quorate::replica {
 // Thread: main.
 class BackendFlusher {
  public:
-  // All of them outlive it.
+  // The arguments must outlive this flusher.
   BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins, CompactionHashes& hashes);
 
-  // Writes what has come together, if it is time.
+  // Writes the accumulated changes, if a write is due.
   void end_turn();
-  // More of the file is durable.
+  // Call when more of the backend is durable.
   void advanced(const BackendWritten& written);
-  // Calls back when the file has everything applied so far.
+  // Calls back when the backend has everything applied so far.
   void when_written(Callback<void()> done);
 
   void compact(Revision at, Revision before) { compaction_.start(at, before); }
   void resume_compaction(Revision at) { compaction_.resume(at); }
   [[nodiscard]] bool is_compacting() const { return compaction_.is_running(); }
-  // Calls back when everything compacted so far is gone from the file.
+  // Calls back when everything compacted so far is gone from the backend.
   void when_compacted(Callback<void()> done) { compaction_waiters_.push_back(std::move(done)); }
 
   [[nodiscard]] BackendSize size() const { return size_; }
   void set_size(BackendSize size) { size_ = size; }
-  // Applied, and in memory until the file has it.
+  // The size of the applied changes that stay in memory until the backend has them.
   [[nodiscard]] std::size_t unflushed_bytes() const;
-  // Of the applied entries that the file does not have yet. The log in memory keeps them.
+  // The size of the applied entries that the backend lacks. The log keeps them in memory.
   [[nodiscard]] std::size_t unwritten_log_bytes() const {
     return log_bytes_unwritten_ + core_.machine.batch().log_bytes;
   }
@@ -52,8 +52,8 @@ class BackendFlusher {
   Compaction compaction_;
   std::vector<Callback<void()>> compaction_waiters_;
   BackendSize size_;
-  std::uint64_t written_tick_ = 0;            // when the file was last given something
-  std::size_t v2_store_bytes_unwritten_ = 0;  // given to the file
+  std::uint64_t written_tick_ = 0;            // when the last write began
+  std::size_t v2_store_bytes_unwritten_ = 0;  // in the writes under way
   std::size_t log_bytes_unwritten_ = 0;       // likewise
 };
 

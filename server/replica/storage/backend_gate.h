@@ -24,7 +24,7 @@ class BackendGate final : public BackendPort {
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 
  private:
-  // `start` begins the read, and takes its callback.
+  // `start` gets a callback, and begins the read with it.
   template <class Done, class Start>
   void pass(Done done, Start start);
 

@@ -4,7 +4,7 @@
 
 namespace quorate::replica {
 namespace {
-// Some 100 us of the main thread a slice.
+// A slice takes about 100 us of the main thread.
 constexpr std::size_t kWorkPerSlice = 1000;
 }  // namespace
 

@@ -1,5 +1,5 @@
-// The slow half of a compaction: walks the index in short slices between other work, then has the
-// file delete what the index has forgotten.
+// The physical half of a compaction. It walks the index in short slices between other work, then
+// has the backend delete the rows that the index has dropped.
 #pragma once
 
 #include <functional>
@@ -14,13 +14,13 @@
 
 namespace quorate::replica {
 
-// Thread: main. One at a time; a compaction that comes meanwhile is carried out next, at the
-// newest revision asked for.
+// Thread: main. One compaction runs at a time. Of those requested meanwhile, only the newest runs
+// next.
 class Compaction {
  public:
-  // Has the file delete these rows, and calls `done` when they are gone.
+  // Has the backend delete these rows, and calls `done` when they are gone.
   using Drop = std::function<void(mvcc::RowSet rows, Callback<void()> done)>;
-  // Everything up to this revision is gone from index and file.
+  // Called when the compaction at this revision is complete, in the index and in the backend.
   using Finished = std::function<void(Revision)>;
 
   Compaction(mvcc::Store& store, CompactionHashes& hashes, ReadPins& pins, TaskPort& tasks,
@@ -29,9 +29,10 @@ class Compaction {
   Compaction(const Compaction&) = delete;
   Compaction& operator=(const Compaction&) = delete;
 
-  // `before`: the compacted revision until now. Requires: the table refuses reads before `at`.
+  // `before`: the previous compacted revision. Requires: the store refuses reads before `at`.
   void start(Revision at, Revision before);
-  // What an earlier process did not finish. Its hash is not to be had: some rows are gone already.
+  // Resumes a compaction that an earlier process did not finish. It gets no hash, because some rows
+  // are gone already.
   void resume(Revision at);
   [[nodiscard]] bool is_running() const { return current_.has_value(); }
   [[nodiscard]] bool has_next() const { return next_.has_value(); }
@@ -55,9 +56,9 @@ class Compaction {
   Finished finished_;
   std::optional<Task> current_;
   std::optional<Task> next_;
-  std::uint64_t epoch_ = 0;  // reads before it may still see what would be dropped
+  std::uint64_t epoch_ = 0;  // reads of earlier epochs may still need the rows to drop
   bool is_waiting_ = false;  // for those reads
-  std::string from_;         // the key to go on with
+  std::string from_;         // the next key to visit
   mvcc::RowSet dropped_;
 };
 

@@ -4,10 +4,10 @@
 //   1. The log begins behind the snapshot. From here on, a restart would install it too.
 //   2. The command and the compaction under way end, and the backend writes what was applied.
 //   3. The gate closes. The snapshot replaces the backend's file, and its keys are indexed.
-//   4. The gate opens, the replica adopts the state, and the entries behind it are applied.
+//   4. The gate opens, the replica restores the state, and the later entries are applied.
 //
-// From step 3 to step 4, memory holds the old state and the file holds the new one. Nothing may
-// carry a fact from one to the other in that time.
+// From step 3 to step 4, memory holds the old state and the backend holds the new one. No data may
+// pass between the two in that time.
 #pragma once
 
 #include <functional>
@@ -35,7 +35,7 @@ class SnapshotInstaller {
         flusher_{flusher},
         restore_{std::move(restore_state)} {}
 
-  // The log on the disk begins behind this snapshot.
+  // Call once the log on the disk begins after this snapshot.
   void add(const raft::SnapshotMeta& snapshot) { next_ = snapshot; }
   // Call at the end of each turn in which no command waits for rows.
   void end_turn();
@@ -44,7 +44,7 @@ class SnapshotInstaller {
   // Calls back when the backend has everything applied so far. During an installation, that is
   // after its end.
   void when_written(Callback<void()> done);
-  // Nobody waits for the end of an installation any more.
+  // Releases the callers that wait for the end of an installation, now and from now on.
   void stop();
 
  private:

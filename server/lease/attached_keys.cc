@@ -11,8 +11,8 @@
 
 namespace quorate::lease {
 
-// The key's bytes follow; a key too long for a block has bytes of its own, and their pointer
-// follows.
+// The key's bytes follow the entry. A key that is too long for a block is allocated separately, and
+// a pointer to it follows instead.
 struct AttachedKeys::Entry {
   static constexpr std::size_t kInlineMax = KeyBlocks::kBlockBytesMax - 4 * sizeof(std::uint32_t);
 
@@ -66,7 +66,7 @@ void AttachedKeys::attach(Lease lease, std::string_view key) {
 }
 
 void AttachedKeys::detach(std::string_view key) {
-  if (table_.empty()) return;  // spares those who use no leases the hash of every key put
+  if (table_.empty()) return;  // without leases, a put need not hash its key
   const auto found = table_.find(key);
   if (found == table_.end()) return;
   const Address at = *found;

@@ -1,6 +1,6 @@
-// Which lease a key belongs to, and which keys a lease has. Each key is stored once, in an entry
-// that the table finds by the key and that is linked to its lease's other entries: 16 bytes and
-// about 8 for the table besides the key itself.
+// Maps keys to their leases, and leases to their keys. Each key is stored once, in an entry that a
+// hash table finds and that is linked to the other entries of its lease. Besides the key itself, an
+// entry costs 16 bytes, and about 8 in the hash table.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,7 @@
 
 namespace quorate::lease {
 
-// Thread: main. Leases are numbered densely from 0 by the owner; a lease nobody attached a
-// key to has none.
+// Thread: main. The owner numbers the leases densely from 0. A lease need not be registered first.
 class AttachedKeys {
  public:
   using Lease = std::uint32_t;
@@ -27,9 +26,9 @@ class AttachedKeys {
   AttachedKeys(const AttachedKeys&) = delete;
   AttachedKeys& operator=(const AttachedKeys&) = delete;
 
-  // The key belongs to this lease now and to no other.
+  // Attaches the key to this lease, and detaches it from any other.
   void attach(Lease lease, std::string_view key);
-  // Nothing happens when the key belongs to none.
+  // Does nothing if the key has no lease.
   void detach(std::string_view key);
   void detach_all(Lease lease);
   void clear();

@@ -14,12 +14,12 @@ using std::chrono::nanoseconds;
 using std::chrono::seconds;
 using Steady = Clock::Steady;
 
-// The longest TTLs reach to the end of what a time can be.
+// Adds with saturation, because the longest TTLs would overflow a time point.
 Steady later(Steady now, nanoseconds by) {
   return by < Steady::max() - now ? now + by : Steady::max();
 }
 
-// Timers never ring before their time.
+// Rounds up, so that a timer never fires early.
 TimerWheel::Tick tick_from(Steady at) {
   const auto count = std::chrono::ceil<milliseconds>(at.time_since_epoch()).count();
   return static_cast<TimerWheel::Tick>(std::max<milliseconds::rep>(count, 0));
@@ -29,7 +29,8 @@ TimerWheel::Tick tick_until(Steady now) {
   return static_cast<TimerWheel::Tick>(std::max<milliseconds::rep>(count, 0));
 }
 
-// From here on they are not counted any more: each renewal removes the checkpoint.
+// The count of checkpoints under way sticks at this value. Every renewal then clears the
+// checkpoint.
 constexpr std::uint8_t kManyCheckpoints = 255;
 
 seconds known_remaining(const Record& record) {
@@ -67,8 +68,8 @@ Renewal ExpiryTracker::renew(LeaseId id, Steady now) {
   if (is_overdue(*slot, now)) return {Renewal::State::ended};
   const Record& record = lease_table_.at(*slot);
   Steady& end = lifetimes_[*slot].end;
-  // Never sooner than promote() had it: a leader that does not know yet that it was replaced may
-  // renew the lease after this.
+  // Never move the end before the one that promote() set: an old leader that does not know yet that
+  // it was replaced may still renew the lease.
   end = std::max(end, later(now, seconds{std::max(record.ttl, options_.ttl_min)}));
   const bool has_checkpoint = record.remaining > 0 || lifetimes_[*slot].checkpoints_under_way > 0;
   return {Renewal::State::renewed, record.ttl, has_checkpoint};
@@ -164,7 +165,7 @@ void ExpiryTracker::rang(Slot slot, Steady now, Due& due) {
   } else if (tick_from(lifetime.end) <= wheel_.reached()) {
     overdue_.push_back(slot);
   } else if (lifetime.end <= now) {
-    arm(slot, lifetime.end);  // polled late: others may have ended before it
+    arm(slot, lifetime.end);  // polled late: other leases may have ended earlier
   } else if (next_checkpoint(slot) <= now) {
     const auto left = std::chrono::ceil<seconds>(lifetime.end - now);
     due.checkpoints.push_back({lease_table_.at(slot).id, left.count()});
@@ -184,7 +185,7 @@ void ExpiryTracker::take_overdue(Steady now, Due& due) {
   while (!overdue_.empty() && in_flight_ < options_.revokes_in_flight_max) {
     const Slot slot = overdue_.front();
     overdue_.pop_front();
-    // It may be gone since, and its slot may have another lease now.
+    // The lease may have been revoked since, and its slot may hold another lease now.
     if (!lease_table_.is_used(slot) || lifetimes_[slot].is_being_revoked || !is_overdue(slot, now))
       continue;
     lifetimes_[slot].is_being_revoked = true;
@@ -197,8 +198,8 @@ bool ExpiryTracker::is_overdue(Slot slot, Steady now) const {
   return lifetimes_[slot].end <= now;
 }
 
-// A next leader would let the lease run for what the book knows. That is more than is left of it;
-// when it has become an interval more, the book is told.
+// The next leader would run the lease for the remaining TTL in the lease table, which exceeds the
+// true remainder. A checkpoint is due when the excess reaches one interval.
 Steady ExpiryTracker::next_checkpoint(Slot slot) const {
   const seconds known = known_remaining(lease_table_.at(slot));
   const seconds interval = options_.checkpoint_interval;

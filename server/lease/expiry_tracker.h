@@ -1,9 +1,9 @@
-// When leases end: the half of leases that only the leader has. It decides what is to be revoked
-// and checkpointed; its owner proposes that, and only what is applied changes anything.
+// Tracks when leases expire. Only the leader does this. The tracker decides which leases to revoke
+// and to checkpoint, and its owner proposes that. A lease changes only when the entry is applied.
 //
 // Every lease has one timer in the wheel, set for its end or its next checkpoint. A renewal moves
-// the end and leaves the timer: it rings too early and is set again, once per TTL instead of once
-// per renewal.
+// the end but not the timer. The timer then fires early and is set again, which happens once per
+// TTL instead of once per renewal.
 //
 //   running --end--> overdue --poll()--> being revoked --applied--> gone
 //                       ^                     |
@@ -24,11 +24,11 @@
 namespace quorate::lease {
 
 struct ExpiryOptions {
-  // How long a leader keeps the time to itself. Leases no longer than this are never checkpointed.
-  // 0: none is.
-  std::chrono::seconds checkpoint_interval{300};  // etcd's
-  // Revokes asked for and not yet applied: what mass expiry may put before other writes. Clients
-  // that have a thousand writes under way keep most of their rate beside so many.
+  // How often the leader checkpoints a lease's remaining TTL. Leases no longer than this are never
+  // checkpointed. 0 turns checkpoints off.
+  std::chrono::seconds checkpoint_interval{300};  // as in etcd
+  // The most revokes that are proposed and not yet applied. It limits how far a mass expiry delays
+  // other writes: at 500, clients with a thousand writes under way keep most of their rate.
   std::size_t revokes_in_flight_max = 500;
   // No lease runs for less. etcd and earlier releases write shorter TTLs into the log, and tell
   // their clients shortest_ttl().
@@ -49,15 +49,15 @@ struct Due {
 struct Renewal {
   enum class State : std::uint8_t {
     renewed,
-    // It ended and is not revoked yet. As in etcd, the answer waits until it is (then TTL 0) or
-    // until this member leads no more (then the next leader is asked).
+    // The lease has expired but is not revoked yet. As in etcd, the response waits until the lease
+    // is revoked (TTL 0), or until this member loses leadership (the next leader is asked).
     ended,
     unknown,  // TTL 0
   };
   State state = State::unknown;
   std::int64_t ttl = 0;  // seconds, the whole TTL again
-  // The lease has a checkpoint, or gets one that is under way. A next leader would end it too early
-  // by that: propose a checkpoint of 0 and answer when that is applied.
+  // The lease has a checkpoint, or one is under way, which would make the next leader expire it too
+  // early. Propose a checkpoint of 0, and respond when that is applied.
   bool must_clear_checkpoint = false;
 };
 
@@ -65,42 +65,43 @@ struct Renewal {
 class ExpiryTracker {
  public:
   using Steady = Clock::Steady;
-  static constexpr std::chrono::seconds kRetryAfter{3};  // etcd's
+  static constexpr std::chrono::seconds kRetryAfter{3};  // as in etcd
 
-  ExpiryTracker(const LeaseTable& lease_table, const ExpiryOptions& options);  // `book` outlives it
+  // `lease_table` must outlive the tracker.
+  ExpiryTracker(const LeaseTable& lease_table, const ExpiryOptions& options);
 
   // ---- Leadership
 
-  // Every lease runs from now for its TTL, or what was left of it at its last checkpoint, and
-  // `extension` more, while the last leader may not know yet that it was replaced. etcd 3.4 also
-  // moves ends apart so that at most 750 fall into one second, because it revokes at most 1000 a
-  // second. We revoke as fast as entries are applied, at most revokes_in_flight_max at a time:
-  // moving the ends would only keep dead leases for longer. Requires: all entries of earlier terms
-  // are applied.
+  // Every lease runs from now for its TTL, or for the remainder at its last checkpoint, plus
+  // `extension`. The extension covers the time in which the old leader may not know that it was
+  // replaced. etcd 3.4 also spreads the ends to at most 750 per second, because it revokes at most
+  // 1000 per second. We revoke as fast as entries are applied, revokes_in_flight_max at a time, so
+  // spreading would only keep dead leases longer.
+  // Requires: all entries of earlier terms are applied.
   void promote(Steady now, std::chrono::milliseconds extension);
-  // Nothing ends here any more. Revokes that were asked for and not proposed yet must be dropped,
-  // never handed to the next leader, who may have renewed the lease.
+  // Stops tracking. The owner must drop the revokes that it has not proposed yet. It must never
+  // forward them to the next leader, which may have renewed the lease.
   void demote();
   [[nodiscard]] bool is_primary() const { return is_primary_; }
 
   // ---- For the leader. Requires: is_primary(); `now` never goes back.
 
   [[nodiscard]] Renewal renew(LeaseId id, Steady now);
-  // Whole seconds left; 0 when it ended and is not revoked yet, where etcd counts below zero.
-  // Nothing for an unknown lease.
+  // Whole seconds left. 0 if the lease has expired and is not revoked yet; etcd counts below zero
+  // there. Nothing for an unknown lease.
   [[nodiscard]] std::optional<std::int64_t> remaining(LeaseId id, Steady now) const;
-  // Handles up to `timers_max` timers that rang. A lease is asked to be revoked once, and again if
-  // it still is there after kRetryAfter.
+  // Handles up to `timers_max` timers that have fired. An expired lease is returned once, and again
+  // if it still exists after kRetryAfter.
   [[nodiscard]] Due poll(Steady now, std::size_t timers_max);
-  // The revoke was not proposed: poll() asks again.
+  // Call when proposing the revoke has failed. poll() then returns the lease again.
   void revoke_failed(LeaseId id);
-  // All leases by their ends, as etcd lists them; equal ones by id.
+  // All leases, sorted by their ends as etcd lists them, then by id.
   [[nodiscard]] std::vector<LeaseId> list() const;
 
-  // ---- What was applied to the book. Nothing happens unless primary.
+  // ---- Changes applied to the lease table. These do nothing unless is_primary().
 
   void granted(LeaseId id, Steady now);
-  void revoking(LeaseId id);  // called before the book forgets it
+  void revoking(LeaseId id);  // call before the lease table removes the lease
   void checkpointed(LeaseId id, std::int64_t remaining);
 
   void dump(std::ostream& out) const;
@@ -127,7 +128,7 @@ class ExpiryTracker {
   bool is_primary_ = false;
   TimerWheel wheel_;
   std::vector<Lifetime> lifetimes_;
-  std::deque<Slot> overdue_;  // by their ends; may name leases that are gone since
+  std::deque<Slot> overdue_;  // by their ends; may name leases that have since been revoked
   std::size_t in_flight_ = 0;
 };
 

@@ -18,7 +18,7 @@ KeyBlocks::Address KeyBlocks::take(std::size_t bytes) {
   if (next_ + units > kChunkUnits) {
     ENSURE(chunks_.size() < std::numeric_limits<Address>::max() / kChunkUnits);
     chunks_.push_back(std::make_unique_for_overwrite<std::byte[]>(kChunkUnits * kUnit));
-    next_ = chunks_.size() == 1 ? 1 : 0;  // address 0 is nobody's
+    next_ = chunks_.size() == 1 ? 1 : 0;  // address 0 means none
   }
   const std::size_t block = (chunks_.size() - 1) * kChunkUnits + next_;
   next_ += units;

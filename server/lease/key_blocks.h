@@ -1,5 +1,5 @@
-// Memory for attached keys: small blocks with 32-bit addresses, so that links between them and the
-// table over them cost half of what pointers would, and without a heap's words around each.
+// Memory for attached keys: small blocks with 32-bit addresses. The links between blocks and the
+// hash table cost half as much as with pointers, and a block has no heap overhead.
 #pragma once
 
 #include <array>
@@ -18,9 +18,9 @@ class KeyBlocks {
 
   // Aligned to 8. Requires: 0 < bytes <= kBlockBytesMax.
   [[nodiscard]] Address take(std::size_t bytes);
-  // Requires: `bytes` as it was taken.
+  // Frees a block. Requires: `bytes` is the size that take() was given.
   void give(Address block, std::size_t bytes);
-  // All blocks at once. Keeps one chunk of memory.
+  // Frees all blocks at once. Keeps one chunk of memory.
   void give_all();
 
   [[nodiscard]] void* at(Address block) const {
@@ -34,8 +34,8 @@ class KeyBlocks {
   static std::size_t units_for(std::size_t bytes) { return (bytes + kUnit - 1) / kUnit; }
 
   std::vector<std::unique_ptr<std::byte[]>> chunks_;
-  std::size_t next_ = kChunkUnits;  // first unit of the last chunk that was never used
-  // Blocks given back, by their size in units; each begins with the address of the next.
+  std::size_t next_ = kChunkUnits;  // the first never-used unit in the last chunk
+  // Free lists by size in units. Each free block begins with the address of the next.
   std::array<Address, kBlockBytesMax / kUnit + 1> free_{};
 };
 

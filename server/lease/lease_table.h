@@ -1,6 +1,5 @@
-// Which leases there are and which keys belong to them: the half of leases that is the same on
-// every member, because only applied entries change it. It knows no time; who counts the seconds is
-// the leader's Timekeeper.
+// The leases and their keys. This part is the same on every member, because only applied entries
+// change it. It has no clock: the leader's ExpiryTracker measures the time.
 #pragma once
 
 #include <chrono>
@@ -22,9 +21,9 @@
 
 namespace quorate::lease {
 
-// What every TTL is raised to, in seconds: one and a half election timeouts, so that a lease
-// outlives the change of a leader. Counted as etcd 3.4 does, in whole heartbeats: an election
-// timeout of 700 ms gives 1 s, of 1000 ms 2 s, of 1400 ms 3 s.
+// The minimum TTL in seconds: one and a half election timeouts, so that a lease survives a leader
+// change. Counted in whole heartbeats, as in etcd 3.4: an election timeout of 700 ms gives 1 s,
+// 1000 ms gives 2 s, and 1400 ms gives 3 s.
 [[nodiscard]] std::int64_t shortest_ttl(std::chrono::milliseconds election_timeout,
                                         std::chrono::milliseconds heartbeat);
 
@@ -36,16 +35,16 @@ class LeaseTable final : public mvcc::LeaseLookup {
   LeaseTable(const LeaseTable&) = delete;
   LeaseTable& operator=(const LeaseTable&) = delete;
 
-  // ---- Applied entries. What they return is to be stored; an error leaves everything as it was.
+  // ---- Applied entries. The caller stores the result. An error changes nothing.
 
-  // etcd 3.4 refuses first a TTL above kTtlMax, then an id in use; a TTL below the minimum, also a
-  // negative one, is raised, and the raised TTL is what it stores and reports.
+  // As etcd 3.4 does, refuses first a TTL above kTtlMax, then an id in use. A TTL below the
+  // minimum, even a negative one, is raised, and the raised TTL is stored and reported.
   [[nodiscard]] Result<Record> grant(LeaseId id, std::int64_t ttl);
-  // The lease is gone; returns its keys, ascending, to be deleted in this order in one revision.
-  // When there are none, etcd 3.4 makes no revision.
+  // Removes the lease, and returns its keys in ascending order. The caller deletes them in that
+  // order, in one revision. If there are no keys, etcd 3.4 makes no revision.
   [[nodiscard]] Result<std::vector<std::string>> revoke(LeaseId id);
-  // Seconds left as the leader saw it; 0 means the whole TTL again. Nothing for an unknown lease,
-  // which is no error in etcd: it may have been revoked since.
+  // Records the seconds left as the leader saw them; 0 means the whole TTL again. Returns nothing
+  // for an unknown lease. That is no error in etcd, because the lease may have been revoked since.
   std::optional<Record> checkpoint(LeaseId id, std::int64_t remaining);
 
   // ---- mvcc::LeaseLookup
@@ -65,7 +64,7 @@ class LeaseTable final : public mvcc::LeaseLookup {
   // may name leases that are gone.
   void restore_key(LeaseId id, std::string_view key);
 
-  // ---- Questions
+  // ---- Queries
 
   [[nodiscard]] std::optional<Record> find(LeaseId id) const;
   [[nodiscard]] std::size_t size() const { return index_.size(); }
@@ -75,13 +74,13 @@ class LeaseTable final : public mvcc::LeaseLookup {
   using Orphans = std::map<std::string, LeaseId, std::less<>>;
   [[nodiscard]] const Orphans& orphans() const { return orphans_; }
   void visit(FunctionRef<void(const Record&)> visitor) const;
-  // The keys of a lease, in no particular order, as etcd answers them. None for an unknown lease.
+  // Visits the keys of a lease in no particular order, as etcd does. An unknown lease has none.
   void visit_keys(LeaseId id, AttachedKeys::Visitor visitor) const;
-  // For a grant that leaves the choice to us: positive, as etcd's, and free.
+  // An id for a grant that names none. It is unused and, as in etcd, positive.
   [[nodiscard]] LeaseId unused_id(Rng& rng) const;
 
-  // ---- For the timekeeper: leases are numbered densely; a number stays with its lease until that
-  // is revoked, then it is used again.
+  // ---- For the ExpiryTracker. Leases are numbered densely. A slot stays with its lease until the
+  // lease is revoked, and is then reused.
 
   using Slot = AttachedKeys::Lease;
   [[nodiscard]] std::optional<Slot> slot_of(LeaseId id) const;

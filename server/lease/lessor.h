@@ -1,10 +1,10 @@
-// Leases as the replica uses them: the book that applied entries change and the leader's clock over
-// it, kept in step.
+// Leases as the replica uses them. Keeps the LeaseTable, which applied entries change, in step with
+// the leader's ExpiryTracker.
 //
-// The replica applies lease_grant, lease_revoke and lease_checkpoint entries here and stores what
-// they return. When it leads and has applied everything of earlier terms it calls promote(); then
-// poll() on each tick and after applied revokes, and proposes what is due: in its own term only,
-// never forwarded.
+// The replica applies lease_grant, lease_revoke and lease_checkpoint entries here, and stores the
+// results. When it leads and has applied all entries of earlier terms, it calls expiry().promote().
+// From then on it calls poll() at each tick and after each applied revoke. It proposes the due
+// revokes and checkpoints in its own term only, and never forwards them.
 #pragma once
 
 #include <iosfwd>
@@ -21,31 +21,31 @@ namespace quorate::lease {
 // Thread: main.
 class Lessor {
  public:
-  // `ttl_min`: see Book.
+  // `ttl_min`: see LeaseTable.
   explicit Lessor(std::int64_t ttl_min, const ExpiryOptions& options = {});
 
-  // ---- Applied entries; see Book. `now` only matters to the leader.
+  // ---- Applied entries; see LeaseTable. `now` only matters to the leader.
 
   [[nodiscard]] Result<Record> grant(LeaseId id, std::int64_t ttl, Clock::Steady now);
   [[nodiscard]] Result<std::vector<std::string>> revoke(LeaseId id);
   std::optional<Record> checkpoint(LeaseId id, std::int64_t remaining);
 
-  // ---- Start-up and received snapshots; see Book. Requires: not primary.
+  // ---- Start-up and received snapshots; see LeaseTable. Requires: not primary.
 
   void clear();
   void restore(const Record& record);
   void restore_key(LeaseId id, std::string_view key);
 
   [[nodiscard]] const LeaseTable& lease_table() const { return lease_table_; }
-  [[nodiscard]] mvcc::LeaseLookup& attachments() { return lease_table_; }  // for the table
+  [[nodiscard]] mvcc::LeaseLookup& attachments() { return lease_table_; }  // for the store
 
-  // ---- The leader's side: see Timekeeper.
+  // ---- The leader's side: see ExpiryTracker.
 
   [[nodiscard]] ExpiryTracker& expiry() { return expiry_; }
   [[nodiscard]] const ExpiryTracker& expiry() const { return expiry_; }
 
-  // For LeaseLeases, which every member answers by itself: by their ends on the leader. Elsewhere
-  // etcd knows no ends and its order is any; ours is by id.
+  // For LeaseLeases, which every member serves locally. The leader sorts the leases by their ends.
+  // Other members know no ends: etcd's order is arbitrary there, and ours is by id.
   [[nodiscard]] std::vector<LeaseId> list() const;
 
   void dump(std::ostream& out) const;

@@ -1,4 +1,4 @@
-# Leases: which there are, which keys they have, when they end. Pure.
+# Leases, their keys and their expiry. Pure.
 lease_lib = static_library(
   'lease',
   'attached_keys.cc',

@@ -1,4 +1,4 @@
-// A lease as it is stored, in our table and in etcd's snapshot files alike:
+// A lease as it is stored, in our backend and in etcd's snapshot files alike:
 //
 //   key    the id, 8 bytes big-endian, two's complement
 //   value  leasepb.Lease { 1 ID, 2 TTL, 3 RemainingTTL }, zeros left out
@@ -27,7 +27,7 @@ struct Record {
 // The longest TTL etcd grants: in nanoseconds it just fits into 63 bits.
 inline constexpr std::int64_t kTtlMax = 9'000'000'000;
 
-// Puts a value, or takes the key away.
+// Puts a value, or deletes the key if there is no value.
 struct RecordChange {
   std::string key;
   std::optional<std::string> value;
@@ -38,8 +38,8 @@ struct RecordChange {
 [[nodiscard]] RecordChange stored(const Record& record);
 [[nodiscard]] RecordChange removed(LeaseId id);
 
-// From bytes nobody vouches for. An error when they are no lease, when key and value name different
-// ones, or when the times are longer than any that can be granted.
+// Parses untrusted bytes. Fails if they are not a lease, if key and value name different leases, or
+// if a TTL exceeds kTtlMax.
 [[nodiscard]] Result<Record> parse_record(std::string_view key, std::string_view value);
 
 }  // namespace quorate::lease

@@ -20,7 +20,7 @@ void TimerWheel::arm(Timer timer, Tick due) {
 void TimerWheel::disarm(Timer timer) {
   if (due(timer) == kNever) return;
   const Node node = std::exchange(nodes_[timer], Node{});
-  // Nobody stays in a slot that now has entered, so the place is where it was put.
+  // Timers move down as soon as now enters their slot, so the computed place is still correct.
   const Place place = meta_of(node.due);
   Level& level = levels_[place.level];
   Slot& slot = level.slots[place.slot];

@@ -1,5 +1,5 @@
-// Timers by the hundred thousand: setting, moving and dropping one costs the same however many
-// there are. A hierarchical timing wheel (Varghese and Lauck, 1987): digits of a timer's tick in
+// Holds hundreds of thousands of timers. Setting, moving or cancelling one takes constant time.
+// This is a hierarchical timing wheel (Varghese and Lauck, 1987): the digits of a timer's tick in
 // base 64 choose its place.
 //
 //   level 0   64 slots of 1 tick        timers of the 64 ticks around now
@@ -25,7 +25,7 @@ class TimerWheel {
   using Tick = std::uint64_t;
   static constexpr Tick kTickMax = (Tick{1} << 48) - 1;
 
-  // Sets the timer, or moves it. One that is due before what pop() has reached is due at once.
+  // Sets or moves the timer. If `due` is before reached(), the timer is due at once.
   // Requires: due <= kTickMax.
   void arm(Timer timer, Tick due);
   // Nothing happens if it is not armed.
@@ -37,7 +37,7 @@ class TimerWheel {
   // Takes out the next timer due at `now` or before: by tick, those of one tick in the order they
   // were armed in. Requires: `now` is not before that of an earlier call, and <= kTickMax.
   [[nodiscard]] std::optional<Timer> pop(Tick now);
-  // The tick of the timer that pop() returned last; its `now` when there was none.
+  // The tick of the timer that pop() returned last, or pop()'s `now` if it returned none.
   [[nodiscard]] Tick reached() const { return now_; }
 
  private:

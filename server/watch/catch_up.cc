@@ -9,7 +9,7 @@
 namespace quorate::watch {
 namespace {
 
-constexpr std::uint8_t kWaiting = 255;  // Watcher::scan of one that has none yet
+constexpr std::uint8_t kWaiting = 255;  // Watcher::scan of a watcher that has no scan yet
 
 void append(std::vector<Watcher*>& group, Watcher& watcher) {
   watcher.place = static_cast<std::uint32_t>(group.size());
@@ -53,17 +53,17 @@ bool CatchUp::run() {
   for (Scan& scan : scans_) {
     if (scan.is_open) has_more |= step(scan);
   }
-  // A scan that ended makes room for those who wait.
+  // A scan that has ended is free for the waiting watchers.
   const bool has_capacity =
       std::any_of(scans_.begin(), scans_.end(), [](const Scan& scan) { return !scan.is_open; });
   return has_more || (has_capacity && !waiting_.empty());
 }
 
-// ---- Who reads with whom
+// ---- Assigning watchers to scans
 
 void CatchUp::place_waiting() {
   if (waiting_.empty()) return;
-  // The one that is furthest behind first: a scan only goes forward.
+  // Place the watcher that is furthest behind first, because a scan only goes forward.
   std::stable_sort(waiting_.begin(), waiting_.end(),
                    [](const Watcher* a, const Watcher* b) { return a->cursor < b->cursor; });
   for (Watcher* watcher : std::exchange(waiting_, {})) {
@@ -84,7 +84,8 @@ void CatchUp::join(Watcher& watcher, Scan& scan) {
   append(scan.members, watcher);
 }
 
-// A scan that comes by soon, else a new one; when there may be no more, one that comes by at all.
+// Prefers a scan that will soon reach the watcher's cursor, then a new scan. If all scans are in
+// use, takes the nearest one that has not passed the cursor.
 CatchUp::Scan* CatchUp::choose(const Watcher& watcher) {
   Scan* nearest = nullptr;
   Scan* unused = nullptr;
@@ -102,7 +103,7 @@ CatchUp::Scan* CatchUp::choose(const Watcher& watcher) {
   return unused != nullptr ? unused : nearest;
 }
 
-// Once a slice is being read its keys are fixed.
+// Once a slice is being read, its key range is fixed, and a new member's range must lie within it.
 bool CatchUp::can_join(const Watcher& watcher, const Scan& scan) {
   if (watcher.cursor < scan.position) return false;
   if (!scan.is_reading && !scan.has_slice) return true;
@@ -152,7 +153,8 @@ void CatchUp::load(Scan& scan) {
   scan.has_slice = true;
 }
 
-// What was compacted may still be in the ring; only a watcher whose past is gone is ended.
+// Compacted events may still be in the ring. A watcher is ended only if its events are in neither
+// the ring nor the history.
 void CatchUp::drop_compacted(Scan& scan) {
   const Revision compacted = context_.history.compacted();
   const Revision readable = std::min(compacted, context_.ring.oldest());
@@ -210,8 +212,8 @@ void CatchUp::arrived(Scan& scan, Result<HistorySlice> read) {
   scan.has_slice = true;
 }
 
-// How many events to match at a time, so that matches take little memory however many members there
-// are: whole revisions, one at least.
+// How many events to match at a time, so that the matches take little memory however many members
+// the scan has. Always whole revisions, and at least one.
 std::size_t CatchUp::next_part(const Scan& scan) {
   std::size_t end = std::max<std::size_t>(kMatchesMax / scan.members.size(), 1);
   if (end >= scan.slice.size()) return scan.slice.size();
@@ -223,7 +225,7 @@ std::size_t CatchUp::next_part(const Scan& scan) {
   return end;
 }
 
-// False when previous rows are awaited.
+// False if the scan has to wait for previous rows.
 bool CatchUp::deliver(Scan& scan) {
   const bool is_torn = scan.is_from_history && scan.position < context_.history.compacted();
   std::size_t done = scan.slice.size();

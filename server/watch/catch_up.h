@@ -1,6 +1,6 @@
-// Brings watchers that are behind up to date. They share reads of the past: a scan goes through the
-// history once, in slices, for all its members, and ends when it has reached the newest revision;
-// then its members are synced in that moment.
+// Brings watchers that are behind up to date. They share reads of the history: a scan goes through
+// it once, in slices, for all the scan's members. The scan ends when it reaches the newest
+// revision, and its members become synced at that moment.
 //
 //   add() -> waiting -> scan: slice from the ring, or read from the history -> previous rows
 //                        ^----------- next slice <- delivered <------------------'
@@ -27,17 +27,18 @@ class CatchUp {
   explicit CatchUp(Context& context);
   ~CatchUp();
 
-  // The watcher is listed, behind, and wants what follows its cursor. Nothing is read before run().
+  // Requires: the watcher is listed and behind. It gets the events from its cursor on, during
+  // run().
   void add(Watcher& watcher);
   void remove(Watcher& watcher);
 
-  // Each scan delivers one slice at most. True when there is more to do that waits for nobody.
+  // Each scan delivers one slice at most. True if more work can be done without waiting.
   bool run();
 
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
-  // Of members and events, at a time: some megabytes and milliseconds.
+  // Limits members times events in one step, to a few megabytes and milliseconds.
   static constexpr std::size_t kMatchesMax = 200'000;
 
   struct Scan {
@@ -46,12 +47,12 @@ class CatchUp {
     bool is_reading = false;
     bool has_slice = false;
     bool is_from_history = false;  // the slice, or what is being read
-    Revision position;             // members were told of everything before, from their cursors on
+    Revision position;             // the members have got all their events before this revision
     std::vector<Watcher*> members;
     std::vector<EventPtr> slice;
     Revision slice_end;
-    std::string begin;               // the keys that the slice has: from here
-    std::optional<std::string> end;  // up to here; nothing: to the last
+    std::string begin;               // the slice covers the keys from here
+    std::optional<std::string> end;  // up to here; nothing: no upper bound
   };
 
   [[nodiscard]] Revision cursor_of(const Watcher& watcher, const Scan& scan) const;
@@ -72,7 +73,7 @@ class CatchUp {
   std::vector<Watcher*>& group_of(const Watcher& watcher);
 
   Context& context_;
-  std::vector<Scan> scans_;  // as many as there may be; those in use are open
+  std::vector<Scan> scans_;  // always Config::scans_max; those in use are open
   std::vector<Watcher*> waiting_;
   std::size_t size_ = 0;
 };

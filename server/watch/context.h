@@ -55,11 +55,11 @@ struct Context {
   PreviousRows previous_rows;
   CatchUp catch_up;
   ProgressTimer progress;
-  Revision revision;  // the newest that watchers were told of
+  Revision revision;  // the newest that the hub has been given
 
   StreamList streams;                     // all
-  ReadyList ready;                        // those with something to do when the turn ends
-  std::optional<Error> failure;           // of a read; ends all streams when the turn ends
+  ReadyList ready;                        // the streams to flush when the turn ends
+  std::optional<Error> failure;           // a read's error; fails all streams when the turn ends
   std::vector<const SharedBytes*> parts;  // of the response being built
   std::uint64_t events_sent = 0;
 };

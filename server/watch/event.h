@@ -1,4 +1,4 @@
-// One change as watchers are told of it: a row and its wire form, encoded once however many see it.
+// One change for watchers: a row and its wire form, which is encoded once for all watchers.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ class Event : public boost::intrusive_ref_counter<Event, boost::thread_unsafe_co
   // Field `events` of a WatchResponse, tag and length included.
   [[nodiscard]] const SharedBytes& bytes();
 
-  // The same with the key's previous row. It is looked for when the first watcher asks for it.
+  // The state of the key's previous row, which is looked up when the first watcher needs it.
   enum class Previous : std::uint8_t { unknown, asked, known };
   [[nodiscard]] Previous previous() const { return previous_; }
   void previous_asked() { previous_ = Previous::asked; }
@@ -31,7 +31,7 @@ class Event : public boost::intrusive_ref_counter<Event, boost::thread_unsafe_co
   // Requires: previous() is known.
   [[nodiscard]] const SharedBytes& bytes_with_previous();
 
-  // What it costs in memory so far.
+  // The memory that the event uses so far.
   [[nodiscard]] std::size_t footprint() const;
 
  private:

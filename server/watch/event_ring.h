@@ -1,5 +1,5 @@
-// The newest events of the history, bounded by their bytes: what lets a watcher that fell behind
-// catch up without reading the table.
+// The newest events of the history, bounded by their bytes. They let a watcher that fell behind
+// catch up without reading the backend.
 #pragma once
 
 #include <cstddef>
@@ -11,14 +11,14 @@
 
 namespace quorate::watch {
 
-// How much a catch-up takes at a time. Whole revisions, one at least.
+// The size of one catch-up slice. A slice has whole revisions, and at least one.
 struct SliceLimit {
   std::size_t rows_max = 1000;
   std::size_t bytes_max = 1 << 20;
 };
 
-// Thread: main. Memory: at most `bytes_max` after trim(), counted when events are added; a
-// late reader can make each event grow once more by its wire form.
+// Thread: main. Memory: at most `bytes_max` after trim(), as counted when the events are added. An
+// event grows by its wire form if a slow watcher has it encoded later.
 class EventRing {
  public:
   // The history so far ends with revision `newest`.
@@ -27,9 +27,9 @@ class EventRing {
 
   // The next event of the history.
   void add(EventPtr event);
-  // Forgets the oldest revisions, none of them in part, until the rest fits.
+  // Drops the oldest revisions, each as a whole, until the rest fits.
   void trim();
-  // The history went on to `newest` without us.
+  // Empties the ring, because the history has advanced to `newest` without it.
   void restart(Revision newest);
 
   // Every event from this revision on is here.
@@ -37,15 +37,15 @@ class EventRing {
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
   // Appends the events from revision `from` on, up to the limit. Returns the revision to go on
-  // with; `end` when these are all. Requires: oldest() <= from < end, and the ring's last event is
-  // before `end`.
+  // with, or `end` if no events are left.
+  // Requires: oldest() <= from < end, and the ring's last event is before `end`.
   [[nodiscard]] Revision copy(Revision from, Revision end, const SliceLimit& limit,
                               std::vector<EventPtr>& out) const;
 
  private:
   struct Entry {
     EventPtr event;
-    std::size_t bytes;  // as they were counted
+    std::size_t bytes;  // as counted when the event was added
   };
   void drop_first();
 

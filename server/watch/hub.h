@@ -1,12 +1,12 @@
-// Watching, as a whole: what the store did goes in, what each client is told comes out.
+// The watch hub turns the store's changes into responses for the watching clients.
 //
-//   on_applied(rows) -> ring of events -> synced watchers whose ranges match ---> outbox --flush-->
-//                          |                                 | stream full          ^ StreamPort v
-//                          v                      |
-//                       CatchUp <---------- cursor of a watcher that is behind -----'
+//   on_applied(rows) --> synced watchers whose ranges match --> outbox --flush()--> StreamPort
+//          |                          | stream full               ^
+//          v                          v                           |
+//   ring of events -------------> CatchUp ------------------------'
 //
-// An event is encoded once however many watch it. A watcher that cannot be told at once keeps its
-// cursor and nothing else; what it missed is found again in the ring, or read from the history.
+// An event is encoded once, however many watch it. A watcher that cannot take an event at once
+// keeps only its cursor. It gets the missed events later, from the ring or from the history.
 #pragma once
 
 #include <cstdint>
@@ -35,31 +35,31 @@ struct Stats {
   std::size_t watch_bytes = 0;
 };
 
-// Thread: main. Outlives its streams; `history` and `clock` outlive it.
+// Thread: main. The hub must outlive its streams. `history` and `clock` must outlive the hub.
 class Hub {
  public:
   // The store is at `newest`.
   Hub(const Config& config, History& history, const Clock& clock, Rng rng, Revision newest);
   ~Hub();
 
-  // `port` outlives the stream.
+  // `port` must outlive the stream.
   [[nodiscard]] std::unique_ptr<WatchStream> open(StreamPort& port);
 
-  // Without streams nothing need be told: on_restored() before the first one opens will do.
+  // Without streams, on_applied() may be skipped. Call on_restored() before the first one opens.
   [[nodiscard]] bool has_streams() const;
 
-  // The rows of one transaction, in its order. Requires: every revision comes, one after the other;
-  // the history shows the store as it is after it.
+  // Takes the rows of one transaction, in order. Requires: no revision is skipped, and the history
+  // already includes this transaction.
   void on_applied(std::span<const mvcc::RowPtr> rows);
-  // The store went on to `newest` by a snapshot: what lies between is read from the history.
+  // The store has jumped to `newest`, as after a snapshot. Watchers read the gap from the history.
   void on_restored(Revision newest);
-  // Time has passed; nothing is due before next_deadline().
+  // Sends the progress notifications that are due. None is due before next_deadline().
   void on_time();
   [[nodiscard]] std::optional<Clock::Steady> next_deadline() const;
 
-  // A turn ends in which any of this, of a stream or of the history's callbacks was called: goes on
-  // with catching up and sends what came together. True when there is more to do that waits for
-  // nobody: to be called again, but not before others had their turn.
+  // Call at the end of every turn that used the hub, a stream or a callback of the history. It
+  // advances the catch-up scans and sends the queued responses. True if more work can be done
+  // without waiting: then call it again in a later turn.
   bool flush();
 
   [[nodiscard]] Stats stats() const;

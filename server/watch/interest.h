@@ -11,11 +11,11 @@ namespace quorate::watch {
 
 struct Watcher;
 
-// One per distinct range, however many watch it, so that 1,000 watchers of a key are found at
-// once. Made and destroyed by the RangeIndex, which knows it by its address.
+// There is one Interest per distinct range, so that 1,000 watchers of a key are found at once. The
+// RangeIndex creates and destroys it, and identifies it by its address.
 struct Interest {
-  Watcher* first = nullptr;  // of a list through Watcher::next: those who may be told something
-  std::uint32_t users = 0;   // all of its watchers, idle ones too
+  Watcher* first = nullptr;  // the watchers to match, linked through Watcher::next
+  std::uint32_t users = 0;   // all of its watchers, parked ones too
   mvcc::KeyRange::Shape shape = mvcc::KeyRange::Shape::single;
 
   Interest() = default;

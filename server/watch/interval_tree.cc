@@ -103,7 +103,7 @@ IntervalTree::Node& IntervalTree::find_or_add(NodePtr& at, const KeyRange& range
 }
 
 void IntervalTree::remove(Interest& interest) {
-  // By address the node is known, but not the path to it.
+  // Search by range, because the node's address does not give the path to it.
   remove(root_, static_cast<Node&>(interest).range());
 }
 
@@ -120,7 +120,7 @@ void IntervalTree::remove(NodePtr& at, const KeyRange& range) {
   update(*at);
 }
 
-// Turns the node downwards until it has one child at most, which takes its place.
+// Rotates the node down until it has one child at most, which then takes its place.
 void IntervalTree::sink(NodePtr& at) {
   if (!at->left) {
     NodePtr right = std::move(at->right);
@@ -150,8 +150,8 @@ void IntervalTree::stab(const Node* node, std::string_view key,
                         FunctionRef<void(Interest&)> visitor) {
   if (node == nullptr || node->furthest->range().is_past(key)) return;
   stab(node->left.get(), key, visitor);
-  if (key < node->begin) return;  // and so do all ranges to the right begin behind it
-  // The tree owns its nodes; looking does not change it, the interest found may be changed.
+  if (key < node->begin) return;  // all ranges to the right begin after the key too
+  // The search does not change the tree, but the visitor may change the interest.
   if (node->range().contains(key)) visitor(const_cast<Node&>(*node));
   stab(node->right.get(), key, visitor);
 }

@@ -1,5 +1,5 @@
-// Ranges of keys, found by a key inside: a treap ordered by where ranges begin, in which every node
-// knows which range of its subtree reaches furthest.
+// Finds the key ranges that contain a key. It is a treap ordered by the ranges' beginnings, in
+// which every node knows which range of its subtree reaches furthest.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@ namespace quorate::watch {
 // Thread: main. Ranges are bounded or open, never single keys.
 class IntervalTree {
  public:
-  // The balance comes from `rng`: no order of insertion makes the tree deep.
+  // `rng` balances the tree, so no order of insertion makes it deep.
   explicit IntervalTree(Rng rng);
   ~IntervalTree();
 

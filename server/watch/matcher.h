@@ -1,4 +1,4 @@
-// Brings events and watchers together: for each watcher the events it is to be told of, in order.
+// Matches events with watchers, and gives each watcher its events in order.
 #pragma once
 
 #include <cstdint>
@@ -12,26 +12,26 @@
 
 namespace quorate::watch {
 
-// Thread: main. Used in turns: match, then visit or clear.
+// Thread: main. Each match() must be followed by visit() or clear().
 class Matcher {
  public:
   explicit Matcher(const RangeIndex& index) : index_{index} {}
 
-  // Of the listed watchers those that are `eligible` and want the event.
+  // A listed watcher matches an event if it is `eligible` and wants the event.
   using Eligible = FunctionRef<bool(const Watcher&, Revision)>;
   void match(std::span<const EventPtr> events, Eligible eligible);
 
-  // Events whose previous rows somebody who matched wants and that are not known.
+  // The events whose previous row a matched watcher wants, but which is not known yet.
   [[nodiscard]] const std::vector<EventPtr>& without_previous() const { return without_previous_; }
 
-  // Once for each watcher that matched, in the order of their first events. `take` may unlist
-  // watchers but not end them. Empty afterwards.
+  // Calls `take` once for each matched watcher, in the order of their first events, then clears the
+  // matcher. `take` may unlist watchers but must not end them.
   using Take = FunctionRef<void(Watcher&, std::span<Event* const>)>;
   void visit(Take take);
   void clear();
 
  private:
-  // Those of one watcher form a chain; Watcher::last_match is its end while there is one.
+  // The matches of one watcher form a chain. Watcher::last_match is the end of the chain.
   struct Match {
     Watcher* watcher;
     Event* event;

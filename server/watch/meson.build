@@ -1,4 +1,4 @@
-# Who watches which keys, and what each is told. Pure: rows and requests in, frames out.
+# Watches: matches changes with watchers. Pure: rows and requests in, frames out.
 watch_lib = static_library(
   'watch',
   'catch_up.cc',

@@ -7,7 +7,7 @@
 
 namespace quorate::watch {
 
-// For a copied part of a message, so that it is allocated once and not by each field.
+// Reserves space for the copied part of a message, to allocate once and not for each field.
 void Outbox::make_space(std::size_t bytes) {
   const std::size_t needed = tail_.size() + bytes;
   if (needed <= tail_.capacity()) return;

@@ -1,4 +1,4 @@
-// What is about to leave on one stream: gRPC frames, collected over a turn and sent at once.
+// The outgoing gRPC frames of one stream, collected during a turn and sent at once.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@
 
 namespace quorate::watch {
 
-// Bytes in order. Large events are not copied for each stream but shared by all.
+// A run of bytes. Large events are shared by all streams instead of being copied for each.
 using Chunk = std::variant<std::string, SharedBytes>;
 
 struct Frames {
@@ -24,7 +24,7 @@ struct Frames {
 // Thread: main.
 class Outbox {
  public:
-  // Appends one message: the fields in `head`, then each of `parts`, an event.
+  // Appends one message: the fields in `head`, then the encoded events in `parts`.
   void add(std::string_view head, std::span<const SharedBytes* const> parts);
 
   [[nodiscard]] Frames take();  // empty afterwards
@@ -34,12 +34,12 @@ class Outbox {
 
  private:
   static constexpr std::size_t kSharedBytesMin = 16 * 1024;  // smaller parts are copied
-  // Below what the heap maps and unmaps for each block.
+  // Smaller than the size from which the heap maps and unmaps each block separately.
   static constexpr std::size_t kChunkBytes = 64 * 1024;
   void make_space(std::size_t bytes);
 
   std::vector<Chunk> chunks_;
-  std::string tail_;  // behind the pieces
+  std::string tail_;  // follows the chunks
   std::size_t bytes_ = 0;
   std::size_t messages_ = 0;
   std::size_t events_ = 0;

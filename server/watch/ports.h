@@ -1,6 +1,6 @@
-// What watching needs from outside: the store's history, and a client's stream to write to. The
-// owner implements both. Everything is called on the main thread, and every callback comes back
-// there, inside the call or in a later turn.
+// The ports of the watch hub: the store's history, and a client's stream to write to. The owner
+// implements both. All calls and callbacks happen on the main thread. A callback may run inside the
+// call or in a later turn.
 #pragma once
 
 #include <cstddef>
@@ -17,22 +17,22 @@
 
 namespace quorate::watch {
 
-// A piece of the past. Rows whose keys lie outside [begin, end) may be left out.
+// A part of the history. Rows whose keys lie outside [begin, end) may be left out.
 struct HistoryQuery {
   Revision from;
   Revision to;  // inclusive
   std::string begin;
   std::optional<std::string> end;  // nothing: no end
-  SliceLimit limit;                // may be passed to keep the last revision whole
+  SliceLimit limit;                // may be exceeded to keep the last revision whole
 };
 
 struct HistorySlice {
   std::vector<mvcc::RowPtr> rows;  // in the order of the history
-  Revision end;                    // all that was asked for before this revision is in `rows`
+  Revision end;                    // `rows` has all requested rows before this revision
 };
 
-// What happened in the store. It forgets the callbacks that it still owes when it is destroyed; it
-// must not call back after the hub is gone.
+// The store's history. When it is destroyed, it drops its pending callbacks. It must not call back
+// after the hub is destroyed.
 class History {
  public:
   virtual ~History() = default;
@@ -45,21 +45,21 @@ class History {
   // exist then or that revision is compacted.
   [[nodiscard]] virtual std::optional<RowNumber> previous(std::string_view key,
                                                           Revision mod) const = 0;
-  // Rows that previous() named, in the order asked for. Compaction spares them until they are read.
+  // Rows that previous() named, in the order asked for. Compaction keeps them until they are read.
   using Rows = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void fetch(std::vector<RowNumber> rows, Rows done) = 0;
 
   // Everything that was applied can be read, flushed or not. What is compacted meanwhile may be
-  // missing. Requires of the answer: from < end <= to + 1.
+  // missing. Ensures: query.from < slice.end <= query.to + 1.
   using Slice = Callback<void(Result<HistorySlice>)>;
   virtual void read(HistoryQuery query, Slice done) = 0;
 };
 
-// The answering half of one Watch call.
+// The sending side of one Watch call.
 class StreamPort {
  public:
   virtual ~StreamPort() = default;
-  // True: the client does not read what was sent. WatchStream::on_writable() says it goes on.
+  // True while the client does not read. The owner calls WatchStream::on_writable() when that ends.
   [[nodiscard]] virtual bool is_backlogged() const = 0;
   // May lead to the stream's destruction before it returns.
   virtual void send(Frames frames) = 0;

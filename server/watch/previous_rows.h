@@ -1,4 +1,4 @@
-// Finds the rows that events replaced, for those who watch with prev_kv.
+// Finds the rows that events replaced, for watchers with prev_kv.
 #pragma once
 
 #include <functional>
@@ -13,12 +13,12 @@ namespace quorate::watch {
 // Thread: main.
 class PreviousRows {
  public:
-  // `failed` hears of reads that failed; their events may be asked for again.
+  // `failed` is called when a read fails. The events of that read may be passed to find() again.
   PreviousRows(History& history, std::function<void(const Error&)> failed)
       : history_{history}, failed_{std::move(failed)} {}
 
-  // Asks for the rows that were not asked for yet, all at once. True when all are known now: what
-  // is in memory arrives inside the call.
+  // Fetches the previous rows that were not requested yet, all at once. True if all are known now;
+  // rows in memory arrive inside the call.
   bool find(std::span<const EventPtr> events);
 
  private:

@@ -1,4 +1,4 @@
-// When which streams owe their idle watches a sign of life.
+// Schedules the progress notifications that streams send to their idle watches.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class ProgressTimer {
   ProgressTimer(const Clock& clock, std::chrono::nanoseconds interval, Rng rng)
       : clock_{clock}, interval_{interval}, rng_{rng} {}
 
-  // A stream's place in the timer; it stops when destroyed.
+  // A stream's entry in the timer. Destroying the entry stops it.
   class Entry {
    public:
     Entry() = default;
@@ -37,8 +37,8 @@ class ProgressTimer {
     std::chrono::nanoseconds interval_{};
   };
 
-  void start(Entry& entry, WatchStream& stream);  // nothing happens when it is running
-  // A stream that is due, which is due again an interval later; null when there is none.
+  void start(Entry& entry, WatchStream& stream);  // does nothing if the entry is running
+  // Returns a stream that is due, and schedules it again an interval later. Null if none is due.
   [[nodiscard]] WatchStream* take_due();
   [[nodiscard]] std::optional<Clock::Steady> next() const;
 

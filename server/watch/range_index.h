@@ -1,5 +1,5 @@
-// Which watched ranges a key lies in. Single keys, of which there may be a hundred thousand, are
-// found by their hash, whatever is watched besides; real ranges in an interval tree.
+// Finds the watched ranges that contain a key. Single keys, of which there may be a hundred
+// thousand, are in a hash table. All other ranges are in an interval tree.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +21,9 @@ class RangeIndex {
   explicit RangeIndex(Rng rng) : ranges_{rng} {}
   ~RangeIndex();
 
-  // The interest in that range, one user more. Requires: the range is not empty.
+  // Finds or creates the interest for the range, and adds a user. Requires: the range is not empty.
   Interest& acquire(const mvcc::KeyRange& range);
-  // One user less; the last one's going ends the interest.
+  // Removes a user. The interest is destroyed with its last user.
   void release(Interest& interest);
 
   // Calls `visitor` for every interest whose range has the key, the single key's first. The visitor

@@ -1,4 +1,4 @@
-// What a client asks of its stream.
+// The requests that a client sends on a watch stream.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ struct CreateRequest {
   std::string key{};
   std::string range_end{};
   Revision start{};     // 0: from now on
-  std::int64_t id = 0;  // 0: whichever is free
+  std::int64_t id = 0;  // 0: the stream picks a free id
   bool skips_puts = false;
   bool skips_deletes = false;
   bool wants_previous = false;

@@ -36,7 +36,7 @@ std::string_view HeaderField::encoded(Revision revision, Term term) {
 
 void add_response(std::string_view header, const ResponseFields& fields,
                   std::span<const SharedBytes* const> events, Outbox& out) {
-  // Most responses have a header and an id: written without an allocation.
+  // Most responses have only a header and an id, and are written without an allocation.
   char head[112];
   char* end = head;
   std::string long_head;

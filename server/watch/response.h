@@ -13,7 +13,7 @@
 
 namespace quorate::watch {
 
-// The header field, kept encoded: a thousand watchers of one key are sent the same.
+// Caches the encoded header field, because a thousand watchers of one key get the same header.
 // Thread: main.
 class HeaderField {
  public:
@@ -42,12 +42,13 @@ struct ResponseFields {
 void add_response(std::string_view header, const ResponseFields& fields,
                   std::span<const SharedBytes* const> events, Outbox& out);
 
-// One response, or when it is as large as `bytes_max` as many as it takes: cut between events, all
-// but the last marked, each below the limit unless it is a single event. As etcd cuts.
+// Adds one response, or several fragments if it would reach `bytes_max`. As in etcd, the cuts lie
+// between events, all fragments but the last are marked, and each is below the limit unless it has
+// a single event.
 void add_fragments(std::string_view header, std::int64_t watch_id,
                    std::span<const SharedBytes* const> events, std::size_t bytes_max, Outbox& out);
 
-// Of a response with nothing but header, id and events.
+// The size of a response that has only a header, an id and events.
 [[nodiscard]] std::size_t response_size(std::string_view header, std::int64_t watch_id,
                                         std::span<const SharedBytes* const> events);
 

@@ -10,11 +10,11 @@
 namespace quorate::watch {
 namespace {
 
-constexpr std::int64_t kNoWatch = -1;  // the id of responses that are about none
+constexpr std::int64_t kNoWatch = -1;  // the id in responses that concern no single watch
 constexpr std::string_view kDuplicateId = "mvcc: duplicate watch ID provided on the WatchStream";
 constexpr std::string_view kEmptyRange = "mvcc: watcher range is empty";
 constexpr std::string_view kTooMany = "etcdserver: too many requests";
-constexpr std::size_t kMessageBytesMax = 0x7fffffff;  // as Go's gRPC sends
+constexpr std::size_t kMessageBytesMax = 0x7fffffff;  // the most that Go's gRPC sends
 constexpr std::size_t kUnparkedAtOnce = 2000;
 
 // As Go prints a gRPC error, which is what etcd puts into cancel_reason.
@@ -72,7 +72,8 @@ void WatchStream::add(const CreateRequest& request, std::int64_t id, std::string
   watcher.state = WatcherState::behind;
   ++unsynced_count_;
   context_.catch_up.add(watcher);
-  // Below zero there is no past. etcd says so of all but -1, of which it forgets the past.
+  // A negative start revision counts as compacted. etcd does the same, except for -1, where it
+  // sends no past events.
   const Revision compacted = context_.history.compacted();
   if (watcher.cursor < std::max(compacted, Revision{})) end_compacted(watcher, compacted);
 }
@@ -100,7 +101,7 @@ void WatchStream::cancel(std::int64_t id) {
 
 void WatchStream::ask_progress() {
   if (has_failed_) return;
-  // One that begins in the future cannot be told of a revision before it: as etcd, no answer.
+  // A watch that starts in the future must not get an earlier revision. As etcd, do not respond.
   const bool all_began = std::all_of(watchers_.begin(), watchers_.end(), [&](const auto& entry) {
     return entry.second->cursor <= context_.revision.next();
   });
@@ -135,7 +136,7 @@ void WatchStream::send_events(Watcher& watcher, std::span<Event* const> events, 
   if (has_failed_) return;
   auto& parts = context_.parts;
   parts.clear();
-  // A previous row that is compacted now is not shown, even where it is still in memory: as etcd.
+  // As in etcd, a previous row that is compacted by now is left out, even if it is still in memory.
   const Revision compacted = watcher.wants_previous ? context_.history.compacted() : Revision{};
   for (Event* event : events) {
     const bool shows_previous = watcher.wants_previous && event->revision() > compacted;
@@ -182,7 +183,7 @@ bool WatchStream::flush() {
     drop_all();
     return false;
   }
-  if (port_.is_backlogged()) return false;  // on_writable() brings it back
+  if (port_.is_backlogged()) return false;  // on_writable() marks the stream ready again
   const bool has_more = unpark();
   if (!outbox_.is_empty()) port_.send(outbox_.take());
   return has_more;
@@ -195,7 +196,7 @@ void WatchStream::fail(const Error& error) {
   port_.fail(error);
 }
 
-// ---- How far its watches are
+// ---- The states of the watchers
 
 void WatchStream::mark_late(Watcher& watcher) {
   if (watcher.is_late) return;
@@ -238,8 +239,8 @@ void WatchStream::park(Watcher& watcher, Revision cursor) {
   parked_.push_back(&watcher);
 }
 
-// Those that have waited longest, about as many as a full stream has responses: were all of a
-// hundred thousand let go only to be parked again, each turn would be a long one.
+// Resumes the watchers that have waited longest, about as many as fill a stream with responses.
+// Resuming a hundred thousand only to park them again would make every turn long.
 bool WatchStream::unpark() {
   if (parked_.empty()) return false;
   const auto count =
@@ -251,7 +252,7 @@ bool WatchStream::unpark() {
   });
   parked_.erase(parked_.begin(), parked_.begin() + count);
   for (std::uint32_t place = 0; place < parked_.size(); ++place) parked_[place]->place = place;
-  if (!parked_.empty()) mark_ready();  // the next ones, even if these are told nothing
+  if (!parked_.empty()) mark_ready();  // the rest resume next turn, even if these get no events
   return true;
 }
 
@@ -274,7 +275,7 @@ void WatchStream::leave_parked(Watcher& watcher) {
   parked_.pop_back();
 }
 
-// From everything but the table of ids.
+// Removes the watcher from everything but watchers_.
 void WatchStream::detach(Watcher& watcher) {
   if (watcher.state == WatcherState::ended) return;
   if (watcher.state == WatcherState::behind) context_.catch_up.remove(watcher);

@@ -28,8 +28,8 @@ using StreamHook =
 using InStreams = StreamHook<struct InStreamsTag>;
 using InReady = StreamHook<struct InReadyTag>;
 
-// Made by Hub::open(); destroying it ends all its watches. Whatever it is told, it answers when the
-// turn ends: Hub::flush(). Thread: main.
+// Made by Hub::open(). Destroying the stream ends all its watches. It sends its responses when the
+// turn ends, in Hub::flush(). Thread: main.
 class WatchStream : public InStreams, public InReady {
  public:
   WatchStream(Context& context, StreamPort& port);
@@ -39,10 +39,10 @@ class WatchStream : public InStreams, public InReady {
 
   // ---- The client's side
 
-  // `permitted`: whether the caller may read the range; an error is told to the client.
+  // `permitted`: whether the caller may read the range. An error is sent to the client.
   void create(const CreateRequest& request, const Status& permitted);
   void cancel(std::int64_t id);
-  // Answered once everything up to the announced revision was sent to all watches of the stream.
+  // Responds once all watches of the stream have got every event up to the announced revision.
   void ask_progress();
   void on_writable();  // the port is not backlogged any more
 
@@ -53,8 +53,8 @@ class WatchStream : public InStreams, public InReady {
   // ---- For the hub's parts
 
   [[nodiscard]] bool is_full() const;
-  // Some of its watches wait because the client reads slowly. Newer events must wait as well then,
-  // or they would take the place of older ones for ever.
+  // True if some watches are behind because the client reads slowly. Newer events must then wait
+  // too, or they would starve the older ones.
   [[nodiscard]] bool is_late() const { return late_count_ > 0; }
 
   void send_events(Watcher& watcher, std::span<Event* const> events, Revision header);
@@ -66,7 +66,7 @@ class WatchStream : public InStreams, public InReady {
   void synced(Watcher& watcher);
   void end_compacted(Watcher& watcher, Revision compacted);
 
-  // The turn ends. True when watches that were parked may go on. May destroy the stream.
+  // Call at the end of the turn. True if parked watches were resumed. May destroy the stream.
   bool flush();
   void fail(const Error& error);
 
@@ -93,7 +93,7 @@ class WatchStream : public InStreams, public InReady {
   std::int64_t next_id_ = 0;
   std::size_t unsynced_count_ = 0;  // behind or parked
   std::size_t late_count_ = 0;
-  bool is_progress_asked_ = false;  // not answered yet
+  bool is_progress_asked_ = false;  // a progress request waits for its response
   bool has_failed_ = false;
 };
 

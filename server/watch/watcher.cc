@@ -4,7 +4,7 @@
 
 namespace quorate::watch {
 
-// "Memory per idle watch at most 200 bytes", of which the key and the id's table need the most.
+// An idle watch may use 200 bytes at most, and its key and the map of ids need most of them.
 static_assert(sizeof(Watcher) <= 64);
 
 void list(Watcher& watcher) {

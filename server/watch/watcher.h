@@ -1,4 +1,4 @@
-// One watch: what it wants, and the cursor that is all it costs while it gets nothing.
+// One watch: its options and its cursor. A watch that waits buffers no events.
 #pragma once
 
 #include <cstdint>
@@ -28,12 +28,12 @@ struct Watcher {
   Watcher* previous = nullptr;   // in the interest's list
   Watcher* next = nullptr;
   std::int64_t id = 0;
-  // Everything before was sent. A synced watcher that is past it does not count it up.
+  // All events before this revision were sent. It is not advanced while the watcher is synced.
   Revision cursor;
-  std::uint32_t place = kNone;       // among the parked, the waiting or a scan's members
+  std::uint32_t place = kNone;       // its index among the parked, the waiting or a scan's members
   std::uint32_t last_match = kNone;  // see Matcher
   WatcherState state = WatcherState::synced;
-  std::uint8_t scan = 0;  // behind: which one; see CatchUp
+  std::uint8_t scan = 0;  // while behind: the number of its scan; see CatchUp
   bool is_listed : 1 = false;
   bool is_late : 1 = false;  // behind because its client reads slowly
   bool skips_puts : 1 = false;
@@ -41,18 +41,18 @@ struct Watcher {
   bool wants_previous : 1 = false;
   bool wants_fragments : 1 = false;
   bool wants_progress : 1 = false;
-  bool was_told : 1 = false;  // something, since the last progress notification was due
+  bool was_told : 1 = false;  // got events since the last progress notification was due
 
   [[nodiscard]] bool wants(const Event& event) const {
     return event.row().is_tombstone() ? !skips_deletes : !skips_puts;
   }
 };
 
-// In or out of the list of those an event is matched against.
+// Add the watcher to, or remove it from, the list that events are matched against.
 void list(Watcher& watcher);
 void unlist(Watcher& watcher);
 
-// Watchers in blocks, without a heap block for each. Thread: main.
+// Allocates watchers in blocks, to save a heap allocation for each. Thread: main.
 class WatcherPool {
  public:
   [[nodiscard]] Watcher& take();

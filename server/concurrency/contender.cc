@@ -34,8 +34,8 @@ Next Contender::placed(const Result<Placed>& placed) {
   if (!placed) return lose(placed.error());
   place_.created = placed->created;
   placed_at_ = placed->revision;
-  // Whoever left in the meantime cannot know of the key. One that was there before is somebody
-  // else's: of another call with the same lease.
+  // A caller that has left cannot know of the key, so withdraw it. But a key that existed before
+  // belongs to another call with the same lease.
   if (state_ == State::left) {
     state_ = State::over;
     if (placed->created != placed->revision) return Idle{};
@@ -51,7 +51,8 @@ Next Contender::looked(const Ahead& ahead) {
     has_waited_ = true;
     return AwaitDeletion{ahead.place->key, ahead.revision};
   }
-  // The answer to a candidate is as old as its key; that to a lock tells when it was free.
+  // A campaign reports the revision at which it took its place. A lock that had to wait reports the
+  // revision at which it became free.
   if (lock_call_.kind == LockKind::leadership || !has_waited_) return win(placed_at_);
   if (!ahead.is_own_there) return lose(session_expired());
   return win(ahead.revision);

@@ -1,12 +1,13 @@
-// Somebody who wants a lock or to lead: takes a place in a queue and waits until all before it have
-// gone. Says what is to be done next; whoever owns it does so and reports what came of it.
+// One call for a lock or for leadership. The contender puts a key into the queue, and waits until
+// all older keys are gone. It returns the next action; the owner performs it and reports the
+// result.
 //
 //   begin --> GrantLease --> TakePlace --> LookAhead ----> Won
 //                                            ^   |
 //                                   deleted  |   v  somebody is ahead
 //                                         AwaitDeletion
 //
-// What fails ends it: Lost. Who leaves while waiting takes its key away: Withdraw.
+// Any failure ends in Lost. If the caller leaves while it waits, its key is deleted: Withdraw.
 #pragma once
 
 #include <cstdint>
@@ -24,16 +25,16 @@ enum class LockKind : std::uint8_t { lock, leadership };
 struct LockCall {
   LockKind kind = LockKind::lock;
   std::string name;
-  LeaseId lease;      // 0: one is granted
+  LeaseId lease;      // 0: the contender gets a new lease
   std::string value;  // of the key; leadership only
 };
 
-// ---- What is to be done
+// ---- Actions
 
-struct Idle {};  // nothing, until something happens
+struct Idle {};  // wait for the next event
 struct GrantLease {};
-// Make the key if it does not exist. If it does, a leader changes its value if it is another, and a
-// lock is left as it is.
+// Create the key if it does not exist. If it exists, a campaign updates a value that differs, and a
+// lock leaves the key unchanged.
 struct TakePlace {
   std::string key;
   LeaseId lease;
@@ -44,12 +45,12 @@ struct LookAhead {
 };
 struct AwaitDeletion {
   std::string key;
-  Revision after;  // of the store; a deletion after it counts
+  Revision after;  // only a deletion after this revision counts
 };
 struct Won {
   Place place;
   LeaseId lease;
-  Revision revision;  // the answer's
+  Revision revision;  // for the response's header
 };
 struct Withdraw {
   Place place;
@@ -61,17 +62,18 @@ struct Lost {
 using Next =
     std::variant<Idle, GrantLease, TakePlace, LookAhead, AwaitDeletion, Won, Withdraw, Lost>;
 
-// ---- What happened
+// ---- Results
 
 struct Placed {
   Revision created;
-  Revision revision;  // of the store, not counting a changed value
+  Revision revision;  // of the store, before any update of the value
 };
-// How things stood at some moment.
+// The result of LookAhead.
 struct Ahead {
   std::optional<Place> place;
-  bool is_own_there = false;  // the contender's own key, as old as it was made
-  Revision revision;          // of the store
+  // The contender's own key still exists, with its original create revision.
+  bool is_own_there = false;
+  Revision revision;  // of the store
 };
 
 // Thread: main.
@@ -86,9 +88,9 @@ class Contender {
   [[nodiscard]] Next granted(const Result<LeaseId>& lease);
   [[nodiscard]] Next placed(const Result<Placed>& placed);
   [[nodiscard]] Next looked(const Ahead& ahead);
-  [[nodiscard]] Next deleted();                   // the key that was awaited
-  [[nodiscard]] Next failed(const Error& error);  // waiting for it
-  // Nobody waits for the outcome any more.
+  [[nodiscard]] Next deleted();                   // the awaited key was deleted
+  [[nodiscard]] Next failed(const Error& error);  // waiting for the deletion failed
+  // Call when the caller has gone.
   [[nodiscard]] Next leave();
 
  private:
@@ -100,7 +102,7 @@ class Contender {
 
   LockCall lock_call_;
   Place place_;         // once taken
-  Revision placed_at_;  // the store's revision then
+  Revision placed_at_;  // the store's revision when the place was taken
   bool has_waited_ = false;
   State state_ = State::new_;
 };

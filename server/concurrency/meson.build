@@ -1,4 +1,4 @@
-# Locks and elections: who stands where in a queue of keys, and what is to be done next. Pure.
+# Locks and elections as queues of keys: the order of the contenders, and their next actions. Pure.
 concurrency_lib = static_library(
   'concurrency',
   'contender.cc',

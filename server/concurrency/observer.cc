@@ -10,7 +10,7 @@ NextToSee Observer::looked(const std::optional<std::string>& first, Revision rev
 
 NextToSee Observer::heard(const Heard& change) {
   if (change.kind == Heard::Kind::deleted) {
-    // Without a leader it is that of a key which came and went between two looks.
+    // Without a leader, the deleted key is one that came and went between two looks.
     if (!has_leader_) return NothingNew{};
     return LookFirst{};
   }

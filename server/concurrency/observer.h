@@ -1,5 +1,5 @@
-// Somebody who wants to know who leads, and every value the leader proclaims. Says what is to be
-// done next, as Contender does.
+// Observes an election: reports the leader, and every value that the leader proclaims. Like
+// Contender, it returns the next action to its owner.
 //
 //            +--> nobody: FollowQueue -- first put: ShowHeard --+
 //   begin -> LookFirst                                          +--> FollowKey -- put: ShowHeard
@@ -19,7 +19,7 @@ namespace quorate::concurrency {
 struct NothingNew {};
 // Find the oldest place that was created up to now.
 struct LookFirst {};
-// Watch what happens after this revision of the store.
+// Watch the queue, or one key, for changes after this revision.
 struct FollowQueue {
   Revision after;
 };
@@ -27,17 +27,17 @@ struct FollowKey {
   std::string key;
   Revision after;
 };
-// Tell what was found, then follow its key.
+// Send the key that was found to the client, then watch that key.
 struct ShowFirst {
   FollowKey follow;
 };
-// Tell what was heard; of a new leader, follow the key from then on.
+// Send the change to the client. If it names a new leader, watch that key from now on.
 struct ShowHeard {
   std::optional<FollowKey> follow;
 };
 using NextToSee = std::variant<NothingNew, LookFirst, ShowFirst, FollowQueue, ShowHeard>;
 
-// A change of a key that is followed.
+// A change of a watched key.
 struct Heard {
   enum class Kind : std::uint8_t { put, deleted };
   Kind kind = Kind::put;
@@ -49,7 +49,7 @@ struct Heard {
 class Observer {
  public:
   [[nodiscard]] NextToSee begin() { return LookFirst{}; }
-  // The oldest key, as it is at this revision of the store.
+  // Reports the result of LookFirst: the oldest key at this revision of the store.
   [[nodiscard]] NextToSee looked(const std::optional<std::string>& first, Revision revision);
   [[nodiscard]] NextToSee heard(const Heard& change);
 

@@ -16,7 +16,7 @@ std::string queue_key(std::string_view name, LeaseId lease) {
   return queue_prefix(name) + (is_negative ? "-" : "") + to_hex(is_negative ? 0 - bits : bits);
 }
 
-// The key behind all that begin with a slash begins with the character after it.
+// The range of the prefix "name/" ends at "name0", because '0' follows '/'.
 QueueRange::QueueRange(std::string_view name)
     : begin_{queue_prefix(name)}, end_{std::string{name} + static_cast<char>('/' + 1)} {}
 

@@ -1,5 +1,5 @@
-// Queues as etcd's clients know them: the keys under a name, oldest first. Whoever put the oldest
-// one holds the lock or leads; its key lasts as long as its lease.
+// Queues as etcd's clients know them: the keys under a name, oldest first. The owner of the oldest
+// key holds the lock or leads. A key lasts as long as its lease.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace quorate::concurrency {
 
-// A key in a queue. Deleted and made again it stands at the end.
+// A key in a queue. A key that is deleted and created again moves to the end.
 struct Place {
   std::string key;
   Revision created;
@@ -20,7 +20,7 @@ struct Place {
 
 // "name" -> "name/": everything under it belongs to the queue.
 [[nodiscard]] std::string queue_prefix(std::string_view name);
-// The key of whoever comes with this lease: "name/" and the lease in hexadecimal, as Go prints it.
+// The key for a contender with this lease: "name/" and the lease in hexadecimal, as Go prints it.
 [[nodiscard]] std::string queue_key(std::string_view name, LeaseId lease);
 
 // All keys of a queue. Owns its bounds.

@@ -21,7 +21,7 @@ bool QueueScan::advance(const mvcc::KeyIndex& index, std::size_t keys_max) {
 }
 
 void QueueScan::take(const mvcc::KeyIndex& index, const mvcc::Found& key) {
-  // No key is younger than its last change.
+  // Skip the lookup if possible: a key's create revision is at most its mod revision.
   if (wants_ == Wants::youngest && found_ && key.mod_revision <= found_->created) return;
   const Revision created = index.find(key.key)->create_revision;
   if (created > limit_) return;

@@ -20,10 +20,10 @@ struct Downgrade {
 [[nodiscard]] std::string to_json(const Downgrade& downgrade);
 [[nodiscard]] Result<Downgrade> parse_downgrade(std::string_view json);
 
-// What versions may be called: "3.4", "3.4.1" and with anything behind '-' or '+'. Gives major and
-// minor with a zero behind, "3.4.0"; an error, etcd's, when it is none of these.
+// Accepts "3.4" and "3.4.1", the latter also with a suffix after '-' or '+'. Returns major and
+// minor with a patch of zero: "3.4.0". Anything else gives etcd's error.
 [[nodiscard]] Result<std::string> downgrade_target(std::string_view version);
-// The only version that clusters of `cluster_version`, "3.5.0", can go down to: "3.4.0".
+// The only version to which a cluster can be downgraded: "3.5.0" gives "3.4.0".
 [[nodiscard]] std::string allowed_downgrade(std::string_view cluster_version);
 
 }  // namespace quorate::membership

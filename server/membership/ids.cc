@@ -17,8 +17,8 @@ std::uint64_t big_endian(const unsigned char* bytes) {
   return number;
 }
 
-// The first eight bytes of the SHA-1 of `bytes`, most significant first. Nobody's secret hangs on
-// it: SHA-1 is only what the ids of existing clusters are made with.
+// The first eight bytes of the SHA-1 of `bytes`, most significant first. SHA-1 protects no secret
+// here. It is used only because the ids of existing clusters were made with it.
 std::uint64_t short_hash(std::string_view bytes) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest;
   unsigned size = 0;

@@ -1,5 +1,5 @@
-// How members and clusters get their ids. The same derivation as etcd's, so that members of both
-// kinds agree on who is who and backups can be restored by either.
+// Derives the ids of members and clusters in the same way as etcd. So Quorate and etcd members
+// agree on the ids, and each can restore the other's backups.
 #pragma once
 
 #include <string>
@@ -16,12 +16,12 @@ namespace quorate::membership {
 // --initial-cluster and --initial-cluster-token.
 [[nodiscard]] MemberId initial_member_id(std::vector<Url> peer_urls, std::string_view token);
 
-// A member (voter or learner) added at run time; `now` keeps it apart from an earlier member with
-// the same addresses. etcd counts whole seconds here, and so refuses a member that is removed and
-// added again within one: the id of a removed member never comes back.
+// A member (voter or learner) added at run time. `now` distinguishes it from an earlier member with
+// the same URLs, since the id of a removed member is never reused. etcd counts whole seconds here,
+// and so refuses a member that is removed and added again within one second.
 [[nodiscard]] MemberId added_member_id(std::vector<Url> peer_urls, Clock::Wall now);
 
-// The cluster's, out of its first members in any order; it never changes afterwards.
+// Derives the cluster's id from its first members, in any order. The id never changes afterwards.
 [[nodiscard]] ClusterId cluster_id(std::vector<MemberId> initial_members);
 
 }  // namespace quorate::membership

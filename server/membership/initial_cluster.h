@@ -17,25 +17,26 @@ using InitialCluster = std::map<std::string, std::vector<Url>, std::less<>>;
 
 // "a=http://h:1,b=http://i:1,a=http://h:2". The error is a bad URL's.
 Result<InitialCluster> parse_initial_cluster(std::string_view text);
-// The same form back, sorted.
+// The inverse of parse_initial_cluster(), sorted.
 [[nodiscard]] std::string initial_cluster_text(const InitialCluster& cluster);
 
-// ---- What etcd demands of the description. The errors have etcd's texts.
+// ---- etcd's checks of --initial-cluster. The errors have etcd's texts.
 
-// The member is in it.
+// The cluster must contain this name.
 Status check_named(const InitialCluster& cluster, std::string_view name);
-// No URL stands there twice.
+// No URL may appear twice.
 Status check_duplicates(const InitialCluster& cluster);
 
-// The URL with its host's address in place of its name. Called only when URLs differ as written;
-// not for localhost and unix sockets, which stand for themselves.
+// Replaces the URL's host name with its address. Called only when URLs differ as written, and never
+// for localhost or unix sockets.
 using ResolveUrl = std::function<Result<Url>(const Url&)>;
 
-// Whether two lists name the same addresses. Both sorted. The error says in which way they differ.
+// Checks that two sorted lists name the same addresses. The error says how they differ.
 Status check_same_urls(const std::vector<Url>& these, const std::vector<Url>& those,
                        const ResolveUrl& resolve);
 
-// Both, and the member is there under the peer URLs it advertises: for a cluster that begins.
+// For a new cluster: check_named(), check_duplicates(), and the member must be listed with the peer
+// URLs that it advertises.
 Status check_first_member(const InitialCluster& cluster, std::string_view name,
                           const std::vector<Url>& advertised, const ResolveUrl& resolve);
 

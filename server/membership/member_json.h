@@ -1,4 +1,4 @@
-// Members as JSON: in conf changes of the log and in the table, readable by every member.
+// Members as JSON, in a form that every member can read: for conf changes and for the backend.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Who belongs to the cluster, as the applied log says.
+// The members of the cluster, according to the applied log.
 #pragma once
 
 #include <cstddef>
@@ -34,18 +34,18 @@ class Members {
   [[nodiscard]] std::vector<Member> list() const;  // by id
   [[nodiscard]] std::size_t size() const { return members_.size(); }
 
-  // Changes that consensus agreed on; an error leaves everything as it was, and the change is a
-  // no-op for consensus too.
+  // These apply committed changes. After an error nothing has changed, and the change must be a
+  // no-op for Raft too.
   // A learner is added if there are fewer than `learners_max`.
   [[nodiscard]] Status add(Member member, std::size_t learners_max);
   [[nodiscard]] Status promote(MemberId id);
-  // Takes over what consensus knows of it: its addresses, and whether it is a learner.
+  // Replaces the member's Raft attributes: its peer URLs, and whether it is a learner.
   [[nodiscard]] Status update(MemberId id, std::vector<std::string> peer_urls, bool is_learner);
   [[nodiscard]] Status remove(MemberId id);
-  // What a member publishes of itself once it runs. False when it is not a member.
+  // Sets the attributes that a member publishes once it runs. False if `id` is not a member.
   bool set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls);
 
-  // For start-up: what the table holds.
+  // For start-up: restores the members that the backend holds.
   void restore(Member member);
   void restore_removed(MemberId id) { removed_.insert(id); }
 

@@ -1,4 +1,4 @@
-# Who belongs to the cluster, and by what numbers. Pure.
+# The members of the cluster, and their ids. Pure.
 membership_lib = static_library(
   'membership',
   'downgrade.cc',

@@ -10,7 +10,7 @@ struct Voters {
   [[nodiscard]] bool has_quorum() const { return started >= all / 2 + 1; }
 };
 
-// As they would be without that one.
+// Counts the voters as they would be without `id`.
 Voters voters_without(const Members& members, MemberId id) {
   Voters voters;
   for (const Member& member : members.list()) {
@@ -32,7 +32,7 @@ Voters voters_without(const Members& members, MemberId id, const std::set<Member
   return voters;
 }
 
-// Declared as FAILED_PRECONDITION, sent as UNKNOWN: so etcd's clients know it.
+// etcd declares this error as FAILED_PRECONDITION but sends it as UNKNOWN, which clients expect.
 Error not_enough_started() {
   return {Code::unknown, "etcdserver: re-configuration failed due to not enough started members"};
 }

@@ -1,5 +1,5 @@
-// Whether a change of the members would leave a quorum of members that have started:
-// --strict-reconfig-check. A new voter counts before it can help.
+// --strict-reconfig-check: a membership change must leave a quorum of started members. A new voter
+// raises the quorum before it has started.
 #pragma once
 
 #include <set>
@@ -11,18 +11,18 @@
 namespace quorate::membership {
 
 [[nodiscard]] Status may_add_voter(const Members& members);
-// Learners may always go; so may members that do not exist, which is found out later.
+// A learner may always be removed. An unknown id is refused later, when the change is applied.
 [[nodiscard]] Status may_remove(const Members& members, MemberId id);
 [[nodiscard]] Status may_promote(const Members& members);
 
-// The same questions about the members that respond right now.
+// The same checks, based on the members that respond right now.
 [[nodiscard]] bool has_all_voters(const Members& members, const std::set<MemberId>& present);
 [[nodiscard]] bool has_quorum_without(const Members& members, MemberId voter,
                                       const std::set<MemberId>& present);
 [[nodiscard]] bool has_quorum_with(const Members& members, MemberId learner,
                                    const std::set<MemberId>& present);
 
-// A learner that has less of the log than nine tenths of what the leader has is not promoted.
+// A learner is promoted only if it has at least nine tenths of the leader's log.
 [[nodiscard]] Status is_in_sync(Index learner, Index leader);
 
 }  // namespace quorate::membership

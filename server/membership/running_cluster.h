@@ -1,4 +1,4 @@
-// A running cluster, as its members describe it to one that is to join them.
+// A running cluster, as its members describe it to a joining member.
 #pragma once
 
 #include <string_view>
@@ -14,8 +14,8 @@ struct RunningCluster {
   std::vector<Member> members;  // by id
 };
 
-// Which of the members is the one that `described` has under this name. Their addresses have to be
-// those of the description, whatever their names are there. The errors have etcd's texts.
+// Finds the running member that `described` lists under `name`. Members are matched by peer URLs,
+// not by names, and every member must match. The errors have etcd's texts.
 // Requires: `described` has the name.
 Result<Member> find_joining(const RunningCluster& cluster, const InitialCluster& described,
                             std::string_view name, const ResolveUrl& resolve);

@@ -73,7 +73,7 @@ void apply(ConfState& conf, const ConfChangeSingle& change) {
     case ConfChangeType::remove:
       return remove(conf, change.member);
     case ConfChangeType::update:
-      return;  // of names and addresses: nothing for consensus
+      return;  // changes only URLs, which Raft does not know
   }
 }
 

@@ -1,5 +1,5 @@
-// What a configuration becomes: one change at a time, or several through a joint configuration
-// (thesis §4.1, §4.3), and what is not allowed. Changes nothing itself.
+// Computes the configuration that results from a change, or refuses the change. One change applies
+// directly; several go through a joint configuration (thesis §4.1, §4.3).
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,17 @@
 
 namespace quorate::raft {
 
-// Sorted, without repetition, nobody in two roles; an outgoing half where there must be one.
+// Checks that the lists are sorted and have no duplicates, that no member has two roles, and that
+// learners_next and auto_leave occur only in a joint configuration.
 [[nodiscard]] Status check_conf(const ConfState& conf);
-// The lists sorted, as they are kept.
+// Sorts each list of members, as check_conf() requires.
 [[nodiscard]] ConfState sorted(ConfState conf);
 [[nodiscard]] bool is_joint(const ConfState& conf);
 // Voters of either half, sorted.
 [[nodiscard]] std::vector<MemberId> all_voters(const ConfState& conf);
-// Everybody: voters of both halves and learners, sorted.
+// The voters of both halves and learners, sorted.
 [[nodiscard]] std::vector<MemberId> all_members(const ConfState& conf);
-// True for a change that was refused when it was applied: all its members are nobody.
+// True for a change that was refused when it was applied: all its member ids are 0.
 [[nodiscard]] bool is_refused(const ConfChange& change);
 
 class ConfChanger {
@@ -29,11 +30,12 @@ class ConfChanger {
   // Requires: check_conf(conf).
   explicit ConfChanger(ConfState conf);
 
-  // Picks among those below, as etcd does: no changes leave the joint configuration, one change
-  // is simple, more than one or an explicit wish enter a joint one. A refused change is no change.
+  // Chooses a method as etcd does. An empty change leaves the joint configuration. A single change
+  // is simple. Several changes, or a joint transition, enter a joint configuration. A refused
+  // change has no effect.
   [[nodiscard]] Result<ConfState> change(const ConfChange& change) const;
 
-  // At most one voter more or less.
+  // Adds or removes at most one voter.
   [[nodiscard]] Result<ConfState> simple(std::span<const ConfChangeSingle> changes) const;
   [[nodiscard]] Result<ConfState> enter_joint(std::span<const ConfChangeSingle> changes,
                                               Leave leave) const;

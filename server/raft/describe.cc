@@ -65,7 +65,7 @@ std::string context_text(const Message& m) {
   return m.context.empty() ? "" : " context=" + in_hex(m.context.view());
 }
 
-// What counts in a message of this type.
+// The fields that matter for this type of message.
 std::string fields_text(const Message& m) {
   switch (m.type) {
     case MessageType::append:

@@ -1,4 +1,4 @@
-// Consensus in words, for traces, dumps and transcripts: one line each, fixed order.
+// Raft values as text, for traces, dumps and transcripts: one line each, fixed order.
 //   n1>n2 append term=7 prev=41/6 commit=40 entries=42/7:"x"
 #pragma once
 
@@ -13,7 +13,7 @@ namespace quorate::raft {
 [[nodiscard]] std::string_view to_text(Role role);
 [[nodiscard]] std::string_view to_text(MessageType type);
 [[nodiscard]] std::string_view to_text(ProgressState state);
-[[nodiscard]] std::string to_text(const Entry& entry);  // index/term:"data", what is long cut short
+[[nodiscard]] std::string to_text(const Entry& entry);  // index/term:"data", long data cut short
 [[nodiscard]] std::string to_text(const HardState& state);
 [[nodiscard]] std::string to_text(const ConfState& conf);  // (n1 n2)&(n1 n3) learners(n4)
 [[nodiscard]] std::string to_text(const SnapshotMeta& snapshot);

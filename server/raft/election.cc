@@ -1,5 +1,4 @@
-// Time, and how a leader comes to be (Raft §5.2, §5.4.1; pre-vote: thesis §9.6; quorum check:
-// thesis §6.2).
+// Ticks and elections (Raft §5.2, §5.4.1; pre-vote: thesis §9.6; quorum check: thesis §6.2).
 #include "common/ensure.h"
 #include "server/raft/conf_changer.h"
 #include "server/raft/state.h"
@@ -22,8 +21,8 @@ void Node::State::tick_leader() {
     election_elapsed = 0;
     if (config.check_quorum) check_quorum();
     if (role != Role::leader) return;
-    transferee = MemberId{};  // who has not taken over by now will not: go on leading,
-    if (!tracker.is_voter(config.id)) return become_follower(term, MemberId{});  // if still wanted
+    transferee = MemberId{};  // abort a leadership transfer that has timed out
+    if (!tracker.is_voter(config.id)) return become_follower(term, MemberId{});
   }
   leave_joint_if_due();
   if (heartbeat_elapsed >= config.heartbeat_ticks) {
@@ -53,7 +52,7 @@ bool Node::State::has_unapplied_conf_change() const {
 
 void Node::State::stand_for_election(Election election) {
   if (role == Role::leader || !is_promotable()) return;
-  // Who has yet to apply a committed change of the configuration does not know its voters.
+  // A member that has not applied a committed conf change does not know the current voters.
   if (has_unapplied_conf_change()) return;
   if (election == Election::pre_vote) {
     become_pre_candidate();
@@ -61,7 +60,8 @@ void Node::State::stand_for_election(Election election) {
     become_candidate();
   }
   request_votes(election);
-  // Nothing has to be remembered of a pre-vote; one's own vote counts once it is durable.
+  // A pre-vote needs no write, so it counts at once. A member's real vote for itself counts once it
+  // is durable: see on_persisted().
   if (election == Election::pre_vote) tracker.record_vote(config.id, true);
   decide_election();
 }
@@ -119,7 +119,7 @@ void Node::State::become_follower(Term new_term, MemberId new_leader) {
 
 void Node::State::become_pre_candidate() {
   ENSURE(role != Role::leader);
-  // The term stays: whoever cannot win shall not disturb (thesis §9.6).
+  // The term stays, so that a member that cannot win does not disrupt the cluster (thesis §9.6).
   tracker.reset_votes();
   leader = MemberId{};
   role = Role::pre_candidate;
@@ -142,9 +142,10 @@ void Node::State::become_leader() {
   own.become_replicate();
   own.set_recently_active(true);
   own.acknowledged(writes.durable());
-  // There may be a conf change in what is not yet applied: no other before all that is.
+  // The unapplied entries may hold a conf change. Accept no other until all of them are applied.
   pending_conf_index = log.last_index();
-  // Entries of older terms commit only beneath one of this term (Raft §5.4.2): begin with one.
+  // Entries of older terms commit only together with an entry of this term (Raft §5.4.2), so append
+  // an empty one.
   append_own(EntryType::normal, {});
 }
 

@@ -14,7 +14,7 @@
 
 namespace quorate::raft {
 
-// What an entry costs on the wire or in memory: its data and an allowance for the rest.
+// The size of an entry on the wire or in memory: its data plus a fixed overhead.
 inline constexpr std::size_t kEntryOverheadBytes = 32;
 [[nodiscard]] std::size_t cost_bytes(const Entry& entry);
 
@@ -28,24 +28,26 @@ class EntryLog {
   [[nodiscard]] Index first_index() const { return start_index_.next(); }
   [[nodiscard]] Index last_index() const { return Index{start_index_.value() + entries_.size()}; }
   [[nodiscard]] Term last_term() const;
-  // Known from start to last.
+  // Empty unless start_index() <= index <= last_index().
   [[nodiscard]] std::optional<Term> term_of(Index index) const;
   [[nodiscard]] bool matches(Index index, Term term) const;
   // Requires: first <= index <= last.
   [[nodiscard]] const Entry& at(Index index) const;
   [[nodiscard]] std::size_t bytes() const { return bytes_; }  // cost of all entries
-  // The last entry that could go so that the rest costs at most so much; start_index() if none need
-  // to.
+  // The index to compact to, so that the remaining entries cost at most `bytes_max`. Returns
+  // start_index() if the log is small enough already.
   [[nodiscard]] Index before_last_bytes(std::size_t bytes_max) const;
 
-  // True when a log that ends with these is at least as complete as this one (Raft §5.4.1).
+  // True when a log that ends at this index and term is at least as complete as this one (Raft
+  // §5.4.1).
   [[nodiscard]] bool is_up_to_date(Index last_index, Term last_term) const;
-  // How many of these entries, from the front, are here already. Requires: they are consecutive.
+  // The length of the prefix of `entries` that this log already holds. Requires: the entries are
+  // consecutive.
   [[nodiscard]] std::size_t count_known(std::span<const Entry> entries) const;
 
-  // Where another log could agree with this one, when all that is known of it is an entry of this
-  // term at this index: the last place at or before it whose term is not newer. The term is 0 when
-  // not known here.
+  // Another log has an entry with this index and term. last_possible_match() returns the last
+  // position at which both logs could agree: the highest one at or before `index` whose term is not
+  // newer. The returned term is 0 if this log does not know it.
   struct Place {
     Index index;
     Term term;
@@ -60,9 +62,10 @@ class EntryLog {
   void append(Entry entry);
   // Drops this entry and all after it. Requires: first_index() <= index.
   void cut_from(Index index);
-  // Drops this entry and all before it. Requires: index <= last_index(). Older ones: no effect.
+  // Drops this entry and all before it. Requires: index <= last_index(). An index that is already
+  // compacted has no effect.
   void compact_to(Index index);
-  // Forgets all entries: the log goes on after this point.
+  // Forgets all entries: the log continues after this index and term.
   void restart_after(Index index, Term term);
 
  private:

@@ -15,9 +15,10 @@ class Inflights {
   [[nodiscard]] bool is_full() const { return last_indexes_.size() >= messages_max_; }
   [[nodiscard]] std::size_t count() const { return last_indexes_.size(); }
 
-  // A message whose last entry has this index. Requires: not full, index above those before.
+  // Records a message whose last entry has this index. Requires: the window is not full, and the
+  // index is above all earlier ones.
   void add(Index last_index);
-  // The follower holds everything up to here.
+  // Frees the messages that the follower has acknowledged, up to this index.
   void free_to(Index index);
   void clear() { last_indexes_.clear(); }
 

@@ -1,4 +1,4 @@
-// What must be true of a node between any two steps. For tests: they ask after every step.
+// The invariants of a node, which tests check after every step.
 #pragma once
 
 #include <functional>
@@ -9,10 +9,11 @@
 
 namespace quorate::raft {
 
-// One for each node and life of it: some claims compare with the step before.
+// Use one instance for each node, and a new one after a restart: some invariants compare the state
+// with that of the previous step.
 class Invariants {
  public:
-  // The first claim that does not hold, in words.
+  // Describes the first invariant that is broken, if any.
   [[nodiscard]] std::optional<std::string> broken(const Node& node);
 
  private:
@@ -22,7 +23,7 @@ class Invariants {
     MemberId leader;  // the last one known in this term
   };
 
-  // Each adds nothing, or names the claim.
+  // Each function returns the text of a broken invariant, or null.
   using State = Node::State;
   static const char* broken_order(const State& state);
   static const char* broken_log(const State& state);

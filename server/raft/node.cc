@@ -13,8 +13,9 @@
 namespace quorate::raft {
 namespace {
 
-// Promises, which a crash must not make untrue: they leave only when all that was decided before
-// them is durable. Asking for votes is one: it announces a vote for oneself (thesis §3.8).
+// These messages are promises that must survive a crash. They leave only when all earlier writes
+// are durable. A vote request is such a promise: it announces the candidate's vote for itself
+// (thesis §3.8).
 bool waits_for_disk(MessageType type) {
   switch (type) {
     case MessageType::append_response:
@@ -93,8 +94,8 @@ void Node::State::hand_out_writes() {
   const HardState now = hard_state();
   const bool has_entries = saved_index < log.last_index();
   const bool has_vote = now.term != saved_hard_state.term || now.vote != saved_hard_state.vote;
-  // A newer commit alone is not worth a write: it can be learned again from those who know. After a
-  // change of the members they may be gone for good.
+  // A newer commit index alone is not worth a write, because other members can tell it again. After
+  // a conf change it is written, because those members may be gone for good.
   const bool has_conf = std::exchange(has_unsaved_conf, false) && now != saved_hard_state;
   if (!has_entries && !has_vote && !has_conf && !unsaved_snapshot) return;
 
@@ -130,7 +131,7 @@ void Node::State::hand_out_entries() {
   while (applying < limit && conf_awaited == Index{}) {
     applying = applying.next();
     const Entry& entry = actions.apply.emplace_back(log.at(applying));
-    // May fall short of what was counted, after a change of leaders: never below zero.
+    // After a change of leader, this entry may never have been counted: do not go below zero.
     uncommitted_bytes -= std::min(uncommitted_bytes, entry.data.size());
     if (entry.type != EntryType::normal) conf_awaited = applying;
   }

@@ -1,12 +1,12 @@
-// Consensus as a machine: an event in, actions out. The same state and event give the same
-// actions, to the byte: no clock, socket, file, thread or hash order in here.
+// Raft as a deterministic state machine: an event goes in, actions come out. The same state and
+// event give exactly the same actions. It uses no clock, socket, file, thread or hash order.
 //
 //            Tick, Received, Proposed, ...          the caller carries these out
 //   caller ------------------------------> Node -------------------------------> disk
 //      ^                                                                          peers
 //      +---------------- Persisted, Applied, Unreachable <------------------------ state
 //
-// Source: Ongaro's thesis; behaviour on the wire as etcd's Raft, whose members may be our peers.
+// Source: Ongaro's thesis; the wire behaviour is that of etcd, whose members may be our peers.
 #pragma once
 
 #include <cstdint>
@@ -24,30 +24,30 @@ namespace quorate::raft {
 
 struct Config {
   MemberId id{};
-  std::uint32_t election_ticks = 10;  // a follower waits between this and twice this, by chance
+  std::uint32_t election_ticks = 10;  // the timeout is random, from this to twice this
   std::uint32_t heartbeat_ticks = 1;
   bool pre_vote = true;
   bool check_quorum = true;
   std::size_t append_bytes_max = std::size_t{1} << 20;  // entries of one message, at least one
   std::uint32_t inflight_messages_max = 512;            // unacknowledged appends per follower
-  // Proposals not yet committed; more are dropped. Bounds the log's memory.
+  // Limits the size of uncommitted proposals, and so the log's memory. Further ones are dropped.
   std::size_t uncommitted_bytes_max = std::size_t{1} << 30;
 };
 
-// What a member finds on its disk when it starts. All empty for a member that never ran.
+// The state that a member reads from its disk at the start. Empty for a member that never ran.
 struct Restored {
   HardState hard_state{};        // its commit is raised to `applied` when it is older
-  Index start_index{};           // the entry before the first one held here; 0 = the log is whole
-  Term start_term{};             // and its term
+  Index start_index{};           // the entry before `entries`; 0 = nothing is compacted
+  Term start_term{};             // the term of that entry
   std::vector<Entry> entries{};  // start_index + 1 and on, without gaps
-  Index applied{};               // what the store already holds; start_index <= applied
+  Index applied{};               // the backend holds this much; start_index <= applied
   ConfState conf{};              // as of `applied`
   // The log holds only the entries that this member wrote itself to found the cluster. See
   // Node::is_founding().
   bool is_founding = false;
 };
 
-// Numbers the writes asked for, from 1 and without gaps; they complete in this order.
+// Numbers the requested writes, from 1 and without gaps; they complete in this order.
 using PersistId = Id<struct PersistTag>;
 
 struct Proposal {
@@ -71,17 +71,17 @@ struct ReadAsked {
 struct Persisted {  // this write and all before it are durable
   PersistId id;
 };
-struct Applied {  // the state machine has taken everything up to here, or adopted this snapshot
+struct Applied {  // the state machine has applied all entries up to here, or this snapshot
   Index index;
 };
-// The state machine has taken the conf change at this index, and with it everything before. When it
-// refused the change: with nobody as its members. Requires: can_apply(change). Until it is said no
-// entry after the change is handed out.
+// The state machine has applied the conf change at this index and all entries before it. If it
+// refused the change, the member ids in `change` are 0. The node hands out no later entry until
+// this event arrives. Requires: can_apply(change).
 struct ConfApplied {
   Index index;
   ConfChange change;
 };
-struct Compacted {  // entries up to and including this one may be forgotten; needs applied >= it
+struct Compacted {  // the log may drop the entries up to here, which must be applied
   Index index;
 };
 struct Campaign {};  // stand for election now, if allowed to
@@ -110,9 +110,9 @@ struct SoftState {
   friend bool operator==(const SoftState&, const SoftState&) = default;
 };
 
-// To be made durable as one unit, then reported with Persisted{id}. Writes complete in order. What
-// depends on it (votes, acknowledgements) the node itself holds back until then. A snapshot's state
-// must be safe on disk before the message with it is received.
+// The caller makes this durable as one unit, then reports Persisted{id}. Writes complete in order.
+// Until then the node holds back the messages that depend on the write (votes, acknowledgements). A
+// snapshot's data must be durable before its message is passed to the node.
 struct Persist {
   PersistId id;
   std::optional<HardState> hard_state;   // replaces the one before
@@ -135,14 +135,16 @@ enum class LogConflict : std::uint8_t {
 struct Actions {
   std::optional<Persist> persist;
   std::vector<Message> send;  // may leave at once: nothing here waits for the disk
-  // Committed and durable here, in order, each exactly once. A conf change comes last: what follows
-  // it waits for ConfApplied, what follows a snapshot waits for Applied of its index.
+  // Entries that are committed and locally durable, in order, each exactly once. A conf change
+  // comes last, and later entries wait for ConfApplied. Entries after a snapshot wait for Applied
+  // with the snapshot's index.
   std::vector<Entry> apply;
   std::vector<ReadReady> reads;
   std::optional<SoftState> soft_state;  // set when it changed
-  bool proposals_dropped = false;       // the Proposed event of this step went nowhere
-  // Asked here and never to be answered: no leader, or this one lost the lead. A read forwarded to
-  // another leader may get lost without a word: its asker needs a deadline.
+  bool proposals_dropped = false;       // the Proposed event of this step was dropped
+  // Local reads that will get no index: there is no leader, this member lost its leadership, or too
+  // many reads wait. A read that was forwarded to the leader may be lost silently, so the caller
+  // needs a deadline.
   std::vector<SharedBytes> reads_dropped;
   std::optional<LogConflict> conflict;  // the message was not acknowledged
 };
@@ -156,7 +158,7 @@ class Node {
   Node& operator=(Node&&) noexcept;
 
   [[nodiscard]] Actions step(const Event& event);
-  // As step(Proposed), but takes the payloads over.
+  // As step(Proposed), but moves the payloads instead of copying them.
   [[nodiscard]] Actions propose(std::vector<Proposal> proposals);
 
   [[nodiscard]] MemberId id() const;
@@ -167,7 +169,7 @@ class Node {
   [[nodiscard]] const ConfState& conf_state() const;
   [[nodiscard]] Index first_index() const;  // oldest entry still held
   [[nodiscard]] Index last_index() const;
-  // What the entries held cost, and which could go so that the rest costs less: see EntryLog.
+  // See EntryLog::bytes() and EntryLog::before_last_bytes().
   [[nodiscard]] std::size_t log_bytes() const;
   [[nodiscard]] Index before_last_bytes(std::size_t bytes_max) const;
   [[nodiscard]] Index commit_index() const;
@@ -176,13 +178,13 @@ class Node {
   [[nodiscard]] MemberId transferring_to() const;  // nobody when no transfer is under way
   // True until a leader has shown that its log begins with the same founding entries. Equal indexes
   // and terms do not show that: a cluster that was restored from a snapshot begins at the same
-  // index and term, but with data. So a founder asks for the log from its first entry. A leader
-  // that has no such entry sends a snapshot.
+  // index and term, but with data. So a founding member asks for the log from its first entry. A
+  // leader that has no such entry sends a snapshot.
   [[nodiscard]] bool is_founding() const;
-  // Why this change cannot be applied to the configuration in force, if it cannot.
+  // Returns an error if the change cannot be applied to the current configuration.
   [[nodiscard]] Status can_apply(const ConfChange& change) const;
 
-  // How far a peer is, as the leader knows it; for status pages and learner promotion.
+  // A peer's progress as the leader knows it, for status reports and the promotion of learners.
   struct PeerProgress {
     MemberId id;
     Index match;

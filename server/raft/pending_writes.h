@@ -1,9 +1,9 @@
-// Which part of the log is on the disk, while writes are under way and entries get replaced.
+// Tracks which part of the log is durable while writes are in flight and entries get replaced.
 //
-// A write that completes says: what the log held up to its end is durable. That is true only of
-// entries that are still the same. Entry 12 may have been written, replaced under a newer term,
-// and then come back with its old term: the first write's completion says nothing about the third.
-// So when entries are cut from the log, every write under way stops speaking for them.
+// A completed write makes the log durable up to the write's last index, but only for entries that
+// have not been replaced since. Entry 12 may be written, replaced under a newer term, and then come
+// back with its old term: the completion of the first write says nothing about the third. So when
+// entries are cut from the log, no write in flight counts for them any more.
 #pragma once
 
 #include <deque>
@@ -15,10 +15,10 @@ namespace quorate::raft {
 
 class PendingWrites {
  public:
-  // What the disk held at the start.
+  // The arguments describe the log on disk at the start.
   PendingWrites(Index durable, const HardState& hard_state);
 
-  // A write that brings the disk up to `last`. Returns its number.
+  // Records a write that makes the log durable up to `last`. Returns the write's id.
   PersistId begin(Index last, const std::optional<HardState>& hard_state);
   // Entries after `last` have left the log; others may take their place.
   void cut_after(Index last);

@@ -24,7 +24,7 @@ void Progress::enter(ProgressState state, Index next) {
 }
 
 void Progress::become_probe() {
-  // After a snapshot the log is probed right behind it, in the hope that it arrived.
+  // After a snapshot, probe right after its index, assuming that it arrived.
   enter(ProgressState::probe, std::max(match_, pending_snapshot_).next());
   sent_commit_ = std::min(sent_commit_, next_.prev());
 }
@@ -43,7 +43,7 @@ void Progress::become_snapshot(Index snapshot_index) {
 void Progress::sent_entries(std::size_t count) {
   ENSURE(state_ != ProgressState::snapshot);
   if (state_ == ProgressState::probe) {
-    // Without entries an append is a question that may be asked again.
+    // An empty append may be repeated, so it does not pause the flow.
     if (count > 0) is_flow_paused_ = true;
     return;
   }
@@ -71,7 +71,7 @@ bool Progress::rejected(Index rejected, Index hint) {
       next_ = match_.next();
       break;
     case ProgressState::probe:
-      // Probes go one at a time: an answer to any but the last one is late.
+      // Only one probe is in flight, so a rejection of any other index is stale.
       if (rejected != next_.prev()) return false;
       next_ = std::max(std::min(rejected, hint.next()), match_.next());
       is_flow_paused_ = false;
@@ -85,7 +85,7 @@ void Progress::snapshot_reported(bool arrived) {
   if (state_ != ProgressState::snapshot) return;
   if (!arrived) pending_snapshot_ = match_;
   become_probe();
-  // If it arrived its acknowledgement is on the way; if not, the next heartbeat is soon enough.
+  // If the snapshot arrived, wait for its acknowledgement. If not, retry after the next heartbeat.
   is_flow_paused_ = true;
 }
 

@@ -10,7 +10,7 @@
 //        +------------------------------ snapshot ---- acknowledged an index we still hold ---+
 //                                                                                replicate <--+
 // probe: one append at a time, to find where the logs agree; replicate: many in flight, without
-// waiting; snapshot: nothing, until the state has arrived.
+// waiting; snapshot: nothing, until the snapshot has arrived.
 #pragma once
 
 #include <cstddef>
@@ -32,13 +32,13 @@ class Progress {
   [[nodiscard]] Index next() const { return next_; }
   [[nodiscard]] std::size_t inflight_count() const { return inflights_.count(); }
   [[nodiscard]] bool is_window_full() const { return inflights_.is_full(); }
-  // No append may be sent until something is heard.
+  // No append may be sent until the follower responds.
   [[nodiscard]] bool is_paused() const {
     return state_ == ProgressState::snapshot || is_flow_paused_;
   }
-  // Something was heard since the last quorum check.
+  // The follower has responded since the last quorum check.
   [[nodiscard]] bool is_recently_active() const { return is_recently_active_; }
-  // Telling it this commit index would let it commit more than what was told before does.
+  // True if sending this commit index could advance the follower's commit index.
   [[nodiscard]] bool lacks_commit(Index commit) const;
 
   void set_recently_active(bool is_active) { is_recently_active_ = is_active; }
@@ -46,14 +46,15 @@ class Progress {
   void become_replicate();
   void become_snapshot(Index snapshot_index);
 
-  // An append with so many entries, from next() on, has been sent. Requires: not in snapshot.
+  // Records an append with `count` entries from next() on. Requires: the state is not snapshot.
   void sent_entries(std::size_t count);
   void sent_commit(Index commit) { sent_commit_ = commit; }
-  // The follower holds everything up to here; false when that is old news.
+  // The follower holds all entries up to here. Returns false if that was already known.
   bool acknowledged(Index index);
-  // The follower has no match at `rejected` and proposes `hint`; false when that is old news.
+  // The follower has no match at `rejected` and suggests `hint`. Returns false for a stale
+  // rejection.
   bool rejected(Index rejected, Index hint);
-  // It is alive: one more append may be tried.
+  // The follower is alive: one more append may be tried.
   void heard_heartbeat() { is_flow_paused_ = false; }
   void snapshot_reported(bool arrived);
   void free_inflights(Index index) { inflights_.free_to(index); }
@@ -64,8 +65,8 @@ class Progress {
   ProgressState state_ = ProgressState::probe;
   Index match_;
   Index next_;
-  Index sent_commit_;       // the highest commit index it was told, for what that is worth
-  Index pending_snapshot_;  // the one under way, in state snapshot
+  Index sent_commit_;       // the highest commit index sent; it may not have arrived
+  Index pending_snapshot_;  // the index of the snapshot in flight, in state snapshot
   bool is_flow_paused_ = false;
   bool is_recently_active_ = false;
   Inflights inflights_;

@@ -1,4 +1,4 @@
-// Who decides: a majority, and during a joint change two of them (thesis §4.3).
+// Quorums: a majority of the voters, or of both halves of a joint configuration (thesis §4.3).
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace quorate::raft {
 
-// How far a member has come, in whatever is being counted: log indexes, questions answered.
+// The position that a member has acknowledged: a log index, or the number of a read.
 struct Ack {
   MemberId member;
   std::uint64_t position = 0;
@@ -31,10 +31,11 @@ class Quorum {
   [[nodiscard]] bool contains(MemberId member) const;
   // True when one member decides alone.
   [[nodiscard]] bool is_single() const;
-  // The highest position that a quorum has come to. Members without an ack stand at 0, acks of
-  // others do not count; without voters nothing is ever reached.
+  // The highest position that a quorum has reached. A voter without an ack is at 0, and the acks of
+  // non-voters are ignored. Returns 0 if there are no voters.
   [[nodiscard]] std::uint64_t reached(std::span<const Ack> acks) const;
-  // Lost as soon as the votes still missing cannot turn it; without voters always lost.
+  // The election is lost as soon as the missing votes cannot win it, and always if there are no
+  // voters.
   [[nodiscard]] VoteResult result(std::span<const Vote> votes) const;
 
  private:

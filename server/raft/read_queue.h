@@ -1,7 +1,7 @@
 // Reads that wait until a quorum has confirmed that this leader still leads (thesis §6.4).
 //
-// Reads are numbered. A heartbeat carries the number of the newest one; a follower that answers it
-// confirms this read and all before it. So one round serves every read that is waiting.
+// Reads are numbered. A heartbeat carries the number of the newest one; a follower that responds to
+// it confirms this read and all before it. So one round serves every read that is waiting.
 #pragma once
 
 #include <cstddef>
@@ -18,16 +18,17 @@ namespace quorate::raft {
 class ReadQueue {
  public:
   struct Read {
-    MemberId from;  // who asked
+    MemberId from;  // the member that requested the read
     SharedBytes context;
-    Index index;  // what was committed when the question came
+    Index index;  // the commit index when the request arrived
   };
 
   [[nodiscard]] std::size_t size() const { return reads_.size(); }
   void add(Read read) { reads_.push_back(std::move(read)); }
-  // What a heartbeat is to carry: empty when nothing is waiting.
+  // The context for the next heartbeat. Empty if no read waits.
   [[nodiscard]] SharedBytes heartbeat_context() const;
-  // A member, or this leader itself, has confirmed. A context that was never sent has no effect.
+  // Records a confirmation by a follower or by the leader itself. A context that was never sent has
+  // no effect.
   void confirmed_by(MemberId member, const SharedBytes& heartbeat_context);
   // The reads that a quorum has confirmed, in the order they came.
   [[nodiscard]] std::vector<Read> take_confirmed(const Quorum& quorum);

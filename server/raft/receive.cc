@@ -1,4 +1,5 @@
-// What a message's term demands, before its kind is looked at (Raft §5.1; thesis §4.2.3, §9.6).
+// Checks a message's term, then dispatches the message by its type (Raft §5.1; thesis §4.2.3,
+// §9.6).
 #include <algorithm>
 
 #include "server/raft/state.h"
@@ -6,7 +7,7 @@
 namespace quorate::raft {
 namespace {
 
-// Sent on for a client; they belong to no term.
+// A follower forwards these messages for a client. They carry no term.
 bool is_forwarded(MessageType type) {
   return type == MessageType::propose || type == MessageType::read_index;
 }
@@ -33,7 +34,7 @@ bool asks_for_vote(MessageType type) {
   return type == MessageType::vote || type == MessageType::pre_vote;
 }
 
-// No cluster counts that far, and counting on from there would overflow.
+// No real cluster reaches such a term or index, and incrementing one could overflow.
 bool is_out_of_range(const Message& message) {
   constexpr std::uint64_t kMost = std::uint64_t{1} << 62;
   const Index snapshot = message.snapshot ? message.snapshot->index : Index{};
@@ -45,7 +46,7 @@ bool is_out_of_range(const Message& message) {
 void Node::State::receive(const Message& message) {
   if (message.to != config.id || is_out_of_range(message)) return;
   if (message.from == config.id || message.from == MemberId{}) return;
-  // Who left the configuration must not move us any more.
+  // Ignore responses from members that are not in the configuration.
   if (is_response(message.type) && tracker.find(message.from) == nullptr) return;
   if (is_forwarded(message.type)) return dispatch(message);
   if (message.term == Term{}) return;
@@ -57,8 +58,9 @@ void Node::State::receive(const Message& message) {
 
 bool Node::State::accept_newer_term(const Message& message) {
   if (asks_for_vote(message.type)) {
-    // While a leader is heard nobody else is wanted: a member that was removed or cut off cannot
-    // disturb, unless the leader itself asked it to take over (thesis §4.2.3).
+    // Ignore vote requests while the leader is alive, so that a removed or partitioned member
+    // cannot disrupt the cluster. The exception is an election that the leader asked for (thesis
+    // §4.2.3).
     const bool has_lease =
         config.check_quorum && leader != MemberId{} && election_elapsed < config.election_ticks;
     if (has_lease && message.context.view() != kCampaignTransfer) return false;
@@ -74,9 +76,9 @@ void Node::State::reject_older_term(const Message& message) {
   switch (message.type) {
     case MessageType::append:
     case MessageType::heartbeat:
-      // A member with a newer term for whom nobody votes could never come back: its requests may be
-      // ignored, or it may not stand at all, and it ignores the leader. Told the term, that leader
-      // steps down and stands again.
+      // Tell the stale leader our term, so that it steps down and a new election starts. Otherwise
+      // this member might never rejoin: it ignores the leader, and its own vote requests may be
+      // ignored, or it may not be allowed to stand.
       send({.type = MessageType::append_response, .to = message.from, .term = term});
       return;
     case MessageType::pre_vote:

@@ -1,4 +1,4 @@
-// From a leader to its followers (Raft §5.3), as far as their windows allow.
+// A leader sends entries, snapshots and heartbeats to its followers (Raft §5.3).
 #include <algorithm>
 
 #include "common/ensure.h"
@@ -19,8 +19,8 @@ bool Node::State::try_send_append(Tracker::Peer& peer, IfEmpty if_empty) {
                  .log_term = *previous_term,
                  .index = previous,
                  .commit = commit};
-  // With a full window only an empty append goes out: should all the others have been lost, the
-  // answer to it will say so.
+  // With a full window, send only an empty append. If all the others were lost, its response will
+  // show that.
   const bool may_carry = progress.state() != ProgressState::replicate || !progress.is_window_full();
   if (may_carry && previous < log.last_index()) {
     append.entries = log.slice(progress.next(), log.last_index(), config.append_bytes_max);
@@ -34,13 +34,13 @@ bool Node::State::try_send_append(Tracker::Peer& peer, IfEmpty if_empty) {
 }
 
 bool Node::State::try_send_snapshot(Tracker::Peer& peer) {
-  // A snapshot is expensive: only for those who are there.
+  // A snapshot is expensive, so send one only to a follower that has responded recently.
   if (!peer.progress.is_recently_active()) return false;
   const std::optional<Term> applied_term = log.term_of(applied);
   ENSURE(applied_term.has_value());
   peer.progress.become_snapshot(applied);
-  // Whoever sends it makes the image only now, and puts in the place that it stands for: this one
-  // or a later one.
+  // The caller creates the snapshot only when it sends this message. It replaces this metadata with
+  // the snapshot's real position, which may be later.
   send({.type = MessageType::snapshot,
         .to = peer.id,
         .term = term,
@@ -49,8 +49,8 @@ bool Node::State::try_send_snapshot(Tracker::Peer& peer) {
 }
 
 void Node::State::send_heartbeat(Tracker::Peer& peer, const SharedBytes& context) {
-  // Never beyond what this follower is known to hold: it may lack the rest, or hold other entries
-  // in their place.
+  // Never send a commit index beyond the follower's match: the follower may lack the later entries,
+  // or hold different ones.
   const Index known_commit = std::min(peer.progress.match(), commit);
   peer.progress.sent_commit(known_commit);
   send({.type = MessageType::heartbeat,
@@ -77,7 +77,7 @@ bool Node::State::advance_commit() {
   const Index reached = tracker.committed();
   if (reached <= commit) return false;
   // An entry from an older term never commits by counting replicas: a later leader could still
-  // overwrite it. It commits beneath one of this term. Raft §5.4.2, figure 8.
+  // overwrite it. It commits together with an entry of this term. Raft §5.4.2, figure 8.
   if (!log.matches(reached, term)) return false;
   commit = reached;
   return true;

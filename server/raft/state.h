@@ -1,4 +1,4 @@
-// The inside of Node. Each kind of message has a source file of its own; all share this.
+// The internal state of Node, shared by the source files that handle its events and messages.
 #pragma once
 
 #include <deque>
@@ -15,10 +15,10 @@
 
 namespace quorate::raft {
 
-// Reads that a leader keeps waiting, for itself and for others; more are dropped.
+// The most reads that a leader queues, its own and its followers'. Further ones are dropped.
 inline constexpr std::size_t kReadsWaitingMax = 65'536;
 
-// What a vote request says when the leader itself asked for the election. Etcd's word.
+// The context of a vote request during a leadership transfer. The text is etcd's.
 inline constexpr std::string_view kCampaignTransfer = "CampaignTransfer";
 
 enum class Election : std::uint8_t { pre_vote, vote, transfer };
@@ -27,7 +27,7 @@ enum class IfEmpty : std::uint8_t { send, skip };
 struct Node::State {
   State(const Config& config, Rng rng, Restored restored);
 
-  // node.cc: one event, and what came of it
+  // node.cc: handles one event and collects its actions
   void handle(const Event& event);
   Actions finish();
   void hand_out_writes();
@@ -36,7 +36,7 @@ struct Node::State {
   void hand_out_entries();
   void send(Message message);
 
-  // receive.cc: what terms demand, then by kind
+  // receive.cc: checks the term, then dispatches by type
   void receive(const Message& message);
   [[nodiscard]] bool accept_newer_term(const Message& message);
   void reject_older_term(const Message& message);
@@ -67,7 +67,7 @@ struct Node::State {
   [[nodiscard]] bool advance_commit();
   void after_commit();
 
-  // on_*.cc: one file for each kind of message or event
+  // handlers/on_*.cc: one file for each kind of message or event
   void on_vote(const Message& message);
   void on_vote_response(const Message& message);
   void on_append(const Message& message);
@@ -89,7 +89,7 @@ struct Node::State {
   void on_unreachable(MemberId peer);
   void on_snapshot_reported(const SnapshotReported& report);
 
-  // What several of them need
+  // Helpers of the handlers
   [[nodiscard]] bool follow(MemberId from);
   void acknowledge(MemberId to, Index index);
   void reject(const Message& append, EntryLog::Place hint);
@@ -141,18 +141,18 @@ struct Node::State {
 
   // Leaders only.
   MemberId transferee;       // nobody = no transfer under way
-  Index pending_conf_index;  // no conf change is taken before this one is applied
+  Index pending_conf_index;  // no conf change is accepted until this index is applied
   std::size_t uncommitted_bytes = 0;
   ReadQueue reads;
   std::vector<ReadQueue::Read> early_reads;  // wait until this term has committed something
 
-  // The way to the disk and to the state machine: applied <= applying <= durable.
+  // Progress of writing and applying: applied <= applying <= durable.
   PendingWrites writes;
-  HardState saved_hard_state;                    // what the newest write says, done or not
+  HardState saved_hard_state;                    // as of the newest write, complete or not
   Index saved_index;                             // entries up to here are in a write, done or not
   std::optional<SnapshotMeta> unsaved_snapshot;  // received, not yet in a write
-  bool has_unsaved_conf = false;                 // its commit is not yet in a write
-  Index applying;                                // handed out for applying up to here
+  bool has_unsaved_conf = false;  // a conf change's commit index is not yet in a write
+  Index applying;                 // handed out for applying up to here
   Index applied;
   Index conf_awaited;  // a conf change handed out; 0 = none
   bool is_founding;    // see Node

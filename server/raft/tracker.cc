@@ -25,7 +25,7 @@ void Tracker::switch_to(const ConfState& conf, Index last_index) {
     if (Peer* known = find(member)) {
       peers.push_back(std::move(*known));
     } else {
-      // A new member counts as heard of: otherwise the next quorum check could fail because of it.
+      // A new member counts as active. Otherwise it could make the next quorum check fail.
       Progress progress{Index{0}, std::max(last_index, Index{1}), inflight_messages_max_};
       progress.set_recently_active(true);
       peers.push_back({member, false, std::move(progress)});

@@ -19,7 +19,7 @@ class Tracker {
     Progress progress;
   };
 
-  // Requires: check_conf(conf). Nothing is known yet of the members, except where the log ends.
+  // Requires: check_conf(conf). `last_index` is the end of the local log, where probing starts.
   Tracker(const ConfState& conf, Index last_index, std::size_t inflight_messages_max);
 
   [[nodiscard]] const ConfState& conf() const { return conf_; }
@@ -30,9 +30,9 @@ class Tracker {
   [[nodiscard]] std::span<const Peer> peers() const { return peers_; }
   [[nodiscard]] Peer* find(MemberId member);  // null = not in the configuration
 
-  // From now on this configuration. Who stays keeps its progress. Requires: check_conf(conf).
+  // Members that stay in the configuration keep their progress. Requires: check_conf(conf).
   void switch_to(const ConfState& conf, Index last_index);
-  // As at the start of a term: nothing known, no votes.
+  // Forgets all progress and votes, as at the start of a term.
   void reset(Index last_index);
 
   // The highest index that a quorum holds durably.

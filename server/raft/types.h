@@ -1,5 +1,5 @@
-// What consensus is about: entries, the state that must survive a crash, and messages. Own values;
-// the wire form (proto/raft.proto) is made of them at the edge.
+// Raft's values: entries, the state that must survive a crash, and messages. They are plain
+// structs; the edges convert them to and from the wire format (proto/raft.proto).
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@ namespace quorate::raft {
 
 enum class EntryType : std::uint8_t { normal = 0, conf_change = 1, conf_change_v2 = 2 };
 
-// One slot of the replicated log. `data` means nothing to Raft; empty in the entry with which a
-// leader begins its term (thesis §6.4).
+// One slot of the replicated log. Raft does not interpret `data`. It is empty in the entry with
+// which a leader begins its term (thesis §6.4).
 struct Entry {
   Term term{};
   Index index{};
@@ -24,8 +24,8 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// What a member must never forget (Raft figure 2, "persistent state"). `commit` is kept along as a
-// hint: after a crash it may be older than what was known.
+// The state that must survive a crash (Raft figure 2, "persistent state"). `commit` is only a hint:
+// after a crash it may be older than the last known commit index.
 struct HardState {
   Term term{};
   MemberId vote{};
@@ -34,7 +34,7 @@ struct HardState {
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
-// Who takes part. `voters_outgoing` is not empty during a joint change (thesis §4.3);
+// The members of the cluster. `voters_outgoing` is not empty during a joint change (thesis §4.3);
 // `learners_next` are voters of the outgoing half that become learners when it ends. All sorted.
 struct ConfState {
   std::vector<MemberId> voters{};
@@ -73,8 +73,8 @@ struct ConfChange {
   friend bool operator==(const ConfChange&, const ConfChange&) = default;
 };
 
-// How a leader treats a follower: looking for where their logs agree, sending ahead, or waiting for
-// a snapshot to arrive.
+// How a leader treats a follower: it searches for the point where their logs agree, streams
+// entries, or waits for a snapshot to arrive.
 enum class ProgressState : std::uint8_t { probe, replicate, snapshot };
 
 // Same numbers as raftpb.MessageType; the local ones (0, 1, 10, 11, 12) are events here.
@@ -95,7 +95,7 @@ enum class MessageType : std::uint8_t {
   pre_vote_response = 18,
 };
 
-// One message between members. Which fields count depends on the type, as in raftpb.Message.
+// One message between members. Which fields matter depends on the type, as in raftpb.Message.
 struct Message {
   MessageType type = MessageType::append;
   MemberId to{};
@@ -107,8 +107,8 @@ struct Message {
   Index commit{};
   bool reject = false;
   Index reject_hint{};
-  SharedBytes context{};                   // read_index: the question's id; vote: why
-  std::optional<SnapshotMeta> snapshot{};  // type snapshot only; the state itself goes beside it
+  SharedBytes context{};                   // heartbeat: a read's number; vote: kCampaignTransfer
+  std::optional<SnapshotMeta> snapshot{};  // type snapshot only; the data travels separately
 
   friend bool operator==(const Message&, const Message&) = default;
 };

@@ -7,7 +7,8 @@
 namespace quorate::raft {
 namespace {
 
-// What no leader sends: gaps, terms that fall or lie ahead of its own.
+// True for an append that no leader sends: its indexes have gaps, or its entries' terms decrease or
+// exceed the message's term.
 bool is_malformed(const Message& append) {
   Index index = append.index;
   Term term = append.log_term;
@@ -22,8 +23,8 @@ bool is_malformed(const Message& append) {
 
 }  // namespace
 
-// Someone speaks as the leader of our term. False when that is another, or we ourselves: there is
-// one leader a term, this one is not to be believed.
+// Accepts the sender as the leader of the current term. Returns false if another member, possibly
+// this one, is already known to lead: a term has only one leader.
 bool Node::State::follow(MemberId from) {
   if (leader != MemberId{} && leader != from) return false;
   if (role != Role::follower) become_follower(term, from);
@@ -90,7 +91,7 @@ void Node::State::store(std::span<const Entry> entries) {
   const auto fresh = entries.subspan(log.count_known(entries));
   if (fresh.empty()) return;
   const Index first = fresh.front().index;
-  ENSURE(first > commit);  // what is committed is never replaced
+  ENSURE(first > commit);  // a committed entry is never replaced
   if (first <= log.last_index()) {
     log.cut_from(first);
     writes.cut_after(first.prev());

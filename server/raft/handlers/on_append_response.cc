@@ -1,4 +1,4 @@
-// A follower's answer to an append, or to a snapshot (Raft §5.3).
+// A leader handles a follower's response to an append, or to a snapshot (Raft §5.3).
 #include "server/raft/state.h"
 
 namespace quorate::raft {
@@ -8,14 +8,14 @@ void Node::State::on_append_response(const Message& message) {
   Tracker::Peer& peer = *tracker.find(message.from);
   peer.progress.set_recently_active(true);
   if (message.reject) return on_append_rejected(peer, message);
-  if (message.index > log.last_index()) return;  // nobody has what we never sent
+  if (message.index > log.last_index()) return;  // a follower cannot hold entries that we never had
   on_append_accepted(peer, message);
 }
 
 void Node::State::on_append_rejected(Tracker::Peer& peer, const Message& message) {
-  // The hint is where the follower's log could agree with ours as far as it can tell. Ours may
-  // have newer terms there: those places cannot agree either, so go on down to one that could.
-  // This way there is at most one probe for each term. Older members say no term.
+  // The hint is the last index at which the follower thinks that the logs could agree. If our log
+  // has a newer term there, the logs cannot agree, so go further back. This needs at most one probe
+  // for each term. Older releases of etcd send no term with the hint.
   Index hint = message.reject_hint;
   if (message.log_term > Term{}) hint = log.last_possible_match(hint, message.log_term).index;
   if (!peer.progress.rejected(message.index, hint)) return;
@@ -26,7 +26,7 @@ void Node::State::on_append_rejected(Tracker::Peer& peer, const Message& message
 void Node::State::on_append_accepted(Tracker::Peer& peer, const Message& message) {
   Progress& progress = peer.progress;
   const bool is_news = progress.acknowledged(message.index);
-  // An answer without news can still show that a probe came through.
+  // A response that acknowledges nothing new can still show that a probe arrived.
   const bool ends_probe =
       progress.state() == ProgressState::probe && progress.match() == message.index;
   if (!is_news && !ends_probe) return;
@@ -36,7 +36,8 @@ void Node::State::on_append_accepted(Tracker::Peer& peer, const Message& message
       progress.become_replicate();
       break;
     case ProgressState::snapshot:
-      // Whichever snapshot it was: if the log goes on from there it need not wait for ours.
+      // If our log continues from the follower's position, resume replication, whichever snapshot
+      // brought the follower there.
       if (progress.match() >= log.start_index()) progress.become_replicate();
       break;
     case ProgressState::replicate:
@@ -48,7 +49,7 @@ void Node::State::on_append_accepted(Tracker::Peer& peer, const Message& message
   } else if (progress.lacks_commit(commit)) {
     send_append(peer);
   }
-  // More room in the window: fill it.
+  // The window may have free slots now: fill them.
   while (try_send_append(peer, IfEmpty::skip)) {
   }
   if (peer.id == transferee && progress.match() == log.last_index()) send_timeout_now(peer.id);

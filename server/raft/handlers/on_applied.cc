@@ -1,4 +1,5 @@
-// How far the state machine has come. Conf changes take effect when they are applied, as in etcd.
+// The state machine reports its progress. Conf changes take effect when they are applied, as in
+// etcd.
 #include <algorithm>
 
 #include "common/ensure.h"
@@ -15,7 +16,7 @@ void Node::State::on_applied(Index index) {
 }
 
 void Node::State::on_conf_applied(const ConfApplied& event) {
-  // A snapshot overtook it, and brought the configuration along.
+  // A snapshot has superseded this change and has brought its own configuration.
   if (event.index <= log.start_index() && conf_awaited != event.index) return;
   ENSURE(event.index == conf_awaited);
   Result<ConfState> next = ConfChanger{tracker.conf()}.change(event.change);
@@ -33,7 +34,7 @@ void Node::State::apply_conf(const ConfState& conf) {
   tracker.switch_to(conf, log.last_index());
   if (role != Role::leader) return;
   if (!tracker.is_voter(config.id)) hand_over();
-  // Fewer voters may make a quorum of what was none; new members hear of us at once.
+  // With fewer voters, more entries may now have a quorum. Otherwise probe new members at once.
   if (advance_commit()) {
     after_commit();
   } else {
@@ -45,8 +46,8 @@ void Node::State::apply_conf(const ConfState& conf) {
   if (!tracker.is_voter(transferee)) transferee = MemberId{};
 }
 
-// A joint configuration that ends by itself: the leader sees to it (thesis §4.3). While the lead is
-// being handed over this fails, and is tried again.
+// The leader proposes to leave a joint configuration that has auto_leave (thesis §4.3). During a
+// leadership transfer the proposal is dropped, and a later tick tries again.
 void Node::State::leave_joint_if_due() {
   if (role != Role::leader || !tracker.conf().auto_leave || pending_conf_index > applied) return;
   static_cast<void>(append_proposals({{EntryType::conf_change_v2, {}}}));

@@ -1,4 +1,4 @@
-// The leader is alive, the follower is alive; and both confirm reads (thesis §6.4).
+// Heartbeats and their responses show that both members are alive, and confirm reads (thesis §6.4).
 #include "server/raft/state.h"
 
 namespace quorate::raft {
@@ -22,8 +22,8 @@ void Node::State::on_heartbeat_response(const Message& message) {
   Tracker::Peer& peer = *tracker.find(message.from);
   peer.progress.set_recently_active(true);
   peer.progress.heard_heartbeat();
-  // It lacks entries, or may have lost the last answer: ask. To one with a full window this goes
-  // out empty, and gets it moving again if everything in flight was lost.
+  // The follower lacks entries, or its last response may be lost: send an append. If the window is
+  // full the append is empty, and restarts replication in case all messages in flight were lost.
   if (peer.progress.match() < log.last_index() || peer.progress.state() == ProgressState::probe) {
     send_append(peer);
   }

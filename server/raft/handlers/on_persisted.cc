@@ -1,4 +1,5 @@
-// The disk has done a write (thesis §10.2.1: while it works, so do the followers).
+// A write to the log has become durable. The leader writes in parallel with its followers (thesis
+// §10.2.1).
 #include "server/raft/state.h"
 
 namespace quorate::raft {
@@ -12,8 +13,8 @@ void Node::State::on_persisted(PersistId id) {
     decide_election();
   }
   if (role != Role::leader) return;
-  // A leader is one of its own followers: what it holds counts once it is durable. Not so when it
-  // has left the configuration and is handing over.
+  // The leader's own entries count towards the quorum once they are durable. They do not count if
+  // the leader has left the configuration and is transferring its leadership.
   Tracker::Peer* own = tracker.find(config.id);
   if (own == nullptr || !own->progress.acknowledged(writes.durable())) return;
   if (advance_commit()) after_commit();

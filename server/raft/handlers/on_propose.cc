@@ -1,4 +1,4 @@
-// New entries for the log: taken by a leader, passed on by its followers.
+// Proposals: a leader appends them to its log, and a follower forwards them to the leader.
 #include <numeric>
 
 #include "server/raft/conf_changer.h"
@@ -10,7 +10,7 @@ void Node::State::on_propose(const Message& message) {
   std::vector<Proposal> proposals;
   proposals.reserve(message.entries.size());
   for (const Entry& entry : message.entries) proposals.push_back({entry.type, entry.data});
-  // Whom it came from learns by its own deadline that it was dropped, as with a lost message.
+  // The sender is not told about a dropped proposal. It times out, as with a lost message.
   static_cast<void>(propose(std::move(proposals)));
 }
 
@@ -28,12 +28,14 @@ bool Node::State::propose(std::vector<Proposal> proposals) {
 
 bool Node::State::append_proposals(std::vector<Proposal> proposals) {
   if (proposals.empty()) return true;
-  // Or its log would never be the same as ours. So it is with a leader that is not wanted any more.
+  // Drop proposals during a leadership transfer, or the transferee might never catch up. This also
+  // covers a leader that is no longer a voter, because such a leader is always in a transfer.
   if (transferee != MemberId{}) return false;
   const std::size_t bytes =
       std::accumulate(proposals.begin(), proposals.end(), std::size_t{0},
                       [](std::size_t sum, const Proposal& p) { return sum + p.data.size(); });
-  // One batch of any size is taken when nothing is waiting: otherwise it never could be.
+  // Accept a batch of any size if nothing is uncommitted. Otherwise a batch above the limit would
+  // never be accepted.
   const bool is_full = uncommitted_bytes > 0 && bytes > 0 &&
                        uncommitted_bytes + bytes > config.uncommitted_bytes_max;
   if (is_full) return false;
@@ -46,7 +48,7 @@ bool Node::State::append_proposals(std::vector<Proposal> proposals) {
       append_own(proposal.type, std::move(proposal.data));
       pending_conf_index = log.last_index();
     } else {
-      append_own(EntryType::normal, {});  // its proposer sees it vanish and may try again
+      append_own(EntryType::normal, {});  // drops the change; the proposer may try again
     }
   }
   broadcast_append();

@@ -1,4 +1,4 @@
-// From which index on a read is linearizable (thesis §6.4).
+// ReadIndex: finds the index that must be applied before a read is linearizable (thesis §6.4).
 #include <utility>
 
 #include "server/raft/state.h"
@@ -19,7 +19,7 @@ void Node::State::on_read_index(const Message& message) {
   if (role == Role::leader) return queue_read(message.from, message.entries.front().data);
   if (role != Role::follower || leader == MemberId{}) return;
   Message forward = message;
-  forward.to = leader;  // which answers to the one that asked
+  forward.to = leader;  // the leader responds directly to the original sender
   forward.term = Term{};
   send(std::move(forward));
 }
@@ -35,7 +35,7 @@ void Node::State::queue_read(MemberId from, const SharedBytes& context) {
     return;
   }
   ReadQueue::Read read{from, context, commit};
-  // Before its first commit a leader does not know how far its predecessors had come.
+  // Until it has committed an entry of its own term, a leader does not know the true commit index.
   if (!has_committed_in_term()) return early_reads.push_back(std::move(read));
   reads.add(std::move(read));
   reads.confirmed_by(config.id, reads.heartbeat_context());
@@ -70,7 +70,7 @@ void Node::State::respond_to_read(const ReadQueue::Read& read) {
         .entries = {{.data = read.context}}});
 }
 
-// The lead is lost, and with it what could be said about these.
+// Only a leader can confirm reads, so drop the waiting ones when the role or term changes.
 void Node::State::drop_reads() {
   std::vector<ReadQueue::Read> dropped = reads.take_all();
   for (ReadQueue::Read& read : std::exchange(early_reads, {})) dropped.push_back(std::move(read));

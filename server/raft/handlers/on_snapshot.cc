@@ -1,4 +1,4 @@
-// A follower takes over the whole state (Raft §7).
+// A follower receives a snapshot from its leader (Raft §7).
 #include <algorithm>
 
 #include "common/ensure.h"
@@ -16,7 +16,7 @@ void Node::State::on_snapshot(const Message& message) {
     return;
   }
   if (!is_founding && log.matches(snapshot.index, snapshot.term)) {
-    // The entries are all here; only that they are committed is news.
+    // The log already holds these entries, so only the commit index advances.
     commit_to(snapshot.index);
     return acknowledge(message.from, commit);
   }
@@ -33,12 +33,13 @@ bool Node::State::is_snapshot_wanted(const SnapshotMeta& snapshot) const {
 
 void Node::State::restore(const SnapshotMeta& snapshot) {
   log.restart_after(snapshot.index, snapshot.term);
-  writes.cut_after(Index{});  // of the log as it is now, nothing is on the disk
+  writes.cut_after(Index{});  // no part of the new log is durable yet
   saved_index = snapshot.index;
   unsaved_snapshot = snapshot;
   commit = snapshot.index;
   applying = snapshot.index;
-  // A founder may have applied up to the snapshot's index, but that state is not the cluster's.
+  // A founding member may have applied up to the snapshot's index, but that state is not the
+  // cluster's.
   if (applied == snapshot.index) applied = Index{};
   is_founding = false;
   conf_awaited = Index{};

@@ -1,10 +1,10 @@
-// Handing over the lead (thesis §3.10).
+// Leadership transfer (thesis §3.10).
 #include "common/ensure.h"
 #include "server/raft/state.h"
 
 namespace quorate::raft {
 
-// `from` is the member that shall lead, whoever passed the wish on.
+// `from` names the transferee, even if another member forwarded the request.
 void Node::State::on_transfer_leader(const Message& message) {
   transfer_to(message.from);
 }
@@ -19,7 +19,7 @@ void Node::State::transfer_to(MemberId to) {
   if (peer == nullptr || peer->is_learner) return;
   transferee = MemberId{};
   if (to == config.id) return;
-  election_elapsed = 0;  // it has one election timeout for this
+  election_elapsed = 0;  // the transfer may take one election timeout
   transferee = to;
   if (peer->progress.match() == log.last_index()) {
     send_timeout_now(to);
@@ -28,9 +28,10 @@ void Node::State::transfer_to(MemberId to) {
   }
 }
 
-// This leader is no voter any more (thesis §4.2.2). It does not just fall silent: the others have
-// to hear that this is committed, and the best of them can take over without waiting for a timeout.
-// What it does not reach within an election timeout elects a leader of its own.
+// This leader is no longer a voter (thesis §4.2.2). It does not step down at once: the others must
+// learn that the change is committed, and the most up-to-date voter can take over without waiting
+// for a timeout. If the transfer fails, the leader steps down after one election timeout and the
+// others hold an election.
 void Node::State::hand_over() {
   const Tracker::Peer* best = nullptr;
   for (const Tracker::Peer& peer : tracker.peers()) {

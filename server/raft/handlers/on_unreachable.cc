@@ -1,4 +1,4 @@
-// The network reports what it lost, and how a snapshot fared.
+// The transport reports a lost message, or the result of sending a snapshot.
 #include "server/raft/state.h"
 
 namespace quorate::raft {
@@ -6,7 +6,7 @@ namespace quorate::raft {
 void Node::State::on_unreachable(MemberId id) {
   if (role != Role::leader) return;
   Tracker::Peer* peer = tracker.find(id);
-  // What was sent ahead is probably lost.
+  // The appends in flight are probably lost.
   if (peer != nullptr && peer->progress.state() == ProgressState::replicate) {
     peer->progress.become_probe();
   }

@@ -7,13 +7,13 @@ void Node::State::on_vote(const Message& message) {
   const bool is_pre_vote = message.type == MessageType::pre_vote;
   const MessageType response =
       is_pre_vote ? MessageType::pre_vote_response : MessageType::vote_response;
-  const bool may_vote = vote == message.from ||                          // said so before
-                        (vote == MemberId{} && leader == MemberId{}) ||  // free
-                        (is_pre_vote && message.term > term);            // binds to nothing
-  // A learner is asked only by those who know it as a voter: it may have been promoted without
-  // having heard of it. So it votes.
+  const bool may_vote = vote == message.from ||                          // repeats our vote
+                        (vote == MemberId{} && leader == MemberId{}) ||  // not voted yet
+                        (is_pre_vote && message.term > term);  // a pre-vote is not binding
+  // A learner votes too. A candidate asks only members that it knows as voters, so this member may
+  // have been promoted without having learned of it.
   if (!may_vote || !log.is_up_to_date(message.index, message.log_term)) {
-    // Along with the refusal goes what is known to be committed; see learn_commit().
+    // The rejection carries our commit index and its term; see learn_commit().
     send({.type = response,
           .to = message.from,
           .term = term,
@@ -22,7 +22,8 @@ void Node::State::on_vote(const Message& message) {
           .reject = true});
     return;
   }
-  // With the term of the question: to the asker a pre-vote from our own term would look old.
+  // Respond with the request's term. The candidate would ignore a pre-vote response with our own,
+  // older term.
   send({.type = response, .to = message.from, .term = message.term});
   if (is_pre_vote) return;
   election_elapsed = 0;
@@ -31,7 +32,7 @@ void Node::State::on_vote(const Message& message) {
 
 void Node::State::on_vote_response(const Message& message) {
   if (message.reject) learn_commit(message.commit, message.log_term);
-  // Late answers to our pre-vote do not elect us.
+  // Late responses to our pre-vote do not elect us.
   const Role asked =
       message.type == MessageType::vote_response ? Role::candidate : Role::pre_candidate;
   if (role != asked) return;
@@ -39,10 +40,11 @@ void Node::State::on_vote_response(const Message& message) {
   decide_election();
 }
 
-// Conf changes take effect when they are applied. So of two voters one may have left, or have been
-// made a learner, and the other not know that this is committed. Then neither could ever lead: the
-// one may not stand, the other needs its vote and does not get it while its log is shorter. The
-// refusal tells it. Etcd's members say nothing here and take no notice.
+// Conf changes take effect when they are applied, which can deadlock two voters. Suppose A has
+// applied its own removal or demotion, and B does not know that the change is committed. A may not
+// stand for election. B still needs A's vote, and does not get it while B's log is shorter. So A's
+// rejection carries its commit index, and B learns of the change. etcd's members neither send nor
+// read these fields.
 void Node::State::learn_commit(Index index, Term index_term) {
   if (role == Role::leader || index <= commit || !log.matches(index, index_term)) return;
   commit = index;

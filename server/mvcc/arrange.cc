@@ -46,7 +46,7 @@ bool arrange(const RangeOp& op, std::vector<RowPtr>& rows) {
              !is_within(row->create_revision(), op.min_create, op.max_create);
     });
   }
-  // Any target but the key sorts, even without an order: ascending (as etcd does).
+  // As in etcd, a target other than the key sorts in ascending order if no order is given.
   if (op.target != SortTarget::key || op.order == SortOrder::descend) {
     sort(op.target, op.order == SortOrder::descend, rows);
   }

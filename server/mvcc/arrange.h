@@ -1,4 +1,4 @@
-// The last step of a range read: filter, sort and cut the rows once they are at hand.
+// The last step of a range read: filter, sort and limit the fetched rows.
 #pragma once
 
 #include <vector>
@@ -8,8 +8,8 @@
 
 namespace quorate::mvcc {
 
-// Brings rows in key order into the order asked for and cuts them to the limit. Returns whether
-// more matched than the limit lets through.
+// Takes rows in key order, and filters, sorts and limits them as `op` asks. Returns true if the
+// limit has cut off matching rows.
 [[nodiscard]] bool arrange(const RangeOp& op, std::vector<RowPtr>& rows);
 
 }  // namespace quorate::mvcc

@@ -8,7 +8,7 @@ namespace quorate::mvcc {
 namespace {
 
 constexpr std::size_t kBlocksPerRelease = 200;  // about a millisecond
-constexpr std::size_t kRowsAhead = 16;          // on their way from memory
+constexpr std::size_t kRowsAhead = 16;          // how far ahead to prefetch
 constexpr std::size_t kLineBytes = 64;          // of the processor's cache
 
 void prefetch(const Row* row) {
@@ -18,7 +18,7 @@ void prefetch(const Row* row) {
 
 }  // namespace
 
-// With its place, and what the allocator rounds up.
+// Includes the row's slot in its block, and the allocator's rounding.
 std::size_t CurrentRows::cost_of(const Row& row) {
   return row.footprint() + row.footprint() / 16 + 2 * sizeof(RowPtr);
 }
@@ -34,8 +34,8 @@ const RowPtr* CurrentRows::find(RowNumber number) const {
   return place == nullptr || !*place ? nullptr : place;
 }
 
-// Rows lie in memory in another order than that of the keys. The processor would wait for each,
-// unless it fetches several at a time.
+// Rows do not lie in key order in memory. Prefetch several at a time, or the processor would stall
+// on each one.
 std::optional<std::vector<RowPtr>> CurrentRows::find(std::span<const RowNumber> numbers,
                                                      std::size_t bytes_max) const {
   if (is_off()) return std::nullopt;

@@ -1,11 +1,12 @@
-// The newest row of every key, in memory, while clients read lists. All of them or none: so no rule
-// must say which rows to keep for lists of a part of the keys.
+// The newest row of every key, in memory, while clients read lists. It holds all such rows or none,
+// so it needs no eviction policy.
 //
 //   off --begin()--> filling --complete()--> whole
 //    ^------------------clear()-----------------'
 //
-// Whoever fills it names the rows that it will bring from the file. Changes meanwhile, and from
-// then on, come from Table, so that no row stays that is not the newest any more.
+// The caller announces with want() the rows that it will read from the backend. Store reports every
+// change during and after the filling, so no outdated row stays. If the rows outgrow `bytes_max`,
+// the state returns to off. Thread: main.
 #pragma once
 
 #include <array>
@@ -35,8 +36,8 @@ class CurrentRows {
 
   // Null when the row is not here. Valid until anything changes.
   [[nodiscard]] const RowPtr* find(RowNumber number) const;
-  // All of these rows, or nothing when one is not here, or when they are larger than `bytes_max`
-  // together.
+  // Returns all of these rows, or nothing if one is missing or their total size exceeds
+  // `bytes_max`.
   [[nodiscard]] std::optional<std::vector<RowPtr>> find(std::span<const RowNumber> numbers,
                                                         std::size_t bytes_max) const;
 
@@ -45,13 +46,14 @@ class CurrentRows {
   void begin();                  // Requires: is_off(), has_released()
   void want(RowNumber number);   // a key's newest row, which fill() will bring
   void fill(const RowPtr& row);  // ignored unless it is still wanted
-  void complete();               // everything wanted was brought
+  void complete();               // all wanted rows have been filled in
   void clear();
-  // After clear(): frees some of the memory. Millions of rows at once would hold up all clients.
+  // After clear(): frees some of the memory. Freeing millions of rows at once would hold up all
+  // clients.
   void release_some();
   [[nodiscard]] bool has_released() const { return blocks_.empty(); }
 
-  // ---- What Table says, whatever the state: a key has a new row, or this one no more.
+  // ---- Store calls these in any state: a key has a new row, or a row is no longer the newest.
 
   void add(const RowPtr& row);
   void remove(RowNumber number);
@@ -60,7 +62,7 @@ class CurrentRows {
   enum class State : std::uint8_t { off, filling, whole };
   static constexpr std::int64_t kBlockRows = 64;
   struct Block {
-    std::array<RowPtr, kBlockRows> rows;  // by the end of their number
+    std::array<RowPtr, kBlockRows> rows;  // indexed by row number % kBlockRows
     std::size_t count = 0;                // never 0
   };
 

@@ -49,7 +49,7 @@ bool Evaluator::holds(const Compare& compare) const {
     return all_hold ? KeyIndex::Visit::go_on : KeyIndex::Visit::stop;
   });
   if (!is_empty) return all_hold;
-  // A value that is not there equals nothing, not even the empty one.
+  // Every compare of a missing key's value fails, even with the empty value.
   if (compare.target == CompareTarget::value) return false;
   if (compare.target == CompareTarget::unknown)
     return satisfies(std::strong_ordering::equal, compare.result);
@@ -110,8 +110,9 @@ Status Evaluator::check(const PutOp& op) const {
   return {};
 }
 
-// Stricter than a read of its own: a revision below zero is older than a store that was never
-// compacted, whose compacted revision counts as -1 (as etcd does).
+// Stricter than a range outside a transaction, as in etcd: a negative revision does not mean the
+// newest one here. It is compared with the compacted revision, which is -1 before the first
+// compaction.
 Status Evaluator::check_range(const RangeOp& op) const {
   if (op.at == Revision{}) return {};
   if (op.at > newest_) return future_revision_error();

@@ -1,4 +1,4 @@
-// The reading half of a transaction: which way it goes, and whether it may go at all.
+// The read-only half of a transaction: it chooses the branches and checks that they can run.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ namespace quorate::mvcc {
 // nested in the branch it takes. All compares read the state before any operation runs.
 using TxnPath = std::vector<bool>;
 
-// Looks at a state that does not change while it lives. Thread: main.
+// The index and the leases must not change while the evaluator exists. Thread: main.
 class Evaluator {
  public:
   using RowLookup = std::function<RowPtr(RowNumber)>;  // requires that the row is in memory
@@ -29,8 +29,9 @@ class Evaluator {
         row_{std::move(row)} {}
 
   [[nodiscard]] TxnPath path(const TxnOp& op) const;
-  // Whether every operation on the path can run: leases and kept keys exist, revisions are
-  // readable. A failure refuses the whole transaction; puts are looked at before ranges.
+  // Checks that every operation on the path can run: its lease exists, the key of an ignore_value
+  // or ignore_lease exists, and its revision is readable. One failure refuses the whole
+  // transaction. Puts are checked before ranges.
   [[nodiscard]] Status check(const TxnOp& op, const TxnPath& path) const;
   [[nodiscard]] Status check(const PutOp& op) const;
 

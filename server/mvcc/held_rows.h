@@ -1,5 +1,5 @@
-// Rows that decide what an operation does, kept by whoever carries it out: those in memory can
-// leave it while others are read from the file.
+// Rows on which an operation depends. The caller holds them, because the cache may evict some while
+// others are read from the backend.
 #pragma once
 
 #include <functional>

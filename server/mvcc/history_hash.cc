@@ -37,12 +37,13 @@ HistoryHash::HistoryHash(const KeyIndex& index, Of of, Revision at, Revision com
 
 bool HistoryHash::counts(const Row& row) const {
   if (row.mod_revision() > compacted_) return true;
-  // A compaction at a tombstone's own revision keeps the tombstone since 3.5.16, deletes it before:
-  // both leave it out of the hash.
+  // A compaction at a tombstone's own revision keeps the tombstone since etcd 3.5.16, and deletes
+  // it in earlier releases. Both leave it out of the hash.
   if (row.mod_revision() == compacted_ && row.is_tombstone()) return false;
   if (of_ == Of::compaction && keeps_any_) return index_.is_kept_at(row.key(), row.number(), at_);
-  // What the compaction dropped may still be in the file. Of what it kept etcd counts what a
-  // compaction at `at` would keep; if that is nothing at all, everything.
+  // Rows that the last compaction dropped may still be in the backend. Of the rows that it kept,
+  // etcd counts those that a compaction at `at_` would keep. If that one would keep no row, etcd
+  // counts them all.
   const auto found = index_.find_at(row.key(), keeps_any_ ? at_ : compacted_);
   return found && found->row == row.number();
 }

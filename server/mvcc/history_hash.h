@@ -1,5 +1,5 @@
-// etcd's HashKV: a checksum of the history that members with the same state agree on, whatever each
-// has compacted physically.
+// etcd's HashKV: a hash of the history. Members with the same state get the same hash, however far
+// each has got with deleting compacted rows.
 #pragma once
 
 #include <cstdint>
@@ -9,19 +9,18 @@
 
 namespace quorate::mvcc {
 
-// CRC-32C of the bytes "key", then of every row as etcd stores it: the revision as its file's key,
-// the KeyValue as its value. Rows that a compaction is about to delete do not count.
-// Thread: main.
+// CRC-32C of the bytes "key", then of every row as etcd stores it: the revision as the key, the
+// KeyValue as the value. Rows that a compaction is about to delete do not count. Thread: main.
 class HistoryHash {
  public:
-  // Requires: `at` is below 0, before everything, or table.read_revision(at) is fine and stays so
-  // through a pin while rows are added.
+  // Requires: `at` is negative (no row counts), or store.read_revision(at) succeeds and the caller
+  // pins that revision while it adds rows.
   HistoryHash(const Store& store, Revision at);
-  // Of the history up to `at`, as a compaction there makes it; everything up to `before` was
-  // compacted earlier. Requires: nothing after that was dropped yet.
+  // The hash that a compaction at `at` computes. `before` is the revision of the previous
+  // compaction. Requires: no row has been dropped since that compaction.
   [[nodiscard]] static HistoryHash of_compaction(const Store& store, Revision at, Revision before);
 
-  // Rows in the order of the history, from its beginning. False: nothing after this row counts.
+  // Call for each row in history order, from the first. Returns false if no later row counts.
   bool add(const Row& row);
 
   [[nodiscard]] std::uint32_t value() const { return crc_; }

@@ -14,7 +14,7 @@ using keytree::Path;
 
 namespace {
 
-// The history of a key, which a key put once gets now.
+// Returns the key's history. Creates one if the key was put only once.
 History* history_of(keytree::Blocks& blocks, const Entry& entry) {
   if (entry.has_history()) return entry.history();
   return History::make(blocks, {entry.revision(), 1},
@@ -71,7 +71,7 @@ bool KeyIndex::remove(std::string_view key, Revision main, RowNumber row) {
   return true;
 }
 
-// Any one thread may do this, before the index has a home.
+// Does not check the thread: restoring happens before the index belongs to the main thread.
 void KeyIndex::restore(const Row& row) {
   State& state = *state_;
   state.restored(row.mod_revision(), row.number());

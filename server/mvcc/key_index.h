@@ -1,5 +1,5 @@
-// Which revisions every key has: the in-memory half of the store. Values stay in the table; the
-// index says in which row.
+// The revisions of every key: the in-memory half of the store, like etcd's treeIndex. Values stay
+// in the backend; the index knows their row numbers.
 //
 // A counted B+ tree with packed nodes (keytree/): an entry is its key plus 16 bytes until the key
 // is changed a second time; then its history moves to a block of its own. Inner nodes count the
@@ -34,10 +34,11 @@ struct KeyState {
 
 // Where the value of a key at some revision is.
 struct Found {
-  std::string_view key;  // in a visit valid during the callback, else the view that was passed
+  std::string_view key;  // in a visit, valid only during the callback; else the caller's view
   Revision mod_revision;
   RowNumber row;
-  // Of the key's newest change only; of one before it, only the row tells: then version is 0.
+  // Known only for the key's newest change. For an older change version is 0, and the caller must
+  // read the row.
   Revision create_revision{};
   std::int64_t version = 0;
 };
@@ -66,9 +67,9 @@ class KeyIndex {
   // False, and nothing happens, when the key does not exist. The row is the tombstone's.
   bool remove(std::string_view key, Revision main, RowNumber row);
 
-  // Rebuilds from the table: the rows of each key in order of their number. On any one thread,
-  // before anything else is called. A put says its version and create revision, since rows before
-  // it may have been compacted away; so may all puts before a tombstone.
+  // Rebuilds the index from the backend. Pass the rows of each key in ascending order, on any one
+  // thread, before any other call. Version and create revision are taken from the row, because
+  // earlier rows may have been compacted. A tombstone may come without any put before it.
   void restore(const Row& row);
 
   // ---- Reading the newest state
@@ -96,24 +97,24 @@ class KeyIndex {
   // at `at` stays, as in etcd 3.5). Done in slices, so that nothing waits long.
 
   // Compacts the keys from `from` on (begin with ""), until it has visited about `work_max` keys
-  // and changes. The numbers of the rows to delete are added to `dropped`. Returns the key to go on
-  // with, or nothing when done. Keys may change between slices: a change after `at` is never
-  // dropped.
+  // and changes. The numbers of the rows to delete are added to `dropped`. Returns the key to
+  // continue from, or nothing when done. Keys may change between slices: a change after `at` is
+  // never dropped.
   std::optional<std::string> compact_slice(std::string_view from, Revision at, std::size_t work_max,
                                            RowSet& dropped);
 
   // ---- For hashes. What etcd calls `keep` at a revision R is, for HashKV, exactly what find_at at
   // R finds (so it is empty when count_at is 0), and for the hash of a compaction at R the rows of
   // is_kept_at. The two differ in tombstones at R itself. Rows that no longer are in the index
-  // (compacted here, not yet deleted in the table) are never kept.
+  // (compacted here, not yet deleted in the backend) are never kept.
 
   // True if a compaction at `at` would keep this row.
   [[nodiscard]] bool is_kept_at(std::string_view key, RowNumber row, Revision at) const;
-  // True if it would keep any row not newer than `at`; stops at the first one.
+  // True if a compaction at `at` would keep any row up to `at`. Stops at the first such row.
   [[nodiscard]] bool keeps_any_at(Revision at) const;
 
   [[nodiscard]] std::int64_t live_keys() const;
-  // What the index costs in memory, as glibc's malloc rounds, without its fragmentation.
+  // The memory that the index uses, with glibc malloc's rounding but without fragmentation.
   [[nodiscard]] std::size_t memory_bytes() const;
   void dump(std::ostream& out) const;
 

@@ -1,4 +1,4 @@
-// Compaction, and what it would do.
+// Compaction, and queries about which rows a compaction would keep.
 #include <algorithm>
 
 #include "server/mvcc/key_index.h"
@@ -14,7 +14,7 @@ using keytree::Path;
 
 namespace {
 
-// Whether nothing is left to say about a key but its only put.
+// True if the history holds only the put that created the key.
 bool is_put_once(const History& history) {
   return history.size() == 1 && !history.newest().is_tombstone() &&
          history.generation().version == 1 &&
@@ -28,7 +28,7 @@ bool keeps_any(const Entry& entry, Revision at) {
   return seen != nullptr && (!seen->is_tombstone() || seen->main() == at);
 }
 
-// Returns what stays of an entry that has a history, nothing if all of it is gone.
+// Compacts an entry that has a history. Returns the new entry, or nothing if no change is left.
 std::optional<Entry> compact(keytree::Blocks& blocks, const Entry& entry, Revision at,
                              RowSet& dropped) {
   History* history = entry.history();
@@ -51,7 +51,7 @@ std::optional<std::string> KeyIndex::compact_slice(std::string_view from, Revisi
                                                    std::size_t work_max, RowSet& dropped) {
   State& state = *state_;
   state.thread_checker.check();
-  // The store's revision may be ahead of the newest change that is left; from now on ours is too.
+  // The store's revision may be ahead of the newest change in the index. Catch up to `at`.
   state.last_main = std::max(state.last_main, at);
   std::optional<std::string> next{from};
   std::vector<std::uint32_t> gone;

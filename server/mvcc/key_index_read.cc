@@ -14,7 +14,7 @@ using keytree::Path;
 
 namespace {
 
-// The keys of one leaf after the other, whole: the prefix is copied once per leaf.
+// Rebuilds the full keys of a leaf. The prefix is copied once for each leaf.
 class KeyReader {
  public:
   void enter(const Node& leaf) {
@@ -34,7 +34,7 @@ class KeyReader {
   std::size_t prefix_size_ = 0;
 };
 
-// Histories lie all over the heap: asked for together, they arrive together.
+// Histories are scattered over the heap. Prefetching lets their cache misses overlap.
 void prefetch_histories(const Node& leaf) {
   for (std::uint32_t i = 0; i < leaf.count(); ++i) {
     if (const Entry entry{leaf.cell(i)}; entry.has_history()) {
@@ -43,7 +43,7 @@ void prefetch_histories(const Node& leaf) {
   }
 }
 
-// What a read at `at` sees of an entry; the key is left to the caller.
+// The version of an entry that a read at `at` sees. The caller fills in the key.
 std::optional<Found> seen_at(const Entry& entry, Revision at) {
   if (!entry.has_history()) {
     if (entry.revision() > at) return std::nullopt;
@@ -57,7 +57,7 @@ std::optional<Found> seen_at(const Entry& entry, Revision at) {
   return Found{{}, change->main(), change->row(), generation.create_revision, generation.version};
 }
 
-// The places of a leaf that are in the range, as a half-open interval.
+// The positions in a leaf that are within the range, as a half-open interval.
 struct Span {
   std::uint32_t begin;
   std::uint32_t end;
@@ -76,7 +76,7 @@ Span span_of(const Node& leaf, const KeyRange& range) {
   return {begin, leaf.count()};
 }
 
-// The place behind a range.
+// The position where a backward walk over the range starts.
 Path seek_behind(const keytree::Tree& tree, const KeyRange& range) {
   switch (range.shape()) {
     case KeyRange::Shape::single:

@@ -1,4 +1,4 @@
-// What a KeyIndex is made of, for the files that implement it.
+// The internal state of KeyIndex, for the files that implement it.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ struct KeyIndex::State {
     last_main = main;
     last_row = row;
   }
-  // While restoring, only the rows of one key come in order.
+  // During a restore, rows are in order only within each key.
   void restored(Revision main, RowNumber row) {
     last_main = std::max(last_main, main);
     last_row = std::max(last_row, row);

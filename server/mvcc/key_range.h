@@ -33,7 +33,7 @@ class KeyRange {
     if (shape_ == Shape::single) return key == begin_;
     return key >= begin_ && !is_past(key);
   }
-  // True when `key` and every key after it lie behind the range.
+  // True when `key` and every key after it lie beyond the range.
   [[nodiscard]] bool is_past(std::string_view key) const {
     switch (shape_) {
       case Shape::single:

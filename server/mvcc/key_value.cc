@@ -27,7 +27,7 @@ struct Putter {
   char* at;
 };
 
-// What lies between key and value is appended in one go.
+// Collects tags and numbers in a buffer, and appends them in one call.
 struct Appender {
   explicit Appender(std::string& out) : text{out} {}
   void number(std::uint32_t field, std::int64_t value) {
@@ -44,7 +44,7 @@ struct Appender {
     end = numbers;
   }
   std::string& text;
-  char numbers[80];  // seven at most
+  char numbers[80];  // enough for the varints between two flushes
   char* end = numbers;
 };
 

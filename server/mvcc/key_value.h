@@ -11,9 +11,10 @@ namespace quorate::mvcc {
 
 enum class Values : std::uint8_t { with, without };
 
-// Of its fields. A deletion shows its key and revision only: all others are zero.
+// The encoded size of the KeyValue's fields. A tombstone has only a key and a mod revision.
 [[nodiscard]] std::size_t key_value_size(const Row& row, Values values);
-// As field `number` of another message; `size` is that of its fields. Returns the place behind.
+// Writes the row as field `number` of an enclosing message. `size` is the result of
+// key_value_size(). Returns the end of the written bytes.
 char* put_key_value(std::uint32_t number, const Row& row, Values values, std::size_t size,
                     char* at);
 void append_key_value(std::uint32_t number, const Row& row, Values values, std::string& out);

@@ -1,4 +1,4 @@
-# The revisions of keys: what is in memory and what reads and writes mean. Pure.
+# The multi-version key store: its index, its rows in memory, and its operations. Pure.
 mvcc_lib = static_library(
   'mvcc',
   'arrange.cc',

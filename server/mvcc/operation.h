@@ -1,5 +1,5 @@
-// What can be asked of the store, in its own terms. Views: valid while the request they point into
-// lives.
+// The store's operations, independent of protobuf. Their views are valid as long as the request
+// that they point into.
 #pragma once
 
 #include <cstdint>
@@ -47,8 +47,8 @@ struct DeleteOp {
 enum class CompareTarget : std::uint8_t { version, create, mod, value, lease, unknown };
 enum class CompareResult : std::uint8_t { equal, greater, less, not_equal, unknown };
 
-// Holds for every key in the range. A range without keys is compared as zero, except that nothing
-// holds of the value of a key that is not there (as etcd does).
+// A compare must hold for every key in the range. As in etcd, an empty range compares as zero,
+// except that every compare of its value fails.
 struct Compare {
   KeyRange range;
   CompareTarget target = CompareTarget::version;

@@ -1,5 +1,5 @@
-// What came of an operation. Rows are named by number: whoever builds the answer fetches them, so
-// that applying never waits for a value.
+// The results of operations. They name rows by number, and the code that builds the response
+// fetches the rows. So applying never waits for a value.
 #pragma once
 
 #include <memory>
@@ -19,13 +19,13 @@ struct RangeOutcome {
 
 struct PutOutcome {
   Revision revision;
-  std::optional<RowNumber> previous;  // asked for, and there was one
+  std::optional<RowNumber> previous;  // set if it was requested and the key existed
 };
 
 struct DeleteOutcome {
   Revision revision;
   std::int64_t deleted = 0;
-  std::vector<RowNumber> previous;  // asked for; in key order
+  std::vector<RowNumber> previous;  // only if requested; in key order
 };
 
 struct TxnOutcome;

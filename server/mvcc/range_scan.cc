@@ -11,12 +11,12 @@ bool is_filtered(const RangeOp& op) {
          op.max_create != Revision{};
 }
 
-// Without filters, keys in their own order can be cut while walking.
+// In key order and without filters, the walk can stop at the limit.
 bool is_key_ordered(const RangeOp& op) {
   return op.order == SortOrder::none || op.target == SortTarget::key;
 }
 
-// Tells whether there is more than was asked for.
+// One extra row shows whether the range has more than the limit.
 std::int64_t one_more(std::int64_t limit) {
   return std::min(limit, std::numeric_limits<std::int64_t>::max() - 1) + 1;
 }
@@ -59,7 +59,7 @@ bool RangeScan::advance(const KeyIndex& index, std::size_t keys_max, std::vector
 bool RangeScan::advance(const KeyIndex& index, std::size_t keys_max, Take take) {
   if (!is_started_) {
     is_started_ = true;
-    // The tree knows how many keys live now; of the past only a walk can tell.
+    // The tree counts the live keys. Counting at an older revision needs a walk.
     if (is_newest_) {
       count_ = index.count(rest());
       is_counted_ = true;
@@ -98,7 +98,7 @@ bool RangeScan::counts(const Found& found) {
 
 void RangeScan::move_past(std::string_view key) {
   if (!is_descending_) {
-    begin_.assign(key).push_back('\0');  // the next key there can be
+    begin_.assign(key).push_back('\0');  // the smallest key after `key`
     if (shape_ == KeyRange::Shape::single) shape_ = KeyRange::Shape::bounded;
     return;
   }

@@ -9,14 +9,14 @@
 
 namespace quorate::mvcc {
 
-// Thread: main. Owns its bounds. The revision it reads at must not be compacted away before
-// it is done: its owner holds a pin.
+// Thread: main. The scan copies its bounds. Its owner must pin the revision, so that it is not
+// compacted before the scan is done.
 class RangeScan {
  public:
-  // `at`: the revision to read at; `newest`: the store's at this moment.
+  // `at`: the revision to read at; `newest`: the store's current revision.
   RangeScan(const RangeOp& op, Revision at, Revision newest);
 
-  // Visits about `keys_max` more keys and calls `take` for those that may belong to the answer.
+  // Visits about `keys_max` more keys and calls `take` for those that may belong to the response.
   // True when the range is done.
   using Take = FunctionRef<void(const Found&)>;
   bool advance(const KeyIndex& index, std::size_t keys_max, Take take);
@@ -29,7 +29,7 @@ class RangeScan {
 
  private:
   [[nodiscard]] KeyRange rest() const;
-  [[nodiscard]] bool counts(const Found& found);  // and is to be taken
+  [[nodiscard]] bool counts(const Found& found);  // counts the key; true if it is to be taken
   void move_past(std::string_view key);
 
   KeyRange::Shape shape_;
@@ -38,7 +38,7 @@ class RangeScan {
   Revision at_;
   Revision min_mod_;
   Revision max_mod_;
-  std::int64_t limit_;  // rows still wanted, one more than asked to know of more; <0 = all
+  std::int64_t limit_;  // rows still wanted, plus one to detect `more`; negative = all
   bool is_newest_;      // at_ was the newest when the scan began
   bool is_descending_;
   bool is_counted_ = false;  // count_ is known without visiting
@@ -46,7 +46,7 @@ class RangeScan {
   std::int64_t count_ = 0;
 };
 
-// True when the answer's order or membership can only be known with all rows at hand.
+// True if all rows are needed before the response can be filtered or sorted.
 [[nodiscard]] bool needs_all_rows(const RangeOp& op);
 
 }  // namespace quorate::mvcc

@@ -1,4 +1,5 @@
-// What the rows of a file come to, for a table to take over: the largest part of a start.
+// The index and counters that are built from the backend's rows, for Store::restore(). Building
+// them is the largest part of a start. Thread: any one thread at a time.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +12,7 @@ namespace quorate::mvcc {
 // Thread: any one thread at a time.
 class RestoredRows {
  public:
-  // All rows of the file, those of each key in order.
+  // Call for every row of the backend. The rows of each key must come in order.
   void add(const Row& row) {
     index_.restore(row);
     last_row_ = std::max(last_row_, row.number());

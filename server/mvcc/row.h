@@ -1,4 +1,4 @@
-// One revision of one key: what the table holds, what a read returns, what a watcher is told.
+// One revision of one key. The backend stores rows, reads return them, and watchers receive them.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@ struct RevisionPair {
   friend constexpr auto operator<=>(const RevisionPair&, const RevisionPair&) = default;
 };
 
-// Immutable once built, one allocation with key and value behind the head. Other homes may look at
-// a row that the main thread holds for them; only the main thread counts owners.
+// Immutable. The key and the value follow the header in the same allocation. Other threads may read
+// a row while the main thread holds it for them; only the main thread changes the reference count.
 class Row {
  public:
   struct Fields {
@@ -47,7 +47,7 @@ class Row {
   [[nodiscard]] bool is_tombstone() const { return kind_ == RowKind::tombstone; }
   [[nodiscard]] std::string_view key() const { return {bytes(), key_size_}; }
   [[nodiscard]] std::string_view value() const { return {bytes() + key_size_, value_size_}; }
-  // What it costs in memory.
+  // The row's size in memory.
   [[nodiscard]] std::size_t footprint() const { return sizeof(Row) + key_size_ + value_size_; }
 
  private:
@@ -68,8 +68,8 @@ class Row {
   LeaseId lease_;
 };
 
-// A shared owner of a row: the cache, answers under way. Thread: main; one made elsewhere is
-// handed over by posting.
+// A reference-counted pointer to a row, held by the cache and by responses in progress. Thread:
+// main. Another thread may create a row and post it to the main thread.
 class RowPtr {
  public:
   RowPtr() = default;

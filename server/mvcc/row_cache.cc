@@ -17,7 +17,7 @@ void RowCache::add_newest(RowPtr row) {
 
 void RowCache::flushed(RowNumber number) {
   if (number <= flushed_) return;
-  // After a start the file holds rows that never were here: they lie before first_.
+  // After a start, the backend holds rows that were never in the cache. They lie before first_.
   if (!newest_.empty()) {
     for (RowNumber row = std::max(flushed_.next(), first_); row <= number; row = row.next()) {
       const auto at = static_cast<std::size_t>(row.value() - first_.value());

@@ -1,5 +1,5 @@
-// A set of row numbers with a bit for each: a compaction may delete millions of rows, and a list of
-// their numbers would be new memory for the event loop to wait for.
+// A set of row numbers as a bitmap. A compaction may delete millions of rows, and allocating a list
+// of their numbers would stall the event loop.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ class RowSet {
 
   // Requires: row is positive.
   void add(RowNumber row);
-  bool remove(RowNumber row);  // false: it was not in
+  bool remove(RowNumber row);  // false: the row was not in the set
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] bool is_empty() const { return size_ == 0; }
   // Removes the `n` smallest, or all if there are fewer, and returns them in ascending order.
@@ -41,7 +41,7 @@ class RowSet {
     return block[number / kWordBits % kWords];
   }
 
-  Block* recent_ = nullptr;  // what add() used last: neighbours often come together
+  Block* recent_ = nullptr;  // the block that add() used last: neighbours often come together
   std::uint64_t recent_number_ = 0;
 };
 

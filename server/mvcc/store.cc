@@ -22,15 +22,16 @@ Error lease_not_found_error() {
   return {Code::not_found, "etcdserver: requested lease not found"};
 }
 
-// Carries out the operations of one revision. Nothing here can fail: what could was checked.
+// Carries out the operations of one revision. Nothing here can fail, because Evaluator has checked
+// them.
 class Store::Writer {
  public:
   Writer(Store& store, std::vector<const Row*>& rows)
       : store_{store}, rows_{rows}, main_{store.revision_.next()} {}
 
-  // The revision a read inside the transaction sees, and answers carry.
+  // The revision a read inside the transaction sees, and that responses carry.
   [[nodiscard]] Revision revision() const { return sub_ == 0 ? store_.revision_ : main_; }
-  // Makes the new revision the store's. Nothing happens when nothing changed.
+  // Advances the store's revision, unless nothing has changed.
   void finish() { store_.revision_ = revision(); }
 
   PutOutcome put(const PutOp& op) {
@@ -44,11 +45,11 @@ class Store::Writer {
         if (op.keeps_value || op.keeps_lease) kept = store_.hold(before->row);
       }
     }
-    // Without a key there is nothing to keep: it was there when the transaction was checked, and an
-    // open-ended delete of the same transaction has taken it.
+    // The key may be missing: it existed when the transaction was checked, but an open-ended delete
+    // in the same transaction has removed it since.
     if (op.keeps_value) value = kept ? kept->value() : std::string_view{};
     if (op.keeps_lease) {
-      // An edited table or a snapshot can have a key whose lease is gone.
+      // An edited backend or a snapshot can have a key whose lease is gone.
       lease = kept && store_.leases_.exists(kept->lease()) ? kept->lease() : LeaseId{};
     }
     add_put(op.key, value, lease);
@@ -210,7 +211,7 @@ RowPtr Store::row_without_value(const Found& found) const {
   fields.revision.main = found.mod_revision;
   fields.create_revision = found.create_revision;
   fields.version = found.version;
-  fields.lease = leases_.lease_of(found.key);  // only a change of the key changes it
+  fields.lease = leases_.lease_of(found.key);  // only a put changes a key's lease
   return RowPtr::make(fields, found.key, {});
 }
 
@@ -223,8 +224,7 @@ Evaluator Store::evaluator() const {
 }
 
 Result<PutOutcome> Store::put(const PutOp& op, std::vector<const Row*>& rows) {
-  // The other way round than in a transaction, where a missing key is noticed first: as etcd
-  // before 3.7.
+  // Check the lease before the key, as etcd before 3.7 does. A transaction checks the key first.
   if (op.lease != LeaseId{} && !leases_.exists(op.lease)) return lease_not_found_error();
   if (const Status status = evaluator().check(op); !status) return status.error();
   Writer writer{*this, rows};
@@ -275,8 +275,8 @@ std::vector<RowNumber> Store::needed_rows(const TxnOp& op) const {
   return take(std::move(needed));
 }
 
-// All or none: were only the missing ones fetched, they could push others out of memory, and those
-// the next ones, for ever.
+// Return all rows or none. Fetching only the missing rows could evict the others from the cache,
+// and so on for ever.
 std::vector<RowNumber> Store::take(Needed needed) {
   if (!needed.is_missing) return {};
   auto& rows = needed.rows;
@@ -296,7 +296,7 @@ void Store::collect_needed(const PutOp& op, Needed& out) const {
   if (const auto state = index_.find(op.key)) add_needed(state->row, out);
 }
 
-// Both branches, all nested ones: which is taken may depend on the very rows that are missing.
+// Covers both branches and all nested ones, because the choice may depend on the missing rows.
 void Store::collect_needed(const TxnOp& op, Needed& out) const {
   for (const Compare& compare : op.compares) {
     if (compare.target != CompareTarget::value && compare.target != CompareTarget::lease) continue;

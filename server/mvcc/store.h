@@ -36,11 +36,11 @@ class Store {
     std::size_t cache_bytes_max = 0;    // see RowCache
     std::size_t current_bytes_max = 0;  // see CurrentRows
   };
-  // `leases` outlives the table.
+  // `leases` must outlive the store.
   Store(const Memory& memory, LeaseLookup& leases);
 
-  // ---- A state from outside: empties the table, then takes the rows of the file, those of each
-  // key in order, then the counters.
+  // ---- Restoring from the backend: call clear(), then restore() for all rows (those of each key
+  // in order), then restored().
   void clear();
   void restore(const Row& row);
   void restore(RestoredRows rows);  // all at once
@@ -52,10 +52,10 @@ class Store {
   [[nodiscard]] Revision revision() const { return revision_; }    // 1 when empty
   [[nodiscard]] Revision compacted() const { return compacted_; }  // -1: never
   [[nodiscard]] RowNumber last_row() const { return last_row_; }   // 0 when there was none ever
-  // The revision a range reads at, or why it cannot.
+  // The revision at which a range reads, or an error if it is compacted or in the future.
   [[nodiscard]] Result<Revision> read_revision(Revision asked) const;
   [[nodiscard]] RangeScan scan(const RangeOp& op, Revision at) const { return {op, at, revision_}; }
-  // A row without its value, made from what is in memory. Null when that does not suffice.
+  // A row without its value, built from the index. Null unless `found` is the key's newest change.
   [[nodiscard]] RowPtr row_without_value(const Found& found) const;
   [[nodiscard]] const KeyIndex& index() const { return index_; }
   [[nodiscard]] KeyIndex& index() { return index_; }
@@ -69,19 +69,21 @@ class Store {
   [[nodiscard]] Result<PutOutcome> put(const PutOp& op, std::vector<const Row*>& rows);
   [[nodiscard]] DeleteOutcome remove(const DeleteOp& op, std::vector<const Row*>& rows);
   [[nodiscard]] Result<TxnOutcome> txn(const TxnOp& op, std::vector<const Row*>& rows);
-  // Deletes those of the keys that exist, in this order, in one revision: how a lease ends.
+  // Deletes those of the keys that exist, in this order, in one revision: used when a lease is
+  // revoked.
   void remove_keys(const std::vector<std::string>& keys, std::vector<const Row*>& rows);
-  // From now on nothing older than `at` can be read. The index still holds it until it is walked
-  // with KeyIndex::compact_slice.
+  // Makes revisions before `at` unreadable. The index keeps them until KeyIndex::compact_slice()
+  // has visited it.
   [[nodiscard]] Status compact(Revision at);
 
-  // The rows whose content decides what the operation does (compared values and leases, values and
-  // leases to be kept), each once, unless all of them are in memory or lent. Whoever carries out
-  // the operation fetches and keeps them, and lends them to the table until it is done.
+  // The rows that the operation must read (values and leases that it compares or keeps), without
+  // duplicates. Empty if all of them are in the cache or on loan. Otherwise the caller fetches
+  // them, and lends them to the store with a Loan until the operation is done.
   [[nodiscard]] std::vector<RowNumber> needed_rows(const PutOp& op) const;
   [[nodiscard]] std::vector<RowNumber> needed_rows(const TxnOp& op) const;
 
-  // While it lives, `rows` count as being in memory. Both outlive it.
+  // While a Loan exists, the store treats `rows` as in memory. The store and the rows must outlive
+  // the Loan.
   class Loan {
    public:
     Loan(Store& store, const HeldRows& rows)
@@ -98,8 +100,8 @@ class Store {
  private:
   class Writer;
   struct Needed {
-    std::vector<RowNumber> rows;  // but those lent
-    bool is_missing = false;      // one of them
+    std::vector<RowNumber> rows;  // except those on loan
+    bool is_missing = false;      // at least one is not in the cache
   };
 
   [[nodiscard]] RowPtr hold(RowNumber number) const;  // null: not in memory

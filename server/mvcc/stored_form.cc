@@ -24,7 +24,7 @@ bool parse_key(std::string_view key, Row::Fields& fields) {
   return key.substr(kPutKeyBytes) == "t";
 }
 
-// Whether the numbers are those of a put.
+// True if the revisions and the version are valid for a put.
 bool is_sound(const Row::Fields& fields, std::int64_t mod_revision) {
   return mod_revision == fields.revision.main.value() && fields.version >= 1 &&
          fields.create_revision >= Revision{1} && fields.create_revision <= fields.revision.main;
@@ -109,7 +109,7 @@ std::optional<StoredRow> parse_stored(std::string_view key, std::string_view val
     row.value = {};
     return row.key.empty() ? std::nullopt : std::optional{row};
   }
-  if (row.key.empty()) {  // no key's change: its numbers are not stored
+  if (row.key.empty()) {  // only bumps the revision; it stores no numbers
     row.fields.create_revision = row.fields.revision.main;
     row.fields.version = 1;
     return value.empty() ? std::optional{row} : std::nullopt;

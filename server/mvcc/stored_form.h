@@ -1,10 +1,10 @@
-// A row as etcd's file has it: what hashes are made of and snapshots hold.
+// A row in the format of etcd's backend. Hashes and snapshots use this format.
 //
 //   key    main as 8 bytes, '_', sub as 8 bytes, both big-endian; a tombstone has a 't' behind
 //   value  mvccpb.KeyValue; of a tombstone the key only
 //
-// A put without a key has no value either. `snapshot restore --bump-revision` leaves one: it makes
-// the history go on at a greater revision.
+// A put without a key has an empty value. `snapshot restore --bump-revision` writes one, so that
+// the history continues at a higher revision.
 #pragma once
 
 #include <optional>
@@ -25,15 +25,15 @@ inline void append_stored_value(const Row& row, std::string& out) {
   append_stored_value(row.fields(), row.key(), row.value(), out);
 }
 
-// How long they will be.
+// The number of bytes that the functions above append.
 [[nodiscard]] std::size_t stored_key_size(const Row::Fields& fields);
 [[nodiscard]] std::size_t stored_value_size(const Row::Fields& fields, std::size_t key_bytes,
                                             std::size_t value_bytes);
 
-// A pair read back.
+// A row parsed from a stored key and value.
 struct StoredRow {
-  Row::Fields fields;    // but for its number
-  std::string_view key;  // both are parts of the pair
+  Row::Fields fields;    // except the row number
+  std::string_view key;  // key and value point into the parsed bytes
   std::string_view value;
 };
 // Nothing when the pair is not of this form.

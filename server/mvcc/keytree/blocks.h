@@ -1,4 +1,5 @@
-// The heap as the key index uses it: every block's owner knows its size, so the sum is exact.
+// The key index's allocator. The owner of each block knows its size, so cost() is exact. Thread:
+// main.
 #pragma once
 
 #include <cstddef>
@@ -14,12 +15,13 @@ class Blocks {
 
   // Aligned for every type; never null.
   [[nodiscard]] void* take(std::size_t bytes);
-  // Requires: `bytes` as it was taken.
+  // Requires: `bytes` is the size that was passed to take().
   void give(void* block, std::size_t bytes) noexcept;
 
-  // What all blocks out cost together, the allocator's own words included.
+  // The memory of all allocated blocks, including malloc's overhead.
   [[nodiscard]] std::size_t cost() const { return cost_; }
-  // What a block of this size costs in glibc's malloc: a word more, in steps of 16, 32 at least.
+  // The memory that glibc's malloc uses for such a block: one word more, rounded up to 16 bytes,
+  // and at least 32.
   [[nodiscard]] static std::size_t cost_of(std::size_t bytes);
 
  private:

@@ -6,7 +6,7 @@
 
 namespace quorate::mvcc::keytree {
 
-// One walk over everything, adding up.
+// Walks the whole tree once, and adds up its nodes and memory.
 struct Tree::Checker {
   const Tree& tree;
   std::size_t cost = 0;

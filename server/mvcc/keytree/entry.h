@@ -1,4 +1,4 @@
-// What the tree keeps beside each key: 16 bytes, in a leaf an entry, in an inner node a child.
+// The 16 bytes that the tree stores with each key: an Entry in a leaf, a Child in an inner node.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +17,14 @@ struct Cell {
   friend bool operator==(const Cell&, const Cell&) = default;
 };
 
-// All there is to know about a key. One that was put once and never touched again needs no more
-// than revision and row; any other has a history, whose address stands here instead.
+// The index's data for one key. A key that was put only once needs just a revision and a row
+// number. Any other key has a History, and the entry holds its address.
 //
 //   put once:  first = revision   second = row number
 //   history:   first = address    second = kHistory, with kDead when its newest change is a
 //                                          tombstone: counting live keys must not follow addresses
 //
-// A value; the history belongs to the tree that holds the cell.
+// An Entry is a plain value. The tree that holds the cell owns the history.
 class Entry {
  public:
   static constexpr std::int64_t kRowMax = std::int64_t{1} << 61;  // the bits above are marks
@@ -45,7 +45,7 @@ class Entry {
   [[nodiscard]] bool has_history() const { return (cell_.second & kHistory) != 0; }
   [[nodiscard]] bool is_live() const { return (cell_.second & kDead) == 0; }
   [[nodiscard]] History* history() const { return reinterpret_cast<History*>(cell_.first); }
-  // Of a key put once.
+  // Requires: !has_history().
   [[nodiscard]] Revision revision() const {
     return Revision{static_cast<std::int64_t>(cell_.first)};
   }

@@ -10,7 +10,7 @@
 namespace quorate::mvcc::keytree {
 namespace {
 
-// The most changes that are copied when there is no room for another.
+// A full history with fewer changes than this is copied to grow. A longer one gets a new part.
 constexpr std::uint32_t kCopiedMax = 64;
 constexpr std::uint32_t kPartMax = 1 << 20;
 
@@ -123,7 +123,7 @@ bool History::is_kept_at(RowNumber row, Revision at) const {
 History* History::drop_oldest(Blocks& blocks, History* history, std::uint32_t n) {
   ENSURE(n < history->size());
   if (n == 0) return history;
-  // The first part that keeps something: what lies before it goes, and of it the beginning.
+  // Find the oldest part that keeps a change. Free all older parts, then trim that part's front.
   History** link = &history;
   std::uint32_t kept = history->size() - n;
   while ((*link)->count_ < kept) {

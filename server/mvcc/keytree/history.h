@@ -29,13 +29,13 @@ class Change {
   std::int64_t row_and_mark_;
 };
 
-// A head and an array behind it, which grows by a quarter. A long history goes on in a new part
-// instead, of a quarter of what there is: nothing is copied, and heads of the parts before lead
-// back to the first. Row numbers ascend; revisions do not descend (one transaction may delete a key
-// and put it again). Never empty between calls.
+// A header followed by an array of changes, which grows by a quarter when it is full. A long
+// history is not copied: it gets a new part, a quarter of its size, that links to the previous
+// part. Row numbers ascend. Revisions may repeat, because one transaction may delete a key and put
+// it again. A history is never empty between calls.
 class History {
  public:
-  // The newest generation of the key: what its next put continues.
+  // The newest generation of the key: its next put continues this generation.
   struct Generation {
     Revision create_revision;
     std::int64_t version = 0;  // puts in it
@@ -45,7 +45,7 @@ class History {
   History& operator=(const History&) = delete;
 
   static History* make(Blocks& blocks, const Generation& generation, const Change& first);
-  // Returns the history with `change` at its end, which may have moved: `history` is gone.
+  // Appends `change` and returns the history's new address. `history` is invalid afterwards.
   static History* append(Blocks& blocks, History* history, const Change& change);
   static void destroy(Blocks& blocks, History* history) noexcept;
 
@@ -53,7 +53,7 @@ class History {
   [[nodiscard]] const Change& newest() const { return data()[count_ - 1]; }
   // The newest change at or before `at`; null when the key had none by then.
   [[nodiscard]] const Change* at(Revision at) const;
-  // Calls visit(change) for the `n` oldest ones, in order. Requires: there are so many.
+  // Calls visit(change) for the `n` oldest ones, in order. Requires: n <= size().
   template <class Visit>
   void for_oldest(std::uint32_t n, Visit&& visit) const {
     if (n == 0) return;
@@ -68,12 +68,13 @@ class History {
   // How many of the oldest changes no read at `at` or later can see: all before the newest one at
   // or before `at`, and that one too if it is a tombstone older than `at`.
   [[nodiscard]] std::uint32_t obsolete_at(Revision at) const;
-  // Whether the change of this row is there and not among those.
+  // True if the history holds this row, and the row is not obsolete at `at`.
   [[nodiscard]] bool is_kept_at(RowNumber row, Revision at) const;
-  // Returns the history without its `n` oldest changes: `history` is gone. Requires: some remain.
+  // Drops the `n` oldest changes and returns the history's new address. `history` is invalid
+  // afterwards. Requires: n < size().
   static History* drop_oldest(Blocks& blocks, History* history, std::uint32_t n);
 
-  // What its blocks cost.
+  // The memory of all its parts.
   [[nodiscard]] std::size_t cost() const;
 
  private:
@@ -83,7 +84,7 @@ class History {
   }
   [[nodiscard]] std::size_t block_bytes() const { return bytes_for(capacity_); }
   static History* allocate(Blocks& blocks, std::uint32_t capacity);
-  // A part with the same head, and its changes from `first` on; the old one is gone.
+  // Returns a copy of `part` with the changes from `first` on, and frees `part`.
   static History* replace(Blocks& blocks, History* part, std::uint32_t first,
                           std::uint32_t capacity);
   static History* extend(Blocks& blocks, History* history);
@@ -94,7 +95,7 @@ class History {
   [[nodiscard]] const Change* data() const { return reinterpret_cast<const Change*>(this + 1); }
   [[nodiscard]] Change* data() { return reinterpret_cast<Change*>(this + 1); }
 
-  Generation generation_;  // of the last part; those before are out of date
+  Generation generation_;  // valid only in the newest part
   History* before_ = nullptr;
   std::uint32_t count_ = 0;  // of this part
   std::uint32_t capacity_;

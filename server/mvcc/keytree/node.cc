@@ -3,7 +3,7 @@
 namespace quorate::mvcc::keytree {
 namespace {
 
-// As std::lower_bound, but without a branch that half of the time is guessed wrong.
+// As std::lower_bound, but without a branch that is mispredicted half of the time.
 std::uint32_t first_not_less(const std::uint16_t* heads, std::uint32_t low, std::uint32_t end,
                              std::uint16_t head) {
   std::uint32_t left = end - low;
@@ -35,7 +35,7 @@ Node::Place Node::search(std::string_view key, std::uint32_t first) const {
   key.remove_prefix(prefix_size_);
   const std::uint16_t head = head_of(key);
   std::uint32_t low = first_not_less(heads(), first, count_, head);
-  __builtin_prefetch(base() + cells_at() + low * sizeof(Cell));  // on its way while keys compare
+  __builtin_prefetch(base() + cells_at() + low * sizeof(Cell));  // loads during the key search
   // Only among equal heads do the keys themselves decide.
   std::uint32_t high = low;
   while (high < count_ && heads()[high] == head) ++high;

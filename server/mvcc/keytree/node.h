@@ -1,5 +1,5 @@
-// A node of the tree: keys in order, and 16 bytes beside each, in one block without a byte to
-// spare. Nothing can be added in place: a changed node is a new one (node_maker.h).
+// A node of the tree: keys in order, and 16 bytes beside each, in one block of exactly that size.
+// Nothing can be added in place: a changed node is a new one (node_maker.h).
 //
 //   | count 2 | prefix size 2 | heads 2*n | ends 2*n | prefix | cells 16*n | tails |
 //
@@ -41,14 +41,14 @@ class Node {
     const std::uint32_t begin = tail_begin(i);
     return {base() + tails_at() + begin, tail_end(i) - begin};
   }
-  // The block key i lies in, null if it lies here.
+  // The block that holds key i, or null if the key is stored in this node.
   [[nodiscard]] const LongKey* long_key(std::uint32_t i) const {
     if ((ends()[i] & kLong) == 0) return nullptr;
     const LongKey* key;
     std::memcpy(&key, base() + tails_at() + tail_begin(i), sizeof key);
     return key;
   }
-  // Key i whole, in `buffer` unless it is a LongKey.
+  // The full key i. It is built in `buffer` unless it is a LongKey.
   [[nodiscard]] std::string_view key(std::uint32_t i, std::string& buffer) const;
 
   [[nodiscard]] Cell cell(std::uint32_t i) const {
@@ -60,11 +60,11 @@ class Node {
     std::memcpy(base() + cells_at() + i * sizeof cell, &cell, sizeof cell);
   }
 
-  // Asks for the part that a search looks at first.
+  // Prefetches the part that a search looks at first.
   void prefetch() const {
     for (std::size_t line = 0; line < 3; ++line) __builtin_prefetch(base() + line * 64);
   }
-  // The first key not less than the one sought, and whether it is the very one.
+  // The first key not less than the one sought, and whether the two are equal.
   struct Place {
     std::uint32_t at;
     bool is_exact;
@@ -80,7 +80,7 @@ class Node {
   [[nodiscard]] std::size_t block_bytes() const {
     return block_bytes(count_, prefix_size_, tails_size());
   }
-  // What a block takes.
+  // The size of a node with these contents.
   [[nodiscard]] static std::size_t block_bytes(std::size_t count, std::size_t prefix,
                                                std::size_t tails) {
     return sizeof(Node) + count * (2 * sizeof(std::uint16_t) + sizeof(Cell)) + prefix + tails;
@@ -96,7 +96,7 @@ class Node {
 
   // Among the keys from `first` on.
   [[nodiscard]] Place search(std::string_view key, std::uint32_t first) const;
-  // How the heads of keys compare when the keys do, unless they are equal.
+  // The first two bytes as a number. If two heads differ, they are ordered like their keys.
   [[nodiscard]] static std::uint16_t head_of(std::string_view rest);
 
   [[nodiscard]] const char* base() const { return reinterpret_cast<const char*>(this); }

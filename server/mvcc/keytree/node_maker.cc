@@ -16,7 +16,7 @@ std::size_t common_prefix(std::string_view a, std::string_view b) {
   return static_cast<std::size_t>(differ.first - a.begin());
 }
 
-// Copies `count` elements, leaving room for one before element `at`.
+// Copies `count` elements, leaving a gap for one before element `at`.
 void copy_around(char* to, const char* from, std::size_t count, std::size_t at,
                  std::size_t element) {
   std::memcpy(to, from, at * element);
@@ -27,13 +27,13 @@ std::size_t weight(const NodeMaker::Item& item) {
   return sizeof(Cell) + std::min(item.key.size(), kPackedKeyMax);
 }
 
-// Where to cut after a key went in as number `at`.
+// Chooses the split point after a key was inserted at position `at`.
 std::size_t cut_point(std::span<const NodeMaker::Item> items, std::uint32_t at, std::uint32_t least,
                       bool shares_prefix) {
-  // Whoever adds at the end of a node most likely goes on from there: the left side stays full.
+  // An insert at the end of a node suggests ascending keys, so keep the left node full.
   if (at + 1 == items.size()) return items.size() - least;
-  // Without the prefix that all others share, a key stands at one end. It goes by itself, or the
-  // prefix would be lost to all on its side, which could then outgrow a node.
+  // A key that lacks the common prefix is at one end of the node. Split it off. Otherwise the other
+  // keys on its side would lose the prefix, and could outgrow a node.
   if (!shares_prefix) return least;
   std::size_t total = 0;
   for (const auto& item : items) total += weight(item);
@@ -44,7 +44,7 @@ std::size_t cut_point(std::span<const NodeMaker::Item> items, std::uint32_t at, 
 
 }  // namespace
 
-// What a node keeps of a key behind the prefix: bytes, or the address of a LongKey.
+// The part of a key that a node stores after the prefix: bytes, or the address of a LongKey.
 struct NodeMaker::Tail {
   std::string_view bytes;
   const LongKey* long_key = nullptr;
@@ -129,8 +129,8 @@ Node* NodeMaker::make(NodeKind kind, std::span<const Item> items) {
 }
 
 std::size_t NodeMaker::bytes_with(const Node& node, std::string_view key) {
-  // The prefix goes down to what the key shares with it, and every tail but an address gets the
-  // difference.
+  // The prefix shrinks to the part that the key shares. Every tail grows by the difference, except
+  // the addresses of long keys.
   const std::size_t prefix = common_prefix(node.prefix(), key);
   std::size_t tails = node.tails_size();
   tails += key.size() > kPackedKeyMax ? sizeof(const LongKey*) : key.size() - prefix;
@@ -142,7 +142,7 @@ std::size_t NodeMaker::bytes_with(const Node& node, std::string_view key) {
   return Node::block_bytes(node.count() + 1, prefix, tails);
 }
 
-// The way of nearly every insertion: the prefix stays, so the parts move over as they are.
+// The common case of an insertion: the prefix stays, so the node's arrays are copied unchanged.
 Node* NodeMaker::widen(const Node& node, std::uint32_t at, std::string_view rest, const Tail& tail,
                        const Cell& cell) {
   const std::uint32_t count = node.count();

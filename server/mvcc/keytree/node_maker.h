@@ -1,5 +1,5 @@
-// Makes nodes out of nodes: the only writer of their blocks. Every call that changes a node
-// consumes it and gives a new one; histories and children are carried over as plain cells.
+// Builds nodes; no other class lays out their blocks. A call that changes a node frees it and
+// returns a new one. Histories and children are copied as plain cells. Thread: main.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ class NodeMaker {
     std::string separator;  // above every key of left; where right begins
   };
 
-  // One key and what is beside it, outside of any node. `stored` is the block a long key lies in
-  // already; null for a short one, or a long one that is new.
+  // A key and its cell, outside any node. `stored` is the existing block of a long key. It is null
+  // for a short key, and for a long key that has no block yet.
   struct Item {
     std::string_view key;
     const LongKey* stored = nullptr;
@@ -44,11 +44,11 @@ class NodeMaker {
                              const Cell& cell, std::uint32_t least);
   // Requires: `doomed` ascends and some key remains.
   [[nodiscard]] Node* erase(NodeKind kind, Node* node, std::span<const std::uint32_t> doomed);
-  // Both in one node, or null, with nothing changed, when that took more than `bytes_max`.
-  // `separator` is where right begins.
+  // Merges two nodes. Returns null, and changes nothing, if the result would exceed `bytes_max`.
+  // `separator` is the key at which `right` begins.
   [[nodiscard]] Node* merge(NodeKind kind, Node* left, std::string_view separator, Node* right,
                             std::size_t bytes_max);
-  // Frees the node and its keys; what the cells point at is the caller's.
+  // Frees the node and its keys; the caller frees what the cells point to.
   void destroy(Node* node) noexcept;
 
  private:
@@ -66,7 +66,7 @@ class NodeMaker {
   void give_block(Node* node) noexcept;
 
   Blocks& blocks_;
-  // Used within one call; kept for their memory.
+  // Scratch space for one call. They are members so that their memory is reused.
   std::vector<Item> items_;
   std::string buffer_;
 };

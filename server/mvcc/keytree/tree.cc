@@ -195,8 +195,8 @@ void Tree::erase_at(const Path& path, std::size_t level, std::span<const std::ui
   erase_at(path, level - 1, {&above, 1});
 }
 
-// Nodes are not held to a minimum: only where a quarter of the space is used and a neighbour under
-// the same parent has room, two become one.
+// Nodes have no minimum size. A node is merged only if it is at most a quarter full and fits
+// together with a sibling.
 void Tree::merge_if_small(const Path& path, std::size_t level) {
   if (level == 0) return;
   const Path::Step& above = path.step(level - 1);

@@ -20,7 +20,7 @@ namespace quorate::mvcc::keytree {
 // would not fit in any memory.
 constexpr std::size_t kLevelsMax = 48;
 
-// The way from the root to a place between two entries of a leaf. Valid until the tree changes.
+// The path from the root to a position between two entries of a leaf. Valid until the tree changes.
 class Path {
  public:
   struct Step {
@@ -36,8 +36,8 @@ class Path {
   // Requires: is_exact.
   [[nodiscard]] Entry entry() const { return Entry{leaf().cell(at())}; }
 
-  // To the first place of the next leaf, the last place of the one before; false, and the path
-  // stays as it is, when there is none.
+  // Move to the start of the next leaf, or to the end of the previous one. If there is no such
+  // leaf, they return false and leave the path unchanged.
   bool next_leaf();
   bool previous_leaf();
   // Where the next leaf begins: no key before this one is in it. Nothing for the last leaf.
@@ -62,20 +62,20 @@ class Tree {
   };
 
   Tree(Blocks& blocks, const Limits& limits);
-  ~Tree();  // and the histories of its entries
+  ~Tree();  // also frees the histories
   Tree(const Tree&) = delete;
   Tree& operator=(const Tree&) = delete;
 
-  // To the first entry not less than `key`, or behind the last one of the leaf `key` belongs to.
+  // The path to the first entry not less than `key`, or to the end of the leaf where `key` belongs.
   [[nodiscard]] Path seek(std::string_view key) const;
-  // Behind the last entry of all.
+  // The path to the end of the last leaf.
   [[nodiscard]] Path seek_end() const;
 
   // Requires: `path` leads to where `key` is missing.
   void insert(const Path& path, std::string_view key, const Entry& entry);
   // Requires: `path` is exact.
   void update(const Path& path, const Entry& entry);
-  // As update for entry `i` of the leaf `path` leads to, when it is as live or dead as before.
+  // Like update(), for entry `i` of the path's leaf. Requires: is_live() does not change.
   static void set_same_life(const Path& path, std::uint32_t i, const Entry& entry);
   // Takes dead entries (their histories are gone already) out of the leaf `path` leads to.
   // `doomed`: their numbers, ascending. The path is invalid afterwards.
@@ -87,7 +87,7 @@ class Tree {
 
   [[nodiscard]] std::size_t levels() const { return levels_; }
   [[nodiscard]] std::uint64_t node_count() const { return nodes_; }
-  // Walks everything and aborts when it is broken; returns what all its blocks cost.
+  // Walks the whole tree and aborts if it is broken. Returns the memory of all its blocks.
   std::size_t check() const;
 
  private:

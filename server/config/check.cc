@@ -18,7 +18,7 @@ bool is_ip_address(const std::string& text) {
          inet_pton(AF_INET6, text.c_str(), address.data()) == 1;
 }
 
-// A name could lead somewhere else tomorrow.
+// A listen URL needs an IP address, because a host name may later resolve differently.
 void check_bind(const std::vector<Url>& urls) {
   for (const Url& url : urls) {
     const std::string host{url.host_name()};

@@ -6,18 +6,17 @@
 
 namespace quorate::config {
 
-// Fills LogConfig's typed fields out of its texts. Throws ConfigError; a level nobody knows is a
-// syntax error.
+// Parses LogConfig's texts into its typed fields. Throws ConfigError; an unknown level is a syntax
+// error.
 void check_logging(LogConfig& log);
 
-// What can be said without looking at the machine, in etcd's order; also fills the typed fields
-// that are read from texts (cluster state, TLS versions). Warns of what is dubious. Throws
-// ConfigError.
+// Runs the checks that need only the settings, in etcd's order, and warns of dubious values. Also
+// parses the cluster state and the TLS versions into their typed fields. Throws ConfigError.
 void check(Config& config, const Log& log);
 
-// What etcd finds when it opens its ports: certificates that are missing for TLS addresses,
-// addresses used twice, ciphers nobody knows, a retention that cannot be read (filled in here).
-// Throws ConfigError.
+// Runs the checks that etcd makes when it opens its ports: TLS addresses without certificates,
+// addresses used twice, unknown ciphers, and an invalid retention. Also parses the retention into
+// its typed fields. Throws ConfigError.
 void check_start(Config& config, const Log& log);
 
 }  // namespace quorate::config

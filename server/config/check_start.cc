@@ -57,8 +57,8 @@ bool has_tls(const std::vector<Url>& urls) {
   return std::any_of(urls.begin(), urls.end(), [](const Url& url) { return url.is_tls(); });
 }
 
-// A member shows its certificate when it connects to another one, whatever it listens with. So
-// these files are needed beside http as well, unlike those for clients.
+// A member presents its certificate when it dials a peer, even if it listens on http. So the peer
+// files, unlike the client files, must always be readable.
 void check_peer_files(const TlsConfig& tls) {
   for (const std::string& file : {tls.cert_file, tls.key_file, tls.client_cert_file,
                                   tls.client_key_file, tls.trusted_ca_file}) {
@@ -116,8 +116,8 @@ void check_client_listeners(const Config& c, const Log& log) {
   }
 }
 
-// The first setting that turns certificates away, although the server demands none. Empty if there
-// is no such setting. `side` is "client" or "peer".
+// Returns the first setting that restricts certificates although the server demands none, or an
+// empty string. `side` is "client" or "peer".
 std::string idle_rule(const TlsConfig& tls, const std::string& side) {
   if (tls.client_cert_auth || !tls.trusted_ca_file.empty()) return {};
   const auto has_name = [](const std::vector<std::string>& names) {
@@ -146,8 +146,8 @@ void enforce_certificate_rules(Config& c, const Log& log) {
   if (!c.peer_tls.has_certificate() || !has_tls(c.listen.peer_urls)) {
     refuse_idle_rule(rule, "--peer-trusted-ca-file");
   }
-  // These members already trust each other by the system's authorities when they dial. The same
-  // certificates pass on the way in; nobody has asked to compare them with addresses.
+  // These members already verify each other against the system's CAs when they dial, so the same
+  // certificates pass on incoming connections. No setting asks to match them against addresses.
   c.peer_tls.client_cert_auth = true;
   c.peer_tls.skip_client_san_verification = true;
   log.warn(
@@ -176,7 +176,8 @@ void check_cipher_suites(const TlsPolicy& policy) {
   }
 }
 
-// "8", of hours or revisions: strconv.Atoi. Nothing if it is something else.
+// Parses a plain number of hours or revisions, such as "8", like strconv.Atoi. Returns nothing for
+// any other text, or a negative number.
 std::optional<std::int64_t> bare_number(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
   std::int64_t number = 0;
@@ -206,7 +207,7 @@ void read_retention(CompactionConfig& compaction, const Log& log) {
   }
   if (number) {
     compaction.revisions = *number;
-  } else {  // etcd takes a duration's nanoseconds for revisions
+  } else {  // etcd uses the duration's nanoseconds as the number of revisions
     compaction.revisions = retention_duration(text).count();
     log.warn(
         "--auto-compaction-retention is a duration, but --auto-compaction-mode counts "

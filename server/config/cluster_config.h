@@ -1,4 +1,4 @@
-// Who this member is, whom it forms a cluster with, and how they agree.
+// Settings for this member's identity, the forming of its cluster, and Raft.
 #pragma once
 
 #include <chrono>
@@ -16,27 +16,27 @@ struct MemberConfig {
   std::string wal_dir;   // empty = member/wal in the data directory
 };
 
-enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a word of C++
+enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a C++ keyword
 
-// How a cluster is put together at the first start; a member with a log on its disk ignores it,
-// but for the advertised client URLs and the limits.
+// How the cluster is formed at the first start. A member that already has a log ignores these
+// settings, except the advertised client URLs and the limits.
 struct ClusterConfig {
   std::vector<Url> advertise_peer_urls;    // --initial-advertise-peer-urls
-  std::vector<Url> advertise_client_urls;  // empty only until checked
-  std::string initial_cluster;             // "name=url,.."; empty when discovery is asked
+  std::vector<Url> advertise_client_urls;  // check() refuses an empty list
+  std::string initial_cluster;             // "name=url,.."; empty with discovery
   std::string initial_cluster_state = "new";
-  ClusterState state = ClusterState::fresh;  // out of initial_cluster_state, by load()
+  ClusterState state = ClusterState::fresh;  // from initial_cluster_state, by load()
   std::string initial_cluster_token = "etcd-cluster";
   bool strict_reconfig_check = true;
   std::int64_t max_learners = 1;
   bool force_new_cluster = false;
 };
 
-// Finding the other members by asking: another cluster, or DNS. At most one of endpoints, srv and
+// Finding the other members through a discovery service or DNS. At most one of endpoints, srv and
 // url is set, and then ClusterConfig::initial_cluster is not.
 struct DiscoveryConfig {
   std::string srv;       // --discovery-srv, a DNS domain
-  std::string srv_name;  // --discovery-srv-name, behind the service name
+  std::string srv_name;  // --discovery-srv-name, a suffix of the service name
   std::string url;       // --discovery, the v2 protocol of etcd up to 3.6
   std::string proxy;     // --discovery-proxy, an HTTP proxy for `url`
   std::string fallback = "exit";

@@ -1,6 +1,6 @@
-// Everything the server is told when it starts: flags, ETCD_* variables or a configuration file,
-// checked and with defaults filled in by load() (load.h). Plain values from here on; each group
-// goes by const reference to whom it concerns.
+// All settings of the server, from flags, ETCD_* variables or a configuration file. load() (load.h)
+// checks them and fills in the defaults. After that they are plain values, and each part of the
+// server gets its group by const reference.
 //
 // A comment names the flag where it is not the field's own name with dashes.
 #pragma once

@@ -1,4 +1,4 @@
-// Why the server ends before it has begun: bad input, or a question it has answered (--help).
+// The reason why the server exits during start-up: bad input, or --help or --version.
 #pragma once
 
 #include <stdexcept>
@@ -12,12 +12,12 @@ inline constexpr int kExitRefused = 1;    // values that contradict each other o
 inline constexpr int kExitSyntax = 2;     // a command line that cannot be read
 
 // Thrown at start-up; main prints `out` and `err` and ends with `exit_code`. what() is the reason
-// in one sentence. Reasons that belong in the log have been logged; both texts are empty then.
+// in one sentence. If the reason has been logged instead, both texts are empty.
 class ConfigError : public std::runtime_error {
  public:
   ConfigError(int code, const std::string& reason) : runtime_error{reason}, exit_code{code} {}
 
-  // Nothing more is to be said in the log.
+  // True if the reason is already logged or is in `out` or `err`, so it needs no log line.
   [[nodiscard]] bool is_reported() const { return is_logged || !out.empty() || !err.empty(); }
 
   int exit_code;

@@ -41,7 +41,8 @@ bool is_only(const std::vector<Url>& urls, std::string_view text) {
   return urls.size() == 1 && urls[0].text() == text;
 }
 
-// Listening on every address while advertising localhost helps nobody elsewhere.
+// Advertises `host` instead of the default, localhost, if the server listens on all addresses.
+// Returns true if it changed the URL.
 bool advertise_host(const std::vector<Url>& listen, std::vector<Url>& advertised,
                     std::string_view untouched, const std::string& host) {
   if (!is_only(advertised, untouched) || listen.empty() || listen[0].host_name() != "0.0.0.0") {

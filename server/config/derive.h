@@ -10,18 +10,19 @@
 
 namespace quorate::config {
 
-// The URLs everybody has when nothing is said, and the cluster of one member they make.
+// Sets the default URLs, and the initial cluster of one member that follows from them.
 void set_default_urls(Config& config);
 
 enum class Source : std::uint8_t { command_line, file };
 
-// What a given value takes away from the defaults: listening for clients elsewhere leaves nothing
-// to advertise (not in files), discovery leaves no initial cluster.
+// Clears the defaults that a given setting makes wrong. --listen-client-urls clears the advertised
+// client URLs (but not in a file), and discovery clears the initial cluster. Also turns the v2 API
+// off if --v2-deprecation asks for that.
 void drop_defaults(Config& config, const FlagSet& flags, Source source);
 
-// Once everything is checked: the machine's own address where it listens on all of them and
-// advertises localhost, the cluster of a member that has only a name, the data directory, and 0
-// made into the number it stands for.
+// Call after check(). Advertises the machine's address instead of localhost if the server listens
+// on 0.0.0.0. Derives the initial cluster and the data directory from the member's name, and
+// replaces each 0 that stands for a default.
 void fill_defaults(Config& config, const std::function<Result<std::string>()>& default_host,
                    const Log& log);
 

@@ -135,7 +135,7 @@ std::vector<Doubt> review_values(const FlagSet& flags, Config& config, std::stri
     const Flag& flag = *flags.names().at(name);
     if (!is_without_effect(flag.name)) review.look_at(flag, typed);
   }
-  // A name that has just lost its line end keeps its data.
+  // If a line end was just stripped from the name, keep using the data directory of the old name.
   const bool has_moved = default_dir != config.member.name + ".etcd";
   if (config.member.data_dir.empty() && has_moved && path_exists(default_dir)) {
     config.member.data_dir = default_dir;

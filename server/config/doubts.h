@@ -1,4 +1,4 @@
-// Values that can be read, but not in the way their writer meant them.
+// Finds values that are valid, but probably do not mean what the user intended.
 #pragma once
 
 #include <string>
@@ -17,8 +17,8 @@ struct Doubt {
   bool is_grave = false;
 };
 
-// Mends the values whose meaning is certain (line ends of Windows, "~/"), and returns the doubts
-// about the others. `flags` must point into `config`.
+// Mends the values whose meaning is certain (Windows line ends, "~/"), and returns the doubts about
+// the others. `flags` must point into `config`.
 [[nodiscard]] std::vector<Doubt> review_values(const FlagSet& flags, Config& config,
                                                std::string_view executor);
 

@@ -21,7 +21,7 @@
 namespace quorate::config {
 namespace {
 
-// Files and sockets that are not clients'.
+// File descriptors reserved for everything but client connections.
 constexpr std::uint64_t kFileDescriptorsReserved = 150;
 
 RotationLimits rotation_limits(const LogRotation& rotation) {
@@ -49,7 +49,7 @@ Config defaults() {
   return config;
 }
 
-// From here on the log is the one that was asked for. Returns the doubts that it has warned of.
+// Switches to the configured log. Returns the doubts that it has warned of.
 std::vector<Doubt> switch_log(Loaded& to, const FlagSet& flags, const Surroundings& around) {
   flags.check_spellings();
   auto doubts = review_values(flags, to.config, value_of(around.environment, "HOME"));
@@ -75,7 +75,7 @@ void refuse_grave(const std::vector<Doubt>& doubts) {
   }
 }
 
-// The flags and variables that a configuration file makes void.
+// The flags and variables that a configuration file causes to be ignored.
 std::vector<std::string> given_beside_file(const FlagSet& flags, const Surroundings& around) {
   std::vector<std::string> given;
   for (const auto& [name, flag] : flags.names()) {
@@ -88,7 +88,7 @@ std::vector<std::string> given_beside_file(const FlagSet& flags, const Surroundi
 }
 
 std::vector<Doubt> read_file(Loaded& to, const std::string& path, const Surroundings& around) {
-  to.config = defaults();  // whatever the flags were
+  to.config = defaults();  // discards the values of the flags
   FlagSet values{to.config};
   const auto ignored = apply_file(values, path);
   drop_defaults(to.config, values, Source::file);
@@ -152,11 +152,11 @@ ResolveUrl patient(const ResolveUrl& resolve, const Log& log) {
   };
 }
 
-// Everything that has to be right before anything is created.
+// The checks that must pass before any file is created.
 void check_against_machine(Config& config, DataState data, const Surroundings& around,
                            const Log& log) {
   check_start(config, log);
-  if (data == DataState::present) return;  // these say who is in the cluster
+  if (data == DataState::present) return;  // the data directory defines the members
   const ResolveUrl resolve = patient(around.resolve, log);
   if (!config.discovery.srv.empty()) {
     auto found = find_initial_cluster(config, around.look_up_service, resolve, log);

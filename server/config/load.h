@@ -18,16 +18,16 @@
 
 namespace quorate::config {
 
-// What the process finds around it; tests make their own.
+// The inputs that come from the process and the machine. Tests supply their own.
 struct Surroundings {
   std::vector<std::string> args;         // args[0] is the program
   std::vector<std::string> environment;  // "NAME=value"
   std::uint64_t file_descriptors_max = 0;
-  // The address this machine has towards the rest of the world (machine.h).
+  // The machine's address on its default route (machine.h).
   std::function<Result<std::string>()> default_host;
-  // True if this member ran before: its data then say who is in the cluster.
+  // True if this member ran before: its data directory then defines the cluster's members.
   std::function<bool(const MemberConfig&)> has_data;
-  // Both ask the DNS once.
+  // Each of these makes one DNS query, without retries.
   ResolveUrl resolve;
   LookUpService look_up_service;
 };
@@ -38,10 +38,10 @@ struct Loaded {
   Log log;                           // with the level, form and outputs that were asked for
 };
 
-// In etcd's order: flags, then a configuration file or else the environment, the log, the checks,
-// the defaults that follow from other values. Says in the log what it was given and what it warns
-// of. Throws ConfigError; what it says is then in the log already, or in the error for main to
-// print. Requires: `clock` outlives the log.
+// Works in etcd's order: reads the flags, then the configuration file or else the environment,
+// opens the log, runs the checks, and derives the defaults. Logs the settings and any warnings.
+// Throws ConfigError, whose reason is either logged already or left in the error for main to print.
+// Requires: `clock` outlives the log.
 [[nodiscard]] Loaded load(const Surroundings& surroundings, const Clock& clock);
 
 }  // namespace quorate::config

@@ -21,9 +21,9 @@ std::optional<std::string> text_of(const sockaddr* address, socklen_t size) {
   return std::string{text.data()};
 }
 
-// Connecting a datagram socket sends nothing: the kernel picks the way and with it our address.
-// The targets are set aside for documentation (RFC 5737, RFC 3849), so only the default route
-// leads there.
+// Connecting a datagram socket sends nothing: the kernel picks a route, and with it our address.
+// The targets are set aside for documentation (RFC 5737, RFC 3849), so only the default route leads
+// there.
 std::optional<std::string> own_address_towards(const sockaddr* target, socklen_t size) {
   const int probe = ::socket(target->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (probe < 0) return std::nullopt;

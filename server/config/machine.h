@@ -1,4 +1,4 @@
-// What start-up asks the machine.
+// Facts about the machine that start-up needs.
 #pragma once
 
 #include <cstdint>

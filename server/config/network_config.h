@@ -20,7 +20,7 @@ struct ListenConfig {
   bool reuse_port = false;     // --socket-reuse-port
   bool reuse_address = false;  // --socket-reuse-address
 
-  // Those that share the clients' certificate.
+  // The URLs that use the client-side certificate.
   [[nodiscard]] std::vector<Url> client_side_urls() const {
     std::vector<Url> all = client_urls;
     all.insert(all.end(), client_http_urls.begin(), client_http_urls.end());
@@ -30,26 +30,27 @@ struct ListenConfig {
 };
 
 struct ClientLimits {
-  // That serve connections; 0 = the main one does. Negative: by the number of processors.
+  // Threads that serve connections; 0 = only the main thread. Negative: chosen by the number of
+  // processors.
   std::int64_t client_threads = -1;  // --client-threads
 
   std::uint64_t max_txn_ops = 128;
   std::uint64_t max_request_bytes = 1'572'864;  // of one encoded request in the log
   std::uint32_t max_concurrent_streams = std::numeric_limits<std::uint32_t>::max();  // a connection
 
-  // Of answers under way to all clients together; reads that would exceed it are refused.
+  // The budget for the responses in flight to all clients. Further responses wait.
   std::uint64_t client_memory_bytes = std::uint64_t{2} << 30;
 
   // Slow or silent clients: time for the TLS handshake or the HTTP/2 preface, for the head of an
-  // HTTP request, for the rest of a request, and for taking some of an answer. 0 = no limit.
+  // HTTP request, for the rest of a request, and for reading some of a response. 0 = no limit.
   std::chrono::nanoseconds handshake_timeout{std::chrono::seconds{10}};  // --client-handshake-..
   std::chrono::nanoseconds header_timeout{std::chrono::seconds{10}};     // --client-header-..
   std::chrono::nanoseconds body_timeout{std::chrono::seconds{30}};       // --client-body-timeout
-  std::chrono::nanoseconds response_timeout{std::chrono::seconds{60}};   // --client-answer-timeout
+  std::chrono::nanoseconds response_timeout{std::chrono::seconds{60}};   // flag: see flags/flags.cc
 
   // Clients that ping more often than this are disconnected (too_many_pings).
   std::chrono::nanoseconds keepalive_min_time{std::chrono::seconds{5}};  // --grpc-keepalive-..
-  // Our pings to clients, and how long an answer may take. 0 = off.
+  // Our pings to clients, and how long the response may take. 0 = off.
   std::chrono::nanoseconds keepalive_interval{std::chrono::hours{2}};
   std::chrono::nanoseconds keepalive_timeout{std::chrono::seconds{20}};
 };

@@ -1,6 +1,6 @@
 // The one table of settings that the server accepts for the sake of etcd's command lines and does
 // not use. Every other setting has a test of its effect (tests/config/effects.txt). A setting that
-// promises safety must never stand here.
+// promises safety must never be listed here.
 #pragma once
 
 #include <span>
@@ -12,8 +12,8 @@
 namespace quorate::config {
 
 struct NoEffect {
-  // With blanks between them. Each is a flag without its dashes, a key that only configuration
-  // files have ("map/key"), a feature gate, or one value of a gate ("Gate=false").
+  // Separated by blanks. Each is a flag without its dashes, a key that only configuration files
+  // have ("map/key"), a feature gate, or one value of a gate ("Gate=false").
   std::string_view settings;
   std::string_view reason;
 };

@@ -1,4 +1,4 @@
-// What the server tells about itself, and where.
+// Settings for logs, metrics and tracing.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace quorate::config {
 
-// Of a single log file, when it has grown.
+// How the log file is rotated when it grows too large.
 struct LogRotation {
   std::uint64_t max_megabytes = 100;
   std::uint64_t max_days = 0;     // old files older than this go; 0 = never
@@ -28,7 +28,7 @@ struct LogConfig {
   std::string rotation_json =                   // --log-rotation-config-json
       R"({"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false})";
 
-  // Out of the names, by load().
+  // load() parses these from the texts above.
   LogLevel level = LogLevel::info;
   LogFormat format = LogFormat::json;
   LogRotation rotation;
@@ -39,7 +39,7 @@ struct MetricsConfig {
   [[nodiscard]] bool is_extensive() const { return detail == "extensive"; }
 };
 
-// OpenTelemetry; all but the first mean something only when it is set.
+// OpenTelemetry; the other fields matter only if `enable` is set.
 struct TracingConfig {
   bool enable = false;                     // --enable-distributed-tracing
   std::string address = "localhost:4317";  // --distributed-tracing-address, of the collector

@@ -13,7 +13,7 @@ namespace {
 
 using Urls = std::vector<Url>;
 
-// "db1:2380" in an IPv6 host's case: "[::1]:2380".
+// Builds the URL of a host. An IPv6 address gets brackets: "[::1]:2380".
 Result<Url> url_of(std::string_view scheme, const ServiceHost& host) {
   const bool is_v6 = host.name.find(':') != std::string::npos;
   return Url::parse(fmt::format("{}://{}{}{}:{}", scheme, is_v6 ? "[" : "", host.name,

@@ -1,5 +1,5 @@
-// What the log says about the configuration that the server starts with, in etcd's words: tools
-// look for these lines and their fields.
+// Logs the configuration at start-up. The lines use etcd's words, because tools look for them and
+// their fields.
 #pragma once
 
 #include "common/log/log.h"

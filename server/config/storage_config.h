@@ -1,4 +1,4 @@
-// What is kept on disk and in memory, for how long, and what is checked about it.
+// Settings for storage, caches, compaction, backups and corruption checks.
 #pragma once
 
 #include <chrono>
@@ -8,11 +8,11 @@
 namespace quorate::config {
 
 struct StorageConfig {
-  // Bytes of the store at which writes are refused; after load() never 0, negative = no quota.
+  // Bytes of the backend at which writes are refused; after load() never 0, negative = no quota.
   std::int64_t quota_backend_bytes = 0;
   std::uint64_t max_snapshots = 5;  // files kept, 0 = all
   std::uint64_t max_wals = 5;
-  // Rows are written to the table when this much time has passed or as many operations wait.
+  // etcd's limits for a backend batch. They have no effect here (no_effect.cc).
   std::chrono::nanoseconds backend_batch_interval{0};  // 0 until load() has made it 100 ms
   std::int64_t backend_batch_limit = 0;                // 0 until load() has made it 10000
   std::string backend_bbolt_freelist_type = "map";     // etcd's; nothing here depends on it
@@ -23,7 +23,7 @@ struct StorageConfig {
   std::uint64_t wal_segment_bytes = 64'000'000;  // a file of the log
   std::uint64_t value_cache_bytes = std::uint64_t{16} << 20;
   std::uint64_t list_cache_bytes = std::uint64_t{512} << 20;
-  std::int64_t reader_threads = 0;  // reading the table; 0 = as the machine has processors
+  std::int64_t reader_threads = 0;  // read the backend; 0 = by the number of processors
 };
 
 enum class CompactionMode : std::uint8_t { off, periodic, revision };
@@ -31,10 +31,10 @@ enum class CompactionMode : std::uint8_t { off, periodic, revision };
 struct CompactionConfig {
   std::string mode_name = "periodic";          // --auto-compaction-mode
   std::string retention = "0";                 // --auto-compaction-retention
-  std::int64_t batch_limit = 0;                // revisions at once; load() makes 0 1000
-  std::chrono::nanoseconds sleep_interval{0};  // between batches; load() makes 0 10 ms
+  std::int64_t batch_limit = 0;                // revisions at once; load() turns 0 into 1000
+  std::chrono::nanoseconds sleep_interval{0};  // between batches; load() turns 0 into 10 ms
 
-  // Out of mode_name and retention, by load(): off when there is nothing to keep.
+  // load() derives these from mode_name and retention. The mode is off if the retention is 0.
   CompactionMode mode = CompactionMode::off;
   std::chrono::nanoseconds period{0};  // periodic: history kept
   std::int64_t revisions = 0;          // revision: revisions kept

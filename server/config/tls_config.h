@@ -1,4 +1,4 @@
-// Certificates and who may come in. One TlsConfig for clients, one for peers.
+// TLS and authentication settings. One TlsConfig for clients, one for peers.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ struct TlsPolicy {
       cipher_suites;  // of TLS 1.2, Go's names, in order; empty = all good ones
   std::string min_version_name = "TLS1.2";     // --tls-min-version
   std::string max_version_name;                // --tls-max-version
-  TlsVersion min_version = TlsVersion::tls12;  // out of the names, by load()
+  TlsVersion min_version = TlsVersion::tls12;  // load() parses these from the names
   TlsVersion max_version = TlsVersion::any;
   std::uint64_t self_signed_cert_validity_years = 1;  // --self-signed-cert-validity
 };

@@ -76,13 +76,13 @@ struct Assign {
   Status operator()(std::chrono::milliseconds* to) const {
     const auto value = parse_go_uint(without_exponent(text));
     if (!value) return number_error(value.error());
-    // Cut to some thirty years, so that nothing computed from it overflows.
+    // Capped at about thirty years, so that nothing computed from it overflows.
     constexpr std::uint64_t kMax = std::uint64_t{1} << 40;
     *to = std::chrono::milliseconds{static_cast<std::int64_t>(std::min(*value, kMax))};
     return {};
   }
   Status operator()(std::vector<Url>* to) const {
-    if (text.empty()) return {};  // keeps what there is, as in etcd
+    if (text.empty()) return {};  // keeps the current value, as in etcd
     auto urls = parse_unique_urls(text);
     if (!urls) return urls.error();
     *to = std::move(*urls);
@@ -169,7 +169,8 @@ std::string_view without_line_end(std::string_view text) {
 }
 
 Status assign(const Target& target, std::string_view text) {
-  // A text may name a directory that has a line end in its name; review_values() decides.
+  // A string keeps its line end, which may be part of a directory's name. review_values() decides
+  // whether to strip it.
   const bool is_text = std::holds_alternative<std::string*>(target);
   return std::visit(Assign{is_text ? text : without_line_end(text)}, target);
 }

@@ -20,7 +20,7 @@ constexpr std::string_view kVersionVariable = "ETCD_VERSION";
 void use(FlagSet& flags, const std::string& name, const std::string& variable,
          const std::string& value, const Log& log) {
   const bool is_text = std::holds_alternative<std::string*>(flags.names().at(name)->target);
-  // A line "NAME=" of Windows sets nothing, unless it has named a directory before.
+  // A value that is only a Windows line end counts as unset, unless a path of that name exists.
   if (without_line_end(value).empty() && !(is_text && path_exists(value))) return;
   if (const Status done = flags.set(name, value); !done) {
     throw ConfigError{kExitRefused, fmt::format("invalid value {} for {}: {}", go_quoted(value),
@@ -30,7 +30,7 @@ void use(FlagSet& flags, const std::string& name, const std::string& variable,
            {{"variable-name", variable}, {"variable-value", value}});
 }
 
-// Also finds "etcd_name", "QUORATE_NAME", and a name behind a byte-order mark.
+// Also finds "etcd_name", "QUORATE_NAME", and a name after a byte-order mark.
 void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, const Log& log) {
   const std::string variable = entry.substr(0, entry.find('='));
   std::string bare = bare_name(variable);

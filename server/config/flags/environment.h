@@ -1,4 +1,4 @@
-// ETCD_* environment variables: every flag as one, upper case, dashes as underscores.
+// ETCD_* environment variables: each flag has one, in upper case and with underscores for dashes.
 #pragma once
 
 #include <string>
@@ -16,10 +16,10 @@ namespace quorate::config {
 [[nodiscard]] std::string value_of(const std::vector<std::string>& environment,
                                    std::string_view variable);
 
-// Sets from the environment what the command line did not, and logs what it used and what it does
-// not know. An empty value counts as none. Throws ConfigError for a bad value and for a variable
-// beside its flag: there is no precedence between the two. Images and units therefore give their
-// settings as QUORATE_DEFAULT_*, which count only where neither the flag nor its variable is there.
+// Sets flags from the environment, and logs the variables that it used and those it does not know.
+// An empty value counts as unset. Throws ConfigError for a bad value, and if both a flag and its
+// variable are given: neither takes precedence. Container images and systemd units therefore use
+// QUORATE_DEFAULT_*, which apply only if neither the flag nor its variable is set.
 void apply_environment(FlagSet& flags, const std::vector<std::string>& environment, const Log& log);
 
 }  // namespace quorate::config

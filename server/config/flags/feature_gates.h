@@ -31,7 +31,7 @@ struct FeatureInfo {
   Stage stage;            // alpha: off unless asked for; beta: on
 };
 
-// By name.
+// Sorted by name.
 [[nodiscard]] const std::array<FeatureInfo, kFeatureCount>& all_features();
 [[nodiscard]] std::string_view feature_name(Feature feature);
 [[nodiscard]] std::string_view stage_name(Stage stage);  // "ALPHA" or "BETA"
@@ -45,11 +45,12 @@ class FeatureGates {
   [[nodiscard]] bool is_named(Feature feature) const { return gate(feature).is_named; }
 
   void set(Feature feature, bool is_on);
-  // Those that were set, by name: "A=true,B=false".
+  // The gates that were set by name, as "A=true,B=false".
   [[nodiscard]] std::string text() const;
 
-  // "A=true,B=false", on top of what was set before. AllAlpha and AllBeta set the features of a
-  // stage that are not named themselves. All or nothing; the error has etcd's text.
+  // Applies a list such as "A=true,B=false" on top of the current values. AllAlpha and AllBeta set
+  // the features of that stage that were not set by name. An error changes nothing, and has etcd's
+  // text.
   Status set(std::string_view list);
 
  private:

@@ -46,8 +46,8 @@ std::string read(const std::string& path) {
   refuse(fmt::format("error converting YAML to JSON: yaml: line {}: {}", line, why));
 }
 
-// Nobody sees these on a screen, so they are looked for when a file makes no sense: tabs in front
-// of a line, which YAML forbids, and the no-break spaces of web pages and word processors.
+// Looks for invisible characters when a file cannot be parsed: tabs in the indentation, which YAML
+// forbids, and no-break spaces pasted from web pages or word processors.
 void refuse_odd_blanks(const std::string& text) {
   std::istringstream lines{text};
   std::string line;
@@ -64,7 +64,7 @@ void refuse_odd_blanks(const std::string& text) {
 std::string read_text(const std::string& path) {
   auto text = decode_text(read(path));
   if (!text) refuse(fmt::format("error reading {}: {}", path, text.error().message));
-  // yaml-cpp takes a carriage return alone, of old editors, for part of the text.
+  // Old editors end lines with a lone carriage return, which yaml-cpp treats as text.
   if (text->find('\n') == std::string::npos) std::replace(text->begin(), text->end(), '\r', '\n');
   return std::move(*text);
 }
@@ -80,21 +80,21 @@ YAML::Node parse(const std::string& text) {
   }
 }
 
-// A map's entries as etcd's reader sees them (sigs.k8s.io/yaml): it makes JSON of the file, whose
-// keys are sorted, and of a key that is there twice the last counts.
+// A map's entries as etcd's reader sees them (sigs.k8s.io/yaml): it converts the file to JSON, so
+// the keys are sorted and the last duplicate wins.
 using Entries = std::map<std::string, YAML::Node>;
 
 void add_entries(const YAML::Node& map, Entries& entries) {
   for (const auto& entry : map) {
     if (!entry.first.IsScalar()) continue;
-    entries.erase(entry.first.Scalar());  // assigning to a node would change the file's
+    entries.erase(entry.first.Scalar());  // assigning would change the parsed document
     entries.emplace(entry.first.Scalar(), entry.second);
   }
 }
 
 Entries entries_of(const YAML::Node& map) {
   Entries entries;
-  // "<<: *defaults" stands for the entries of another map; what this one says itself wins.
+  // "<<: *defaults" stands for the entries of another map; the map's own entries win.
   for (const auto& entry : map) {
     if (entry.first.IsScalar() && entry.first.Scalar() == "<<") add_entries(entry.second, entries);
   }
@@ -102,11 +102,11 @@ Entries entries_of(const YAML::Node& map) {
   return entries;
 }
 
-// What JSON would call a node.
+// The node's JSON type, for error messages.
 std::string kind_of(const YAML::Node& node) {
   if (node.IsMap()) return "object";
   if (node.IsSequence()) return "array";
-  const bool is_quoted = node.Tag() == "!";  // what yaml-cpp says of texts in quotes
+  const bool is_quoted = node.Tag() == "!";  // yaml-cpp's tag for quoted scalars
   bool truth = false;
   double number = 0;
   if (!is_quoted && YAML::convert<bool>::decode(node, truth)) return "bool";
@@ -114,7 +114,7 @@ std::string kind_of(const YAML::Node& node) {
   return "string";
 }
 
-// The name Go has for a target's type, with what a file should say.
+// The Go name of a target's type, and a hint about the expected value.
 struct Wanted {
   std::string_view go_type;
   std::string_view hint;
@@ -211,7 +211,7 @@ bool is_list_of_urls(const Flag& flag) {
 void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const YAML::Node& node) {
   const auto text = std::visit(TextFor{node}, flag.target);
   if (!text) refuse_kind(key, node, flag.target);
-  // An empty text is the default, and a word is judged later, by the same check as a flag's.
+  // An empty text keeps the default. A Choice is not validated here: check() does that later.
   if (text->empty() && !std::holds_alternative<std::string*>(flag.target)) return;
   if (const auto* choice = std::get_if<Choice>(&flag.target)) {
     *choice->to = without_line_end(*text);
@@ -230,7 +230,8 @@ void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const Y
   throw error;
 }
 
-// Where settings are in the file: "client-transport-security/cert-file". In small letters.
+// A setting in the file. Places maps its lower-case path, such as
+// "client-transport-security/cert-file", to it.
 struct Place {
   const Flag* flag;
   std::string key;  // for messages, and to tell an old name from the present one
@@ -253,7 +254,8 @@ std::string small_letters(std::string text) {
   return text;
 }
 
-// The place of the setting that `key` in the map `folder` was meant for. Empty if none is near.
+// The path of the setting that `key` in the map `folder` was probably meant to be. Empty if no
+// setting is similar.
 std::string nearest_place(const Places& places, const std::string& folder, std::string key) {
   if (small_letters(key).starts_with("etcd_")) key.erase(0, 5);
   const std::string side = folder.substr(0, folder.find('-'));  // "client" or "peer"
@@ -275,7 +277,7 @@ class FileReader {
     for (std::string line; std::getline(lines, line);) lines_.push_back(std::move(line));
   }
 
-  // `folder` is the way to the map: "" or "client-transport-security/".
+  // `folder` is the path of the map: "" or "client-transport-security/".
   void apply_map(const std::string& folder, const YAML::Node& map) {
     check_keys(folder, map);
     for (const auto& [key, value] : entries_of(map)) {

@@ -14,10 +14,10 @@ struct IgnoredKey {
   std::string reason;
 };
 
-// Sets what the file says. Keys are flag names in any letter case; some lie in maps
-// (client-transport-security, ..). Durations are numbers of nanoseconds or texts ("10s"). Nulls are
-// passed over.
-// Throws ConfigError: the file cannot be read, is no YAML, or has a value of the wrong kind.
+// Applies the file's settings to `flags`. Keys are flag names in any letter case; some lie in maps
+// (client-transport-security, ..). Durations are numbers of nanoseconds or texts ("10s"). Null
+// values are skipped. Throws ConfigError: the file cannot be read, is no YAML, or has a value of
+// the wrong kind.
 [[nodiscard]] std::vector<IgnoredKey> apply_file(FlagSet& flags, const std::string& path);
 
 }  // namespace quorate::config

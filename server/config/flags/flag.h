@@ -22,11 +22,11 @@ struct StringSet {  // "b,a,b": sorted, without duplicates
 struct Origins {  // URLs, or "*"
   std::vector<std::string>* to;
 };
-struct Choice {  // one of few words
+struct Choice {  // one of a few words
   std::string* to;
   std::vector<std::string_view> words;
 };
-struct Choices {    // several of few words; the last one counts
+struct Choices {    // several of a few words; the last one counts
   std::string* to;  // null: they are checked and forgotten
   std::vector<std::string_view> words;
 };
@@ -34,7 +34,7 @@ struct Gate {  // a feature that once had a flag of its own
   FeatureGates* to;
   Feature feature;
 };
-struct Nowhere {  // taken for the sake of old command lines, and ignored
+struct Nowhere {  // accepted for old command lines, and ignored
   enum class Form { boolean, text } form;
 };
 
@@ -63,7 +63,7 @@ enum class Group {
 struct Flag {
   std::string name;
   Target target;
-  std::string help;  // empty for those that old command lines alone should have
+  std::string help;  // empty for an obsolete flag, which the help only names
   Group group;
   // The spelling of earlier releases ("experimental-.."); setting both is refused.
   std::string old_name{};
@@ -75,17 +75,18 @@ inline constexpr std::string_view kNotInFile = "-";
 // In place of a name: the setting exists in the configuration file alone.
 inline constexpr std::string_view kOnlyInFile = "";
 
-// The table over `config`, whose values are the defaults as long as nothing is set. Requires:
-// `config` outlives the table.
+// Builds the flag table for `config`, whose current values are the defaults. Requires: `config`
+// outlives the table.
 [[nodiscard]] std::vector<Flag> flag_table(Config& config);
 
-// Takes "-b" alone for "-b=true".
+// True if "-b" alone means "-b=true".
 [[nodiscard]] bool is_boolean(const Target& target);
 
 // Reads `text` into the target. The error says only what is wrong: "parse error".
 Status assign(const Target& target, std::string_view text);
 
-// Files of Windows leave a carriage return behind each value, and YAML's blocks a line feed.
+// Strips the carriage return that Windows files leave after a value, and the line feed that YAML's
+// block scalars leave.
 [[nodiscard]] std::string_view without_line_end(std::string_view text);
 
 // The present value, in the form assign() takes.

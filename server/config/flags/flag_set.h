@@ -24,7 +24,7 @@ class FlagSet {
   // for a word that is no flag.
   void parse(std::span<const std::string> words);
 
-  // Takes a value from elsewhere. Requires: a flag of that name.
+  // Sets a flag by its name, wherever the value came from. Requires: a flag of that name.
   Status set(std::string_view name, std::string_view text);
 
   // True for the spelling used: --experimental-x does not set --x.
@@ -48,7 +48,7 @@ class FlagSet {
   [[nodiscard]] bool wants_version() const { return wants_version_; }
 
  private:
-  // One flag off the front of `words`.
+  // Parses the first flag, and removes its words from `words`.
   void parse_one(std::span<const std::string>& words);
   void check_gate(const Flag& flag, const Gate& gate) const;
   [[noreturn]] void refuse_syntax(const std::string& reason) const;

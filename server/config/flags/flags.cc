@@ -1,4 +1,4 @@
-// The table itself: what etcd 3.4 to 3.7 have, and ours. In each group in the order of the help.
+// The flag table: the flags of etcd 3.4 to 3.7, and ours. Each group is in the order of the help.
 #include <iterator>
 
 #include "server/config/flags/flag.h"
@@ -8,7 +8,7 @@ namespace {
 
 using Flags = std::vector<Flag>;
 
-// The row with a place of its own in the configuration file.
+// Gives a flag its own key in the configuration file.
 Flag at(std::string file_key, Flag flag) {
   flag.file_key = std::move(file_key);
   return flag;
@@ -18,7 +18,7 @@ Flag not_in_file(Flag flag) {
   return at(std::string{kNotInFile}, std::move(flag));
 }
 
-// The row with the spelling it had in earlier releases.
+// Adds the name that a flag had in earlier releases.
 Flag renamed(std::string old_name, Flag flag) {
   flag.old_name = std::move(old_name);
   return flag;
@@ -211,7 +211,8 @@ Flags storage_flags(Config& c) {
   };
 }
 
-// Both sides of the TLS settings; `flag` and `map` name the side.
+// The TLS flags that clients and peers have in common. `flag` is the prefix of their names, and
+// `map` is their map in the configuration file.
 Flags tls_flags(TlsConfig& tls, const std::string& flag, const std::string& map,
                 const std::string& whom) {
   constexpr Group g = Group::security;
@@ -382,7 +383,7 @@ Flags gate_flags(Config& c) {
   return flags;
 }
 
-// Flags of old releases that mean nothing any more, and never did in some cases.
+// Flags of old releases. All but --debug have no effect.
 Flags old_flags(Config& c) {
   constexpr Group g = Group::old;
   using Form = Nowhere::Form;

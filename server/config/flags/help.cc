@@ -117,7 +117,7 @@ std::string feature_text() {
   return out + "  AllAlpha, AllBeta: all of that kind that are not named\n";
 }
 
-// Only named: who needs them knows them.
+// The help lists old flags by name only, without descriptions.
 std::string old_names(const FlagSet& flags) {
   std::string names;
   for (const auto& [name, flag] : flags.names()) {

@@ -10,8 +10,8 @@ namespace quorate::config {
 
 class FlagSet;
 
-// The name that the program was started by, from the first word of its command line. Installed as
-// "etcd" it speaks of itself so, and its version has etcd's four lines alone.
+// The name by which the program was started, from argv[0]. If that is "etcd", the program calls
+// itself etcd, and --version prints only etcd's four lines.
 [[nodiscard]] std::string program_name(std::string_view path);
 
 // The few lines that also follow a command line that could not be read.

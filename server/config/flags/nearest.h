@@ -1,4 +1,4 @@
-// Finds the setting that a wrong name was meant for.
+// Finds the setting whose name is closest to a misspelled one.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,8 @@ namespace quorate::config {
 
 class Nearest {
  public:
-  // Takes `answer` if `typed` is like `name`, and more so than in all earlier calls. Letter case,
-  // dashes, underscores and slashes do not count.
+  // Records `response` as the suggestion if `typed` is similar to `name`, and closer than in all
+  // earlier calls. Letter case, dashes, underscores and slashes are ignored.
   void offer(std::string_view typed, std::string_view name, std::string_view response);
 
   // Empty if no name was near enough.

@@ -1,4 +1,4 @@
-// Words about flags that are only taken for the sake of old command lines.
+// Logs the flags that are accepted only for the sake of old command lines.
 #pragma once
 
 #include "common/log/log.h"

@@ -7,7 +7,7 @@
 namespace quorate::config {
 namespace {
 
-// Digits off the front of `text`.
+// Removes the leading digits from `text` and returns them.
 std::string take_digits(std::string_view& text) {
   const auto end =
       std::find_if(text.begin(), text.end(), [](char c) { return c < '0' || c > '9'; });
@@ -24,7 +24,7 @@ std::string without_exponent(std::string_view text) {
   if (rest.starts_with('-') || rest.starts_with('+')) rest.remove_prefix(1);
   std::string digits = take_digits(rest);
   if (rest.empty() || digits.empty()) return std::string{text};
-  int zeros = 0;  // that belong behind the digits; negative: so many have to go
+  int zeros = 0;  // zeros to append to the digits; if negative, zeros to remove
   if (rest.starts_with('.')) {
     rest.remove_prefix(1);
     const std::string fraction = take_digits(rest);
@@ -42,7 +42,7 @@ std::string without_exponent(std::string_view text) {
   for (; zeros < 0 && digits.ends_with('0'); ++zeros) digits.pop_back();
   if (!rest.empty() || zeros < 0 || digits.empty()) return std::string{text};
   digits.append(static_cast<std::size_t>(zeros), '0');
-  // Without the zeros in front, which would make it octal.
+  // Strip leading zeros, which would make the number octal.
   digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
   return (text.starts_with('-') ? "-" : "") + digits;
 }

@@ -37,7 +37,7 @@ std::string escape_html(std::string_view text) {
 
 }  // namespace
 
-// What the path says is the client's: it must not become lines of the head or marks of the page.
+// The client chooses the path. Escape it, so that it cannot inject header lines or HTML.
 net::ResponderPtr open_redirect(net::ExchangePtr exchange, const net::RequestHead& head,
                                 std::string_view path) {
   std::string location = escape_path(path);

@@ -1,4 +1,4 @@
-// Go's router sends clients to the path it would look up.
+// Redirects a client to the clean form of its path, as Go's router does.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,7 @@
 
 namespace quorate::http {
 
-// 301 to `path`, unescaped, with the query of the request.
+// Responds with a 301 to `path` and the request's query. Give `path` without escapes.
 [[nodiscard]] net::ResponderPtr open_redirect(net::ExchangePtr exchange,
                                               const net::RequestHead& head, std::string_view path);
 

@@ -1,5 +1,5 @@
-// The memory for the bodies of requests, shared by all clients. A request that finds no room is
-// refused: while it waited, the rest of its body would have to be kept somewhere.
+// The memory for the bodies of requests, shared by all clients. A request that does not fit is
+// refused. It cannot wait, because the rest of its body would need memory meanwhile.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,7 @@ namespace quorate::http {
 // Thread: main.
 class RequestBudget {
  public:
-  // Requests may take a quarter of what answers may.
+  // Requests get a quarter of the budget for responses.
   explicit RequestBudget(std::size_t response_bytes_max) : bytes_max_{response_bytes_max / 4} {}
 
   [[nodiscard]] bool has_capacity_for(std::size_t bytes) const {

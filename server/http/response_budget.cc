@@ -7,10 +7,10 @@
 namespace quorate::http {
 namespace {
 
-// Making answers takes the event loop's time: one value of a megabyte for ten thousand watchers
-// takes seconds. Between two looks only so many bytes begin, so that heartbeats get their turn.
+// Building responses takes the event loop's time: one value of a megabyte for ten thousand watchers
+// takes seconds. Only this many bytes are granted per tick, so that heartbeats get their turn.
 constexpr std::size_t kBegunBytesMax = std::size_t{16} << 20;
-// The same for waiting answers whose length is not known yet.
+// The same limit, as a count, for waiting responses whose length is not known yet.
 constexpr int kBegunUnsizedMax = 100;
 
 }  // namespace
@@ -36,7 +36,7 @@ bool ResponseBudget::Share::grow_to(std::size_t bytes) {
   return true;
 }
 
-// ---- The room
+// ---- ResponseBudget
 
 std::size_t ResponseBudget::free_bytes(Queue queue) const {
   const std::size_t most = bytes_max_ + (queue == Queue::one_row ? bytes_max_ / 8 : 0);
@@ -80,7 +80,7 @@ std::unique_ptr<ResponseBudget::Place> ResponseBudget::wait(Queue queue, std::si
   return place;
 }
 
-// Room appears when a socket takes something, on whichever thread that is: so this looks for it.
+// Memory becomes free when a socket sends, which may happen on any thread. So poll on every tick.
 void ResponseBudget::look_again() {
   if (next_look_.is_armed()) return;
   timers_.arm(next_look_, net::TimerWheel::kTick, [this] {

@@ -1,13 +1,13 @@
-// The memory for answers (--client-memory-bytes), shared by everybody who is being answered.
+// The memory for responses (--client-memory-bytes), shared by all clients.
 //
-// Nobody knows how long an answer is before its rows are read. So an answer begins with a small
-// share of the memory, which grows while there is room. One that cannot grow gives everything back
-// and waits for twice as much as it had. Nobody keeps memory while waiting for more: two long
-// answers cannot block each other for good, and each gets through when it is first in the queue.
+// The length of a response is unknown until its rows are read. So a response begins with a small
+// share, which grows while memory is free. A response that cannot grow gives its whole share back
+// and waits for twice as much. No response keeps memory while it waits. So two long responses
+// cannot block each other for ever, and each gets through when it is first in the queue.
 //
-// Example, with room for 100 MB: A and B are 80 MB each and begin together. At 50 MB each there is
-// no more room, and B cannot grow: it gives its 50 MB back and waits for 100. A goes on. Once A's
-// answer has left, B begins anew and has all the room it needs.
+// Example, with a budget of 100 MB: A and B are 80 MB each and begin together. At 50 MB each the
+// budget is used up, and B cannot grow: it gives its 50 MB back and waits for 100. A goes on. Once
+// A has been sent, B begins anew and has all the memory it needs.
 #pragma once
 
 #include <array>
@@ -29,21 +29,21 @@ namespace quorate::http {
 // Thread: main. Outlives the shares.
 class ResponseBudget {
  public:
-  // `patience`: how long an answer waits for room before it is given up.
+  // `timeout`: how long a response waits for memory before it is given up.
   ResponseBudget(std::size_t bytes_max, std::chrono::nanoseconds timeout, net::TimerWheel& timers)
       : bytes_max_{bytes_max}, timeout_{timeout}, timers_{timers} {}
 
-  // What connections hold counts too; set by the application that serves them.
+  // The unsent bytes of the connections count against the budget too. The application sets this.
   void set_load(const net::Load& load) { load_ = &load; }
 
-  // Answers of one row have a queue of their own, and an eighth more room that no other takes: they
-  // never wait for long ones.
+  // Responses of one row have their own queue, and an extra eighth of the budget that only they may
+  // use. So they never wait for long responses.
   enum class Queue : std::uint8_t { one_row, many_rows };
 
   [[nodiscard]] std::chrono::nanoseconds timeout() const { return timeout_; }
   [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   [[nodiscard]] std::size_t free_bytes(Queue queue = Queue::many_rows) const;
-  // Waiting for more would never end: there is always a little on its way to somebody.
+  // A wait for more than this might never end, because some bytes are always being sent.
   [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max_ - bytes_max_ / 8; }
 
   // Part of the memory, for as long as this exists.
@@ -57,7 +57,7 @@ class ResponseBudget {
     }
     ~Share();
 
-    // False when there is no room for so many bytes.
+    // Grows the share to `bytes` in all. False if the budget has too little free memory.
     [[nodiscard]] bool grow_to(std::size_t bytes);
 
    private:
@@ -84,18 +84,18 @@ class ResponseBudget {
     net::Timer timeout_;
   };
 
-  // So many bytes at once, if there is room and nobody waits for room.
+  // Grants a share at once, if the memory is free and this queue is not waiting for memory.
   [[nodiscard]] std::optional<Share> take(Queue queue, std::size_t bytes);
-  // Calls `begin` with so many bytes in a later turn, or `give_up` when patience ends. Both may
-  // destroy the place. Here and in take(), more than awaited_bytes_max() counts as that much.
+  // Calls `begin` with the share in a later turn, or `give_up` after the timeout. Both may destroy
+  // the place. Here and in take(), `bytes` is capped at awaited_bytes_max().
   [[nodiscard]] std::unique_ptr<Place> wait(Queue queue, std::size_t bytes, Begin begin,
                                             Callback<void()> give_up);
 
  private:
   struct Line {
     boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>> places;
-    // False while the places only wait for the next look. New answers may then pass them. If they
-    // could not, clients that ask again at once would keep the line long, and slow, for ever.
+    // False while the places wait only for the next tick. New responses may then overtake them.
+    // Otherwise clients that ask again at once would keep the queue long and slow for ever.
     bool lacks_capacity = false;
   };
 
@@ -110,7 +110,7 @@ class ResponseBudget {
   net::TimerWheel& timers_;
   const net::Load* load_ = nullptr;
   std::size_t shared_ = 0;       // bytes of all shares
-  std::size_t begun_bytes_ = 0;  // since the last look
+  std::size_t begun_bytes_ = 0;  // granted since the last tick
   std::array<Line, 2> lines_;
   net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
 };

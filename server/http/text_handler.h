@@ -1,4 +1,4 @@
-// Answers that are known as soon as the request is complete.
+// Handlers with a fixed response, which they send once the request is complete.
 #pragma once
 
 #include <string>
@@ -19,13 +19,13 @@ inline constexpr net::HeaderLine kNoSniff{"x-content-type-options", "nosniff"};
 [[nodiscard]] net::ResponderPtr open_wrong_method(net::ExchangePtr exchange,
                                                   std::string_view allowed);
 
-// A header line whose value is made for one answer; none when the name is empty.
+// A header line whose value is made for one response. An empty name means no line.
 struct OwnLine {
   std::string_view name;  // static text
   std::string value;
 };
 
-// `lines` view into static text.
+// `lines` must refer to static text.
 [[nodiscard]] net::ResponderPtr open_handler(net::ExchangePtr exchange, int status,
                                              net::HeaderLines lines, std::string body,
                                              OwnLine own = {});

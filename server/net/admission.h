@@ -1,5 +1,6 @@
-// Which clients come in. All ports share one, as they share the process's descriptors with the log
-// and the table. Members come before monitors, and monitors before clients:
+// Decides which connections are accepted. All ports share one Admission, because they share the
+// process's descriptors with the log and the backend. Members come before monitors, and monitors
+// before clients:
 //
 //   0 ------------- anybody -------------|-- monitors, members --|-- members --| connections_max
 #pragma once
@@ -28,12 +29,12 @@ class Admission {
   void entered() { ++connections_; }
   void left() { --connections_; }
 
-  // A client was closed at once: better than to leave it without an answer. The log says so, once a
-  // second at most.
+  // Reports that a client was closed at once, which is better than leaving it without a response.
+  // Logs at most one line a second.
   void turned_away(std::string address, std::string why);
 
-  // One descriptor is kept for the moment when there is no other: with it a client can be accepted
-  // in order to be turned away.
+  // One descriptor is held in reserve. When the process has no other, the port uses the spare one
+  // to accept a client and close it.
   void lend_spare();
   void take_spare();
 
@@ -41,13 +42,13 @@ class Admission {
   void write_line();
 
   std::size_t connections_max_;
-  std::size_t reserved_;  // of these, not for clients
+  std::size_t reserved_;  // connections that clients cannot take
   std::size_t connections_ = 0;
   TimerWheel& timers_;
   Log log_;
   int spare_ = -1;
   std::size_t unsaid_ = 0;    // clients turned away since the last line
-  std::string last_address_;  // of them
+  std::string last_address_;  // of the last client that was turned away
   std::string last_why_;
   Timer silence_;  // armed after a line
 };

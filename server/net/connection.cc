@@ -86,7 +86,7 @@ void Connection::on_secured(std::string common_name) {
   if (const auto shown = wire_->client_certificate()) check_address(shown->names);
 }
 
-// Nothing is read from the client until its certificate is found to fit.
+// Nothing is read from the client until its certificate has passed the address check.
 void Connection::check_address(const CertificateNames& names) {
   transport_->pause_reading();
   const auto decide = [this](const Status& verdict) {
@@ -141,8 +141,8 @@ void Connection::reject(const std::string& why) {
   give_up();
 }
 
-// The session's last bytes may still be on their way: a client that does not take them, or does not
-// answer a goodbye, is not waited for long.
+// The session's last bytes may still be in transit. The client has until the goodbye timeout to
+// read them and to close its side.
 void Connection::finished(Session& /*session*/) {
   if (!transport_->is_closing()) return give_up();
   transport_->set_user(*this);

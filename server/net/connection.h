@@ -1,4 +1,4 @@
-// A client connection from its first byte: finds out what it speaks and hands over.
+// A client connection from its first byte: detects the protocol and starts a session for it.
 #pragma once
 
 #include <chrono>
@@ -33,9 +33,9 @@ struct Accepts {
 class ConnectionOwner {
  public:
   virtual ~ConnectionOwner() = default;
-  // The connection is over; it is to be destroyed, but not inside this call.
+  // The connection has ended. The owner must destroy it, but not inside this call.
   virtual void finished(Connection& connection) = 0;
-  // flush() of the session is to be called at the end of this turn.
+  // The owner must call flush() on the session at the end of this turn.
   virtual void will_flush(Session& session) = 0;
   // As SessionOwner::has_response.
   virtual void has_response(Session& session) = 0;
@@ -65,11 +65,11 @@ class Connection final : public TransportUser, public SessionOwner {
   ~Connection() override;
 
   void start();
-  // As Session says.
+  // See the functions of the same names in Session.
   void drain(std::chrono::milliseconds grace);
   void send_preface();
 
-  // ---- TransportUser, until there is a session and when it is over
+  // ---- TransportUser, before the session begins and after it ends
   void on_secured(std::string common_name) override;
   void on_bytes(std::string_view bytes) override;
   void on_writable() override {}
@@ -96,14 +96,14 @@ class Connection final : public TransportUser, public SessionOwner {
   Peer peer_;
   Timer deadline_;
   std::optional<std::chrono::milliseconds> grace_;  // drain() came before the session
-  std::unique_ptr<StreamSocket> socket_;            // until the first byte tells what goes over it
+  std::unique_ptr<StreamSocket> socket_;            // until the first byte shows TLS or plain text
   std::string seen_;                                // first bytes, until they tell the protocol
   std::unique_ptr<Transport> transport_;
   const Wire* wire_ = nullptr;                   // of the transport
   std::unique_ptr<BlockingCall<void>> renewal_;  // of the TLS files, before the handshake
   std::unique_ptr<BlockingCall<void>> lookup_;   // for the address check, after the handshake
   std::unique_ptr<Session> session_;
-  // Handlers of the bare socket hold it, to see whether this still exists.
+  // The handlers of the bare socket hold this pointer, to see whether the connection still exists.
   std::shared_ptr<Connection*> alive_;
 };
 

@@ -16,12 +16,12 @@ struct Limits {
   std::chrono::milliseconds header_timeout{10'000};
   // From the head of a unary request to the end of its body; the stream is reset.
   std::chrono::milliseconds body_timeout{30'000};
-  // From a session's end to the client's answer to our goodbye (TLS); then it is closed.
+  // From a session's end until the client closes too; then the server closes the connection.
   std::chrono::milliseconds goodbye_timeout{1'000};
   // An HTTP/1.1 connection without a request is closed after this.
   std::chrono::milliseconds idle_timeout{std::chrono::minutes{5}};
-  // A complete answer of which the client takes nothing for so long is given up: the stream is
-  // reset, the connection of HTTP/1.1 closed.
+  // A complete response is dropped if the client reads none of it for this long. HTTP/2 resets the
+  // stream; HTTP/1.1 closes the connection.
   std::chrono::milliseconds response_timeout{60'000};
   // All header fields of one request; 431, or stream reset.
   std::size_t header_bytes_max = 1024 * 1024;
@@ -32,13 +32,15 @@ struct Limits {
   // Unread input of one HTTP/2 stream and of a whole connection that a client may send ahead.
   std::uint32_t stream_window_bytes = 1024 * 1024;
   std::uint32_t connection_window_bytes = 4 * 1024 * 1024;
-  // Output kept for the socket of one connection before frames are made for more.
+  // No more frames are made while this much output waits for the socket of one connection.
   std::size_t output_bytes_max = 256 * 1024;
-  // Input taken from a client that takes no output, before its sends block.
+  // A client that reads no output may send this much input. Then the server stops reading.
   std::size_t ahead_bytes_max = 256 * 1024;
-  // A client may ping so often while it has streams; the third offence ends the connection.
+  // The shortest time between the pings of a client that has streams. The third offence ends the
+  // connection.
   std::chrono::milliseconds ping_interval_min{5'000};
-  // The server pings a connection that was silent for so long, and closes it without an answer.
+  // The server pings a connection that was silent for the interval, and closes it if no response
+  // comes within the timeout.
   std::chrono::milliseconds keepalive_interval{std::chrono::hours{2}};
   std::chrono::milliseconds keepalive_timeout{20'000};
 };

@@ -7,9 +7,9 @@
 namespace quorate::net {
 namespace {
 
-// A batch of the log answers many clients. If each answer left at once, the system's code would
-// push ours out of the processor's caches each time. If all left at the end, no client could work
-// meanwhile.
+// One batch of the log completes the responses of many clients. Sending each response at once would
+// let kernel code push ours out of the processor's caches every time. Sending all at the end would
+// leave the clients idle meanwhile.
 constexpr std::size_t kResponsesPerGroup = 16;
 
 }  // namespace
@@ -27,8 +27,8 @@ Connection& Connections::add(StreamSocket socket, Accepts accepts, Peer peer) {
 }
 
 void Connections::flush() {
-  // Flushing may make further sessions dirty: they get a turn of their own. Those that end in it
-  // may be among them, and are destroyed after that turn.
+  // Flushing may make sessions dirty again; the next turn flushes those. A connection that ends
+  // during this flush may have such a session, so it is destroyed only after the next turn.
   std::vector<std::unique_ptr<Connection>> ended;
   ended.swap(over_);
   std::vector<Session*> sessions;

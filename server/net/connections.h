@@ -21,14 +21,13 @@ class Connections final : public ConnectionOwner {
   void set_application(Application& application) { context_.application = &application; }
   // The connection exists at least until the end of the turn.
   Connection& add(StreamSocket socket, Accepts accepts, Peer peer);
-  // Sends what the turn has produced; to be called at its end.
+  // Sends the output of this turn. Call at the end of every turn.
   void flush();
-  // As Session says.
+  // See the functions of the same names in Session.
   void drain(std::chrono::milliseconds grace);
   void delay_prefaces() { context_.is_starting = true; }
   void send_preface();
-  // They end now: whoever answers on them hears that its client is gone. Requires: the loop is
-  // stopped.
+  // Ends all connections now; their responders get on_cancelled(). Requires: the loop is stopped.
   void close();
   [[nodiscard]] std::size_t size() const { return connections_.size(); }
 
@@ -45,7 +44,7 @@ class Connections final : public ConnectionOwner {
   boost::unordered_flat_map<Connection*, std::unique_ptr<Connection>> connections_;
   std::vector<std::unique_ptr<Connection>> over_;  // destroyed at the end of the turn
   std::vector<Session*> dirty_;
-  std::vector<Session*> responded_;  // their answers leave with the next group
+  std::vector<Session*> responded_;  // their responses leave with the next group
 };
 
 }  // namespace quorate::net

@@ -47,7 +47,7 @@ class Headers {
   }
 
   std::string bytes_;
-  boost::container::small_vector<Span, 2> spans_;  // an answer has two trailers
+  boost::container::small_vector<Span, 2> spans_;  // a response has two trailers
 };
 
 }  // namespace quorate::net

@@ -1,11 +1,11 @@
-// What a connection and the application say to each other, whatever the version of HTTP.
+// The interface between a connection and the application, for every version of HTTP.
 //
-//   session (HTTP/1.1, HTTP/2)                       application (gRPC, JSON gateway, pages)
+//   session (HTTP/1.1, HTTP/2)                       application (gRPC, JSON gateway, handlers)
 //        open(head, exchange) ------------------------->  Application
 //        on_body, on_end, on_writable, on_cancelled --->  Responder
 //        respond, write, finish, reset  <---------------  Exchange
 //
-// Home of everything here: the loop that owns the connection.
+// Thread, for everything here: the loop that owns the connection.
 #pragma once
 
 #include <atomic>
@@ -26,7 +26,7 @@ namespace quorate::net {
 template <class T>
 using Counted = boost::intrusive_ref_counter<T, boost::thread_unsafe_counter>;
 
-// Who is on the other end.
+// The other end of a connection.
 struct Peer {
   std::string address;  // "10.0.0.7:4711"; "@" for a unix socket
   bool is_tls = false;
@@ -62,38 +62,39 @@ struct HeaderLine {
 };
 using HeaderLines = std::vector<HeaderLine>;
 
-// The answering half of one request, owned by its session and by whoever still answers. All calls
-// are harmless once is_open() is false.
+// The response side of one request. The session and the code that responds share its ownership. All
+// calls are harmless once is_open() is false.
 class Exchange : public Counted<Exchange> {
  public:
   virtual ~Exchange() = default;
 
-  // The whole answer at once. `body` may be empty.
+  // Sends the whole response at once. `body` may be empty.
   virtual void respond(int status, const HeaderLines& headers, std::string body) = 0;
-  // The answer in pieces: begin, any number of write, then finish. Trailers are for HTTP/2.
+  // Sends the response in chunks: begin, any number of write, then finish. finish() sends its
+  // trailers as the only headers if HTTP/2 has sent nothing yet (gRPC's trailers-only form).
   virtual void begin(int status, const HeaderLines& headers) = 0;
   virtual void write(std::string chunk) = 0;
   virtual void finish(const HeaderLines& trailers) = 0;
-  // Ends with headers only (gRPC's trailers-only form) when nothing was sent, else with trailers.
+  // Aborts the response and drops its unsent bytes.
   virtual void reset(ResetCode code) = 0;
-  // The connection becomes one of bytes, as when a client asks for another protocol: on_body gets
-  // what comes, write() sends it as it is, finish() closes when all has left. Requires: the head
-  // allows it, and no answer has begun.
+  // Turns the connection into a raw byte stream, for a client that asks for another protocol.
+  // on_body() gets the input, write() sends bytes unchanged, and finish() closes once all output
+  // has left. Requires: the head allows it, and no response has begun.
   virtual void take_over() = 0;
 
-  // ---- What a connection of HTTP/1.1 cannot know by itself
+  // ---- Hints that an HTTP/1.1 connection needs from the application
 
-  // Nothing is answered before the request is complete: its body is waited for only so long.
+  // The response needs the complete request, so the body must arrive within the body timeout.
   virtual void limit_body_time() = 0;
-  // Nobody knows when the answer comes. A client that sends no more is then taken to have gone:
-  // nothing else would tell.
+  // The response may take any time. If the client closes its sending side, the session assumes that
+  // the client has gone, because nothing else would show it.
   virtual void response_may_last() = 0;
-  // While it is held the rest of the request's body waits with the client, but for some pieces that
-  // are here already.
+  // While the body is held, the session stops reading it. Chunks that have already arrived may
+  // still be delivered.
   virtual void hold_body(bool /*is_held*/) {}
 
-  // Bytes given to write() and not yet taken by the connection. A writer of much stops once this
-  // has reached kBacklogBytes, and goes on when Responder::on_writable says it is below again.
+  // Bytes given to write() and not yet taken by the connection. The writer of a long response stops
+  // at kBacklogBytes, and continues when Responder::on_writable() is called.
   static constexpr std::size_t kBacklogBytes = 256 * 1024;
   [[nodiscard]] virtual std::size_t unsent_bytes() const = 0;
   [[nodiscard]] virtual bool is_open() const = 0;  // false once the client is gone
@@ -101,7 +102,7 @@ class Exchange : public Counted<Exchange> {
 };
 using ExchangePtr = boost::intrusive_ptr<Exchange>;
 
-// The asking half: what the application wants to hear about one request.
+// The request side: the application receives the body and the events of one request here.
 class Responder : public Counted<Responder> {
  public:
   virtual ~Responder() = default;
@@ -118,7 +119,7 @@ using ResponderPtr = boost::intrusive_ptr<Responder>;
 
 // What all connections hold for their clients at the moment, whichever threads they are on.
 struct Load {
-  std::atomic<std::size_t> unsent_bytes{0};  // memory of answers that are not wholly sent
+  std::atomic<std::size_t> unsent_bytes{0};  // memory of responses that are not fully sent
   std::atomic<std::size_t> streams{0};       // of HTTP/2
 };
 
@@ -127,7 +128,7 @@ class Application {
   virtual ~Application() = default;
   // A request's head has arrived. `head` and its views end with the call.
   virtual ResponderPtr open(const RequestHead& head, ExchangePtr exchange) = 0;
-  // Kept by the sessions.
+  // The sessions update these counts.
   [[nodiscard]] virtual Load& load() { return load_; }
 
  private:

@@ -52,7 +52,7 @@ error_code bind_tcp(const tcp::endpoint& endpoint, Acceptor& acceptor) {
   return error ? error : bind(endpoint, acceptor);
 }
 
-// A socket of IPv6 takes both kinds of clients. Without IPv6 there is only the other one.
+// An IPv6 socket also accepts IPv4 clients. A machine without IPv6 falls back to IPv4.
 error_code bind_any(const tcp::endpoint& endpoint, Acceptor& acceptor) {
   const tcp::endpoint both{asio::ip::address_v6::any(), endpoint.port()};
   const error_code error = bind_tcp(both, acceptor);

@@ -1,4 +1,4 @@
-// Sockets that listen, and who has come to them.
+// Listening sockets, and the addresses of their clients.
 #pragma once
 
 #include <cstdint>

@@ -24,7 +24,7 @@ void Outbox::take_socket(std::string bytes) {
   chunks_.back() = std::move(bytes);
 }
 
-// An empty piece is there only when nothing else is.
+// A chunk can be empty only if it is the only chunk.
 bool Outbox::last_takes(std::size_t bytes) const {
   if (chunks_.empty()) return false;
   const std::size_t taken = chunks_.back().size();
@@ -47,7 +47,7 @@ void Outbox::drop_first() {
   std::string{}.swap(chunks_[first_]);
   offset_ = 0;
   ++first_;
-  // An outbox that is never empty must not collect what is left of its pieces.
+  // Erase the sent chunks now and then, or they would pile up in an outbox that never runs empty.
   if (first_ * 2 < chunks_.size()) return;
   chunks_.erase(chunks_.begin(), chunks_.begin() + static_cast<std::ptrdiff_t>(first_));
   first_ = 0;

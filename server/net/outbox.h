@@ -1,4 +1,4 @@
-// Bytes on their way to something that takes them bit by bit: a socket, or the frames of a stream.
+// A queue of bytes for a consumer that takes a few at a time: a socket, or the frames of a stream.
 #pragma once
 
 #include <cstddef>
@@ -8,35 +8,35 @@
 
 namespace quorate::net {
 
-// Nothing is moved when the first bytes leave, and long texts are kept as they came: each byte of
-// an answer costs the same, however long the answer is. Memory goes back as bytes leave.
+// Popping moves no bytes, and a long string is kept without a copy. So the cost per byte does not
+// depend on the length of the response. Memory is freed as bytes leave.
 class Outbox {
  public:
   void add(std::string_view bytes);
   void take_socket(std::string bytes);
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  // Also counts what has left of the first piece: its memory goes back only as a whole.
+  // Includes the sent part of the first chunk, because a chunk is freed only as a whole.
   [[nodiscard]] std::size_t held_bytes() const { return size_ + offset_; }
   [[nodiscard]] bool is_empty() const { return size_ == 0; }
-  // The next bytes to leave; of many only some. Valid until the next call of another function.
+  // The next bytes to send, possibly not all of them. Valid until the outbox changes.
   [[nodiscard]] std::string_view front() const;
-  // So many bytes of front() have left.
+  // Removes this many bytes of front().
   void pop(std::size_t bytes);
   void clear();
 
  private:
-  // Short texts share pieces of this size.
+  // Short strings share chunks of this size.
   static constexpr std::size_t kChunkBytes = 64 * 1024;
-  // Memory that stays for the next answer.
+  // An empty outbox keeps up to this much memory for the next response.
   static constexpr std::size_t kKeptBytes = 16 * 1024;
 
   [[nodiscard]] bool last_takes(std::size_t bytes) const;
   void drop_first();
 
   std::vector<std::string> chunks_;
-  std::size_t first_ = 0;   // the pieces before this one have left
-  std::size_t offset_ = 0;  // so much of the first piece has left
+  std::size_t first_ = 0;   // the chunks before this one have left
+  std::size_t offset_ = 0;  // bytes of the first chunk that have left
   std::size_t size_ = 0;
 };
 

@@ -152,8 +152,8 @@ struct Port::State {
     });
   }
 
-  // Null: the port's own loop. It serves a connection that is alone there, which nothing is quicker
-  // for: no other thread has to be woken.
+  // Null means the port's own loop. That loop takes the connection if it has none: a lone client is
+  // served fastest there, because no other thread has to be woken.
   ConnectionThread* next_thread() {
     if (threads_max == 0 || connections.size() == 0) return nullptr;
     const std::size_t next = turn++ % threads_max;
@@ -161,7 +161,7 @@ struct Port::State {
     return threads[next].get();
   }
 
-  // False without the descriptors that its loop needs.
+  // False if the process lacks the descriptors for another loop.
   bool add_thread() {
     try {
       threads.push_back(

@@ -22,12 +22,13 @@ class Port {
 
   // Binds, so that a port in use shows at once: see listen_on(). Nothing is accepted before open().
   std::uint16_t bind(const Address& address, Accepts accepts);
-  // From now on connections are accepted and served by `application`, which outlives the port. They
-  // live on so many threads of their own, or on the application's.
+  // Starts to accept connections for `application`, which must outlive the port. The connections
+  // run on the application's thread and on up to `threads_max` further threads.
   void open(Application& application, std::size_t threads_max = 0);
   // When clients have taken all their connections, a GET of one of these paths is still served.
   void admit_probes(std::function<bool(std::string_view path)> is_probe);
-  // Registers the sending of what turns produce; to be called after the hooks that produce it.
+  // Adds the hook that sends each turn's output. Call this after adding the hooks that produce
+  // output.
   void flush_at_turn_end();
   // Between these two calls the server is starting: see Session::delay_preface(). Call the first
   // one before open().
@@ -35,8 +36,7 @@ class Port {
   void send_preface();
   // Accepts no more connections. The others end as Session::drain() says.
   void drain(std::chrono::milliseconds grace = {});
-  // Ends all connections now: whoever answers on them hears that its client is gone. Requires: the
-  // loop is stopped.
+  // Ends all connections now; their responders get on_cancelled(). Requires: the loop is stopped.
   void close();
   [[nodiscard]] std::size_t connections() const;
 

@@ -1,6 +1,6 @@
-// Finds the probes among the connections for which a port has no room. A member whose liveness
-// probe fails is killed, and its clients would then crowd the next member. Only a probe in plain
-// HTTP/1.1 shows what it is in its first bytes.
+// Finds the probes among the connections that exceed a port's limit. A member whose liveness probe
+// fails is killed, and its clients would then crowd the next member. Only a probe in plain HTTP/1.1
+// can be recognised by its first bytes.
 #pragma once
 
 #include <functional>

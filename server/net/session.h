@@ -16,8 +16,8 @@ class SessionOwner {
   virtual ~SessionOwner() = default;
   // There is output: flush() is called once at the end of this turn.
   virtual void will_flush(Session& session) = 0;
-  // An answer is complete, and its client waits for nothing else: send_response() may be called
-  // before the turn ends, even inside this call.
+  // A response is complete, and its client waits for nothing else. The owner may call
+  // send_response() before the turn ends, even inside this call.
   virtual void has_response(Session& /*session*/) {}
   // The session is over; it is destroyed soon, not inside this call.
   virtual void finished(Session& session) = 0;
@@ -27,14 +27,14 @@ class Session : public TransportUser {
  public:
   // Sends what the turn produced.
   virtual void flush() = 0;
-  // Sends what waits, and calls nothing but the transport.
+  // Sends the pending output. Calls nothing but the transport.
   virtual void send_response() {}
   // The server stops: the connection ends when its requests have. A request that the client sent
   // before it could know of the stop is still served if it arrives within `grace`.
   virtual void drain(std::chrono::milliseconds grace) = 0;
-  // The server is starting: the session sends nothing before its first request, or before greet().
-  // A gRPC client waits for the greeting of HTTP/2 and so uses other members meanwhile. A probe
-  // does not wait for it.
+  // While the server starts, the session sends nothing before its first request or send_preface().
+  // A gRPC client waits for the HTTP/2 preface, so it uses other members meanwhile. A probe does
+  // not wait for the preface.
   virtual void delay_preface() {}
   virtual void send_preface() {}
   void mark_dirty(SessionOwner& owner) {

@@ -15,10 +15,10 @@ namespace {
 using boost::system::error_code;
 using Stop = Wire::Stop;
 
-// What a client may still send after its answer.
+// A closing connection reads and discards at most this much input.
 constexpr std::size_t kDiscardedBytesMax = std::size_t{16} << 20;
 
-// What the handlers share with the transport: they may run once more after it is gone.
+// The state that the transport shares with its handlers, which may run after the transport is gone.
 class SocketLine final : public std::enable_shared_from_this<SocketLine>, PolledSocket::User {
  public:
   SocketLine(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop)
@@ -76,7 +76,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
     if (const error_code error = socket_.wait_for(input_wait_ | output_wait_)) fail_later(error);
   }
 
-  // Mostly a read ends in the same wait again, and nothing changes for the poller.
+  // A read usually ends by waiting for input again, so the poller has nothing to change.
   void on_ready(Readiness ready) override {
     const auto self = shared_from_this();
     if ((output_wait_ & ready) != 0) {
@@ -92,7 +92,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   // ---- Input
 
-  // Tried at once: some may wait inside the wire, of which the socket knows nothing.
+  // Reads without waiting for the socket, because the wire may have input in its own buffer.
   void read_later() {
     if (is_reading_ || is_input_ended_) return;
     is_reading_ = true;
@@ -120,9 +120,9 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
     is_closing_ ? closed({}) : user_->on_input_end();
   }
 
-  // What a client sends to a closed socket makes its system throw away what is still on the way to
-  // it (RFC 9112 §9.6). So this reads on until the client closes too; whoever owns the transport
-  // bounds the wait.
+  // Input to a closed socket causes a reset, and the client's system then drops the output that the
+  // client has not read (RFC 9112 §9.6). So read on until the client closes too. The owner of the
+  // transport limits the wait.
   void discard() {
     const auto scratch = loop_.scratch();
     const auto got = ::recv(socket_.descriptor(), scratch.data(), scratch.size(), 0);
@@ -157,7 +157,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   // ---- The end
 
-  // The user is in the middle of something when a write fails: tell it afterwards.
+  // A write fails inside a call from the user, so report the failure after that call.
   void fail_later(error_code error) {
     if (std::exchange(is_failing_, true)) return;
     loop_.post([self = shared_from_this(), error] { self->closed(error); });
@@ -176,12 +176,12 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   // With TLS, either direction may wait for the other.
   Readiness input_wait_ = 0;   // then open() or read() goes on
   Readiness output_wait_ = 0;  // then on_capacity() is called
-  bool is_opened_ = false;     // the wire
+  bool is_opened_ = false;     // the wire's open() has completed
   bool is_reading_ = false;    // read() will be called
   bool is_paused_ = false;
   bool is_input_ended_ = false;
   bool is_failing_ = false;
-  bool is_closing_ = false;       // what still comes is of no interest
+  bool is_closing_ = false;       // further input is discarded
   bool client_may_send_ = false;  // while this closes
   std::size_t discarded_ = 0;
 };

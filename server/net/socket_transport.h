@@ -11,7 +11,7 @@ namespace quorate::net {
 class Loop;
 using StreamSocket = boost::asio::generic::stream_protocol::socket;
 
-// A TCP or unix socket that never blocks. `wire` goes over it.
+// A non-blocking TCP or unix socket. `wire` does the reads and writes on it.
 std::unique_ptr<Transport> make_transport(StreamSocket socket, std::unique_ptr<Wire> wire,
                                           Loop& loop);
 

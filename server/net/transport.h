@@ -11,7 +11,7 @@
 
 namespace quorate::net {
 
-// Who is told what happens on a transport. After on_closed nothing follows.
+// Receives the events of a transport. on_closed() is the last call.
 class TransportUser {
  public:
   virtual ~TransportUser() = default;
@@ -26,7 +26,7 @@ class TransportUser {
   virtual void on_closed(const std::string& why) = 0;
 };
 
-// What is to be expected of a client whose connection ends.
+// Whether the client may still send while its connection closes.
 enum class ClientInput : std::uint8_t { is_over, goes_on };
 
 // Thread: its loop. Destroying it closes the socket. May be destroyed inside a call to its user.
@@ -42,9 +42,9 @@ class Transport {
   // While paused nothing is read, so that the client's sends block.
   virtual void pause_reading() = 0;
   virtual void resume_reading() = 0;
-  // Sends what was taken, then closes. Nothing is reported any more, but on_closed at the end if
-  // is_closing() says that this takes its time. A client that goes on sending is heard for a while:
-  // it would lose the last answer otherwise.
+  // Sends the bytes that write() accepted, then closes. Only on_closed() may still be reported, and
+  // only if is_closing() is true after this call. Further input is read and discarded for a while:
+  // otherwise the client could lose the last response.
   virtual void shutdown(ClientInput input) = 0;
   // From shutdown() until the socket is closed.
   [[nodiscard]] virtual bool is_closing() const { return false; }

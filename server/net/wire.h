@@ -20,12 +20,12 @@ struct ClientCertificate {
   std::string refusal{};  // why the handshake has refused it; empty if it has not
 };
 
-// Nothing here waits: an operation does what is possible now, and says what keeps it from more.
+// No operation blocks. Each does as much as it can now, and returns the reason why it stopped.
 // Thread: that of its transport.
 class Wire {
  public:
   enum class Stop : std::uint8_t {
-    nothing,      // all was done that was asked for
+    nothing,      // the operation is complete
     no_input,     // goes on once the socket is readable
     no_capacity,  // goes on once the socket is writable
     end,          // the client sends no more
@@ -39,19 +39,19 @@ class Wire {
 
   virtual ~Wire() = default;
 
-  // Before anything else, again and again until nothing stops it.
+  // Call this first, and repeat it until it returns Stop::nothing.
   virtual Outcome open() = 0;
   // The name in the client's certificate, once open; nothing when there is no TLS.
   [[nodiscard]] virtual std::optional<std::string> client_name() const = 0;
   // The certificate that the client has shown, once the handshake has succeeded or refused it.
   [[nodiscard]] virtual std::optional<ClientCertificate> client_certificate() const { return {}; }
 
-  // Fills `room` as far as it can.
+  // Fills `capacity` as far as it can.
   virtual Outcome read(std::span<char> capacity) = 0;
-  // Takes some of `bytes`. With no_capacity more may have been taken than has left: call again, if
-  // only with nothing, once the socket is writable.
+  // Takes some of `bytes`. After no_capacity the wire may still hold unsent bytes: call write()
+  // again once the socket is writable, even with no new bytes.
   virtual Outcome write(std::string_view bytes) = 0;
-  // Nothing is written after this. As with write(), the goodbye may have to wait.
+  // Ends the output (close_notify in TLS). Like write(), this may stop with no_capacity.
   virtual Outcome say_goodbye() = 0;
 };
 

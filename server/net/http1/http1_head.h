@@ -16,8 +16,8 @@ std::string_view reason_phrase(int status);
 // "Tue, 15 Nov 1994 08:12:31 GMT" (RFC 9110 §5.6.7).
 std::string http_date(std::time_t when);
 
-// The pieces of a head, without the empty line that ends it. The version answered is the version
-// asked in.
+// The parts of a head, without the empty line that ends it. A response has the HTTP version of its
+// request.
 enum class MinorVersion : std::uint8_t { http10, http11 };
 void append_status_line(MinorVersion version, int status, std::string_view phrase, Appender& out);
 // Names as Go writes them: "Content-Type" for "content-type". A name that begins with a capital is
@@ -33,7 +33,7 @@ struct Target {
 };
 [[nodiscard]] Target split_target(std::string_view target);
 
-// Why a request cannot be served whatever it asks for; status 0 when it can.
+// Why a request is refused before it reaches the application. Status 0 means that it is accepted.
 struct Refusal {
   int status = 0;
   std::string_view phrase;  // behind the status; empty = the standard one

@@ -12,8 +12,8 @@ using boost::beast::error_code;
 using boost::beast::string_view;
 
 namespace {
-// The shortest end of a chunked body. The library ends the process (an assertion) when it gets its
-// first three bytes and then only one more.
+// The shortest end of a chunked body. Beast aborts the process (an assertion) if it gets the first
+// three of these bytes and then only one more.
 constexpr std::string_view kChunkedEnd = "0\r\n\r\n";
 
 // Memory that stays for the next request of a connection.
@@ -28,11 +28,11 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
  public:
   Impl(Http1Events& events, std::size_t header_bytes_max) : events_{events} {
     header_limit(static_cast<std::uint32_t>(header_bytes_max));
-    body_limit(boost::none);  // whoever takes the body bounds it
+    body_limit(boost::none);  // the consumer of the body limits its size
     eager(true);
   }
 
-  // Whether the head is complete and what follows is not the inside of a chunk.
+  // True if the head is complete and the parser is between two chunks.
   [[nodiscard]] bool awaits_chunk() const {
     return is_header_done() && chunked() && chunk_rest_ == 0;
   }
@@ -78,7 +78,7 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   void on_finish_impl(error_code&) override { events_.on_request_end(); }
 
   Http1Events& events_;
-  std::uint64_t chunk_rest_ = 0;  // what is missing of the chunk under way
+  std::uint64_t chunk_rest_ = 0;  // missing bytes of the current chunk
 };
 
 Http1Parser::Http1Parser(Http1Events& events, std::size_t header_bytes_max)

@@ -1,4 +1,4 @@
-// Requests of HTTP/1.1 out of bytes, on Beast's parser; no I/O.
+// Parses HTTP/1.1 requests with Beast's parser. No I/O.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace quorate::net {
 
-// What the parser finds, in order: head, body pieces, end.
+// The parser's events, in order: head, body chunks, end.
 class Http1Events {
  public:
   virtual ~Http1Events() = default;
@@ -26,8 +26,8 @@ class Http1Parser {
   Http1Parser(Http1Events& events, std::size_t header_bytes_max);
   ~Http1Parser();
 
-  // Consumes what it can and says how much; stops behind the end of a request. Less than all
-  // without is_done() means that more bytes are needed, or a fault.
+  // Returns the number of bytes consumed, and stops at the end of a request. If bytes remain and
+  // is_done() is false, then more bytes are needed or there is a fault.
   std::size_t put(std::string_view bytes);
   [[nodiscard]] Http1Fault fault() const;
   [[nodiscard]] bool is_head_done() const;

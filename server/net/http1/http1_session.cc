@@ -16,7 +16,7 @@ namespace {
 
 class Http1Session;
 
-// The answer to the request that is being served.
+// The response to the request that is being served.
 class Http1Exchange final : public Exchange {
  public:
   Http1Exchange(Http1Session& session, TimerWheel& timers) : session_{&session}, timers_{timers} {}
@@ -37,7 +37,7 @@ class Http1Exchange final : public Exchange {
   void detach() { session_ = nullptr; }
 
  private:
-  Http1Session* session_;  // null once the answer is complete or the client is gone
+  Http1Session* session_;  // null once the response is complete or the client is gone
   TimerWheel& timers_;
   bool is_begun_ = false;
 };
@@ -71,7 +71,8 @@ class Http1Session final : public Session, public Http1Events {
     check_input();
     pace_reading();
   }
-  // What was asked is still answered, unless the answer may last or the question is cut.
+  // Received requests still get their responses, unless a response may take any time or its request
+  // is incomplete.
   void on_input_end() override {
     if (may_last() || (exchange_ != nullptr && !parser_.is_done())) return on_closed({});
     is_input_ended_ = true;
@@ -98,7 +99,7 @@ class Http1Session final : public Session, public Http1Events {
     }
     if (is_over_) return;
     if (!input_.empty() && !is_held()) consume_input();
-    // Of requests that came ahead one may last, which nobody waits for any more.
+    // A pipelined request may have begun a long response, but its client has gone.
     if (is_input_ended_ && may_last()) return on_closed({});
     pace_reading();
     if (is_input_ended_ && exchange_ == nullptr && !is_held()) closes_ = true;
@@ -130,7 +131,7 @@ class Http1Session final : public Session, public Http1Events {
     Refusal refusal = check_head(parser_.headers(), version());
     if (refusal.status == 0) refusal = check_target(parser_.method(), parser_.target());
     if (refusal.status != 0) return reject(refusal);
-    // A client of HTTP/1.0 would take it for the answer (RFC 9110 §10.1.1).
+    // An HTTP/1.0 client would mistake "100 Continue" for the response (RFC 9110 §10.1.1).
     if (!is_http10() && parser_.headers().find("expect") == "100-continue") {
       output_.add("HTTP/1.1 100 Continue\r\n\r\n");
       mark_dirty(owner_);
@@ -182,7 +183,7 @@ class Http1Session final : public Session, public Http1Events {
     if (unsent() >= Exchange::kBacklogBytes) is_backlogged_ = true;
     mark_dirty(owner_);
   }
-  // The answer is complete: serve the next request, or close.
+  // The response is complete: serve the next request, or close.
   void responded() {
     if (exchange_ != nullptr) exchange_->detach();
     exchange_ = nullptr;
@@ -196,7 +197,7 @@ class Http1Session final : public Session, public Http1Events {
     if (!parser_.is_done()) arm(limits_.header_timeout);
     mark_dirty(owner_);
     if (is_parsing_) return;
-    // Requests that came ahead are answered together.
+    // The responses to pipelined requests are sent together.
     if (input_.empty()) owner_.has_response(*this);
     take_next();
     consume_input();
@@ -264,24 +265,24 @@ class Http1Session final : public Session, public Http1Events {
     });
   }
 
-  // The answer may have no end, or come much later.
+  // True if the response may have no end, or may come much later.
   [[nodiscard]] bool may_last() const { return is_streaming_ || may_last_; }
 
-  // Nothing is parsed now: the request is complete and its answer is not, its body is held, the
-  // client does not take its answers, or all is over.
+  // True while parsing must wait: a complete request awaits its response, the body is held, the
+  // client does not read its responses, or the session is ending.
   [[nodiscard]] bool is_held() const {
     return closes_ || is_over_ || is_body_held_ || (parser_.is_done() && !is_raw_) ||
            unsent() >= Exchange::kBacklogBytes;
   }
-  // A client that sends ahead of its answers waits.
+  // Stops reading from a client that sends too far ahead of its responses.
   void pace_reading() {
     const bool pauses = is_held() && input_.size() >= kAheadBytesMax;
     if (pauses == is_paused_) return;
     is_paused_ = pauses;
     pauses ? transport_.pause_reading() : transport_.resume_reading();
   }
-  // The parser bounds heads. Of a body only the lines between chunks and the trailers wait to be
-  // complete.
+  // The parser limits the size of a head. Within a body it leaves only incomplete chunk headers and
+  // trailers in the input; this function limits those.
   void check_input() {
     if (is_held() || !parser_.is_head_done() || input_.size() <= kAheadBytesMax) return;
     reject({400, {}, "400 Bad Request"});
@@ -328,7 +329,7 @@ class Http1Session final : public Session, public Http1Events {
     return taken;
   }
 
-  // Makes ready for the next request once this one is complete on both sides.
+  // Prepares for the next request once this request and its response are both complete.
   void take_next() {
     if (!has_responded_ || closes_) return;
     if (!parser_.is_done()) {
@@ -357,7 +358,7 @@ class Http1Session final : public Session, public Http1Events {
     output_.add(why.body);
   }
 
-  // Most requests come in one piece, and need no timer for their head or body.
+  // Most requests arrive in one read and need no timer. So arming waits until the parser returns.
   void arm(std::chrono::nanoseconds after) {
     if (!is_parsing_) return timers_.arm(timer_, after, [this] { timed_out(); });
     timeout_to_arm_ = after;
@@ -366,14 +367,14 @@ class Http1Session final : public Session, public Http1Events {
     timer_.disarm();
     timeout_to_arm_.reset();
   }
-  // Of what has begun to arrive the rest is missing; a client that is just quiet is not told.
+  // An incomplete request gets a 408. An idle connection closes without a response.
   void timed_out() {
     if (has_begun_ && !parser_.is_done()) return reject({408, {}, "408 Request Timeout"});
     closes_ = true;
     mark_dirty(owner_);
   }
-  // Whoever takes nothing of an answer is not waited for, unless it is a stream: that has no end,
-  // and its writer stops by itself.
+  // Closes the connection if the client reads nothing of a response in time. A stream is exempt: it
+  // has no end, and its writer stops by itself.
   void watch_output() {
     if (unsent() == 0 || is_streaming_) return stall_.disarm();
     timers_.arm(stall_, limits_.response_timeout, [this] {
@@ -423,13 +424,13 @@ class Http1Session final : public Session, public Http1Events {
   const Limits& limits_;
   TimerWheel& timers_;
   Http1Parser parser_;
-  std::string input_;  // received and not parsed: the rest of a head, or requests ahead
+  std::string input_;  // received and not parsed: part of a head, or pipelined requests
   Outbox output_;
-  std::string head_;         // of the last answer; its memory is used again
-  std::size_t counted_ = 0;  // unsent bytes, as the application's load has them
+  std::string head_;                              // of the last response; its memory is used again
+  std::size_t counted_ = 0;                       // this session's part of load_.unsent_bytes
   boost::intrusive_ptr<Http1Exchange> exchange_;  // null between requests
   ResponderPtr responder_;
-  std::size_t discarded_ = 0;  // of a body after its answer
+  std::size_t discarded_ = 0;  // bytes of a body that arrived after its response
   Timer timer_;
   std::optional<std::chrono::nanoseconds> timeout_to_arm_;  // once the parser returns
   Timer stall_;                                             // armed while the socket takes nothing
@@ -437,12 +438,12 @@ class Http1Session final : public Session, public Http1Events {
   std::string date_;
   bool has_begun_ = false;  // some of a request's head has arrived
   bool is_parsing_ = false;
-  bool is_streaming_ = false;    // the answer comes in pieces
-  bool may_last_ = false;        // nobody knows when the answer comes
-  bool is_body_held_ = false;    // whoever takes the request's body has enough for now
+  bool is_streaming_ = false;    // the response is sent in chunks
+  bool may_last_ = false;        // the response may take any time
+  bool is_body_held_ = false;    // see Exchange::hold_body()
   bool is_raw_ = false;          // no HTTP any more
   bool is_input_ended_ = false;  // the client sends no more
-  bool has_responded_ = false;   // the answer is complete, the request may not be
+  bool has_responded_ = false;   // the response is complete, the request may not be
   bool is_keep_alive_ = true;
   bool is_head_request_ = false;
   bool is_blocked_ = false;  // the socket takes nothing now

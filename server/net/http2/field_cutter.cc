@@ -36,10 +36,10 @@ void append_frame(std::uint8_t type, unsigned flags, std::string_view stream,
 
 // ---- A header block
 
-// Reads fields as far as their lengths matter (RFC 7541 §6). What is malformed stays as it is.
+// Reads fields only to find their lengths (RFC 7541 §6). Malformed input stays unchanged.
 //
-// The table of recent fields stays right: a field of more than 4096 bytes empties it (§4.4), and
-// both the long one and the cut one have more.
+// HPACK's dynamic table stays consistent: a field of more than 4096 bytes empties the table (§4.4),
+// and both the original field and the cut field are longer than that.
 class Block {
  public:
   explicit Block(std::string_view fields) : in_{fields} {}
@@ -60,7 +60,7 @@ class Block {
   }
 
  private:
-  // §5.1, in the last bits of the next byte.
+  // An integer (§5.1) that begins in the low `bits` of the next byte.
   std::size_t number(unsigned bits) {
     if (at_ == in_.size()) return 0;
     const std::size_t most = (std::size_t{1} << bits) - 1;
@@ -73,7 +73,7 @@ class Block {
     }
     return value;
   }
-  // §5.2.
+  // A string literal (§5.2).
   void text() {
     const std::size_t begin = at_;
     const std::size_t size = number(7);
@@ -92,7 +92,7 @@ class Block {
 
   std::string_view in_;
   std::size_t at_ = 0;
-  std::size_t copied_ = 0;  // so much of the input is dealt with in the output
+  std::size_t copied_ = 0;  // bytes of the input that the output already covers
   std::string out_;
 };
 
@@ -100,7 +100,7 @@ class Block {
 
 bool FieldCutter::put(std::string_view bytes, Reader nghttp2) {
   std::size_t at = 0;
-  std::size_t done = 0;  // what lies before was handed on or kept here
+  std::size_t done = 0;  // the bytes before this offset were passed on or buffered
   const auto hand_on = [&] {
     if (at > done) nghttp2(bytes.substr(done, at - done));
   };

@@ -1,7 +1,7 @@
-// nghttp2 ends a whole connection at one header field of more than 64 KB, and with it the calls and
-// watches of others. Most clients keep to the limit that they are told; Google's gRPC library for
-// C++ and Python does not. This reads frames before nghttp2 does and cuts such fields. What is left
-// is still more than a request's head may have, so that one request fails and no other.
+// nghttp2 ends the whole connection at one header field of more than 64 KB, and with it all other
+// calls and watches on that connection. Most clients obey the announced limit; Google's gRPC
+// library for C++ and Python does not. FieldCutter reads frames before nghttp2 does and cuts such
+// fields. A cut field still exceeds the limit for a request's head, so only that request fails.
 #pragma once
 
 #include <cstddef>
@@ -20,8 +20,8 @@ class FieldCutter {
 
   using Reader = FunctionRef<void(std::string_view)>;
 
-  // Hands on what nghttp2 is to read now: nearly always `bytes` as they are. False when a header
-  // block is too long or is interrupted by another frame; the connection cannot go on then.
+  // Passes the input on to `nghttp2`, nearly always unchanged. False if a header block is too long
+  // or is interrupted by another frame; the connection must end then.
   [[nodiscard]] bool put(std::string_view bytes, Reader nghttp2);
 
   // True while a header block of several frames is arriving.

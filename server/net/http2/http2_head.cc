@@ -8,7 +8,7 @@ namespace quorate::net {
 namespace {
 
 constexpr std::size_t kKeptBytes = 16 * 1024;
-// What a field counts for besides its text.
+// HTTP/2 counts this overhead for each field, besides its name and value.
 constexpr std::size_t kFieldBytes = 32;
 
 const std::uint8_t* bytes_of(std::string_view text) {
@@ -20,7 +20,7 @@ bool is_sound(std::string_view name, std::string_view value) {
          nghttp2_check_header_value_rfc9113(bytes_of(value), value.size()) != 0;
 }
 
-// What only concerns a connection has no meaning in HTTP/2 (§8.2.2).
+// HTTP/2 forbids connection-specific fields (§8.2.2).
 bool is_of_connection(std::string_view name, std::string_view value) {
   if (name == "te") return value != "trailers";
   return name == "connection" || name == "keep-alive" || name == "proxy-connection" ||
@@ -57,7 +57,7 @@ void Http2Head::add(std::string_view name, std::string_view value) {
 }
 
 void Http2Head::add_pseudo(std::string_view name, std::string_view value) {
-  // They come before all others, and there is no trailer or extension that we know of (§8.3).
+  // Pseudo-headers must come before all other fields, and only these four are known (§8.3).
   if (headers_.size() > 0) is_malformed_ = true;
   if (name == ":method") {
     take(Pseudo::method, method_, value);

@@ -1,5 +1,5 @@
-// A request's head as its header block brings it, by the rules of RFC 9113 §8 except one: old
-// clients of etcd send a whole URL as :authority, which the library would refuse.
+// Builds a request's head from its header block. Applies the rules of RFC 9113 §8 except one: old
+// clients of etcd send a whole URL as :authority, which nghttp2 would refuse.
 #pragma once
 
 #include <cstddef>
@@ -15,12 +15,12 @@ class Http2Head {
  public:
   void begin(std::int32_t stream);
   void add(std::string_view name, std::string_view value);
-  // The whole block is there. False: the request is malformed (§8.1.1), its stream to be reset.
+  // Call when the block is complete. False: the request is malformed (§8.1.1); reset its stream.
   [[nodiscard]] bool finish();
-  // Long heads are rare: their room is not kept by every connection.
+  // Frees the memory of a long head. Long heads are rare, and a connection should not keep it.
   void shrink();
 
-  [[nodiscard]] std::int32_t stream() const { return stream_; }  // whose block arrives; 0: none's
+  [[nodiscard]] std::int32_t stream() const { return stream_; }  // 0 between header blocks
   void abandon() { stream_ = 0; }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }  // as §10.5.1 counts
   // Valid until begin().

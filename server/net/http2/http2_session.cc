@@ -21,7 +21,7 @@ std::string_view view(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-// Tells the acknowledgement that drain() waits for from that of a keepalive.
+// Distinguishes the ping of drain() from a keepalive ping.
 constexpr std::array<std::uint8_t, 8> kDrainPing{'s', 't', 'o', 'p', 'p', 'i', 'n', 'g'};
 
 class Http2Session final : public Session, public Http2Link {
@@ -210,13 +210,14 @@ class Http2Session final : public Session, public Http2Link {
     if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
     Http2Stream* stream = stream_of(frame.hd.stream_id);
     if (stream != nullptr && !stream->is_remote_ended()) {
-      // The answer is complete: whatever the client still sends is not wanted (RFC 9113 §8.1).
+      // The response is complete, so further input is not wanted (RFC 9113 §8.1).
       nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, frame.hd.stream_id, NGHTTP2_NO_ERROR);
     }
     return 0;
   }
 
-  // An answer's head or trailers that are too long for the protocol: the client must not wait.
+  // A response's headers or trailers are too long to send. Reset the stream, or the client would
+  // wait.
   int frame_not_sent(const nghttp2_frame& frame) {
     if (frame.hd.type != NGHTTP2_HEADERS) return 0;
     if (Http2Stream* stream = stream_of(frame.hd.stream_id); stream != nullptr) {
@@ -293,7 +294,7 @@ class Http2Session final : public Session, public Http2Link {
   }
 
   [[nodiscard]] bool is_over() const {
-    // Who takes nothing is not told why.
+    // A broken session ends even while its output is blocked; the client then misses the GOAWAY.
     if (is_broken_) return true;
     if (is_blocked_) return false;
     const bool is_done =
@@ -311,7 +312,7 @@ class Http2Session final : public Session, public Http2Link {
     owner_.finished(*this);
   }
 
-  // Ends every stream, so that answerers stop. Harmless when called again.
+  // Ends every stream, so that the responders stop. Harmless when called again.
   void close_session() {
     if (session_ == nullptr) return;
     keepalive_.disarm();
@@ -338,18 +339,18 @@ class Http2Session final : public Session, public Http2Link {
   std::vector<boost::intrusive_ptr<Http2Stream>> writers_;  // to be told on_writable
   Outbox output_;                                           // frames made
   bool is_blocked_ = false;                                 // the socket takes nothing now
-  bool is_broken_ = false;    // the client broke the protocol: send what explains it, then close
+  bool is_broken_ = false;    // the session has failed: try to send the reason, then close
   bool is_draining_ = false;  // the last GOAWAY was submitted
   bool is_silent_ = false;    // see delay_preface()
   Timer grace_;               // armed between the two GOAWAYs
   std::size_t ahead_ = 0;     // received while blocked
   std::size_t unsent_ = 0;    // of all streams
-  bool takes_ = false;        // the socket took something
+  bool takes_ = false;        // the socket took bytes since the last stall check
   Timer stall_;               // armed while there are unsent bytes
   Timer head_deadline_;       // armed while a header block is under way
   Timer keepalive_;
   std::chrono::nanoseconds last_heard_ = timers_.now();
-  bool awaits_pong_ = false;                           // our ping was the last thing said
+  bool awaits_pong_ = false;                           // nothing was received since our last ping
   std::optional<std::chrono::nanoseconds> last_ping_;  // of the client
   int ping_strikes_ = 0;
 };
@@ -393,12 +394,13 @@ void Http2Session::open() {
   ENSURE(nghttp2_session_callbacks_new(&callbacks) == 0);
   ENSURE(nghttp2_option_new(&options) == 0);
   set_callbacks(callbacks);
-  // The rules of HTTP are Http2Head's.
+  // Http2Head checks the rules of HTTP instead.
   nghttp2_option_set_no_http_messaging(options, 1);
   // Closed streams would be kept for priorities, which gRPC does not use.
   nghttp2_option_set_no_closed_streams(options, 1);
-  // The library cuts off who resets more than 33 streams a second. Calls whose deadline has passed
-  // are such streams, and they come in crowds when a cluster is in trouble; here each costs little.
+  // By default nghttp2 disconnects a client that resets more than 33 streams a second. A client
+  // resets each call whose deadline passes, and a cluster in trouble causes many. Resets are cheap
+  // here.
   constexpr std::uint64_t kResetsAtOnce = 10'000;
   constexpr std::uint64_t kResetsPerSecond = 1'000;
   nghttp2_option_set_stream_reset_rate_limit(options, kResetsAtOnce, kResetsPerSecond);
@@ -455,7 +457,7 @@ void Http2Session::client_is_there() {
   if (std::exchange(awaits_pong_, false)) arm_keepalive(limits_.keepalive_interval);
 }
 
-// Only silence since the ping counts: an idle client says nothing but its answers to pings.
+// Only silence since the ping counts: an idle client sends nothing but ping acknowledgements.
 void Http2Session::keepalive_due() {
   const auto silent = timers_.now() - last_heard_;
   if (awaits_pong_) {
@@ -470,8 +472,8 @@ void Http2Session::keepalive_due() {
   output_waits();
 }
 
-// A complete answer of which nothing was taken for a whole period makes room for others'; and a
-// client without requests who does not even take what ends its connection is not waited for.
+// Resets each complete response of which the client has read nothing for a whole period, to free
+// its memory. Also ends a connection that has no streams and whose client reads no output.
 void Http2Session::reset_stalled() {
   const bool takes = std::exchange(takes_, false);
   if (is_blocked_ && !takes && streams_.empty()) is_broken_ = true;
@@ -481,8 +483,8 @@ void Http2Session::reset_stalled() {
   output_waits();
 }
 
-// A header block is nothing a client thinks about: it arrives at once, or the client is slow on
-// purpose. Only blocks that take more than one read are timed.
+// A client sends a header block all at once, unless it is slow on purpose. Only blocks that take
+// more than one read are timed.
 void Http2Session::watch_head() {
   if (building_.stream() == 0 && !cutter_.is_gathering()) {
     head_deadline_.disarm();

@@ -1,4 +1,4 @@
-// One request on an HTTP/2 connection: what its answerer writes waits here for nghttp2.
+// One request on an HTTP/2 connection. The response waits here until nghttp2 takes it.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace quorate::net {
 
 class Http2Stream;
 
-// What a stream needs from its session. The streams outlive it when an answerer holds them.
+// What a stream needs from its session. A stream outlives the session if a responder holds it.
 class Http2Link {
  public:
   virtual ~Http2Link() = default;
@@ -23,11 +23,11 @@ class Http2Link {
   virtual void output_waits() = 0;                     // frames can be made for this connection
   virtual void backlog_left(Http2Stream& stream) = 0;  // its writer may go on
   [[nodiscard]] virtual TimerWheel& timers() = 0;
-  // Unsent bytes of its streams came or went.
+  // Reports a change in the unsent bytes of a stream.
   virtual void count_unsent(std::ptrdiff_t change) = 0;
 };
 
-// An answer to HEAD leaves its body out (RFC 9110 §9.3.2).
+// A response to HEAD has no body (RFC 9110 §9.3.2).
 enum class Body : std::uint8_t { none, sent };
 
 class Http2Stream final : public Exchange, public boost::intrusive::list_base_hook<> {
@@ -53,12 +53,12 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   [[nodiscard]] Responder* responder() { return responder_.get(); }
   void remote_ended() { is_remote_ended_ = true; }
   [[nodiscard]] bool is_remote_ended() const { return is_remote_ended_; }
-  // Whether a complete answer waits for the client, and has done so since this was last asked.
+  // True if a complete response waits for the client and has made no progress since the last call.
   [[nodiscard]] bool is_stalled() {
     return !std::exchange(moves_, false) && is_finished_ && !unsent_.is_empty();
   }
-  // nghttp2 has closed the stream: nothing can be sent any more. Tells the responder if the answer
-  // was not complete.
+  // nghttp2 has closed the stream: nothing can be sent any more. Cancels the responder if the
+  // response was not complete.
   void closed();
   // nghttp2's data source: fills `out`, says how the body goes on in `flags`.
   ssize_t read(std::uint8_t* out, std::size_t capacity, std::uint32_t& flags);
@@ -79,7 +79,7 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   bool is_begun_ = false;
   bool is_finished_ = false;
   bool is_reset_ = false;
-  bool moves_ = false;          // something was written or taken
+  bool moves_ = false;          // bytes were written or taken since the last is_stalled()
   bool is_deferred_ = false;    // nghttp2 waits for resume_data
   bool is_backlogged_ = false;  // the writer waits for on_writable
   bool is_remote_ended_ = false;

@@ -1,4 +1,4 @@
-// How long an event loop may look for events instead of sleeping.
+// How long an event loop may poll for events instead of sleeping.
 #pragma once
 
 #include <algorithm>
@@ -17,10 +17,10 @@ class AwakeBudget {
     if (now >= crowded_until_) left_ = std::min(left_ + time, kSavedMax);
   }
 
-  // For the next pause. Zero: the loop sleeps at once.
+  // How long the loop may poll in its next pause. Zero: the loop sleeps at once.
   [[nodiscard]] Duration allowance() const { return std::min(left_, kPauseMax); }
 
-  // The loop found no event, offered its processor to others, and has it back.
+  // Call when the loop has found no event, has yielded its processor, and runs again.
   void spend(Clock::Steady begin, Clock::Steady end) {
     const Duration time = end - begin;
     left_ -= std::min(left_, time);
@@ -32,8 +32,9 @@ class AwakeBudget {
  private:
   static constexpr Duration kPauseMax = std::chrono::microseconds{300};
   static constexpr Duration kSavedMax = std::chrono::milliseconds{1};
-  // Another program that keeps the processor so long has much to do. An event takes the processor
-  // from it only for a loop that sleeps. So the loop sleeps in its pauses for many times as long.
+  // If a yield takes this long, another program is busy on this processor. An event preempts that
+  // program only if the loop is asleep. So the loop stops polling for a multiple of the yield's
+  // time.
   static constexpr Duration kCrowdedTime = std::chrono::microseconds{1500};
   static constexpr int kCrowdedFactor = 30;
   static constexpr Duration kCrowdedMax = std::chrono::seconds{1};

@@ -21,8 +21,8 @@ namespace asio = boost::asio;
 
 namespace {
 
-// A turn ends at the latest after so many handlers, or after this time: replies and proposals are
-// not held back by an endless stream of arrivals, nor by a few that take long.
+// A turn ends at the latest after this many handlers, or after this time. So neither a steady
+// stream of events nor a few slow ones can hold back responses and proposals.
 constexpr int kHandlersPerTurn = 128;
 constexpr std::chrono::milliseconds kTurnMax{2};
 
@@ -31,7 +31,7 @@ constexpr std::size_t kScratchBytes = 256 * 1024;
 
 using Steady = std::chrono::steady_clock::time_point;
 
-// Multiples of the time: a tenth of a second and a second then end in one wake-up.
+// The last multiple of `time`. Aligned tickers, say of 100 ms and of 1 s, share their wake-ups.
 Steady newest_end(std::chrono::milliseconds time) {
   const auto now = std::chrono::steady_clock::now();
   return now - now.time_since_epoch() % time;
@@ -77,14 +77,15 @@ struct Loop::State {
   std::vector<Callback<void()>> deferred;  // until after the present event
   std::list<std::function<void()>> hooks;  // a hook may add another
   AwakeBudget awake;
-  bool may_stay_awake = !has_one_processor();  // or it would hold up the threads that it waits for
+  // On one processor, polling would delay the threads that the loop waits for.
+  bool may_stay_awake = !has_one_processor();
   std::uint64_t events = 0;
   std::list<Ticker> tickers;
   asio::signal_set signals{context};
   std::function<void(int)> on_signal;
   std::unique_ptr<char[]> scratch = std::make_unique_for_overwrite<char[]>(kScratchBytes);
 
-  std::mutex mutex;  // guards posted: the door for other threads
+  std::mutex mutex;  // guards `posted`, which other threads add to
   std::vector<Callback<void()>> posted;
   std::vector<Callback<void()>> running;
 

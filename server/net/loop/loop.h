@@ -32,27 +32,27 @@ class Loop final : public Executor {
   void at_turn_end(std::function<void()> hook);
 
   // Runs `work` once the present event is handled, before the next one. Called by a hook, it runs
-  // after the last hook. Home only.
+  // after the last hook. Only on the loop's thread.
   void after_event(Callback<void()> work);
 
-  // Events will come in quick succession. The loop may spend `time`, over all its next pauses,
-  // looking for them instead of sleeping: waking it costs more than a short pause. Home only.
+  // Announces that events will come in quick succession. The loop may poll instead of sleeping for
+  // a total of `time`, because a wake-up costs more than a short pause. Only on the loop's thread.
   void stay_awake(std::chrono::nanoseconds time);
 
-  // How many events there were so far: a socket that is ready, a timer, posted work. Home only.
+  // The number of events so far: ready sockets, timers, posted work. Only on the loop's thread.
   [[nodiscard]] std::uint64_t events() const;
 
-  // Calls `tick` every `period` until the loop stops. A late loop is told how many periods passed
-  // at once, so that nothing runs in bursts.
+  // Calls `tick` every `period` until the loop stops. If the loop is late, `tick` is called once
+  // with the number of periods that have passed, so that nothing runs in bursts.
   void every(std::chrono::milliseconds period, std::function<void(std::uint64_t periods)> tick);
-  // The same, but `tick` says after how many periods it is to be called again.
+  // The same, but `tick` returns the number of periods until its next call.
   void at_pace(std::chrono::milliseconds period,
                std::function<std::uint64_t(std::uint64_t periods)> tick);
 
   // Calls back on the loop when the process gets one of these signals.
   void on_signals(const std::vector<int>& signals, std::function<void(int)> callback);
 
-  // Forgets what was posted and has not run. Requires: the loop is stopped.
+  // Drops the posted work that has not run. Requires: the loop is stopped.
   void discard();
 
   // Runs until stop().
@@ -61,7 +61,7 @@ class Loop final : public Executor {
 
   [[nodiscard]] boost::asio::io_context& context();
   [[nodiscard]] Poller& poller();
-  // Room for one read of any connection; its content ends with the handler that filled it.
+  // A buffer for one read of any connection. Its content is valid until the handler returns.
   [[nodiscard]] std::span<char> scratch();
 
  private:

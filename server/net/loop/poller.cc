@@ -62,8 +62,8 @@ bool Poller::serve_one() {
   return false;
 }
 
-// A socket that waits for nothing leaves the set. There its failure would wake the loop without
-// end, because epoll reports failures unasked (epoll_ctl(2)).
+// A socket that waits for nothing leaves the set. Otherwise an error on it would wake the loop
+// endlessly, because epoll always reports errors (epoll_ctl(2)).
 boost::system::error_code PolledSocket::wait_for(Readiness wanted) {
   if (wanted == wanted_ || !is_open()) return {};
   const int operation = wanted == 0 ? EPOLL_CTL_DEL : wanted_ == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;

@@ -1,8 +1,8 @@
 // Tells which sockets of a loop are ready.
 //
-// Asio can wait for that too, but each of its waits costs a call of epoll_ctl, so each request
-// does. Here a socket stays in an epoll set until it waits for something else. Asio waits for the
-// whole set, which is readable while it has events (epoll(7), "Questions and answers").
+// Asio can wait for sockets too, but each of its waits calls epoll_ctl, which adds a system call to
+// every request. Here a socket stays in an epoll set until it waits for something else. Asio waits
+// for the whole set, which is readable while it has events (epoll(7)).
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@ class io_context;
 
 namespace quorate::net {
 
-// A set of the two below.
+// A combination of kReadable and kWritable.
 using Readiness = std::uint32_t;
 inline constexpr Readiness kReadable = EPOLLIN;
 inline constexpr Readiness kWritable = EPOLLOUT;
@@ -53,7 +53,7 @@ class PolledSocket {
   class User {
    public:
     virtual ~User() = default;
-    // Names only what the socket waits for. A socket that has failed is ready for everything.
+    // `ready` has only events that the socket waits for. A failed socket is ready for all of those.
     // The call may close or destroy any socket.
     virtual void on_ready(Readiness ready) = 0;
   };
@@ -65,7 +65,7 @@ class PolledSocket {
   PolledSocket& operator=(const PolledSocket&) = delete;
 
   // From now on the user is called again and again while the socket is ready for any of `wanted`.
-  // Costs nothing if that is no change. Fails if the system can watch no more sockets.
+  // Costs nothing if `wanted` is unchanged. Fails if the system can watch no more sockets.
   [[nodiscard]] boost::system::error_code wait_for(Readiness wanted);
   void close();
 

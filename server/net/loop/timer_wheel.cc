@@ -18,7 +18,7 @@ TimerWheel::TimerWheel() {
 void TimerWheel::arm(Timer& timer, std::chrono::nanoseconds after, Callback<void()> fire) {
   timer.disarm();
   const auto wait = std::max(after, std::chrono::nanoseconds{0});
-  // Rounded up; and the tick under way has partly passed, so that it does not count.
+  // Round up, and add one because part of the current tick has already passed.
   const auto ticks = wait / kTick + (wait % kTick > std::chrono::nanoseconds{0} ? 1 : 0) + 1;
   timer.due_ = ticks_now() + static_cast<std::uint64_t>(ticks);
   timer.fire_ = std::move(fire);
@@ -61,8 +61,8 @@ void TimerWheel::advance(std::uint64_t ticks) {
 }
 
 void TimerWheel::run_slot(std::size_t slot) {
-  // What fires may arm and disarm any timer: move the ring to a list of our own first, from which
-  // disarm() unlinks as well. Timers of later rounds go back.
+  // A callback may arm and disarm any timer. So first move the slot's ring to a local list, where
+  // disarm() works too. Timers of later rounds return to the slot.
   Timer due;
   Timer& head = slots_[slot];
   if (head.next_ == &head) return;

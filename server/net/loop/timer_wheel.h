@@ -1,4 +1,4 @@
-// Many deadlines, cheap to set and to drop: slow clients and grpc-timeout. O(1) for both.
+// Many deadlines, each set and dropped in O(1). For slow clients and grpc-timeout.
 #pragma once
 
 #include <array>
@@ -37,10 +37,10 @@ class TimerWheel {
  public:
   static constexpr std::chrono::milliseconds kTick{10};
 
-  // Whoever turns the wheel, and may let it rest while nothing is due.
+  // Advances the wheel, and may sleep while no timer is due.
   class Clock {
    public:
-    // Since the wheel began; it may not have been told of all of them yet.
+    // Ticks since the wheel began, including those that advance() has not been given yet.
     [[nodiscard]] virtual std::uint64_t ticks() const = 0;
     // A timer is due at this tick.
     virtual void wake_by(std::uint64_t tick) = 0;
@@ -55,10 +55,10 @@ class TimerWheel {
 
   // Calls `fire` once when `after` has passed, unless disarmed or armed anew before.
   void arm(Timer& timer, std::chrono::nanoseconds after, Callback<void()> fire);
-  // Time went on by so many ticks: runs what is due.
+  // Moves the time on by this many ticks, and runs the timers that are due.
   void advance(std::uint64_t ticks);
-  // Nothing is due before so many ticks have passed; at most `ticks_max`, which is less than a
-  // turn.
+  // No timer is due before the returned number of ticks, which is at most `ticks_max`. Requires:
+  // `ticks_max` is less than one revolution of the wheel.
   [[nodiscard]] std::uint64_t quiet_ticks(std::uint64_t ticks_max) const;
   // Time since the start.
   [[nodiscard]] std::chrono::nanoseconds now() const { return ticks_now() * kTick; }
@@ -76,7 +76,7 @@ class TimerWheel {
   void run_slot(std::size_t slot);
 
   Clock* clock_ = nullptr;
-  std::uint64_t now_ = 0;  // ticks since the start, as far as it was told
+  std::uint64_t now_ = 0;  // the total of all calls to advance()
   std::size_t armed_ = 0;
   std::array<Timer, kSlots> slots_;  // heads of rings
 };

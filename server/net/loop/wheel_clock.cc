@@ -44,7 +44,7 @@ class WheelClock::State final : public TimerWheel::Clock {
 
   void wake() {
     const std::uint64_t now = ticks();
-    wakes_at_ = 0;  // whatever is armed meanwhile: sleep() looks at all of them
+    wakes_at_ = 0;  // mutes wake_by(); sleep() looks at all timers afterwards
     wheel_.advance(now - std::exchange(turned_, now));
     sleep();
   }
@@ -52,7 +52,7 @@ class WheelClock::State final : public TimerWheel::Clock {
   TimerWheel& wheel_;
   boost::asio::steady_timer timer_;
   std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
-  std::uint64_t turned_ = 0;    // what the wheel was told of
+  std::uint64_t turned_ = 0;    // ticks given to the wheel so far
   std::uint64_t wakes_at_ = 0;  // the tick
 };
 

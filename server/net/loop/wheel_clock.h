@@ -1,4 +1,4 @@
-// Turns a wheel of timers by real time. The loop sleeps while nothing is due: waking it a hundred
+// Advances a timer wheel in real time. The loop sleeps while no timer is due: waking it a hundred
 // times a second would cost an idle server 0.7% of a processor.
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace quorate::net {
 
-// Thread: that of the loop, and of the wheel. Both outlive it.
+// Thread: that of the loop and the wheel. Both must outlive this clock.
 class WheelClock {
  public:
   WheelClock(Loop& loop, TimerWheel& wheel);

@@ -1,4 +1,4 @@
-// One way between two loops: what is said on one is heard on the other, in order.
+// A one-way channel that carries messages from one loop to another, in order.
 #pragma once
 
 #include <atomic>
@@ -13,20 +13,21 @@ namespace quorate::net {
 
 class Loop;
 
-// Thread: the loop of those who speak.
+// Thread: the sending loop.
 class Channel {
  public:
-  // `hear` is called on the loop `to`; both outlive this. Who is ahead by more than
-  // `ahead_bytes_max` waits: one of two ways between the same loops must do without a limit.
+  // `hear` is called on the loop `to`, which must outlive the channel. The sender blocks while more
+  // than `ahead_bytes_max` are undelivered. Of two opposite channels only one may have this limit,
+  // or both loops could block.
   Channel(Loop& to, std::function<void(MessageBatch&)> hear,
           std::size_t ahead_bytes_max = std::numeric_limits<std::size_t>::max());
 
-  // Begins a message; what belongs to it is added to what this returns, before the next.
+  // Begins a message. Add its texts and its chunk to the returned batch before the next add().
   MessageBatch& add(Topic topic, std::uint32_t request, std::size_t number = 0);
-  // Sends what was added. To be called at the end of a turn; what has become much by then went
-  // earlier, so that the other side need not wait for all of it.
+  // Sends the added messages. Call at the end of every turn. add() sends a full batch earlier, so
+  // that the receiver need not wait for the whole turn.
   void flush();
-  // The other loop has stopped: nobody waits for it from now on. Any thread.
+  // Call when the receiving loop has stopped: flush() no longer blocks. Any thread.
   void stop_waiting();
 
  private:
@@ -34,7 +35,7 @@ class Channel {
   std::function<void(MessageBatch&)> hear_;
   std::size_t ahead_bytes_max_;
   std::unique_ptr<MessageBatch> batch_ = std::make_unique<MessageBatch>();
-  std::atomic<std::size_t> ahead_{0};  // bytes that were not heard yet
+  std::atomic<std::size_t> ahead_{0};  // bytes that the receiver has not processed yet
   std::atomic<bool> is_stopping_{false};
 };
 

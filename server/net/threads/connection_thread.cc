@@ -13,7 +13,7 @@
 namespace quorate::net {
 namespace {
 
-// Requests that arrived and that the application has not looked at.
+// Limits the bytes of requests that wait for the application.
 constexpr std::size_t kAheadBytesMax = std::size_t{16} << 20;
 
 }  // namespace
@@ -47,7 +47,7 @@ struct ConnectionThread::State {
   Channel to_connections{loop, [this](MessageBatch& batch) { front.take(batch); }};
   RelayBack back;
 
-  // ---- Thread: the thread
+  // ---- Thread: the connection thread
   TimerWheel timers;
   WheelClock timers_clock{loop, timers};
   Channel to_application{executor.loop, [this](MessageBatch& batch) { back.take(batch); },

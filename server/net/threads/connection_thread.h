@@ -1,4 +1,4 @@
-// A thread for connections whose application lives on another one.
+// A thread that runs connections for an application on another thread.
 #pragma once
 
 #include <cstddef>
@@ -11,20 +11,20 @@ namespace quorate::net {
 // Thread: the application's loop.
 class ConnectionThread {
  public:
-  // `home`: where the application lives, with its loop and timers; outlives this. `ended` is called
-  // there when a connection is over. `name` is shown by top; 15 bytes at most.
+  // `executor` has the application with its loop and timers, and must outlive this object. `ended`
+  // is called on that loop when a connection ends. `name` is shown by top; 15 bytes at most.
   ConnectionThread(const std::string& name, const PortContext& executor,
                    std::function<void()> ended);
   ~ConnectionThread();
 
-  // A socket of the thread's, to be opened and handed over.
+  // Makes a socket on this thread's loop. Accept a client into it, then pass it to add().
   [[nodiscard]] StreamSocket make_socket();
   void add(StreamSocket socket, Accepts accepts, Peer peer);
   [[nodiscard]] std::size_t size() const;  // connections
 
-  // Sends what the application's turn has said; to be called at its end.
+  // Sends the application's output to this thread. Call at the end of the application's turn.
   void flush();
-  // As Session says.
+  // See the functions of the same names in Session.
   void drain(std::chrono::milliseconds grace);
   void send_preface();
   // Ends the thread and all its connections. Requires: the application's loop is stopped.

@@ -1,5 +1,5 @@
-// What one thread's turn has to say to another's about the requests between them: messages in
-// order, their texts in one buffer.
+// Messages about requests, sent from one thread to another in one batch. The messages keep their
+// order, and their texts share one buffer.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace quorate::net {
 
-// The parts of http.h as messages. Texts and pieces belong to the message before them.
+// The calls of http.h as messages. Texts and chunks belong to the message added before them.
 enum class Topic : std::uint8_t {
   // From the connection to the application
   open,       // number: OpenFlags; texts: method, path, query, authority, common name, then fields
@@ -24,19 +24,19 @@ enum class Topic : std::uint8_t {
   response_may_last,
   take_over,
   begin,  // number: status; texts: fields
-  write,  // piece: bytes
-  // The same, and the last word about the request
-  respond,  // number: status; texts: fields; piece: body
+  write,  // chunk: bytes
+  // The same direction; each of these is the last message about its request
+  respond,  // number: status; texts: fields; chunk: body
   finish,   // texts: trailers
   reset,    // number: ResetCode
-  forget,   // the answer to `cancelled`
+  forget,   // acknowledges `cancelled`
 };
 
 [[nodiscard]] constexpr bool is_last_word(Topic topic) {
   return topic >= Topic::respond;
 }
 
-// OpenFlags: what a head says besides its texts.
+// The flags in the number of Topic::open.
 inline constexpr std::size_t kIsHttp2 = 1;
 inline constexpr std::size_t kIsTls = 2;
 inline constexpr std::size_t kAllowsTakeOver = 4;
@@ -57,11 +57,11 @@ class MessageBatch {
   void add_chunk(std::string chunk);
 
   [[nodiscard]] std::size_t size() const { return messages_.size(); }
-  [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of texts and pieces
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of texts and chunks
 
-  // ---- Read once, in the order in which it was added
+  // ---- Reading: once, in the order of adding
 
-  // Null at the end. What the last message had must have been read.
+  // Null at the end. Requires: the texts and the chunk of the previous message have been read.
   [[nodiscard]] const Message* next();
   [[nodiscard]] std::string_view next_text();
   [[nodiscard]] std::string next_chunk();
@@ -72,7 +72,7 @@ class MessageBatch {
   std::string text_;
   std::vector<std::string> chunks_;
   std::size_t bytes_ = 0;
-  // What comes next.
+  // The read positions.
   std::size_t message_ = 0;
   std::size_t size_ = 0;
   std::size_t at_ = 0;

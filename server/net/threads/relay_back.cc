@@ -51,7 +51,7 @@ class RelayBack::Request final : public Exchange {
   [[nodiscard]] bool is_open() const override { return back_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
 
-  // ---- For the back
+  // ---- For RelayBack
 
   void set_responder(ResponderPtr responder) {
     if (back_ == nullptr) return;
@@ -82,12 +82,12 @@ class RelayBack::Request final : public Exchange {
       batch.add_text(line.value);
     }
   }
-  // Counted until the connection has it, which counts on.
+  // The chunk counts as unsent here until the connection has it and counts it itself.
   void add_chunk(std::string chunk, MessageBatch& batch) {
     back_->application_.load().unsent_bytes += chunk.size();
     batch.add_chunk(std::move(chunk));
   }
-  // The last word was said.
+  // Call after the last message about this request.
   void close() {
     const ExchangePtr self{this};
     RelayBack& back = *std::exchange(back_, nullptr);
@@ -95,11 +95,11 @@ class RelayBack::Request final : public Exchange {
     back.requests_[number_] = nullptr;
   }
 
-  RelayBack* back_;  // null once there is nothing more to say
+  RelayBack* back_;  // null after the last message
   std::uint32_t number_;
   TimerWheel& timers_;
   ResponderPtr responder_;
-  std::size_t unsent_ = 0;  // not yet taken by the connection, as far as it has told
+  std::size_t unsent_ = 0;  // bytes that the connection has not reported as taken
   bool is_backlogged_ = false;
 };
 
@@ -115,7 +115,7 @@ void RelayBack::take(MessageBatch& batch) {
     }
     const auto bytes = message->topic == Topic::body ? batch.next_text() : std::string_view{};
     const RequestPtr request = requests_[message->request];
-    if (request == nullptr) continue;  // the last word is on its way
+    if (request == nullptr) continue;  // the application has already ended the request
     if (message->topic == Topic::taken) {
       request->taken(message->number);
       continue;

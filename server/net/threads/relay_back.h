@@ -1,4 +1,4 @@
-// The connections as an application sees them that live on another thread.
+// Stands in for connections that run on another thread. See relay_front.h.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +15,11 @@ class RelayBack {
   RelayBack(Application& application, TimerWheel& timers, Channel& to_connections);
   ~RelayBack();
 
-  // What the connections say.
+  // Passes the messages of the connections to the application.
   void take(MessageBatch& batch);
-  // Forgets whom the turn has answered.
+  // Releases the responders of the requests that ended in this turn.
   void end_turn() { over_.clear(); }
-  // The connections are gone.
+  // Cancels all requests. Call when the connections are gone.
   void cancel_all();
 
  private:
@@ -32,8 +32,8 @@ class RelayBack {
   Application& application_;
   TimerWheel& timers_;
   Channel& post_;
-  std::vector<RequestPtr> requests_;  // by the front's number; null once the last word is said
-  // Of requests whose last word was said: it may have been said in the middle of something.
+  std::vector<RequestPtr> requests_;  // by RelayFront's number; null once ended
+  // The responders of ended requests live until the end of the turn: they may still be running.
   std::vector<ResponderPtr> over_;
   Headers headers_;  // of the request being opened
 };

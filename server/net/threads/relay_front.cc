@@ -40,17 +40,17 @@ class RelayFront::Request final : public Responder {
     post_.add(Topic::cancelled, number_);
   }
 
-  // ---- For the front
+  // ---- For RelayFront
 
   // Null once the client has gone.
   [[nodiscard]] ExchangePtr exchange() const { return exchange_; }
-  // The application has said its last word: it is told nothing more.
+  // After this call the application gets no more messages about the request.
   [[nodiscard]] ExchangePtr take_exchange() {
     next_look_.disarm();
     return std::exchange(exchange_, nullptr);
   }
-  // The application is told once there is enough to tell. While the client takes nothing it is
-  // not, so that it stops writing.
+  // Reports written bytes as taken once there are enough of them. During a backlog only the bytes
+  // that the client has read are reported, so that the application stops writing.
   void written(std::size_t bytes) {
     if (exchange_ == nullptr) return;
     written_ += bytes;
@@ -65,8 +65,8 @@ class RelayFront::Request final : public Responder {
   [[nodiscard]] bool has_backlog() const {
     return exchange_->unsent_bytes() >= Exchange::kBacklogBytes;
   }
-  // The connection speaks only when the whole backlog has gone. A client may read a long piece for
-  // minutes, and the application would take it for one that reads nothing.
+  // The connection calls on_writable() only when the backlog has gone. A client may need minutes
+  // for a long chunk, and the application would think it stalled. So poll for progress.
   void look_again() {
     if (next_look_.is_armed()) return;
     exchange_->timers().arm(next_look_, kLookInterval, [this] {
@@ -83,7 +83,7 @@ class RelayFront::Request final : public Responder {
   Channel& post_;
   ExchangePtr exchange_;
   std::uint32_t number_ = 0;
-  std::size_t written_ = 0;  // and not yet told
+  std::size_t written_ = 0;  // bytes written and not yet reported as taken
   Timer next_look_;          // armed during a backlog
 };
 

@@ -1,5 +1,5 @@
-// The application as connections see it whose own application lives on another thread. The sessions
-// notice nothing: they speak with an Application, it with an Exchange.
+// Stands in for an application that runs on another thread. Neither side notices the relay: the
+// sessions still call an Application, and the application still calls an Exchange.
 //
 //   connections' thread                              application's thread
 //   session <-> RelayFront --- Channel ---> RelayBack <-> Application
@@ -24,7 +24,7 @@ class RelayFront final : public Application {
   ResponderPtr open(const RequestHead& head, ExchangePtr exchange) override;
   [[nodiscard]] Load& load() override { return load_; }
 
-  // What the application says.
+  // Passes the messages of the application to the connections.
   void take(MessageBatch& batch);
 
  private:

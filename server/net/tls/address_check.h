@@ -29,14 +29,14 @@ struct Resolver {
 };
 [[nodiscard]] Resolver system_resolver();
 
-// `remote` is the address of the connection, as in Peer. Nothing: only lookups can tell.
+// `remote` is the address of the connection, as in Peer. Returns nothing if lookups are needed.
 [[nodiscard]] std::optional<Status> check_address_at_once(const CertificateNames& names,
                                                           std::string_view remote);
 // Blocks. Requires: check_address_at_once() has given nothing.
 [[nodiscard]] Status check_address_by_lookup(const CertificateNames& names, std::string_view remote,
                                              const Resolver& resolver);
-// The same with the system's resolver, on a thread of its own. `done` is called on `home`, unless
-// the call is destroyed before.
+// The same with the system's resolver, on a thread of its own. `done` is called on `executor`,
+// unless the call is destroyed before.
 [[nodiscard]] std::unique_ptr<BlockingCall<void>> start_address_lookup(CertificateNames names,
                                                                        std::string remote,
                                                                        Executor& executor,

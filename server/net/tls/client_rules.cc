@@ -15,8 +15,8 @@
 namespace quorate::net {
 namespace {
 
-// A file may have a list of each authority. This adds their entries to the first list. False if
-// one of them is damaged.
+// A file may hold one list per authority. This adds the entries of the further lists to the first.
+// False if a list is damaged.
 bool add_further_lists(BIO* text, X509_CRL* first) {
   while (X509_CRL* next = PEM_read_bio_X509_CRL(text, nullptr, nullptr, nullptr)) {
     const STACK_OF(X509_REVOKED)* entries = X509_CRL_get_REVOKED(next);
@@ -28,7 +28,7 @@ bool add_further_lists(BIO* text, X509_CRL* first) {
   return ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
 }
 
-// Null when the bytes are no list.
+// Null if the bytes are not a valid revocation list.
 std::shared_ptr<X509_CRL> parse_list(const std::string& bytes) {
   const std::string pem = tidy_pem(bytes);
   BIO* text = BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
@@ -62,7 +62,7 @@ Error refusal(X509_STORE_CTX* chain, int error, std::string reason) {
   return {Code::unauthenticated, std::move(reason)};
 }
 
-// By serial number alone, whoever signed the list: as etcd does.
+// Compares only the serial number and ignores the list's issuer, as etcd does.
 bool is_revoked(X509_CRL* list, X509* certificate) {
   X509_REVOKED* found = nullptr;
   return X509_CRL_get0_by_serial(list, &found, X509_get0_serialNumber(certificate)) != 0;
@@ -98,7 +98,7 @@ Status CertificateCheck::check(bool is_trusted, X509_STORE_CTX* chain) const {
         chain, error,
         std::string{"certificate verify failed: "} + X509_verify_cert_error_string(error));
   }
-  // SSL_get_error(3) would take anything that these leave in the queue for an error of its own.
+  // SSL_get_error(3) would mistake any error that these checks leave in the queue for its own.
   ERR_set_mark();
   Status verdict = check_revocation(chain);
   if (verdict && X509_STORE_CTX_get_error_depth(chain) == 0) verdict = check_names(chain);

@@ -16,8 +16,8 @@ namespace quorate::net {
 
 struct ClientRules {
   std::string crl_file;  // DER or PEM, read anew for every connection; empty = nothing is revoked
-  // Of the client's own certificate: its common name is one of these, and it is valid for one of
-  // these hosts. Empty = any.
+  // The client's own certificate must have one of these common names, and must be valid for one of
+  // these hosts. An empty list allows any.
   std::vector<std::string> common_names;
   std::vector<std::string> hostnames;
 };

@@ -1,4 +1,4 @@
-// Who a client certificate says its owner is.
+// The names in a client certificate.
 #pragma once
 
 #include <string>

@@ -14,14 +14,14 @@
 namespace quorate::net {
 namespace {
 
-// Empty when it cannot be read: that is no certificate either.
+// Empty if the file cannot be read; an empty text is not a valid certificate either.
 std::string content_of(const std::string& path) {
   auto content = read_pem_file(path);
   return content ? std::move(*content) : std::string{};
 }
 
-// Nobody is there to be asked for it: the library would open the terminal, and wait.
-int no_password(char* /*out*/, int /*room*/, int /*is_written*/, void* /*user*/) {
+// Refuses to give a password. By default OpenSSL would ask on the terminal and wait.
+int no_password(char* /*out*/, int /*capacity*/, int /*is_written*/, void* /*user*/) {
   return -1;
 }
 
@@ -73,7 +73,7 @@ bool use_key(SSL_CTX* holder, const std::string& text) {
 
 }  // namespace
 
-// The library keeps a pair in a context. This one has no other purpose.
+// OpenSSL keeps a certificate and its key in a context. `holder` has no other purpose.
 struct RenewableCertificate::Pair {
   struct Free {
     void operator()(SSL_CTX* context) const { SSL_CTX_free(context); }
@@ -112,7 +112,7 @@ void RenewableCertificate::renew() {
     const std::lock_guard lock{mutex_};
     last_.swap(pair);
   } catch (const std::runtime_error&) {
-    // Half of a renewal.
+    // The files may be in the middle of a replacement. Keep the last pair.
   }
 }
 

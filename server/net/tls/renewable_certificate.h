@@ -17,10 +17,10 @@ class RenewableCertificate {
   RenewableCertificate(std::string cert_file, std::string key_file);
   ~RenewableCertificate();
 
-  // Reads the files, and parses them if they have changed. While they hold no pair, because they
-  // are being written or cannot be read, the last pair stays.
+  // Reads the files, and parses them if they have changed. If they hold no valid pair, because they
+  // are being written or cannot be read, the last pair stays in use.
   void renew();
-  // Reads no file. False: there is no memory.
+  // Gives the current pair to the connection, without reading a file. False if memory runs out.
   [[nodiscard]] bool show_on(ssl_st* connection);
 
  private:
@@ -30,7 +30,7 @@ class RenewableCertificate {
   std::string cert_file_;
   std::string key_file_;
   std::mutex mutex_;                  // guards last_
-  std::shared_ptr<const Pair> last_;  // shared with the connections that are being given it
+  std::shared_ptr<const Pair> last_;  // shared with the calls of show_on() in progress
 };
 
 }  // namespace quorate::net

@@ -55,7 +55,7 @@ void set_random_serial(X509* certificate) {
   BN_free(number);
 }
 
-// As etcd makes them: no common name, so that nobody takes it for a user.
+// Like etcd's, the certificate has no common name, so that it cannot be mistaken for a user's.
 Owned<X509> make_certificate(EVP_PKEY* key, const std::vector<std::string>& hosts,
                              std::uint64_t years) {
   Owned<X509> certificate{X509_new()};

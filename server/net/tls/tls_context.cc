@@ -31,8 +31,8 @@ int choose_protocol(SSL* /*connection*/, const unsigned char** chosen, unsigned 
   return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
 }
 
-// What the library's callbacks try in vain is no error of the handshake: SSL_get_error(3) would
-// take anything in the queue for one.
+// Removes the errors that a callback leaves in OpenSSL's queue. SSL_get_error(3) would mistake them
+// for errors of the handshake.
 struct ErrorsForgotten {
   ErrorsForgotten() { ERR_set_mark(); }
   ~ErrorsForgotten() { ERR_pop_to_mark(); }
@@ -49,7 +49,7 @@ int show_certificate(SSL* connection, void* certificate) {
   throw std::runtime_error{what + ": " + why.message()};
 }
 
-// Lives as long as the context that refers to the rest.
+// Owns a context together with the objects that its callbacks refer to.
 struct OwnedContext {
   explicit OwnedContext(const TlsServerSettings& settings)
       : certificate{settings.cert_file, settings.key_file},
@@ -58,7 +58,7 @@ struct OwnedContext {
   RenewableCertificate certificate;
   CertificateCheck client_rules;
   ssl::context context;
-  WorkerThread thread{"certificates"};  // last: ends before what it works on
+  WorkerThread thread{"certificates"};  // last, so that it stops before the other members go
 };
 
 // The slot in which a context keeps its OwnedContext.
@@ -67,7 +67,7 @@ int owner_index() {
   return index;
 }
 
-// The wire of the connection learns of a refused certificate, which the library does not keep.
+// Tells the connection's wire about a refused certificate, because OpenSSL does not keep it.
 void note_refusal(X509_STORE_CTX* chain, const Error& why) {
   const auto* connection =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
@@ -75,8 +75,8 @@ void note_refusal(X509_STORE_CTX* chain, const Error& why) {
   if (shown != nullptr) *shown = {names_of(X509_STORE_CTX_get0_cert(chain)), why.message};
 }
 
-// A resumed session brings its client's certificate along without another look at the authorities.
-// What may have changed since then needs a whole handshake.
+// OpenSSL does not verify the client's certificate again when it resumes a session. So demand a
+// full handshake if the certificate has expired or could have been revoked.
 bool may_resume(const CertificateCheck& rules, const SSL_SESSION* session) {
   const X509* client = SSL_SESSION_get0_peer(const_cast<SSL_SESSION*>(session));
   if (client == nullptr) return true;
@@ -93,12 +93,12 @@ SSL_TICKET_RETURN judge_ticket(SSL* /*connection*/, SSL_SESSION* session,
   return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
 }
 
-// Clients keep their sessions, sealed with a key that this process alone has; the server keeps
-// none.
+// Clients keep their sessions as tickets, sealed with a key that only this process has. The server
+// stores no sessions.
 void allow_resumption(OwnedContext& owned) {
   SSL_CTX* context = owned.context.native_handle();
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  // Without it sessions with a client's certificate end in an error.
+  // Without a session id context, resuming a session that has a client certificate fails.
   constexpr std::string_view kName = "quorate";
   SSL_CTX_set_session_id_context(context, reinterpret_cast<const unsigned char*>(kName.data()),
                                  static_cast<unsigned>(kName.size()));
@@ -160,7 +160,7 @@ int protocol_version(TlsVersion version) {
   return 0;
 }
 
-// Go names suites as IANA does, but for the shorter names of two.
+// Go names suites as IANA does, except that two of them also have shorter names.
 bool is_named(const SSL_CIPHER* cipher, const std::string& name) {
   const std::string_view standard = SSL_CIPHER_standard_name(cipher);
   return standard == name || (name.ends_with("_CHACHA20_POLY1305") && standard == name + "_SHA256");

@@ -32,8 +32,8 @@ struct TlsServerSettings {
 // Certificate and key may be replaced while the server runs: see RenewableCertificate.
 std::shared_ptr<boost::asio::ssl::context> make_server_tls(const TlsServerSettings& settings);
 
-// Reads the certificate, the key and the revocation list again, on the context's own thread. To be
-// called before each handshake. `done` is called on `home`, unless the call is destroyed before.
+// Reads the certificate, the key and the revocation list again, on the context's own thread. Call
+// before each handshake. `done` is called on `executor`, unless the call is destroyed before.
 // Requires: make_server_tls() has made the context.
 [[nodiscard]] std::unique_ptr<BlockingCall<void>> renew_files(boost::asio::ssl::context& context,
                                                               Executor& executor,

@@ -15,8 +15,9 @@
 namespace quorate::net {
 namespace {
 
-// Where the library reads and writes records. It reads the socket itself; what it writes is
-// gathered here, so that several records leave at once and none has to be offered again.
+// The state of the BIO through which OpenSSL reads and writes records. Reads go straight to the
+// socket. Writes collect in `unsent`, so that several records leave at once and OpenSSL never has
+// to retry a write.
 struct RecordLine {
   int socket;
   std::string unsent;
@@ -50,7 +51,7 @@ long control(BIO* bio, int command, long /*number*/, void* /*pointer*/) {
   return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
-// Made once; it holds nothing of a connection's.
+// Made once; all connections share it.
 const BIO_METHOD* line_method() {
   static const BIO_METHOD* const method = [] {
     BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "record line");
@@ -137,14 +138,14 @@ class TlsWire final : public Wire {
     void operator()(SSL* tls) const { SSL_free(tls); }
   };
 
-  // So many bytes become records before they leave.
+  // At most this many bytes are encrypted before the records are sent.
   static constexpr std::size_t kBytesAtOnce = 64 * 1024;
-  // What records of so many bytes have besides them.
+  // Space for the overhead of the records that hold kBytesAtOnce.
   static constexpr std::size_t kRecordHeadsBytes = 1024;
   // Memory that stays for the next records.
   static constexpr std::size_t kKeptBytes = 2 * 1024;
 
-  // Makes records of the beginning of `bytes`; `before` were taken already.
+  // Encrypts the beginning of `bytes`. The outcome's count starts at `before`.
   Outcome encrypt(std::string_view bytes, std::size_t before) {
     Outcome out{before};
     bytes = bytes.substr(0, kBytesAtOnce);
@@ -159,7 +160,7 @@ class TlsWire final : public Wire {
     return out;
   }
 
-  // What the line has gathered leaves.
+  // Sends the collected records.
   Outcome flush() {
     std::string& unsent = line_.unsent;
     while (!unsent.empty()) {

@@ -37,7 +37,7 @@ std::string response_to(const RequestHead& head) {
       "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
       "Sec-WebSocket-Accept: ";
   out += accept_key(head.headers->find("sec-websocket-key"));
-  // The only one we know carries a token.
+  // The only subprotocol that we know is Bearer, which carries a token.
   if (head.headers->find("sec-websocket-protocol").starts_with("Bearer")) {
     out += "\r\nSec-WebSocket-Protocol: Bearer";
   }
@@ -46,7 +46,7 @@ std::string response_to(const RequestHead& head) {
 
 class Websocket;
 
-// What the request behind the WebSocket answers to. Detached when the WebSocket ends.
+// The exchange of the request inside the WebSocket. Detached when the WebSocket ends.
 class LineExchange final : public Exchange {
  public:
   LineExchange(Websocket& websocket, TimerWheel& timers)
@@ -133,7 +133,7 @@ class Websocket final : public Responder, public WebsocketEvents {
       chunk.remove_prefix(end + 1);
     }
   }
-  // The answer is complete.
+  // The response is complete.
   void finished() {
     take_line({});
     inner_ = nullptr;
@@ -165,7 +165,7 @@ class Websocket final : public Responder, public WebsocketEvents {
   void end() {
     if (std::exchange(is_over_, true)) return;
     end_inner();
-    const ResponderPtr self{this};  // the session forgets it
+    const ResponderPtr self{this};  // finish() drops the session's reference
     exchange_->finish({});
   }
   void end_inner() {
@@ -175,7 +175,7 @@ class Websocket final : public Responder, public WebsocketEvents {
 
   ExchangePtr exchange_;
   boost::intrusive_ptr<LineExchange> inner_exchange_;
-  ResponderPtr inner_;    // null once its answer is complete or the client has gone
+  ResponderPtr inner_;    // null once its response is complete or the client has gone
   WebsocketInput input_;  // what is still to come
   WebsocketFrames frames_{*this};
   std::string rest_;  // a line whose end is to come

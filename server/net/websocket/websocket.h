@@ -1,5 +1,5 @@
-// WebSocket (RFC 6455) in place of a request and its answer: each message is a line of the
-// request's body, each line of the answer's body is a message.
+// Carries a request and its response over a WebSocket (RFC 6455). Each incoming message is a line
+// of the request's body, and each line of the response's body is an outgoing message.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,10 @@ namespace quorate::net {
 // How many messages make the request.
 enum class WebsocketInput : std::uint8_t { none, one, many };
 
-// Takes the connection over from HTTP, or returns null when the handshake is no good: then the
-// request is still to be answered. `exchange` must not have been used. `open` is called at once and
-// gets the exchange of a plain request, whose status and headers go nowhere. When its answer ends,
-// so does the WebSocket.
+// Takes the connection over from HTTP. Returns null if the handshake is invalid; the caller must
+// then respond to the request. `exchange` must not have been used. `open` is called at once with
+// the exchange of a plain request, whose status and headers are dropped. The WebSocket ends with
+// that request's response.
 [[nodiscard]] ResponderPtr open_websocket(const RequestHead& head, ExchangePtr exchange,
                                           WebsocketInput input,
                                           const std::function<ResponderPtr(ExchangePtr)>& open);

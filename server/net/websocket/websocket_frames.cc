@@ -66,8 +66,8 @@ bool WebsocketFrames::put(std::string_view bytes) {
   return true;
 }
 
-// What a server must not take (§5.1 to §5.5): no mask, reserved bits and opcodes, control frames
-// that are long or in pieces, pieces of no message, a message inside another.
+// A server must refuse (§5.1 to §5.5): unmasked frames, reserved bits and opcodes, long or
+// fragmented control frames, a continuation outside a message, and a message inside another.
 bool WebsocketFrames::may_begin() const {
   const unsigned opcode = byte(head_, 0) & 0x0f;
   if ((byte(head_, 0) & kReserved) != 0 || !is_known(opcode)) return false;

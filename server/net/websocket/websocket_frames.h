@@ -8,7 +8,7 @@
 
 namespace quorate::net {
 
-// What comes of a client's frames, in order. Views end with the call.
+// The events of a client's frames, in order. Views are valid only during the call.
 class WebsocketEvents {
  public:
   virtual ~WebsocketEvents() = default;
@@ -30,13 +30,13 @@ enum class WebsocketOpcode : std::uint8_t {
 // Numbers of §7.4.1.
 enum class WebsocketClose : std::uint16_t { normal = 1000, protocol_error = 1002 };
 
-// Whether texts are UTF-8 is left to whoever reads them.
+// Does not check that text messages are UTF-8; that is left to the consumer.
 class WebsocketFrames {
  public:
   explicit WebsocketFrames(WebsocketEvents& events) : events_{events} {}
 
-  // Bytes in pieces of any size. False when the client has broken the rules; then, and after
-  // on_close, no more bytes may be put.
+  // Takes chunks of any size. False if the client has broken the protocol. Do not call this again
+  // after false or after on_close().
   [[nodiscard]] bool put(std::string_view bytes);
 
  private:
@@ -59,7 +59,7 @@ class WebsocketFrames {
   static constexpr std::size_t kControlBytesMax = 125;
 
   WebsocketEvents& events_;
-  std::string head_;  // what has come of the next frame's
+  std::string head_;  // the received part of the next frame's head
   Frame frame_;
   bool in_frame_ = false;
   bool in_message_ = false;  // its last frame is to come

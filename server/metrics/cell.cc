@@ -23,7 +23,7 @@ Histogram::Histogram(Registry& registry, std::string_view name, std::string_view
 }
 
 void Histogram::observe(double value) {
-  // A value on a bound belongs below it. NaN is below nothing and goes to the end.
+  // Upper bounds are inclusive. NaN fails every comparison and goes into the overflow bucket.
   const auto end = buckets_.bounds.begin() + static_cast<std::ptrdiff_t>(buckets_.count);
   const auto bucket =
       std::find_if(buckets_.bounds.begin(), end, [value](double bound) { return value <= bound; });

@@ -1,5 +1,5 @@
-// What is counted: plain atomics that any thread updates for the price of one instruction, and
-// that a scrape reads. No order is promised between two cells.
+// Counters, gauges and histograms: plain atomics that any thread updates cheaply, and that a scrape
+// reads. No order is promised between two cells.
 #pragma once
 
 #include <array>
@@ -14,8 +14,8 @@ namespace quorate::metrics {
 
 class Registry;
 
-// Not copied or moved: the registry and the users point at it. One made without a registry belongs
-// to a Family.
+// A cell is never copied or moved, because the registry and the users point at it. A cell made
+// without a registry belongs to a Family.
 class Cell {
  public:
   Cell() = default;
@@ -77,7 +77,7 @@ struct Buckets {
   }
 };
 
-// Seconds: what etcd counts most durations by.
+// The buckets that etcd uses for most durations, in seconds.
 inline constexpr Buckets kFromOneMs = Buckets::exponential(0.001, 14);
 
 // How values are spread. Thread: any thread.
@@ -93,12 +93,12 @@ class Histogram : public Cell {
     observe(std::chrono::duration<double>{duration}.count());
   }
 
-  // Shows what was counted elsewhere. Requires: a count for each bucket and for the rest; nothing
-  // is observed here.
+  // Replaces the counts with those that were counted elsewhere. Requires: one count per bucket plus
+  // one for the overflow; observe() is never called on this histogram.
   void mirror(std::span<const std::uint64_t> counts, double sum);
 
   [[nodiscard]] const Buckets& buckets() const { return buckets_; }
-  // How many values fell into bucket `index` alone; the one past the last takes the rest.
+  // The values in bucket `index` alone, not cumulative. Index buckets().count is the overflow.
   [[nodiscard]] std::uint64_t count_in(std::size_t index) const {
     return counts_[index].load(std::memory_order_relaxed);
   }

@@ -35,8 +35,8 @@ class Family {
   Kind& with(const LabelValues& values);
 
   [[nodiscard]] const LabelNames& labels() const { return labels_; }
-  // Calls visit(const LabelValues&, const Kind&) for each cell, by label values. `visit` must not
-  // come back here.
+  // Calls visit(const LabelValues&, const Kind&) for each cell, in the order of the label values.
+  // `visit` must not call this family, whose mutex is held.
   template <class Visit>
   void for_each(Visit visit) const {
     const std::lock_guard lock{mutex_};

@@ -1,5 +1,5 @@
-// Requests by service and method. Names: grpc_server_<field>. Every combination is there from the
-// start, at 0, as rates need it.
+// Requests by service and method. Names: grpc_server_<field>. Every combination exists from the
+// start with the value 0, because Prometheus needs that to compute rates.
 #pragma once
 
 #include <array>
@@ -15,7 +15,7 @@ namespace quorate::metrics {
 
 inline constexpr std::size_t kCodes = 17;
 
-// One RPC method; ask for it once and keep the reference. Updated by the net homes.
+// The cells of one RPC method; ask for them once and keep the pointer. Updated by the main thread.
 struct GrpcMethod {
   Counter* started;       // .._total
   Counter* msg_received;  // .._total
@@ -33,7 +33,7 @@ class Grpc {
   // Finds the methods in the services' descriptors.
   Grpc(Registry& registry, Detail detail);
 
-  // Of "/etcdserverpb.KV/Range"; null for what is no method.
+  // Looks up a path such as "/etcdserverpb.KV/Range"; null for an unknown method.
   [[nodiscard]] const GrpcMethod* method(std::string_view path) const;
   [[nodiscard]] std::size_t method_count() const { return methods_.size(); }
 

@@ -1,4 +1,4 @@
-# Prometheus metrics: cells that hot paths touch, and the page that shows them.
+# Prometheus metrics: cells that hot paths update, and the text that a scrape returns.
 metrics_lib = static_library(
   'metrics',
   'cell.cc',

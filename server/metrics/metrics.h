@@ -1,5 +1,5 @@
-// Every metric there is. main makes one of these and hands each part to whom it concerns; there is
-// no other way to a cell.
+// All metrics. The server makes one Metrics and gives each component its part; there is no other
+// way to reach a cell.
 #pragma once
 
 #include "server/metrics/grpc_metrics.h"
@@ -11,7 +11,7 @@
 
 namespace quorate::metrics {
 
-// etcd's gRPC proxy counts in every etcd; this server has none, so these stay 0.
+// Every etcd exports the metrics of its gRPC proxy. This server has no proxy, so they stay 0.
 struct GrpcProxy {
   explicit GrpcProxy(Registry& registry);
 

@@ -11,12 +11,12 @@ namespace quorate::metrics {
 struct Network {
   explicit Network(Registry& registry);
 
-  // ---- Updated by the net homes.
+  // ---- Updated by the main thread (v3/). Nothing updates server_stream_failures.
   Counter client_grpc_received_bytes;      // .._total
   Counter client_grpc_sent_bytes;          // .._total
   Family<Counter> server_stream_failures;  // .._total: Type (receive, send), API
 
-  // ---- Updated by the home of the peer connections.
+  // ---- Updated by the main thread (peer/).
   Family<Gauge> known_peers;               // Local, Remote
   Family<Gauge> active_peers;              // Local, Remote
   Family<Counter> disconnected_peers;      // .._total: Local, Remote
@@ -40,7 +40,7 @@ struct Network {
 };
 
 // How long sending to watchers takes. Names: etcd_debugging_server_watch_send_loop_<field>_seconds.
-// Updated by the net homes.
+// Nothing updates these; they exist because etcd has them.
 struct WatchSendLoop {
   explicit WatchSendLoop(Registry& registry);
 

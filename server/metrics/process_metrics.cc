@@ -22,7 +22,7 @@ using prometheus::ClientMetric;
 using prometheus::MetricFamily;
 using prometheus::MetricType;
 
-// At most as much as any of the files asked for has.
+// Reads up to 64 KiB of a file in /proc.
 std::string contents(const char* path) {
   constexpr std::size_t kMax = std::size_t{1} << 16;
   std::ifstream in{path, std::ios::binary};
@@ -135,7 +135,7 @@ void add_memory(Families& families) {
   families.gauge("go_memstats_sys_bytes", "Number of bytes obtained from system.", obtained);
 }
 
-// Names without a meaning here.
+// Go's metrics that have no meaning here. They are always 0.
 void add_nothing(Families& families) {
   struct Row {
     const char* name;

@@ -1,9 +1,9 @@
 // The process as the kernel sees it (process_*, os_fd_*) and as a Go program would describe itself
 // (go_*), for dashboards and tests that expect the latter. Read anew at each scrape.
 //
-// Where this program has the thing a go_ name means, it gives its value: memory from the heap,
-// threads for goroutines. There is no garbage collector: what is about it is 0, and "no memory
-// limit" is the largest number, as Go gives it.
+// A go_ metric shows the nearest equivalent: the heap for memory, threads for goroutines. There is
+// no garbage collector, so its metrics are 0. The memory limit is the largest number, which means
+// "none" in Go.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ struct ProcessStat {
 // Nothing if `text` has another form. The program's name may hold blanks and parentheses.
 [[nodiscard]] std::optional<ProcessStat> parse_process_stat(std::string_view text);
 
-// Bytes in and out since the machine started, of the process's network: /proc/self/net/netstat.
+// The bytes of the process's network namespace since it began, from /proc/self/net/netstat.
 struct NetworkBytes {
   std::uint64_t received = 0;
   std::uint64_t sent = 0;

@@ -1,4 +1,4 @@
-// All metrics by name, and the page that shows them.
+// All metrics by name, and the text of /metrics.
 #pragma once
 
 #include <functional>
@@ -13,8 +13,8 @@
 
 namespace quorate::metrics {
 
-// Filled at start-up, before anybody scrapes; from then on scrape() may be called on any thread.
-// What is added must live as long as the registry. Names are added once.
+// Filled at start-up, before the first scrape; from then on scrape() may be called on any thread.
+// The added cells must live as long as the registry. Each name may be added only once.
 class Registry final : public prometheus::Collectable {
  public:
   Registry();
@@ -34,10 +34,10 @@ class Registry final : public prometheus::Collectable {
   using Collector = std::function<std::vector<prometheus::MetricFamily>()>;
   void add(Collector collector);
 
-  // Everything, sorted by name, those without a cell left out.
+  // All families that have a cell, sorted by name.
   [[nodiscard]] std::vector<prometheus::MetricFamily> Collect() const override;
 
-  // Collect() as text (text.h), counting itself as Go's handler does.
+  // Collect() as text (text.h). Counts the scrape, as Go's handler does.
   [[nodiscard]] std::string scrape();
 
  private:

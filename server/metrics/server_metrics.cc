@@ -9,7 +9,7 @@ constexpr Buckets kFromTenthMs = Buckets::exponential(0.0001, 20);
 
 constexpr std::size_t kVersionBytesMax = 32;
 
-// "3.5.9", "3.6.0-alpha.0+x"; anything longer or with other characters is no version.
+// "3.5.9", "3.6.0-alpha.0+x". False for a text that is too long or has other characters.
 bool is_version(std::string_view text) {
   return !text.empty() && text.size() <= kVersionBytesMax &&
          std::all_of(text.begin(), text.end(), [](char c) {

@@ -1,5 +1,5 @@
-// What the member does as a member: its part in consensus, requests, alarms, health.
-// Names: etcd_server_<field> where nothing else is said.
+// The metrics of the member: consensus, requests, alarms, health.
+// Names: etcd_server_<field>, unless a comment gives another.
 #pragma once
 
 #include <array>
@@ -40,27 +40,27 @@ struct Server {
   Family<Histogram> range_duration;    // .._seconds: success
   Family<Histogram> request_duration;  // .._seconds: type (Put, Txn, ..), success
 
-  // ---- Updated by the net homes (api, health pages).
+  // ---- Updated by the main thread (API and health handlers).
   Family<Counter> client_requests;  // .._total: type (unary, stream), client_api_version
   Counter health_success;
   Counter health_failures;
   Family<Gauge> healthcheck;     // type, name
   Family<Counter> healthchecks;  // .._total: type, name, status
 
-  // ---- Set by main, and cluster_version by the main thread: always 1, the value is the label.
+  // ---- Set by the main thread. The value is 1; the label has the information.
   Family<Gauge> version;          // server_version
   Family<Gauge> go_version;       // server_go_version
   Family<Gauge> id;               // server_id, hexadecimal
-  Family<Gauge> cluster_version;  // etcd_cluster_version: cluster_version; the one before is 0
+  Family<Gauge> cluster_version;  // etcd_cluster_version: cluster_version; earlier ones are 0
   Family<Gauge> feature_enabled;  // name, stage
 
-  // `client_version` is what the client says of itself, so anything. Thread: the state's alone.
+  // `client_version` comes from the client, so it may be any text. Thread: main.
   void count_request(RequestType type, std::string_view client_version);
 
  private:
-  // Of the client that asked last: most are alike.
+  // Caches the counters for the last client version, because most clients have the same version.
   std::string recent_version_;
-  std::array<Counter*, 2> recent_{};  // by type; null = not looked for
+  std::array<Counter*, 2> recent_{};  // by type; null = not looked up yet
 };
 
 }  // namespace quorate::metrics

@@ -1,26 +1,26 @@
-// Disks, the store of keys, leases, and the v2 tree.
+// The metrics of the disks, the mvcc store, leases and the v2 store.
 #pragma once
 
 #include "server/metrics/registry.h"
 
 namespace quorate::metrics {
 
-// Names: etcd_disk_<field>, durations with _seconds behind.
+// Names: etcd_disk_<field>; durations end in _seconds.
 struct Disk {
   explicit Disk(Registry& registry);
 
-  // ---- Updated by the wal home.
+  // ---- Updated for each write of the log.
   Histogram wal_fsync_duration;
   Histogram wal_write_duration;
   Gauge wal_write_bytes;  // .._total
 
-  // ---- Updated by the store home.
+  // ---- Updated for the backend's work.
   Histogram backend_commit_duration;
-  Histogram backend_commit_rebalance_duration;  // etcd_debugging_disk_..: parts of a commit in
-  Histogram backend_commit_spill_duration;      // bbolt; nothing is observed here but
-  Histogram backend_commit_write_duration;      // the write
+  Histogram backend_commit_rebalance_duration;  // etcd_debugging_disk_..: these three are parts
+  Histogram backend_commit_spill_duration;      // of a commit in bbolt, and nothing
+  Histogram backend_commit_write_duration;      // updates them
   Histogram backend_defrag_duration;
-  Histogram backend_snapshot_duration;  // a backup stream's; by the reader that makes it
+  Histogram backend_snapshot_duration;  // of a backup stream
   Gauge defrag_inflight;                // 0 or 1
 };
 
@@ -28,7 +28,7 @@ struct Disk {
 struct Snap {
   explicit Snap(Registry& registry);
 
-  // ---- Updated by the peer side that receives one.
+  // ---- Nothing updates these; they exist because etcd has them.
   Histogram fsync_duration;
   Histogram db_fsync_duration;
   Histogram db_save_total_duration;
@@ -65,9 +65,9 @@ struct Mvcc {
   Gauge slow_watcher;  // not caught up
   Gauge pending_events;
   Counter events;                    // (d) .._total, sent to watchers
-  Histogram index_compaction_pause;  // (d) .._duration_milliseconds
+  Histogram index_compaction_pause;  // (d) .._duration_milliseconds; never updated
 
-  // ---- Updated by the store home.
+  // ---- Updated by the main thread before a scrape, except the two histograms, which stay empty.
   Gauge db_total_size;            // .._in_bytes: the file; also (d)
   Gauge db_total_size_in_use;     // .._in_bytes
   Gauge db_compaction_last;       // (d), Unix seconds
@@ -75,7 +75,7 @@ struct Mvcc {
   Histogram db_compaction_pause;  // (d) .._duration_milliseconds
   Histogram db_compaction_total;  // (d) .._duration_milliseconds
 
-  // ---- Updated by the readers.
+  // ---- Nothing updates these; they exist because etcd has them.
   Gauge db_open_read_transactions;
   Histogram hash_duration;      // .._seconds
   Histogram hash_rev_duration;  // .._seconds
@@ -91,11 +91,11 @@ struct Lease {
   Histogram ttl;  // seconds
 };
 
-// The v2 tree. Names: etcd_debugging_store_<field>_total. Updated by the main thread.
+// The v2 store. Names: etcd_debugging_store_<field>_total. Updated by the main thread.
 struct Store {
   explicit Store(Registry& registry);
 
-  Family<Counter> reads;   // action: get, for listings too; like writes, with those that fail
+  Family<Counter> reads;   // action: get, also for listings; failures count, as in writes
   Family<Counter> writes;  // action: set, compareAndDelete, ..
   Counter expires;
   Counter watch_requests;

@@ -1,4 +1,4 @@
-// The ways to one member: of its addresses one is used until it fails.
+// The peer URLs of one member. One URL is used until it fails, then the next.
 #pragma once
 
 #include <memory>
@@ -18,13 +18,13 @@ class Addresses {
   void set(const std::vector<std::string>& urls);
   // Null when there is no usable address.
   [[nodiscard]] std::shared_ptr<http::Client> pick() const;
-  // The next pick is another one, unless that has happened already.
+  // Moves on to the next address, unless another failure of `picked` has already done so.
   void failed(const std::shared_ptr<http::Client>& picked);
 
  private:
   const Context& context_;
   std::vector<std::string> urls_;
-  // shared_ptr: whoever has picked one can tell later which it was.
+  // shared_ptr: a caller keeps the client that it picked, and passes it to failed() later.
   std::vector<std::shared_ptr<http::Client>> clients_;
   std::size_t picked_ = 0;
 };

@@ -16,12 +16,13 @@
 namespace quorate::peer {
 
 struct Options {
-  // Asked for each connection to an https address, so that files may be renewed meanwhile.
+  // Called for each connection to an https address, so that the TLS files can be renewed.
   std::function<Result<dial::TlsContext>()> tls{};
   dial::TlsHooks tls_hooks{};
-  std::chrono::nanoseconds dial_timeout = std::chrono::seconds{2};  // a second and an election
+  // One second plus an election timeout.
+  std::chrono::nanoseconds dial_timeout = std::chrono::seconds{2};
   std::chrono::nanoseconds redial_interval = std::chrono::milliseconds{100};
-  // Both ends of a stream count on these: see sign_of_life().
+  // Both ends of a stream rely on these two: see sign_of_life().
   std::chrono::nanoseconds life_interval = std::chrono::nanoseconds{std::chrono::seconds{5}} / 3;
   std::chrono::nanoseconds silence_max = std::chrono::seconds{5};
   // A forwarded proposal that has waited so long in a queue is dropped. Its caller may have given
@@ -31,15 +32,15 @@ struct Options {
   std::chrono::nanoseconds snapshot_stall_max = std::chrono::minutes{1};
 };
 
-// Who hears what connections find out; may be told from within send().
+// Receives the reports of the connections. May be called from within send().
 class Reports {
  public:
   virtual ~Reports() = default;
-  virtual void lost(MemberId peer) = 0;  // a message to it
+  virtual void lost(MemberId peer) = 0;  // a message to this peer may be lost
   virtual void removed() = 0;            // a member says that this one was removed
 };
 
-// Outlives all that use it.
+// Must outlive all its users.
 struct Context {
   EventLoop& loop;
   const Clock& clock;

@@ -1,4 +1,5 @@
-# Members speak with each other, in etcd's own protocol. The wire form alone, for its tests:
+# The transport between members, in etcd's peer protocol. The wire format is a library of its own,
+# for its tests.
 peer_wire_lib = static_library(
   'peer_wire',
   'wire/frames.cc',

@@ -5,7 +5,7 @@
 namespace quorate::peer {
 namespace {
 
-// On the stream of heartbeats nothing is longer.
+// The limit for messages on the stream that carries heartbeats. Larger ones are posted.
 constexpr std::size_t kSmallBytes = 32 * 1024;
 
 }  // namespace

@@ -1,11 +1,12 @@
-// One other member: all ways to it and from it.
+// One other member, with all connections to it and from it.
 //
-//   to it     StreamSender x 2    what Raft sends all the time; the member opens these streams
-//             PostSender          what is large, or has no stream yet
-//             SnapshotSender      the whole state
-//             LeaderClient         what clients want to know, while it leads
-//   from it   StreamReceiver x 2  this member opens these
-//   beside    Prober
+//   to it     StreamSender x 2    Raft's regular messages; the other member opens these streams
+//             PostSender          messages that are large or have no stream yet
+//             SnapshotSender      snapshots
+//             LeaderClient        client requests that only the leader can serve
+//             HashClient          requests for its hash and its position
+//             Prober              probes of its round-trip time and its clock
+//   from it   StreamReceiver x 2  this member opens these streams
 #pragma once
 
 #include <memory>
@@ -36,7 +37,7 @@ class Peer {
   [[nodiscard]] LeaderClient& questions() { return questions_; }
   void ask_hash(Revision at, replica::KvHashed done) { hasher_.ask(at, std::move(done)); }
   void probe(replica::Probed done) { hasher_.probe(std::move(done)); }
-  // The member opens a stream to take messages from.
+  // Serves a stream that the other member has opened to receive messages.
   [[nodiscard]] net::ResponderPtr attach(StreamKind kind, net::ExchangePtr exchange);
 
   [[nodiscard]] const PeerStatus& status() const { return status_; }

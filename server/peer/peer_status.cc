@@ -20,7 +20,8 @@ PeerStatus::PeerStatus(const Context& context, MemberId peer)
       sent_bytes_{context.metrics.peer_sent_bytes.with({to_hex(peer)})},
       received_bytes_{context.metrics.peer_received_bytes.with({to_hex(peer)})} {}
 
-// The gauge is added to, not set: a stranger's status ends a moment after the member's has begun.
+// The gauge is added to, not set. When a Transport::Stranger becomes a member, its old status is
+// destroyed just after the new one was made, and both share the gauge.
 PeerStatus::~PeerStatus() {
   if (since_) active_.add(-1);
 }

@@ -1,5 +1,5 @@
-// Whether a member can be reached, and how much goes to it and comes from it, as the log and the
-// metrics tell it.
+// Tracks whether a member is reachable and how many bytes it exchanges, for the log and the
+// metrics.
 #pragma once
 
 #include <cstddef>
@@ -30,15 +30,15 @@ class PeerStatus {
   void count_sent(std::size_t bytes) { sent_bytes_.add(bytes); }
   void count_received(std::size_t bytes) { received_bytes_.add(bytes); }
 
-  // As it has said: "3.5.30". Empty until then.
+  // The version that the member has reported: "3.5.30". Empty until then.
   void set_version(std::string_view version) { version_ = version; }
   [[nodiscard]] const std::string& version() const { return version_; }
 
-  // See Identity. What the newest request of the member has said.
+  // From the member's newest request. See Identity::backend_format.
   void set_backend_format(std::string_view format) { backend_format_ = format; }
   [[nodiscard]] const std::string& backend_format() const { return backend_format_; }
 
-  // Since when it has been reached without a failure; nothing while it cannot be.
+  // Since when the member has been reachable without a failure; nothing while it is unreachable.
   [[nodiscard]] std::optional<EventLoop::Instant> active_since() const { return since_; }
 
  private:
@@ -51,7 +51,7 @@ class PeerStatus {
   std::string version_;
   std::string backend_format_;
   std::optional<EventLoop::Instant> since_;
-  std::set<std::string> reasons_;  // that were logged since it was last reached
+  std::set<std::string> reasons_;  // the errors logged since the member was last reached
 };
 
 }  // namespace quorate::peer

@@ -51,7 +51,7 @@ void PostSender::post(const raft::Message& message) {
       context_.loop, *client, std::move(request), limits,
       [this, place, client, is_append, bytes,
        begun = std::chrono::steady_clock::now()](const Result<http::Response>& response) {
-        const auto ended = std::move(*place);  // it runs this function
+        const auto ended = std::move(*place);  // keeps the Fetch alive during this callback
         posts_.erase(place);
         if (is_append) note_append(response, std::chrono::steady_clock::now() - begun);
         if (response) status_.count_sent(bytes);

@@ -1,5 +1,5 @@
-// Messages for which there is no stream, and those so large that heartbeats would wait behind them:
-// each is a request of its own, a few at a time.
+// Posts the messages that have no stream, or are so large that heartbeats would wait behind them.
+// Each message is a request of its own, and a few requests run at a time.
 #pragma once
 
 #include <list>
@@ -17,11 +17,11 @@ class PostSender {
   PostSender(const Context& context, MemberId peer, Addresses& addresses, PeerStatus& status)
       : context_{context}, peer_{peer}, addresses_{addresses}, status_{status} {}
 
-  // What has no room, or does not arrive, is reported as lost.
+  // A message that does not fit into the queue, or does not arrive, is reported as lost.
   void send(raft::Message message);
 
  private:
-  // One of them is only for urgent messages.
+  // The last of these concurrent posts is reserved for urgent messages.
   static constexpr std::size_t kPostsMax = 4;
 
   void pump();

@@ -1,5 +1,5 @@
-// Messages that wait for a connection to one member. A member that is slow or gone costs the others
-// nothing: what has no room here is lost, and Raft is told.
+// Messages that wait for a connection to one member. A slow or dead member does not delay the
+// others: a message that does not fit is dropped, and Raft is told.
 #pragma once
 
 #include <chrono>
@@ -11,12 +11,13 @@
 
 namespace quorate::peer {
 
-// Heartbeats, votes and answers: few bytes, and late ones cost the leader its lead.
+// Heartbeats, votes and responses. They are small, and late ones can cost the leader its
+// leadership.
 [[nodiscard]] bool is_urgent(const raft::Message& message);
 // True if the receiver may get the message twice. Raft recognises all repeated messages except
 // those that a follower forwards for a client.
 [[nodiscard]] bool is_idempotent(const raft::Message& message);
-// About what it takes on the wire.
+// The approximate size of the message on the wire.
 [[nodiscard]] std::size_t size_of(const raft::Message& message);
 
 // Urgent messages overtake all others; within each kind the order stays. Thread: that of its owner.
@@ -31,10 +32,10 @@ class SendQueue {
   SendQueue() = default;
   explicit SendQueue(Limits limits) : limits_{limits} {}
 
-  // False: there is no room, and it is lost. Urgent ones have a room of their own.
+  // False if the message does not fit and is dropped. Urgent messages are counted separately.
   [[nodiscard]] bool push(raft::Message message, Instant now = {});
   [[nodiscard]] std::optional<raft::Message> pop();
-  // Only an urgent one.
+  // Pops only an urgent message.
   [[nodiscard]] std::optional<raft::Message> pop_urgent();
   // Drops the proposals that were pushed before that time. True if there were any.
   [[nodiscard]] bool drop_proposals(Instant pushed_before);
@@ -54,8 +55,8 @@ class SendQueue {
   Limits limits_;
   std::deque<raft::Message> urgent_;
   std::deque<Waiting> others_;
-  std::size_t bytes_ = 0;      // of the others
-  std::size_t proposals_ = 0;  // among the others
+  std::size_t bytes_ = 0;      // of others_
+  std::size_t proposals_ = 0;  // in others_
 };
 
 }  // namespace quorate::peer

@@ -10,7 +10,7 @@
 namespace quorate::peer {
 namespace {
 
-// What a slow member makes its own of what it was sent.
+// The speed at which a slow member is assumed to restore a snapshot that it has received.
 constexpr std::uint64_t kTakenOverPerSecond = std::uint64_t{8} << 20;
 
 }  // namespace
@@ -98,7 +98,7 @@ void SnapshotSender::responded() {
   finish({});
 }
 
-// With the last piece the member has all, and makes it its own before it answers.
+// After the last chunk the member restores the snapshot before it responds, so it gets more time.
 void SnapshotSender::watch_progress() {
   auto timeout = context_.options.snapshot_stall_max;
   if (snapshot_ != nullptr && given_bytes_ == snapshot_->bytes()) {
@@ -107,7 +107,7 @@ void SnapshotSender::watch_progress() {
   stall_.set(timeout, [this] { finish(Error{Code::deadline_exceeded, "the peer takes nothing"}); });
 }
 
-// A copy: what the status came from may end here.
+// Takes `result` by value, because this function may destroy the source of the status.
 void SnapshotSender::finish(Status result) {
   stall_.cancel();
   call_.reset();
@@ -125,7 +125,7 @@ void SnapshotSender::finish(Status result) {
     context_.log.warn("failed to send database snapshot",
                       {{"remote-peer-id", to_hex(peer_)}, {"error", result.error().message}});
   }
-  // Without an address to blame, it was not the network.
+  // If no address was picked, the failure was not the network's.
   if (const auto client = std::exchange(client_, nullptr); client != nullptr && !result) {
     addresses_.failed(client);
     status_.failed("post snapshot to " + to_hex(peer_), result.error());

@@ -1,4 +1,4 @@
-// Sends a member the whole state, on a connection of its own.
+// Sends a snapshot to a member, on a connection of its own.
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@ class SnapshotSender {
                  SnapshotStore& store);
   ~SnapshotSender();
 
-  // Raft learns how it went. One at a time: it asks for no other before.
+  // Reports the result to Raft. One at a time: Raft asks for no other snapshot before that report.
   void send(raft::Message message);
 
  private:
@@ -36,18 +36,18 @@ class SnapshotSender {
   SnapshotStore& store_;
   raft::Message message_;
   replica::SnapshotFormat form_ = replica::SnapshotFormat::etcd;
-  std::shared_ptr<SnapshotSender*> alive_;  // what the store still has to answer looks at it
+  std::shared_ptr<SnapshotSender*> alive_;  // lets the store's callbacks see whether this exists
   std::unique_ptr<OutgoingSnapshot> snapshot_;
   std::shared_ptr<http::Client> client_;
   std::optional<http::Call> call_;
-  std::uint64_t given_bytes_ = 0;  // of the image
+  std::uint64_t given_bytes_ = 0;  // of the database file
   int response_status_ = 0;
   Error refusal_;
   std::optional<TransferCount> count_;  // while it is busy
   Timer stall_;
   EventLoop::Instant begun_{};
   bool is_busy_ = false;
-  bool was_said_ = false;  // that it fails: Raft tries again and again
+  bool was_said_ = false;  // the failure has been logged; Raft keeps retrying
 };
 
 }  // namespace quorate::peer

@@ -1,5 +1,5 @@
-// The whole state on its way to a member that lags too far behind, and from the leader to this one.
-// Whoever keeps the state implements these.
+// The interfaces for sending a snapshot to a member that lags too far behind, and for receiving one
+// from the leader. server/snapshots.h implements them.
 #pragma once
 
 #include <cstdint>
@@ -13,28 +13,29 @@
 
 namespace quorate::peer {
 
-// Dropping it gives up. Thread: the main thread, as for everything here.
+// Destroying it cancels the transfer. Thread: main, as for everything here.
 class OutgoingSnapshot {
  public:
   virtual ~OutgoingSnapshot() = default;
-  // The point of the log that the image stands for: that of the moment it was made, not of the one
-  // it was asked for.
+  // The snapshot's position in the log. It is from the moment when the snapshot was made, which may
+  // be later than Raft's request.
   [[nodiscard]] virtual const raft::SnapshotMeta& place() const = 0;
-  // What raftpb.Snapshot has as its data: for etcd, its version 2 keyspace with the members in it.
+  // The data of raftpb.Snapshot: for etcd, its v2 store, which includes the members.
   [[nodiscard]] virtual std::string document() const = 0;
-  // Of the image: see peer/handlers/snapshot_handler.h.
+  // The size of the database file: see peer/handlers/snapshot_handler.h.
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
-  // The next piece; never an empty one before all was given. Requires: the one before has come.
+  // Reads the next chunk, which is never empty before the end. Requires: the previous call has
+  // called back.
   virtual void next(Callback<void(Result<std::string>)> done) = 0;
 };
 
-// Dropping it gives up, and nothing is left on the disk.
+// Destroying it cancels the transfer and leaves nothing on the disk.
 class IncomingSnapshot {
  public:
   virtual ~IncomingSnapshot() = default;
-  // Pieces may come before the one before is done.
+  // May be called again before the previous write is done.
   virtual void write(std::string chunk, Callback<void(Status)> done) = 0;
-  // All is there. Calls back once it is safe on the disk, ready to be adopted when Raft says so.
+  // Call after the last chunk. Calls back once the snapshot is durable and Raft may restore it.
   virtual void finish(Callback<void(Status)> done) = 0;
 };
 

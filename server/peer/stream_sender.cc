@@ -6,7 +6,7 @@
 
 namespace quorate::peer {
 
-// What the connection tells; the sender may be gone before it.
+// Passes the connection's events to the sender, which may be destroyed before the connection.
 class StreamSender::Response final : public net::Responder {
  public:
   explicit Response(StreamSender& sender) : sender_{&sender} {}
@@ -41,7 +41,7 @@ StreamSender::~StreamSender() {
 net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
   if (is_attached()) {
     let_go();
-    context_.reports.lost(peer_);  // some of what has left may not have arrived
+    context_.reports.lost(peer_);  // messages on the old stream may not have arrived
   }
   exchange_ = std::move(exchange);
   response_ = new Response{*this};
@@ -67,7 +67,7 @@ void StreamSender::send(raft::Message message) {
   pump();
 }
 
-// Encoded late: until then an entry's bytes are those of the log.
+// Messages are encoded only here. While they wait, their entries share their bytes with the log.
 void StreamSender::pump() {
   const auto too_old = std::chrono::steady_clock::now() - context_.options.proposal_wait_max;
   if (queue_.drop_proposals(too_old)) context_.reports.lost(peer_);
@@ -89,7 +89,7 @@ void StreamSender::write(std::string bytes) {
   given_bytes_ += exchange_->unsent_bytes() - unsent;
 }
 
-// A machine that is gone takes nothing any more, and says nothing.
+// Also detects a dead machine, which neither reads the stream nor closes it.
 void StreamSender::give_sign_of_life() {
   const std::size_t taken = given_bytes_ - exchange_->unsent_bytes();
   const bool is_stalled = exchange_->unsent_bytes() > 0 && taken == taken_bytes_;

@@ -18,10 +18,10 @@ class StreamSender {
   StreamSender(const StreamSender&) = delete;
   StreamSender& operator=(const StreamSender&) = delete;
 
-  // From now on messages go to this one; the one before ends.
+  // Sends all further messages on this exchange, and ends the previous stream.
   [[nodiscard]] net::ResponderPtr attach(net::ExchangePtr exchange);
   [[nodiscard]] bool is_attached() const { return exchange_ != nullptr; }
-  // Requires: is_attached(). What has no room is reported as lost.
+  // Requires: is_attached(). A message that does not fit into the queue is reported as lost.
   void send(raft::Message message);
 
  private:
@@ -38,9 +38,9 @@ class StreamSender {
   StreamKind kind_;
   PeerStatus& status_;
   SendQueue queue_;
-  EventLoop::Instant next_since_;  // since when the first one in the queue waits for room
+  EventLoop::Instant next_since_;  // since when the first message in the queue has waited
   FrameWriter writer_;
-  net::ExchangePtr exchange_;                // null: nobody takes messages
+  net::ExchangePtr exchange_;                // null while no stream is attached
   boost::intrusive_ptr<Response> response_;  // likewise
   Timer life_;
   std::size_t given_bytes_ = 0;  // to the exchange

@@ -28,7 +28,7 @@ AppendRate::PerSecond AppendRate::per_second(EventLoop::Instant now) const {
   return {static_cast<double>(newest_.size()) / span.count(), bytes / span.count()};
 }
 
-// Welford's way: a sum of squares minus the square of the sum would lose the small differences.
+// Welford's algorithm: the sum of squares minus the square of the sum would lose precision.
 void AppendLatency::accepted(std::chrono::nanoseconds took) {
   current_ = std::chrono::duration<double, std::milli>{took}.count();
   ++successes_;

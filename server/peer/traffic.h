@@ -21,7 +21,7 @@ class AppendRate {
     double bytes = 0;
   };
 
-  // Passes over what is no append.
+  // Ignores messages other than appends.
   void count(const raft::Message& message, EventLoop::Instant now);
   [[nodiscard]] std::uint64_t total() const { return total_; }
   // Of the last messages; 0 when the newest is older than a second.
@@ -36,7 +36,7 @@ class AppendRate {
   std::deque<Sample> newest_;
 };
 
-// What is sent to one member, and how long its connection took to accept each message, in
+// Counts the appends to one member, and how long its connection took to accept each, in
 // milliseconds. Thread: that of its owner.
 class AppendLatency {
  public:
@@ -66,7 +66,7 @@ struct Traffic {
   AppendRate received{};
   std::map<MemberId, AppendLatency> followers{};  // all other members
 
-  // Null: no member, or none any more.
+  // Null if `id` is not another member of the cluster.
   [[nodiscard]] AppendLatency* follower(MemberId id);
 };
 

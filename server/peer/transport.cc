@@ -7,7 +7,7 @@
 namespace quorate::peer {
 namespace {
 
-// More would be no cluster that grows, but somebody who makes up members.
+// No cluster grows by more members at once. More unknown senders must have invented ids.
 constexpr std::size_t kStrangersMax = 16;
 
 }  // namespace
@@ -25,7 +25,7 @@ Transport::~Transport() = default;
 
 void Transport::set_members(const membership::Members& members) {
   members_ = members;
-  // Whoever waits for the answer gets it first.
+  // The delay lets the client that asked for this member's removal get its response first.
   if (members.is_removed(context_.me.member) && !departure_.is_set()) {
     departure_.set(std::chrono::seconds{1}, [this] { context_.listener.removed(); });
   }
@@ -62,7 +62,7 @@ void Transport::show_as_known(MemberId id, double value) {
   context_.metrics.known_peers.with({to_hex(context_.me.member), to_hex(id)}).set(value);
 }
 
-// One of its own connections may be what has led here.
+// The present call may come from one of the value's own connections.
 template <class Value>
 void Transport::destroy_later(std::unique_ptr<Value> value) {
   context_.loop.post([value = std::move(value)]() mutable { value.reset(); });
@@ -124,7 +124,7 @@ void Transport::meet(MemberId id, const std::vector<std::string>& urls) {
   strangers_.emplace(id, std::make_unique<Stranger>(context_, id, urls));
 }
 
-// ---- Reports: the replica may be in the middle of sending
+// ---- Reports: delivered later, because the replica may be in the middle of sending
 
 void Transport::lost(MemberId peer) {
   context_.metrics.peer_sent_failures.with({to_hex(peer)}).add();

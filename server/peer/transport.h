@@ -1,5 +1,5 @@
-// This member among the others: sends them what Raft has to say, and hears them. They speak etcd's
-// peer protocol, so that members of both kinds understand each other.
+// Sends Raft's messages to the other members and receives theirs. Uses etcd's peer protocol, so
+// that etcd members and Quorate members understand each other.
 //
 //   replica --send()--> Transport --> Peer --> connections
 //   replica <--PeerListener--------- Peer <-- connections, RaftHandlers
@@ -25,9 +25,9 @@ class Transport final : public replica::PeerPort, private Reports {
             replica::PeerListener& listener, SnapshotStore& snapshots, metrics::Network& metrics);
   ~Transport() override;
 
-  // Connects to those that are new, and lets go of those that are no members any more.
+  // Connects to new members, and disconnects from removed ones.
   void set_members(const membership::Members& members) override;
-  // Messages to nobody known are dropped.
+  // Messages to unknown members are dropped.
   void send(std::vector<raft::Message> messages) override;
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(MemberId leader, LeaseId id, replica::LeaseFound done) override;
@@ -39,23 +39,24 @@ class Transport final : public replica::PeerPort, private Reports {
     MemberId id;
     std::optional<EventLoop::Instant> active_since;  // nothing while it cannot be reached
     std::optional<std::chrono::nanoseconds> round_trip;
-    std::string version;  // empty while it has said none
+    std::string version;  // empty until the member reports it
   };
   [[nodiscard]] std::vector<PeerState> peers() const;
 
   [[nodiscard]] const Traffic& traffic() const { return traffic_; }
 
-  // ---- For the pages that the others ask for
+  // ---- For the handlers of the peer port
 
   [[nodiscard]] const Context& context() const { return context_; }
   [[nodiscard]] SnapshotStore& snapshots() { return snapshots_; }
-  [[nodiscard]] Peer* find(MemberId id);  // null: no other member
+  [[nodiscard]] Peer* find(MemberId id);  // null unless `id` is another member
   [[nodiscard]] bool is_removed(MemberId id) const { return members_.is_removed(id); }
-  // A member of which this one has not heard yet, since it lags: it can be answered at least.
+  // Notes the URLs of an unknown sender, so that Raft can respond to it. A member that lags may not
+  // know of a new member yet.
   void meet(MemberId id, const std::vector<std::string>& urls);
 
  private:
-  // Only spoken to when it has spoken.
+  // A sender that is not in this member's list of members: see meet().
   struct Stranger {
     Stranger(const Context& context, MemberId id, const std::vector<std::string>& urls)
         : addresses{context, urls}, status{context, id}, posts{context, id, addresses, status} {}
@@ -80,7 +81,7 @@ class Transport final : public replica::PeerPort, private Reports {
   std::set<MemberId> lost_;  // not yet reported
   bool is_removed_ = false;
   Timer report_;
-  Timer departure_;  // this member was removed
+  Timer departure_;  // set once this member is removed
 };
 
 }  // namespace quorate::peer

@@ -9,9 +9,9 @@
 namespace quorate::peer {
 namespace {
 
-// {"header":{"revision":9},"hash":2841596862,"compact_revision":3,"hash_revision":8}; Go leaves out
-// what is 0. Before version 3.6 etcd does not name the last one, and its sums can differ from ours
-// though the members agree: some releases leave out deletions that others count.
+// {"header":{"revision":9},"hash":2841596862,"compact_revision":3,"hash_revision":8}
+// Go omits fields that are 0. Before version 3.6 etcd sends no hash_revision, and its hashes can
+// differ from ours although the members agree: some releases skip deletions that others count.
 Result<replica::KvHash> hash_of(const Result<http::Response>& response, Revision at) {
   if (!response) return response.error();
   if (response->head.status == 404) return Error{Code::unimplemented, "no sums"};

@@ -1,4 +1,4 @@
-// The histories of other members: their checksums, and how far they have come.
+// Asks another member for the hash of its history, and for its position.
 #pragma once
 
 #include "server/peer/clients/questions.h"
@@ -12,7 +12,8 @@ class HashClient {
   HashClient(const Context& context, MemberId peer, Addresses& addresses, const PeerStatus& status)
       : context_{context}, peer_{peer}, status_{status}, questions_{context, addresses} {}
 
-  // An error when the member cannot tell. Without an address to ask, nobody calls back.
+  // `done` gets an error if the member gives no usable hash. It is never called if the member has
+  // no address.
   void ask(Revision at, replica::KvHashed done);
   void probe(replica::Probed done);
 

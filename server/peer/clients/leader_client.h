@@ -1,12 +1,12 @@
-// What clients ask of a follower, and only the leader knows or may do: it alone measures the time
-// of leases, and knows how far a learner is.
+// Forwards to the leader the client requests that only it can serve: only the leader measures the
+// time of leases, and only it knows a learner's progress.
 #pragma once
 
 #include "server/peer/clients/questions.h"
 
 namespace quorate::peer {
 
-// Thread: that of its peer. An error means that the member does not answer, does not lead, or
+// Thread: that of its peer. An error means that the member does not respond, is not the leader, or
 // refuses.
 class LeaderClient {
  public:

@@ -29,7 +29,7 @@ std::optional<std::string> parse_cluster_version(const http::Response& response)
   return found->get<std::string>();
 }
 
-// `parse` gives nothing when it was no answer.
+// `parse` returns nothing for an invalid response, which is then skipped.
 template <class Response, class Parse>
 std::vector<Response> ask_all(const Question& question, const char* path, Parse parse) {
   EventLoop loop;

@@ -1,4 +1,4 @@
-// What other members say of their cluster, asked for before this one takes part in it.
+// Asks other members about their cluster, before this member takes part in it.
 #pragma once
 
 #include <chrono>
@@ -16,8 +16,8 @@
 
 namespace quorate::peer {
 
-// All of these addresses are asked at the same time. The answers that have come when the time is
-// over, or when there are enough. Blocks; for the start of the process.
+// The ask_for_ functions ask all `urls` at the same time. They block until the timeout, or until
+// `enough` responses have come, and return those responses. Only for the start of the process.
 struct Question {
   std::vector<Url> urls;
   http::ClientOptions options;
@@ -26,15 +26,15 @@ struct Question {
   std::function<void(const Url&, const Error&)> failed{};  // for each URL that gives no response
 };
 using MemberList = membership::RunningCluster;
-// The body of such an answer; nothing when it is malformed.
+// Parses a JSON list of members; nothing if it is malformed.
 [[nodiscard]] std::optional<std::vector<membership::Member>> parse_members(std::string_view json);
 [[nodiscard]] std::vector<MemberList> ask_for_members(const Question& question);
-// What they say is the version of their cluster: "3.5.0", or "not_decided".
+// The cluster version that each member reports: "3.5.0", or "not_decided".
 [[nodiscard]] std::vector<std::string> ask_for_cluster_versions(const Question& question);
 
-// True when one of them knows this member as one that has run. Its disk was wiped then, and with it
-// what it had promised: were it to begin anew, entries that a majority had acknowledged could get
-// lost.
+// True if one of the lists shows that `member` has run before. Its disk must then have been wiped,
+// with its votes and acknowledgements. If it began anew, the cluster could lose entries that a
+// majority had acknowledged.
 [[nodiscard]] bool has_run_before(MemberId member, const std::vector<MemberList>& lists);
 
 }  // namespace quorate::peer

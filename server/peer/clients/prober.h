@@ -1,5 +1,5 @@
-// Asks a member from time to time how it is: how long an answer takes, and what time it has. Leases
-// and alarms are only as good as the clocks.
+// Probes a member periodically for its round-trip time and its clock. Leases and alarms depend on
+// good clocks.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@ class Prober {
  public:
   Prober(const Context& context, MemberId peer, Addresses& addresses);
 
-  // Of the last answer; nothing when the last question had none.
+  // Of the last probe; nothing if that probe failed.
   [[nodiscard]] std::optional<std::chrono::nanoseconds> round_trip() const { return round_trip_; }
 
  private:
@@ -28,7 +28,7 @@ class Prober {
   Timer timer_;
   std::optional<http::Fetch> fetch_;
   std::optional<std::chrono::nanoseconds> round_trip_;
-  bool was_said_ = false;  // that it does not answer
+  bool was_said_ = false;  // the failure has been logged
   bool is_drift_said_ = false;
 };
 

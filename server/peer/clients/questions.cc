@@ -12,7 +12,7 @@ void Questions::ask(http::Request request, const http::Fetch::Limits& limits,
   *place = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
       [this, place, done = std::move(done)](const Result<http::Response>& response) mutable {
-        const auto ended = std::move(*place);  // it runs this function
+        const auto ended = std::move(*place);  // keeps the Fetch alive while it runs this callback
         open_.erase(place);
         done(response);
       });

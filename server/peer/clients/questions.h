@@ -1,4 +1,4 @@
-// Requests to one other member, each answered by itself.
+// Independent HTTP requests to one other member.
 #pragma once
 
 #include <list>
@@ -8,13 +8,13 @@
 
 namespace quorate::peer {
 
-// Thread: that of its peer. Nobody is called back after its end.
+// Thread: that of its peer. No callback runs after its destruction.
 class Questions {
  public:
   Questions(const Context& context, Addresses& addresses)
       : context_{context}, addresses_{addresses} {}
 
-  // Without an address to ask, nobody calls back.
+  // `done` is never called if the member has no address.
   void ask(http::Request request, const http::Fetch::Limits& limits,
            Callback<void(const Result<http::Response>&)> done);
 

@@ -11,7 +11,7 @@
 namespace quorate::peer {
 namespace {
 
-// Nothing when it is no request.
+// Nothing if the body is malformed.
 std::optional<Revision> revision_of(const std::string& body) {
   const auto json = nlohmann::json::parse(body, nullptr, false);
   if (!json.is_object()) return {};

@@ -1,4 +1,4 @@
-// GET /members/hashkv: the checksum of this member's history, for those who compare.
+// GET /members/hashkv: the hash of this member's history, for the corruption check.
 #pragma once
 
 #include "server/net/http.h"

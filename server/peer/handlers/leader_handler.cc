@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view kPromotePath = "/members/promote/";
 constexpr net::HeaderLine kProtobuf{"content-type", "application/protobuf"};
 
-// Reads the question, which is short, and has it answered.
+// Reads a short request, and passes its body to the function that responds.
 class LeaderQuestion final : public net::Responder {
  public:
   using Response = void (*)(net::ExchangePtr, replica::PeerListener&, std::string_view body);
@@ -75,7 +75,7 @@ void look_up(net::ExchangePtr exchange, replica::PeerListener& listener, std::st
                          });
 }
 
-// The body begins with the id, out of the path.
+// open_question() has put the id from the path at the start of `body`.
 void promote(net::ExchangePtr exchange, replica::PeerListener& listener, std::string_view body) {
   std::uint64_t id = 0;
   const char* const end = body.data() + body.size();

@@ -1,4 +1,4 @@
-// What followers ask this member when they take it for the leader: see leader_wire.h.
+// Serves the requests that followers forward to the leader: see leader_wire.h.
 #pragma once
 
 #include <string_view>

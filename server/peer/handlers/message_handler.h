@@ -1,4 +1,4 @@
-// POST /raft: one message, for which there was no stream.
+// POST /raft: one message that was too large for a stream, or had no stream.
 #pragma once
 
 #include "server/net/http.h"

@@ -1,5 +1,5 @@
-// What other members ask this one for: /raft, /raft/stream/..., /raft/snapshot. All else on the
-// peer port is for others to answer.
+// Routes the requests of other members: /raft, its streams and snapshots, the requests for the
+// leader, hashes and positions. Passes all other paths of the peer port to `others`.
 #pragma once
 
 #include "server/net/http.h"

@@ -1,4 +1,4 @@
-// Short answers on the peer port, in the form of etcd's.
+// Short responses on the peer port, in etcd's format.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace quorate::peer {
 [[nodiscard]] net::ResponderPtr open_refusal(net::ExchangePtr exchange, const Identity& me,
                                              const Refusal& refusal);
 
-// At once, for a caller that has read the request.
+// These two respond at once. Requires: the caller has read the request.
 void response_text(net::Exchange& exchange, int status, std::string text);
 void respond(net::Exchange& exchange, const Identity& me, int status, std::string text = {});
 

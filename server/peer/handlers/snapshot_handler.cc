@@ -14,7 +14,7 @@ namespace quorate::peer {
 namespace {
 
 constexpr std::size_t kSizeBytes = 8;
-// Given to the store and not yet written: beyond it the sender waits.
+// The sender must wait while the snapshot store has more than this left to write.
 constexpr std::size_t kUnwrittenBytesMax = std::size_t{4} << 20;
 
 class SnapshotHandler final : public net::Responder {
@@ -120,13 +120,13 @@ class SnapshotHandler final : public net::Responder {
     is_over_ = true;
     count_.reset();
     stall_.cancel();
-    // It may be in the middle of telling how a piece fared.
+    // Destroy the snapshot later: this call may come from one of its callbacks.
     context().loop.post([snapshot = std::move(snapshot_)]() mutable { snapshot.reset(); });
   }
 
   void watch_progress() {
     stall_.set(context().options.snapshot_stall_max, [this] {
-      const boost::intrusive_ptr self{this};  // the connection lets go of it
+      const boost::intrusive_ptr self{this};  // reset() drops the connection's reference
       end();
       exchange_->reset(net::ResetCode::cancel);
     });
@@ -139,7 +139,7 @@ class SnapshotHandler final : public net::Responder {
   std::string head_;  // until the message is complete
   raft::Message message_;
   std::unique_ptr<IncomingSnapshot> snapshot_;
-  std::optional<TransferCount> count_;  // while the image arrives
+  std::optional<TransferCount> count_;  // while the snapshot arrives
   std::size_t unwritten_ = 0;
   bool is_over_ = false;
 };

@@ -1,10 +1,10 @@
-// POST /raft/snapshot: the whole state, from a leader whose log does not reach back far enough.
+// POST /raft/snapshot: a snapshot from a leader whose log does not reach back far enough.
 //
-//   u64 bytes | message | image
+//   u64 bytes | message | database file
 //
-// The image is etcd's file, one of bbolt without a checksum behind it. Members whose tables have
-// the same format send each other those (backend/snapshot/sqlite_snapshot.h); the content's type
-// says so.
+// The database file is etcd's bbolt file, without a trailing checksum. Members with the same
+// backend format send their SQLite file instead (backend/snapshot/sqlite_snapshot.h). The
+// Content-Type says which.
 #pragma once
 
 #include "server/net/http.h"

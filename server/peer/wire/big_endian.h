@@ -1,4 +1,4 @@
-// Numbers between members: eight bytes, the highest first.
+// The numbers of the peer protocol: eight bytes, big-endian.
 #pragma once
 
 #include <cstdint>

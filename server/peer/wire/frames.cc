@@ -13,9 +13,9 @@ constexpr char kSignOfLife = 0;
 constexpr char kEntries = 1;
 constexpr char kMessage = 2;
 
-constexpr std::uint64_t kEntriesMax = std::uint64_t{1} << 20;  // senders stop at 1 MiB of them
+constexpr std::uint64_t kEntriesMax = std::uint64_t{1} << 20;  // senders stop at 1 MiB of entries
 constexpr std::size_t kNumberBytes = 8;
-constexpr std::size_t kKeptInputBytes = std::size_t{16} << 20;  // of memory, after a large frame
+constexpr std::size_t kKeptInputBytes = std::size_t{16} << 20;  // a larger input buffer is freed
 
 Index last_index(const raft::Message& message) {
   return message.entries.empty() ? message.index : message.entries.back().index;
@@ -81,7 +81,7 @@ Status FrameReader::read(std::string_view bytes, FunctionRef<void(raft::Message)
   return {};
 }
 
-// False while its bytes are not all there.
+// False while the part is incomplete.
 Result<bool> FrameReader::read_part(FunctionRef<void(raft::Message)> take) {
   switch (part_) {
     case Part::kind:

@@ -1,16 +1,16 @@
-// The two streams between members. A member opens both to each of the others, and what they carry
-// goes from the other one to it: "msgapp" has the entries, "message" has everything else.
+// The two streams between members. A member opens both streams to each other member, and receives
+// on them: "msgapp" carries the entries, "message" carries everything else.
 //
-// message: again and again
+// message: a sequence of
 //   u64 bytes | message
 //
-// msgapp: again and again one of
+// msgapp: a sequence of these frames
 //   0                                                        a sign of life
 //   1 | u64 count | count x (u64 bytes | entry) | u64 commit  entries that follow the last ones
 //   2 | u64 bytes | message                                   anything else
 //
-// "Follow the last ones" means: of the last message's term, and after its last entry. Numbers are
-// big-endian.
+// Entries "follow the last ones" if they have the term of the previous message and come right after
+// its last entry. Numbers are big-endian.
 #pragma once
 
 #include <cstdint>
@@ -27,14 +27,14 @@ namespace quorate::peer {
 
 enum class StreamKind : std::uint8_t { append, message };
 
-// The other end gives a stream up that was silent for some seconds.
+// A keepalive frame. The receiver closes a stream that is silent for some seconds.
 [[nodiscard]] std::string sign_of_life(StreamKind kind);
 
 // Thread: that of its stream.
 class FrameWriter {
  public:
   explicit FrameWriter(StreamKind kind) : kind_{kind} {}
-  // Requires: messages of type append on a stream of that kind.
+  // Requires: a stream of kind append gets only append messages.
   [[nodiscard]] std::string write(const raft::Message& message);
 
  private:
@@ -45,7 +45,7 @@ class FrameWriter {
   Index index_;  // of its last entry
 };
 
-// Puts frames together from bytes that arrive in pieces. Thread: that of its stream.
+// Assembles frames from bytes that arrive in chunks. Thread: that of its stream.
 class FrameReader {
  public:
   // `from` sends, `to` is this member.
@@ -69,7 +69,7 @@ class FrameReader {
   StreamKind kind_;
   MemberId from_;
   MemberId to_;
-  std::string input_;      // from the first byte of what is not complete
+  std::string input_;      // begins with the first incomplete part
   std::size_t taken_ = 0;  // of input_
   Part part_ = first_part();
   std::uint64_t size_ = 0;   // of the message or entry to come

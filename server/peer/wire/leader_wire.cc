@@ -5,7 +5,7 @@
 namespace quorate::peer {
 namespace {
 
-// What the members' part says, and what etcd's members call it among themselves.
+// The error texts that clients get. Between members, etcd uses the "Inside" text for the first.
 constexpr std::string_view kNoLearner = "etcdserver: can only promote a learner member";
 constexpr std::string_view kNoLearnerInside = "membership: can only promote a learner member";
 constexpr std::string_view kNotInSync =
@@ -15,7 +15,7 @@ Error malformed_response() {
   return {Code::unavailable, "malformed answer"};
 }
 
-// The only field of a message, which is one itself.
+// Returns the nested message in field 1 of `body`.
 Result<std::string_view> unwrap(std::string_view body) {
   wire::Reader reader{body};
   std::string_view inner;
@@ -68,7 +68,7 @@ Result<LeaseAsked> parse_lease_question(std::string_view body) {
 
 std::string lease_response(const LeaseAsked& asked, const replica::LeaseView& lease) {
   std::string inner;
-  wire::append_bytes(1, {}, inner);  // a header, which the member fills that was asked
+  wire::append_bytes(1, {}, inner);  // an empty header; the member that serves the client fills it
   wire::append_number(2, asked.id.value(), inner);
   wire::append_number(3, lease.remaining.value_or(-1), inner);
   wire::append_number(4, lease.granted, inner);

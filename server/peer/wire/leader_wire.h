@@ -1,5 +1,5 @@
-// The bodies of what followers ask their leader, and of its answers: messages of etcdserverpb, and
-// the texts of refusals, which etcd's members compare.
+// The bodies of the requests that followers forward to the leader, and of the responses. They are
+// messages of etcdserverpb, or error texts that etcd's members compare literally.
 //
 //   POST /leases             LeaseKeepAliveRequest              LeaseKeepAliveResponse
 //   POST /leases/internal    1: LeaseTimeToLiveRequest          1: LeaseTimeToLiveResponse
@@ -27,7 +27,7 @@ struct LeaseAsked {
 [[nodiscard]] std::string lease_response(const LeaseAsked& asked, const replica::LeaseView& lease);
 [[nodiscard]] Result<replica::LeaseView> parse_lease(std::string_view body);
 
-// Why a learner was not promoted: status and text, and back.
+// Why a learner was not promoted, as an HTTP status and text. The functions convert both ways.
 struct PromotionRefusal {
   int status = 0;
   std::string text;

@@ -71,7 +71,7 @@ Error malformed(const char* what) {
   return {Code::invalid_argument, std::string{"malformed "} + what};
 }
 
-// What a message may hold: a bit for each field that is a number, and for each that is bytes.
+// The known fields of a message: one bit mask for the numbers, one for the byte strings.
 struct Shape {
   const char* name;
   std::uint32_t numbers;
@@ -181,7 +181,7 @@ Status parse_field(const wire::Reader::Field& field, ParsedMessage& out) {
   return {};
 }
 
-// Members send each other these kinds; all others stay within one.
+// Members send each other these kinds of message. All other kinds are local.
 bool is_sent(std::uint64_t kind) {
   return (kind >= 2 && kind <= 9) || (kind >= 13 && kind <= 18);
 }

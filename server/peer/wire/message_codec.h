@@ -1,5 +1,5 @@
-// Raft's messages as members send them to each other: raftpb.Message of proto/raft.proto. Written
-// by hand, because the entries are copied once this way: from the log into what the socket sends.
+// Encodes and parses raftpb.Message of proto/raft.proto. Written by hand so that each entry is
+// copied only once: from the log into the output for the socket.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +17,8 @@ namespace quorate::peer {
 // member must take every entry that another member has accepted.
 inline constexpr std::uint64_t kMessageBytesMax = std::uint64_t{1280} << 20;
 
-// Every number is written even when it is zero, and every message has a snapshot, as etcd writes
-// them up to 3.5. `document`: what goes with a snapshot's place in the log (for etcd, its version 2
-// keyspace with the members in it).
+// Writes every number even if it is zero, and a snapshot field in every message, as etcd does up to
+// 3.5. `document` is the data of raftpb.Snapshot: for etcd, its v2 store with the members.
 void append_message(const raft::Message& message, std::string_view document, std::string& out);
 inline void append_message(const raft::Message& message, std::string& out) {
   append_message(message, {}, out);
@@ -28,17 +27,17 @@ void append_entry(const raft::Entry& entry, std::string& out);
 [[nodiscard]] std::size_t entry_size(const raft::Entry& entry);
 
 struct ParsedMessage {
-  // Nothing when it is not for Raft: a sign of life, or of a kind that never leaves a member.
+  // Nothing if the message is not for Raft: a sign of life, or a local kind of message.
   std::optional<raft::Message> message;
   std::string_view document;  // a view into the parsed bytes
 };
 [[nodiscard]] Result<ParsedMessage> parse_raft_message(std::string_view bytes);
-// False if its term, or the place of its snapshot, is so high that counting on could overflow. Raft
-// takes these numbers over as they are.
+// False if the message's term, or its snapshot's index or term, is so high that counting on could
+// overflow. Raft uses these numbers unchecked.
 [[nodiscard]] bool is_in_range(const raft::Message& message);
-// For a message that comes without an image. A snapshot's message is malformed there: Raft would
-// begin its log behind a state that this member does not have. So is a message that is not in
-// range.
+// Parses a message that comes without a database file. A snapshot message is an error here: Raft
+// would restart its log after a state that this member does not have. A message that fails
+// is_in_range() is an error too.
 [[nodiscard]] Result<ParsedMessage> parse_lone_message(std::string_view bytes);
 [[nodiscard]] Result<raft::Entry> parse_entry(std::string_view bytes);
 

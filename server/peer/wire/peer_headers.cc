@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kAppendStream = "msgapp";
 constexpr std::string_view kMessageStream = "message";
-// Members that say no version: they are older than the header.
+// Assumed for a member that sends no version: such a member is older than the header.
 constexpr std::string_view kUnsaidVersion = "2.0.0";
 
 using Version = std::array<std::uint64_t, 3>;
@@ -29,7 +29,7 @@ std::optional<Version> parse_version(std::string_view text) {
     if (error != std::errc{}) return {};
     at = next;
   }
-  // A version being made may say so behind the numbers: "3.6.0-alpha.0".
+  // A pre-release has a suffix: "3.6.0-alpha.0".
   if (at != end && *at != '-' && *at != '+') return {};
   return version;
 }

@@ -1,4 +1,4 @@
-// How members introduce themselves to each other in HTTP headers, and who is turned away.
+// The HTTP headers with which members identify themselves, and the checks of these headers.
 #pragma once
 
 #include <optional>
@@ -18,23 +18,23 @@ namespace quorate::peer {
 struct Identity {
   MemberId member;
   ClusterId cluster;
-  std::string version;      // "3.5.30"; exactly three numbers: etcd ends at anything else
-  std::string min_version;  // the oldest it works with
+  std::string version;      // "3.5.30"; exactly three numbers: etcd exits at anything else
+  std::string min_version;  // the oldest version that this member works with
   std::vector<std::string> peer_urls;
-  // Of its table's file: a member with the same one can take that as the whole state. Empty: it
-  // takes only etcd's file. This header is ours; etcd's members pass over it.
+  // The format of this member's backend. A member with the same format can send its SQLite file as
+  // a snapshot. Empty: only etcd's format is accepted. The header is ours; etcd ignores it.
   std::string backend_format{};
 };
 inline constexpr const char* kBackendFormat = "X-Quorate-Table-Format";
 
 // Whether "3.5.1" is at least "3.4.0". Releases of one minor version always work together, so only
-// the first two numbers count. False for what is no version.
+// the first two numbers count. False for a malformed version.
 [[nodiscard]] bool is_at_least(std::string_view version, std::string_view least);
 
-// What every request to another member carries.
+// The headers of Raft's requests to another member.
 [[nodiscard]] http::Headers peer_headers_of(const Identity& me);
 
-// An answer that ends the matter, as etcd words it.
+// A response that refuses a request, in etcd's words.
 struct Refusal {
   int status = 0;
   std::string_view text;  // without the end of the line
@@ -53,10 +53,10 @@ inline constexpr Refusal kNotForMe{412, "to field mismatch"};
 // The addresses under which the sender can be reached; empty when it names none that can be used.
 [[nodiscard]] std::vector<std::string> peer_urls_of(const net::Headers& headers);
 
-// What the sender's Identity says of its table; empty for members of etcd.
+// The sender's Identity::backend_format; empty for members of etcd.
 [[nodiscard]] std::string_view backend_format_of(const net::Headers& headers);
 
-// What an answer that is none means: "cluster ID mismatch".
+// The error that an unsuccessful response stands for, such as "cluster ID mismatch".
 [[nodiscard]] Error refusal_of(const Identity& me, const http::ResponseHead& head);
 
 // As the log names it: "stream Message".

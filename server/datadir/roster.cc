@@ -9,6 +9,7 @@
 #include "proto/raft.pb.h"
 #include "server/membership/member_json.h"
 #include "server/raft/conf_changer.h"
+#include "server/replica/apply/command.h"
 #include "server/replica/apply/conf_state_json.h"
 
 namespace quorate::datadir {
@@ -19,19 +20,6 @@ std::optional<raftpb::ConfChange> conf_change_in(const raft::Entry& entry) {
   raftpb::ConfChange change;
   if (!change.ParseFromString(std::string{entry.data.view()})) return {};
   return change;
-}
-
-raft::ConfChangeType raft_type_of(const raftpb::ConfChange& change) {
-  switch (change.type()) {
-    case raftpb::ConfChangeRemoveNode:
-      return raft::ConfChangeType::remove;
-    case raftpb::ConfChangeUpdateNode:
-      return raft::ConfChangeType::update;
-    case raftpb::ConfChangeAddLearnerNode:
-      return raft::ConfChangeType::add_learner;
-    default:
-      return raft::ConfChangeType::add_voter;
-  }
 }
 
 // False if the change is refused.
@@ -72,8 +60,7 @@ Status take_into(Roster& roster, const replica::BucketChange& pair) {
 void Roster::apply(const raft::Entry& entry) {
   const auto change = conf_change_in(entry);
   if (!change) return;
-  auto next = raft::ConfChanger{conf}.change(
-      {raft::ConfTransition::automatic, {{raft_type_of(*change), MemberId{change->node_id()}}}});
+  auto next = raft::ConfChanger{conf}.change(replica::to_raft_change(*change));
   if (next && change_members(*change, members)) conf = std::move(*next);
 }
 

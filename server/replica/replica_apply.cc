@@ -13,19 +13,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kSlowApply{100};  // as in etcd
 
-raft::ConfChangeType to_type(raftpb::ConfChangeType type) {
-  switch (type) {
-    case raftpb::ConfChangeRemoveNode:
-      return raft::ConfChangeType::remove;
-    case raftpb::ConfChangeUpdateNode:
-      return raft::ConfChangeType::update;
-    case raftpb::ConfChangeAddLearnerNode:
-      return raft::ConfChangeType::add_learner;
-    default:
-      return raft::ConfChangeType::add_voter;
-  }
-}
-
 }  // namespace
 
 void Replica::apply_committed() {
@@ -127,8 +114,7 @@ bool Replica::fetch_needed_rows() {
 }
 
 void Replica::apply_conf_change(Index index, const raftpb::ConfChange& change) {
-  raft::ConfChange for_raft{raft::ConfTransition::automatic,
-                            {{to_type(change.type()), MemberId{change.node_id()}}}};
+  raft::ConfChange for_raft = to_raft_change(change);
   Status status = node_.can_apply(for_raft);
   if (status) status = machine_.change_members(change);
   if (!status) {

@@ -101,7 +101,7 @@ FAULTS = [
           "status = restore_(*loaded);\n    gate_.open();"),
     Fault("a proposal leaves although its caller has gone",
           "server/replica/replica_propose.cc",
-          "if (proposals_.remove(id)) fail_proposal", "fail_proposal"),
+          "if (proposals_.remove(proposal)) fail_proposal", "fail_proposal"),
     Fault("a watcher that lags is not sent what it missed",
           "server/watch/catch_up.cc",
           "if (scan.position < context_.ring.oldest()) return read_history(scan);", ""),

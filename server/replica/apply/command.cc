@@ -73,6 +73,19 @@ std::size_t kind_of_field(std::uint32_t number) {
   return kind;
 }
 
+raft::ConfChangeType raft_type_of(raftpb::ConfChangeType type) {
+  switch (type) {
+    case raftpb::ConfChangeRemoveNode:
+      return raft::ConfChangeType::remove;
+    case raftpb::ConfChangeUpdateNode:
+      return raft::ConfChangeType::update;
+    case raftpb::ConfChangeAddLearnerNode:
+      return raft::ConfChangeType::add_learner;
+    default:
+      return raft::ConfChangeType::add_voter;
+  }
+}
+
 }  // namespace
 
 std::size_t encoded_size(const CommandHeader& header, const Request& request,
@@ -152,6 +165,11 @@ Result<Command> decode_command(SharedBytes data, Clock::Wall now) {
 
 bool decode_change(const raft::Entry& entry, raftpb::ConfChange& change) {
   return entry.type == raft::EntryType::conf_change && parse_message(entry.data.view(), change);
+}
+
+raft::ConfChange to_raft_change(const raftpb::ConfChange& change) {
+  return {raft::ConfTransition::automatic,
+          {{raft_type_of(change.type()), MemberId{change.node_id()}}}};
 }
 
 }  // namespace quorate::replica

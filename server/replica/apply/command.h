@@ -72,5 +72,6 @@ struct Command {
 [[nodiscard]] Result<Command> decode_command(SharedBytes data, Clock::Wall now = {});
 // The same for an entry that changes the members. False if this version does not know its form.
 [[nodiscard]] bool decode_change(const raft::Entry& entry, raftpb::ConfChange& change);
+[[nodiscard]] raft::ConfChange to_raft_change(const raftpb::ConfChange& change);
 
 }  // namespace quorate::replica

@@ -72,7 +72,7 @@ TEST_CASE("leases that end together are gone at once, each with its key, and are
   CHECK(storm.counters().leases_revoked == kLeases);
   CHECK(storm.counters().leases_expired == kLeases);
   CHECK(storm.counters().lease_ttls.counts[4] == kLeases);  // 8 < 10 <= 16
-  CHECK(storm.counters().lease_ttls.hash == 10 * kLeases);
+  CHECK(storm.counters().lease_ttls.total == 10 * kLeases);
 }
 
 TEST_CASE("while the disk stands still no more is asked for than may be under way") {

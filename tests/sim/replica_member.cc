@@ -292,8 +292,8 @@ void ReplicaMember::promote_member(MemberId leader, MemberId learner,
 void ReplicaMember::probe(MemberId member, replica::Probed done) {
   ask<std::optional<replica::Position>>(
       member,
-      [](ReplicaMember& other, replica::Probed response) {
-        respond(std::optional{other.replica().position()});
+      [](ReplicaMember& other, replica::Probed finish) {
+        finish(std::optional{other.replica().position()});
       },
       std::move(done));
 }

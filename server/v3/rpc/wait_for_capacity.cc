@@ -8,13 +8,13 @@
 namespace quorate::v3 {
 
 void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                      std::size_t bytes, ResponseBudget::Begin begin) {
+                      std::size_t bytes, ResponseBudget::Begin begin, CallEffect effect) {
   if (auto share = budget.take(queue, bytes)) return begin(*std::move(share));
-  wait_for_capacity(budget, queue, call, bytes, std::move(begin));
+  wait_for_capacity(budget, queue, call, bytes, std::move(begin), effect);
 }
 
 void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                       std::size_t bytes, ResponseBudget::Begin begin) {
+                       std::size_t bytes, ResponseBudget::Begin begin, CallEffect effect) {
   // Shared only because std::function must be able to copy it.
   std::shared_ptr place = budget.wait(
       queue, bytes,
@@ -22,7 +22,10 @@ void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, cons
         call->on_cancelled(nullptr);
         begin(std::move(share));
       },
-      [call] { call->end(replica::too_many_requests()); });
+      [call, effect] {
+        call->end(effect == CallEffect::applied ? replica::timed_out()
+                                                : replica::too_many_requests());
+      });
   // The callback owns the place in the queue, so the place goes when the call ends.
   call->on_cancelled([place = std::move(place)] {});
 }

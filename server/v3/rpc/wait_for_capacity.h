@@ -11,13 +11,19 @@ namespace quorate::v3 {
 
 using http::ResponseBudget;
 
+// Clients send a request again after "too many requests". So a call whose write is applied fails
+// with "request timed out" instead, which leaves the outcome open.
+enum class CallEffect : std::uint8_t { none, applied };
+
 // Calls `begin` with a share of `bytes`: at once if the budget has capacity and no call waits,
 // otherwise from the queue.
 // Requires: `call` has no other use for on_cancelled until then.
 void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                      std::size_t bytes, ResponseBudget::Begin begin);
+                      std::size_t bytes, ResponseBudget::Begin begin,
+                      CallEffect effect = CallEffect::none);
 // Like reserve_capacity(), but always queues the call.
 void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                       std::size_t bytes, ResponseBudget::Begin begin);
+                       std::size_t bytes, ResponseBudget::Begin begin,
+                       CallEffect effect = CallEffect::none);
 
 }  // namespace quorate::v3

@@ -52,8 +52,10 @@ template <class Respond>
 void with_capacity(Services& services, const CallPtr& call, std::size_t bytes, Respond send) {
   ResponseBudget& budget = services.budget;
   if (bytes > budget.bytes_max()) return call->fail(response_too_large(bytes, budget.bytes_max()));
-  reserve_capacity(budget, ResponseBudget::Queue::many_rows, call, bytes,
-                   [send = std::move(send)](ResponseBudget::Share /*share*/) mutable { send(); });
+  reserve_capacity(
+      budget, ResponseBudget::Queue::many_rows, call, bytes,
+      [send = std::move(send)](ResponseBudget::Share /*share*/) mutable { send(); },
+      CallEffect::applied);
 }
 
 void respond_to_put(Services& services, const CallPtr& call, const Applied& applied) {
@@ -135,12 +137,15 @@ void send_txn(Services& services, const CallPtr& call, TxnResponder response,
   constexpr std::size_t kBytesMin = std::size_t{1} << 20;
   const std::size_t wanted =
       std::min(std::max({bytes_max, awaited, kBytesMin}) * 2, budget.awaited_bytes_max());
-  wait_for_capacity(budget, ResponseBudget::Queue::many_rows, call, wanted,
-                    [&services, call, wanted,
-                     response = std::move(response)](ResponseBudget::Share share) mutable {
-                      share = {};
-                      send_txn(services, call, std::move(response), wanted);
-                    });
+  const auto effect = is_read_only(*response.request) ? CallEffect::none : CallEffect::applied;
+  wait_for_capacity(
+      budget, ResponseBudget::Queue::many_rows, call, wanted,
+      [&services, call, wanted,
+       response = std::move(response)](ResponseBudget::Share share) mutable {
+        share = {};
+        send_txn(services, call, std::move(response), wanted);
+      },
+      effect);
 }
 
 void respond_to_txn(Services& services, const CallPtr& call, const TxnPtr& request,

@@ -1,6 +1,7 @@
 #include "server/datadir/defragment.h"
 
 #include <filesystem>
+#include <stdexcept>
 #include <string>
 
 #include "server/backend/backend_writer.h"
@@ -30,7 +31,7 @@ Status defragment(const Layout& place) {
     (void)backend.checkpoint();
     backend.truncate_write_ahead();
     return {};
-  } catch (const backend::SqliteError& failed) {
+  } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};
   }
 }

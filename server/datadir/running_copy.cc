@@ -4,10 +4,12 @@
 #include <string>
 #include <sys/stat.h>
 
+#include "server/backend/snapshot/snapshot_meta.h"
 #include "server/backend/sqlite.h"
 #include "server/datadir/new_directory.h"
 #include "server/wal/directory.h"
 #include "server/wal/live_copy.h"
+#include "server/wal/log_reader.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::datadir {
@@ -24,16 +26,36 @@ Result<std::uint32_t> oldest_segment(wal::Disk& disk, const std::filesystem::pat
   return directory->segments.front().sequence;
 }
 
-Status copy_backend(const std::filesystem::path& from, const std::filesystem::path& to) {
+// The copy has at least the entries up to the returned index.
+Result<Index> copy_backend(const std::filesystem::path& from, const std::filesystem::path& to) {
   const auto old_mask = ::umask(077);
-  Status copied;
+  Result<Index> copied = Index{};
   try {
-    backend::Database{from.string(), backend::Database::Access::read}.copy_to(to.string());
+    backend::Database source{from.string(), backend::Database::Access::read};
+    copied = backend::meta_of(source).applied;
+    source.copy_to(to.string());
   } catch (const backend::SqliteError& error) {
     copied = Error{Code::unavailable, error.what()};
   }
   ::umask(old_mask);
   return copied;
+}
+
+// A snapshot from the leader starts the log anew, before that snapshot replaces the backend.
+Status check_no_snapshot_came(wal::Disk& disk, const std::filesystem::path& log, Index applied) {
+  auto reader = wal::LogReader::open(disk, log);
+  if (!reader) return reader.error();
+  for (;;) {
+    const auto group = reader->next();
+    if (!group) return group.error();
+    if (!*group) return {};
+    for (const wal::Record& record : (*group)->records) {
+      const auto* const snapshot = std::get_if<raft::SnapshotMeta>(&record);
+      if (snapshot != nullptr && snapshot->index > applied) {
+        return Error{Code::aborted, "the member is installing a snapshot: try again later"};
+      }
+    }
+  }
 }
 
 // Copy the backend first. The log starts before the backend's applied index, so the log's copy has
@@ -42,11 +64,12 @@ Status copy_once(const Layout& from, const Layout& to) {
   wal::PosixDisk disk;
   const auto oldest = oldest_segment(disk, from.wal);
   if (!oldest) return oldest.error();
-  if (const Status copied = copy_backend(from.backend, to.backend); !copied) return copied;
+  const auto applied = copy_backend(from.backend, to.backend);
+  if (!applied) return applied.error();
   const Status copied = wal::copy_live_log(disk, from.wal, to.wal);
   const auto still = oldest_segment(disk, from.wal);
   if (!still) return still.error();
-  if (*still == *oldest) return copied;
+  if (*still == *oldest) return copied ? check_no_snapshot_came(disk, to.wal, *applied) : copied;
   return Error{Code::aborted, "the server drops its log faster than it can be copied"};
 }
 

@@ -181,8 +181,13 @@ Result<std::vector<Segment>> list_segments(wal::Disk& disk, const std::filesyste
   if (!items) return items.error();
   for (const wal::DirItem& item : *items) {
     const auto number = segment_number(item.name);
-    if (!item.is_file || !number) continue;
+    if (!number) continue;
     Segment segment{archive / item.name, *number, item.bytes};
+    if (!item.is_file) {  // a link
+      std::error_code error;
+      segment.bytes = std::filesystem::file_size(segment.path, error);
+      if (error) return Error{Code::unavailable, segment.path.string() + ": " + error.message()};
+    }
     const Status read = read_beginning(disk, segment);
     // Keep a damaged segment in the list. A walk that reaches it reports the damage.
     if (read || read.error().code == Code::data_loss) {

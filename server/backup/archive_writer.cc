@@ -11,10 +11,7 @@ Result<std::unique_ptr<ArchiveWriter>> ArchiveWriter::open(wal::Disk& disk,
                                                            std::uint64_t segment_bytes) {
   if (const Status made = disk.make_dir(archive); !made) return made.error();
   if (const Status synced = disk.sync_dir(archive.parent_path()); !synced) return synced.error();
-  auto lock = disk.lock(archive / "LOCK");
-  if (!lock) return lock.error();
   auto writer = std::make_unique<ArchiveWriter>(disk, std::move(archive), segment_bytes);
-  writer->lock_ = std::move(*lock);
   if (const Status found = writer->find_end(); !found) return found.error();
   return writer;
 }

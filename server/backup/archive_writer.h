@@ -19,8 +19,8 @@ struct ArchiveRun {
 // Thread: one thread at a time.
 class ArchiveWriter {
  public:
-  // Makes the folder if it is missing, and locks it. Code::failed_precondition: another process
-  // holds the lock. `disk` must outlive the writer.
+  // Makes the folder if it is missing. `disk` must outlive the writer.
+  // Requires: no other process writes this archive.
   static Result<std::unique_ptr<ArchiveWriter>> open(wal::Disk& disk, std::filesystem::path archive,
                                                      std::uint64_t segment_bytes = 64 << 20);
   ArchiveWriter(wal::Disk& disk, std::filesystem::path archive, std::uint64_t segment_bytes)
@@ -47,7 +47,6 @@ class ArchiveWriter {
   wal::Disk& disk_;
   std::filesystem::path archive_;
   std::uint64_t segment_bytes_;
-  std::unique_ptr<wal::DiskLock> lock_;
 
   std::uint64_t number_ = 0;  // of the newest segment
   std::unique_ptr<wal::DiskFile> file_;

@@ -11,9 +11,8 @@ namespace quorate::backup {
 
 bool is_backup_folder(const std::filesystem::path& folder) {
   const auto items = wal::PosixDisk{}.list(folder);
-  return items && std::ranges::any_of(*items, [](const wal::DirItem& each) {
-           return each.is_file && each.name.ends_with(".db");
-         });
+  return items && std::ranges::any_of(
+                      *items, [](const wal::DirItem& each) { return each.name.ends_with(".db"); });
 }
 
 Result<Catalog> read_catalog(const std::filesystem::path& folder) {

@@ -28,6 +28,8 @@ Status write_id(wal::Disk& disk, const std::filesystem::path& path, const std::s
 
 // Code::failed_precondition: this data directory does not continue that history.
 Result<OpenHistory> open_with_id(wal::Disk& disk, const HistorySettings& settings, std::string id) {
+  auto lock = disk.lock(settings.folder / (".history-" + id + ".lock"));
+  if (!lock && lock.error().code == Code::failed_precondition) return lock.error();
   Origin origin = settings.origin;
   origin.history = std::move(id);
   BackupFolder folder{settings.folder, std::move(origin)};
@@ -46,7 +48,8 @@ Result<OpenHistory> open_with_id(wal::Disk& disk, const HistorySettings& setting
   if (newest > settings.last_index) {
     return Error{Code::failed_precondition, "the backups are ahead of the log"};
   }
-  return OpenHistory{std::move(folder), std::move(*content), std::move(archive)};
+  return OpenHistory{lock ? std::move(*lock) : nullptr, std::move(folder), std::move(*content),
+                     std::move(archive)};
 }
 
 }  // namespace

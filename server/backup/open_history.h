@@ -18,13 +18,14 @@ struct HistorySettings {
 };
 
 struct OpenHistory {
+  std::unique_ptr<wal::DiskLock> lock;  // null if the file system has no locks
   BackupFolder folder;
   BackupFolder::Content content;
   std::unique_ptr<ArchiveWriter> archive;  // null unless `has_archive` was set
 };
 
 // A new history begins if the data directory has no id, or if it is a copy: the backups with its id
-// are ahead of its log, or another process writes their archive. `disk` must outlive the result.
+// are ahead of its log, or another process holds their lock. `disk` must outlive the result.
 [[nodiscard]] Result<OpenHistory> open_history(wal::Disk& disk, const HistorySettings& settings);
 
 }  // namespace quorate::backup

@@ -207,6 +207,10 @@ Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted) {
   }
   std::optional<Gap> bad_snapshot;  // the newest one
   std::vector<std::string> warnings;
+  for (const SnapshotInfo& other : catalog.other) {
+    if (other.fault.empty()) continue;
+    warnings.push_back(other.path.string() + " cannot be read, and is left out: " + other.fault);
+  }
   for (;;) {
     const auto reaches = reaches_of(catalog, wanted);
     if (!reaches) return reaches.error();

@@ -94,11 +94,13 @@ Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& fo
   if (!items) return items.error();
   std::vector<SnapshotInfo> snapshots;
   for (const wal::DirItem& item : *items) {
-    if (!item.is_file || !item.name.ends_with(".db")) continue;
+    if (!item.name.ends_with(".db")) continue;
     SnapshotInfo info{folder / item.name, item.bytes};
+    std::error_code ignored;
+    if (std::filesystem::is_directory(info.path, ignored)) continue;
     if (const Status read = read_info(info); !read) {
-      std::error_code ignored;
-      if (!std::filesystem::exists(info.path, ignored)) continue;  // a server has just removed it
+      // A server may have just removed the file. A link that leads nowhere is reported.
+      if (!std::filesystem::exists(std::filesystem::symlink_status(info.path, ignored))) continue;
       info = {.path = folder / item.name, .bytes = item.bytes, .fault = read.error().message};
     }
     snapshots.push_back(std::move(info));

@@ -75,6 +75,7 @@ void Backups::open() {
 void Backups::opened(Result<backup::OpenHistory> history) {
   is_busy_ = false;
   if (!history) return failed(history.error(), archiver_ ? kReopenAfter : kRetryAfter);
+  lock_ = std::move(history->lock);
   folder_ = std::move(history->folder);
   const auto& [own, foreign_count, foreign_bytes] = history->content;
   log_.info("opened the backup directory", {{"backup-dir", config_.dir},

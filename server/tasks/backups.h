@@ -55,6 +55,7 @@ class Backups {
   Log log_;
 
   wal::PosixDisk disk_;
+  std::unique_ptr<wal::DiskLock> lock_;
   std::optional<backup::BackupFolder> folder_;  // nothing: not opened yet
   std::optional<Archiver> archiver_;
   Clock::Steady due_;       // of the next scheduled snapshot

@@ -81,7 +81,7 @@ TEST_CASE("a backup that fails leaves nothing") {
 TEST_CASE("a data directory continues its history unless it is a copy") {
   SampleBackups b;
   wal::PosixDisk disk;
-  HistorySettings settings{b.path, b.dir.path() / "id", origin_of(""), Index{10}, true};
+  HistorySettings settings{b.path, b.dir.path() / "id", origin_of(""), Index{10}, false};
   const auto id = [&] { return open_history(disk, settings).value().folder.origin().history; };
   const std::string first = id();
   REQUIRE(b.add(10, day(0), Occasion::schedule, first).has_value());

@@ -178,6 +178,14 @@ class PointInTimeTest(ArchiveCase):
             file.write(b"red!")
         self.assertEqual(self.restored().get("colour"), "blue" * 5000)
 
+    def test_links_to_the_files_serve_as_well(self):
+        (live,) = self.archiving("a")
+        live.put("colour", "blue")
+        stop(live)
+        subprocess.run(["cp", "-rs", self.folder, self.path("links")], check=True)
+        self.folder = self.path("links")
+        self.assertEqual(self.restored().get("colour"), "blue")
+
     def test_damage_in_the_archive_is_named_and_stops_the_restore(self):
         (live,) = self.archiving("a")
         self.await_archived(live.put("colour", "blue"))

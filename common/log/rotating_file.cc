@@ -77,17 +77,21 @@ class RotatingFile final : public LogOutput {
                        parts.tm_min, parts.tm_sec, ms, suffix());
   }
 
+  [[nodiscard]] bool is_backup_name(const std::string& name) const {
+    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+    const auto is_alike = [&](char a, char b) { return a == b || (is_digit(a) && is_digit(b)); };
+    return name.starts_with(prefix()) && name.ends_with(suffix()) &&
+           std::ranges::equal(name, backup_name({}), is_alike);
+  }
+
   // Names of old files, the newest first; they sort as the times in them do.
   [[nodiscard]] std::vector<std::string> backups() const {
-    const std::size_t length = backup_name({}).size();
     const fs::path dir = path_.has_parent_path() ? path_.parent_path() : fs::path{"."};
     std::vector<std::string> names;
     std::error_code error;
     for (fs::directory_iterator at{dir, error}, end; !error && at != end; at.increment(error)) {
       const std::string name = (path_.parent_path() / at->path().filename()).string();
-      if (name.size() == length && name.starts_with(prefix()) && name.ends_with(suffix())) {
-        names.push_back(name);
-      }
+      if (is_backup_name(name)) names.push_back(name);
     }
     std::sort(names.rbegin(), names.rend());
     return names;

@@ -78,14 +78,14 @@ TEST_CASE("only so many old files are kept, and none that is too old") {
   Fixture f;
   f.limits.bytes_max = 1;
   f.limits.backups_max = 2;
-  std::ofstream{f.dir.file("etcd-notes.log")} << "not ours";
+  std::ofstream{f.dir.file("etcd-notes-about-last-outage.log")} << "not ours";
   const auto sink = f.open();
   for (int i = 0; i < 5; ++i) {
     say(*sink, std::to_string(i));
     f.clock.advance(1h);
   }
   CHECK(f.names() == Names{"etcd-2026-01-02T18-04-05.123.log", "etcd-2026-01-02T19-04-05.123.log",
-                           "etcd-notes.log", "etcd.log"});
+                           "etcd-notes-about-last-outage.log", "etcd.log"});
 
   f.limits.backups_max = 0;
   f.limits.age_max = 24h;
@@ -93,11 +93,13 @@ TEST_CASE("only so many old files are kept, and none that is too old") {
   const auto again = f.open();
   say(*again, "x");
   CHECK(f.names() == Names{"etcd-2026-01-02T18-04-05.123.log", "etcd-2026-01-02T19-04-05.123.log",
-                           "etcd-2026-01-03T16-04-05.123.log", "etcd-notes.log", "etcd.log"});
+                           "etcd-2026-01-03T16-04-05.123.log", "etcd-notes-about-last-outage.log",
+                           "etcd.log"});
   f.clock.advance(3h);
   say(*again, "y");
   CHECK(f.names() == Names{"etcd-2026-01-02T19-04-05.123.log", "etcd-2026-01-03T16-04-05.123.log",
-                           "etcd-2026-01-03T19-04-05.123.log", "etcd-notes.log", "etcd.log"});
+                           "etcd-2026-01-03T19-04-05.123.log", "etcd-notes-about-last-outage.log",
+                           "etcd.log"});
 }
 
 TEST_CASE("a directory that was away for a while loses only the lines of that time") {

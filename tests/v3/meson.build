@@ -11,6 +11,7 @@ test(
     'overlap_model.cc',
     'reply_test.cc',
     'txn_overlap_test.cc',
+    'wait_for_capacity_test.cc',
     '../replica/hand_member.cc',
     '../replica/hand_ports.cc',
     dependencies : [

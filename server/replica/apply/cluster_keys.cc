@@ -107,8 +107,8 @@ std::optional<Published> published_by(const v2store::Command& command) {
   }
   const std::string_view key = command.key;
   if (!key.starts_with(kMembers) || !key.ends_with(kAttributes)) return {};
-  const auto id_size = key.size() - kMembers.size() - kAttributes.size();
   if (key.size() < kMembers.size() + kAttributes.size()) return {};
+  const auto id_size = key.size() - kMembers.size() - kAttributes.size();
   return published_member(key.substr(kMembers.size(), id_size), command.value.view());
 }
 

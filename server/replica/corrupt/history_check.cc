@@ -73,10 +73,11 @@ bool HistoryCheck::decide(const Tally& tally) {
   const bool is_unopposed = tally.different == 0 && tally.untried == 0 &&
                             tally.same + tally.incomparable >= tally.majority();
   const bool is_outvoted = tally.voters - tally.different < tally.majority();
-  if (tally.same >= tally.majority() || is_unopposed) {
+  const bool has_plurality = is_complete && !is_outvoted && tally.same > tally.different;
+  if (tally.same >= tally.majority() || is_unopposed || has_plurality) {
     pass(tally);
   } else if (is_outvoted || is_complete) {
-    !is_outvoted&& tally.same > tally.different ? pass(tally) : fail();
+    fail();
   }
   return !passed_;
 }

@@ -16,7 +16,7 @@ void set_ensure_dump_hook(DumpHook hook) {
 }
 
 void ensure_failed(const char* condition, const char* file, int line) {
-  say_last(std::string{file} + ':' + std::to_string(line) + ": broken invariant: " + condition);
+  report_fatal(std::string{file} + ':' + std::to_string(line) + ": broken invariant: " + condition);
   // The hook may itself fail an ENSURE: take it out first, so that it runs at most once.
   if (DumpHook hook = dump_hook.exchange(nullptr)) hook();
   std::abort();

@@ -13,7 +13,7 @@ std::atomic<Speaker> last_speaker{&print_error};  // set at start-up, read befor
 }
 
 void stop_process(std::string_view sentence) {
-  say_last(sentence);
+  report_fatal(sentence);
   std::abort();
 }
 
@@ -21,7 +21,7 @@ void set_last_speaker(Speaker speaker) {
   last_speaker = speaker;
 }
 
-void say_last(std::string_view sentence) {
+void report_fatal(std::string_view sentence) {
   last_speaker.load()(sentence);
 }
 

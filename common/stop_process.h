@@ -9,11 +9,11 @@ namespace quorate {
 // records; broken invariants use ENSURE.
 [[noreturn]] void stop_process(std::string_view sentence);
 
-// say_last() reports why the process is about to abort. It uses print_error(), unless the server
-// has set a speaker that writes to its log.
+// report_fatal() reports why the process is about to abort. It uses print_error(), unless the
+// server has set a speaker that writes to its log.
 using Speaker = void (*)(std::string_view sentence);
 void set_last_speaker(Speaker speaker);
-void say_last(std::string_view sentence);
+void report_fatal(std::string_view sentence);
 
 // Prints a line on standard error. Gives up after two seconds if nobody reads there.
 void print_error(std::string_view line);

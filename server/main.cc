@@ -33,7 +33,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
 
 int serve(const quorate::config::Loaded& loaded, const quorate::Clock& clock) {
   int signal = 0;
-  quorate::speak_last_through(loaded);
+  quorate::report_fatal_to_log(loaded);
   try {
     quorate::Server server{loaded.config, clock, loaded.log};
     signal = server.run();

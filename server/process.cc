@@ -46,7 +46,7 @@ std::vector<int> requests_to_end() {
   return {SIGTERM, SIGINT, SIGHUP};
 }
 
-void speak_last_through(const config::Loaded& loaded) {
+void report_fatal_to_log(const config::Loaded& loaded) {
   running = &loaded;
   set_last_speaker(&say_last_in_log);
   struct sigaction action {};

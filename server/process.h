@@ -22,7 +22,7 @@ void ignore_notices();
 
 // From now on the log says why the process aborts, and a process that aborts or crashes first waits
 // until its log is written. Requires: `loaded` stays where it is until the process ends.
-void speak_last_through(const config::Loaded& loaded);
+void report_fatal_to_log(const config::Loaded& loaded);
 
 // Prints why the process ends, after the program's name: "quorate: ..".
 void print_reason(std::string_view why);

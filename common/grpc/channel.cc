@@ -46,7 +46,7 @@ class Channel::State final : public CallState::Host {
   std::shared_ptr<CallState> start(std::string_view method, const CallOptions& options,
                                    CallEvents events);
   bool has_connection() const;
-  std::vector<Trouble> troubles() const;
+  std::vector<CallError> troubles() const;
   void dump(std::ostream& out) const;
 
  private:
@@ -232,8 +232,8 @@ bool Channel::State::has_connection() const {
                      [](const auto& target) { return target->is_ready; });
 }
 
-std::vector<Channel::Trouble> Channel::State::troubles() const {
-  std::vector<Trouble> troubles;
+std::vector<Channel::CallError> Channel::State::troubles() const {
+  std::vector<CallError> troubles;
   for (const auto& target : targets_) {
     if (target->is_ready) continue;
     if (!target->last_error.message.empty()) {
@@ -269,7 +269,7 @@ bool Channel::has_connection() const {
   return state_->has_connection();
 }
 
-std::vector<Channel::Trouble> Channel::troubles() const {
+std::vector<Channel::CallError> Channel::troubles() const {
   return state_->troubles();
 }
 

@@ -54,11 +54,11 @@ class Channel {
   [[nodiscard]] bool has_connection() const;
   // Why an endpoint is not connected: its last failure or, if it has not failed, the pending step
   // (such as "connect").
-  struct Trouble {
+  struct CallError {
     std::string endpoint;
     Error error;
   };
-  [[nodiscard]] std::vector<Trouble> troubles() const;
+  [[nodiscard]] std::vector<CallError> troubles() const;
 
   [[nodiscard]] EventLoop& loop();
   void dump(std::ostream& out) const;

@@ -8,7 +8,7 @@ namespace quorate {
 namespace {
 
 // Standard error is shared with other programs, any of which may have made it non-blocking.
-bool wait_for_capacity(int file) {
+bool wait_until_writable(int file) {
   pollfd space{file, POLLOUT, 0};
   const int ready = ::poll(&space, 1, -1);
   return ready > 0 || errno == EINTR;
@@ -21,7 +21,8 @@ std::size_t write_some(int file, std::string_view text) {
     const ssize_t written = ::write(file, text.data() + done, text.size() - done);
     if (written > 0) {
       done += static_cast<std::size_t>(written);
-    } else if (written == 0 || (errno != EINTR && !(errno == EAGAIN && wait_for_capacity(file)))) {
+    } else if (written == 0 ||
+               (errno != EINTR && !(errno == EAGAIN && wait_until_writable(file)))) {
       break;
     }
   }

@@ -34,11 +34,11 @@ void take_short_turns(int more_nice) {
 
 }  // namespace
 
-void make_this_thread_prompt() {
+void make_this_thread_interactive() {
   take_short_turns(0);
 }
 
-void make_this_thread_modest() {
+void make_this_thread_background() {
   take_short_turns(10);
 }
 

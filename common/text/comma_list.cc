@@ -3,20 +3,20 @@
 namespace quorate {
 
 std::vector<std::string> split_commas(std::string_view text) {
-  std::vector<std::string> chunks;
+  std::vector<std::string> items;
   while (true) {
     const auto comma = text.find(',');
-    chunks.emplace_back(text.substr(0, comma));
-    if (comma == std::string_view::npos) return chunks;
+    items.emplace_back(text.substr(0, comma));
+    if (comma == std::string_view::npos) return items;
     text.remove_prefix(comma + 1);
   }
 }
 
-std::string join_commas(const std::vector<std::string>& chunks) {
+std::string join_commas(const std::vector<std::string>& items) {
   std::string text;
-  for (const std::string& chunk : chunks) {
-    if (&chunk != &chunks.front()) text += ',';
-    text += chunk;
+  for (const std::string& item : items) {
+    if (&item != &items.front()) text += ',';
+    text += item;
   }
   return text;
 }

@@ -24,11 +24,11 @@ bool path_exists(const std::string& path) {
   return ::lstat(path.c_str(), &info) == 0;
 }
 
-std::string meant_path(const std::string& typed, std::string_view executor) {
+std::string meant_path(const std::string& typed, std::string_view home_dir) {
   if (path_exists(typed)) return typed;
   std::string path{trimmed(typed)};
   const bool is_at_home = path == "~" || path.starts_with("~/");
-  if (is_at_home && !executor.empty() && !path_exists(path)) path.replace(0, 1, executor);
+  if (is_at_home && !home_dir.empty() && !path_exists(path)) path.replace(0, 1, home_dir);
   return path;
 }
 

@@ -8,7 +8,7 @@ namespace quorate {
 
 // Trims blanks and line ends from the path, and replaces a leading "~" with the home directory (the
 // second argument). A path that exists as it was typed is not changed, because it may hold data.
-[[nodiscard]] std::string meant_path(const std::string& typed, std::string_view executor);
+[[nodiscard]] std::string meant_path(const std::string& typed, std::string_view home_dir);
 
 // Names the shell syntax that is left in a text: "quotes around it", "a variable" or "a ~". Empty
 // if there is none.

@@ -76,7 +76,7 @@ Result<std::string> unescape(std::string_view text, Part part) {
 }
 
 // The parts of a URL. The views point into the text that is being parsed.
-struct Chunks {
+struct UrlParts {
   std::string scheme;
   bool has_authority = false;
   std::string_view user;  // with its @
@@ -123,44 +123,44 @@ Status check_host_form(std::string_view host) {
   return colon == std::string_view::npos ? Status{} : check_port(host.substr(colon));
 }
 
-void cut_authority(std::string_view authority, Chunks& chunks) {
-  chunks.has_authority = true;
+void cut_authority(std::string_view authority, UrlParts& parts) {
+  parts.has_authority = true;
   const auto at = authority.rfind('@');
   if (at != std::string_view::npos) {
-    chunks.user = authority.substr(0, at + 1);
+    parts.user = authority.substr(0, at + 1);
     authority.remove_prefix(at + 1);
   }
-  chunks.host = authority;
+  parts.host = authority;
 }
 
-Status cut_behind_scheme(std::string_view rest, Chunks& chunks) {
+Status cut_behind_scheme(std::string_view rest, UrlParts& parts) {
   if (const auto mark = rest.find('?'); mark != std::string_view::npos) {
-    chunks.query = rest.substr(mark);
+    parts.query = rest.substr(mark);
     rest = rest.substr(0, mark);
   }
   if (!rest.starts_with('/')) {
-    if (!chunks.scheme.empty()) {
-      chunks.opaque = rest;
+    if (!parts.scheme.empty()) {
+      parts.opaque = rest;
     } else if (rest.substr(0, rest.find('/')).find(':') != std::string_view::npos) {
       return bad_url("first path segment in URL cannot contain colon");
     }
     return {};
   }
-  if (rest.starts_with("//") && (!chunks.scheme.empty() || !rest.starts_with("///"))) {
+  if (rest.starts_with("//") && (!parts.scheme.empty() || !rest.starts_with("///"))) {
     rest.remove_prefix(2);
     const auto slash = std::min(rest.find('/'), rest.size());
-    cut_authority(rest.substr(0, slash), chunks);
+    cut_authority(rest.substr(0, slash), parts);
     rest.remove_prefix(slash);
   }
-  chunks.path = rest;
-  return check_host_form(chunks.host);
+  parts.path = rest;
+  return check_host_form(parts.host);
 }
 
-Result<Chunks> cut(std::string_view text) {
-  Chunks chunks;
+Result<UrlParts> cut(std::string_view text) {
+  UrlParts parts;
   std::string_view rest = text;
   if (const auto mark = rest.find('#'); mark != std::string_view::npos) {
-    if (mark + 1 < rest.size()) chunks.fragment = rest.substr(mark);
+    if (mark + 1 < rest.size()) parts.fragment = rest.substr(mark);
     rest = rest.substr(0, mark);
   }
   for (const char c : rest) {
@@ -170,9 +170,9 @@ Result<Chunks> cut(std::string_view text) {
   }
   auto scheme = take_scheme(rest);
   if (!scheme) return scheme.error();
-  chunks.scheme = *scheme;
-  if (const Status behind = cut_behind_scheme(rest, chunks); !behind) return behind.error();
-  return chunks;
+  parts.scheme = *scheme;
+  if (const Status behind = cut_behind_scheme(rest, parts); !behind) return behind.error();
+  return parts;
 }
 
 // Keeps the path as written if it is validly escaped; otherwise escapes it anew.
@@ -206,22 +206,22 @@ Result<Url> Url::parse(std::string_view text) {
     return bad_url(
         fmt::format("parse {}: {}", go_quoted(text.substr(0, text.find('#'))), why.message));
   };
-  const auto chunks = cut(text);
-  if (!chunks) return wrong(chunks.error());
-  const auto host = unescape(chunks->host, Part::host);
+  const auto parts = cut(text);
+  if (!parts) return wrong(parts.error());
+  const auto host = unescape(parts->host, Part::host);
   if (!host) return wrong(host.error());
-  const auto path = unescape(chunks->path, Part::path);
+  const auto path = unescape(parts->path, Part::path);
   if (!path) return wrong(path.error());
-  if (const Status form = check_form(chunks->scheme, *host, *path, text); !form) {
+  if (const Status form = check_form(parts->scheme, *host, *path, text); !form) {
     return form.error();
   }
   Url url;
-  url.scheme_ = chunks->scheme;
+  url.scheme_ = parts->scheme;
   url.host_ = *host;
   url.path_ = *path;
-  url.text_ = fmt::format("{}:{}{}{}{}{}{}{}", url.scheme_, chunks->has_authority ? "//" : "",
-                          chunks->user, escape(*host, kPlainInHost), chunks->opaque,
-                          path_text(chunks->path, *path), chunks->query, chunks->fragment);
+  url.text_ = fmt::format("{}:{}{}{}{}{}{}{}", url.scheme_, parts->has_authority ? "//" : "",
+                          parts->user, escape(*host, kPlainInHost), parts->opaque,
+                          path_text(parts->path, *path), parts->query, parts->fragment);
   return url;
 }
 
@@ -237,8 +237,8 @@ std::string_view Url::port() const {
 
 Result<std::vector<Url>> parse_urls(std::string_view comma_separated) {
   std::vector<Url> urls;
-  for (const std::string& chunk : split_commas(comma_separated)) {
-    auto url = Url::parse(trimmed(chunk));
+  for (const std::string& item : split_commas(comma_separated)) {
+    auto url = Url::parse(trimmed(item));
     if (!url) return url.error();
     urls.push_back(std::move(*url));
   }

@@ -20,16 +20,16 @@ Call json_call(std::string path, const Json& body) {
 }
 
 // Returns the body of a response with status 200 or 201.
-Responded<std::string> ask_for_body(Cluster& cluster, const Call& call, Cluster::Instant until) {
+CallResult<std::string> ask_for_body(Cluster& cluster, const Call& call, Cluster::Instant until) {
   auto response = cluster.ask(call, until);
   if (!response) return response.error();
   if (response->status == 200 || response->status == 201) return std::move(response->body);
   const std::string message = message_of(*response);
   if (message.empty()) return unexpected_status(*response);
-  return Trouble{message, {}, false};
+  return CallError{message, {}, false};
 }
 
-Responded<void> order(Cluster& cluster, const Call& call, Cluster::Instant until) {
+CallResult<void> order(Cluster& cluster, const Call& call, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, call, until);
   if (!body) return body.error();
   return {};
@@ -46,13 +46,13 @@ std::vector<std::string> names_in(const std::string& body, const char* list, con
 
 }  // namespace
 
-Responded<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until) {
+CallResult<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("users", "")}, until);
   if (!body) return body.error();
   return names_in(*body, "users", "user");
 }
 
-Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+CallResult<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("users", name)}, until);
   if (!body) return body.error();
   User user;
@@ -61,32 +61,32 @@ Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Ins
   return user;
 }
 
-Responded<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
-                             Cluster::Instant until) {
+CallResult<void> set_password(Cluster& cluster, const std::string& name,
+                              const std::string& password, Cluster::Instant until) {
   return order(cluster,
                json_call(auth_path("users", name), {{"user", name}, {"password", password}}),
                until);
 }
 
-Responded<void> change_user(Cluster& cluster, const std::string& name, Change change,
-                            const std::vector<std::string>& roles, Cluster::Instant until) {
+CallResult<void> change_user(Cluster& cluster, const std::string& name, Change change,
+                             const std::vector<std::string>& roles, Cluster::Instant until) {
   const char* what = change == Change::grant ? "grant" : "revoke";
   return order(cluster, json_call(auth_path("users", name), {{"user", name}, {what, roles}}),
                until);
 }
 
-Responded<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+CallResult<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, {.method = "DELETE", .path = auth_path("users", name)}, until);
 }
 
-Responded<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until) {
+CallResult<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until) {
   const auto response = cluster.ask({.path = auth_path("roles", "")}, until);
   if (!response) return response.error();
   if (response->status != 200) return unexpected_status(*response);  // as etcdctl, here only
   return names_in(response->body, "roles", "role");
 }
 
-Responded<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+CallResult<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   const auto body = ask_for_body(cluster, {.path = auth_path("roles", name)}, until);
   if (!body) return body.error();
   const Json object = parse_body(*body);
@@ -101,12 +101,12 @@ Responded<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Ins
   return role;
 }
 
-Responded<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+CallResult<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, json_call(auth_path("roles", name), {{"role", name}}), until);
 }
 
-Responded<void> change_role(Cluster& cluster, Change change, const Role& patterns,
-                            Cluster::Instant until) {
+CallResult<void> change_role(Cluster& cluster, Change change, const Role& patterns,
+                             Cluster::Instant until) {
   const char* what = change == Change::grant ? "grant" : "revoke";
   const Json keys{{"read", patterns.read}, {"write", patterns.write}};
   return order(cluster,
@@ -115,11 +115,11 @@ Responded<void> change_role(Cluster& cluster, Change change, const Role& pattern
                until);
 }
 
-Responded<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
+CallResult<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until) {
   return order(cluster, {.method = "DELETE", .path = auth_path("roles", name)}, until);
 }
 
-Responded<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until) {
+CallResult<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until) {
   return order(cluster, {.method = is_on ? "PUT" : "DELETE", .path = "/v2/auth/enable"}, until);
 }
 

@@ -21,24 +21,24 @@ enum class Change : bool { grant, revoke };
 
 // ---- Refusals are worded by the server: "auth: User u does not exist."
 
-Responded<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until);
-Responded<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
+CallResult<std::vector<std::string>> list_users(Cluster& cluster, Cluster::Instant until);
+CallResult<User> get_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
 // Creates the user if it does not exist.
-Responded<void> set_password(Cluster& cluster, const std::string& name, const std::string& password,
-                             Cluster::Instant until);
-Responded<void> change_user(Cluster& cluster, const std::string& name, Change change,
-                            const std::vector<std::string>& roles, Cluster::Instant until);
-Responded<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
+CallResult<void> set_password(Cluster& cluster, const std::string& name,
+                              const std::string& password, Cluster::Instant until);
+CallResult<void> change_user(Cluster& cluster, const std::string& name, Change change,
+                             const std::vector<std::string>& roles, Cluster::Instant until);
+CallResult<void> remove_user(Cluster& cluster, const std::string& name, Cluster::Instant until);
 
-Responded<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until);
-Responded<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
-Responded<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+CallResult<std::vector<std::string>> list_roles(Cluster& cluster, Cluster::Instant until);
+CallResult<Role> get_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+CallResult<void> add_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
 // `patterns` has the name of the role, and the patterns to grant or revoke.
-Responded<void> change_role(Cluster& cluster, Change change, const Role& patterns,
-                            Cluster::Instant until);
-Responded<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
+CallResult<void> change_role(Cluster& cluster, Change change, const Role& patterns,
+                             Cluster::Instant until);
+CallResult<void> remove_role(Cluster& cluster, const std::string& name, Cluster::Instant until);
 
 // Enables or disables authentication.
-Responded<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until);
+CallResult<void> switch_auth(Cluster& cluster, bool is_on, Cluster::Instant until);
 
 }  // namespace quorate::ctl::v2

@@ -17,7 +17,7 @@ namespace {
 constexpr const char* kTimeIsUp = "context deadline exceeded";
 
 // Words the error as Go's net package does: "dial tcp 127.0.0.1:2379: connect: connection refused".
-Trouble reached_nobody(const Url& server, const std::string& reason) {
+CallError reached_nobody(const Url& server, const std::string& reason) {
   const bool is_lookup = reason.starts_with("lookup ");
   const bool is_connection = is_lookup || reason.starts_with("connect: ") ||
                              reason.starts_with("error reading from server");
@@ -32,14 +32,14 @@ constexpr const char* kMayBeDone =
     "the request may have been carried out, so no other endpoint was asked; check its effect "
     "before you repeat it";
 
-Trouble unsent_unless(bool may_have_left, Trouble trouble) {
+CallError unsent_unless(bool may_have_left, CallError trouble) {
   trouble.is_unsent = !may_have_left;
   return trouble;
 }
 
 // Combines the errors of all endpoints that were tried.
-Trouble all_failed(const std::vector<Trouble>& troubles) {
-  Trouble all{"client: etcd cluster is unavailable or misconfigured", {}, true};
+CallError all_failed(const std::vector<CallError>& troubles) {
+  CallError all{"client: etcd cluster is unavailable or misconfigured", {}, true};
   for (std::size_t i = 0; i < troubles.size(); ++i) {
     all.text += fmt::format("; error #{}: {}\n", i, troubles[i].text);
     all.detail += fmt::format("error #{}: {}\n", i, troubles[i].text);
@@ -104,7 +104,7 @@ struct Arrival {
 
 }  // namespace
 
-void throw_exception_from_error(const Trouble& trouble, const boost::source_location& where) {
+void throw_exception_from_error(const CallError& trouble, const boost::source_location& where) {
   ensure_failed(trouble.text.c_str(), where.file_name(), static_cast<int>(where.line()));
 }
 
@@ -113,8 +113,8 @@ void Cluster::set_endpoints(std::vector<std::string> endpoints) {
   first_ = 0;
 }
 
-Responded<Response> Cluster::ask(const Call& call, Instant until, Tries tries) {
-  std::vector<Trouble> troubles;
+CallResult<Response> Cluster::ask(const Call& call, Instant until, Tries tries) {
+  std::vector<CallError> troubles;
   const std::size_t count = settings_.endpoints.size();
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t at = (first_ + i) % count;
@@ -124,22 +124,23 @@ Responded<Response> Cluster::ask(const Call& call, Instant until, Tries tries) {
       first_ = at;
       return response;
     }
-    Trouble trouble =
-        response ? Trouble{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
-                 : response.error();
+    CallError trouble =
+        response
+            ? CallError{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
+            : response.error();
     if (trouble.text == kTimeIsUp) return trouble;
     const bool may_repeat = trouble.is_unsent || call.is_idempotent || call.method == "GET";
     const bool is_last = i + 1 == count;
     troubles.push_back(std::move(trouble));
     if (may_repeat && !is_last) continue;
-    Trouble all = tries == Tries::one ? troubles.back() : all_failed(troubles);
+    CallError all = tries == Tries::one ? troubles.back() : all_failed(troubles);
     if (!is_last) all.text += (all.text.ends_with('\n') ? "" : "\n") + std::string{kMayBeDone};
     return all;
   }
   return all_failed(troubles);
 }
 
-Responded<Response> Cluster::ask_at(const std::string& endpoint, const Call& call, Instant until) {
+CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& call, Instant until) {
   if (settings_.shows_calls) {
     const std::string query = call.query.empty() ? "" : '?' + call.query;
     err_ << curl_line(endpoint + call.path + query, call) << '\n';
@@ -162,7 +163,7 @@ Responded<Response> Cluster::ask_at(const std::string& endpoint, const Call& cal
     return unsent_unless(asked.may_have_left(), {text, {}, false});
   }
   if (!is_in_time || !loop_.run_until([&] { return arrival.end.has_value(); }, until)) {
-    return Trouble{kTimeIsUp, {}, true};
+    return CallError{kTimeIsUp, {}, true};
   }
   if (!*arrival.end) {
     return unsent_unless(asked.may_have_left(),

@@ -31,9 +31,9 @@ struct Response {
 };
 
 // Why a request failed.
-struct Trouble {
-  Trouble() = default;
-  Trouble(std::string reason, std::string details, bool is_unreached)
+struct CallError {
+  CallError() = default;
+  CallError(std::string reason, std::string details, bool is_unreached)
       : text{std::move(reason)}, detail{std::move(details)}, is_connection{is_unreached} {}
 
   std::string text;
@@ -42,8 +42,8 @@ struct Trouble {
   bool is_unsent = false;      // the server cannot have got the request
 };
 template <class T>
-using Responded = boost::system::result<T, Trouble>;
-[[noreturn]] void throw_exception_from_error(const Trouble& trouble,
+using CallResult = boost::system::result<T, CallError>;
+[[noreturn]] void throw_exception_from_error(const CallError& trouble,
                                              const boost::source_location& where);
 
 struct ClusterSettings {
@@ -68,12 +68,12 @@ class Cluster {
   // Tries the endpoint that responded last, then the others in turn. A call that is not idempotent
   // goes to the next endpoint only if it was never sent to the previous one. With Tries::one, a
   // failure reports only the last endpoint's error.
-  Responded<Response> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
+  CallResult<Response> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
 
   [[nodiscard]] const std::vector<std::string>& endpoints() const { return settings_.endpoints; }
   void set_endpoints(std::vector<std::string> endpoints);
   // Sends the call to this endpoint only, and returns its response whatever the status.
-  Responded<Response> ask_at(const std::string& endpoint, const Call& call, Instant until);
+  CallResult<Response> ask_at(const std::string& endpoint, const Call& call, Instant until);
 
  private:
   EventLoop& loop_;

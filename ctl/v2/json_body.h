@@ -40,7 +40,7 @@ void read(const Json& object, const char* name, T& target) {
   return message;
 }
 
-[[nodiscard]] inline Trouble unexpected_status(const Response& response) {
+[[nodiscard]] inline CallError unexpected_status(const Response& response) {
   return {"unexpected status code " + std::to_string(response.status), {}, false};
 }
 

@@ -30,10 +30,10 @@ Call with_urls(const char* method, std::string path, const std::vector<std::stri
 }
 
 // The error for the first URL that cannot be parsed, if there is one.
-std::optional<Trouble> url_trouble(const std::vector<std::string>& urls) {
+std::optional<CallError> url_trouble(const std::vector<std::string>& urls) {
   for (const std::string& url : urls) {
     if (const auto parsed = Url::parse(url); !parsed)
-      return Trouble{parsed.error().message, {}, {}};
+      return CallError{parsed.error().message, {}, {}};
   }
   return std::nullopt;
 }
@@ -44,7 +44,7 @@ std::string member_path(const std::string& id) {
 
 }  // namespace
 
-Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until) {
+CallResult<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until) {
   const auto response = cluster.ask({.path = kMembersPath}, until);
   if (!response) return response.error();
   if (response->status != 200) return unexpected_status(*response);
@@ -56,34 +56,34 @@ Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant u
   return members;
 }
 
-Responded<Member> find_leader(Cluster& cluster, Cluster::Instant until) {
+CallResult<Member> find_leader(Cluster& cluster, Cluster::Instant until) {
   const auto response = cluster.ask({.path = std::string{kMembersPath} + "/leader"}, until);
   if (!response) return response.error();
   if (response->status != 200) return unexpected_status(*response);
   return to_member(parse_body(response->body));
 }
 
-Responded<Member> add_member(Cluster& cluster, const std::string& peer_url,
-                             Cluster::Instant until) {
+CallResult<Member> add_member(Cluster& cluster, const std::string& peer_url,
+                              Cluster::Instant until) {
   if (const auto trouble = url_trouble({peer_url})) return *trouble;
   const auto response = cluster.ask(with_urls("POST", kMembersPath, {peer_url}), until);
   if (!response) return response.error();
-  if (response->status == 409) return Trouble{message_of(*response), {}, {}};
+  if (response->status == 409) return CallError{message_of(*response), {}, {}};
   if (response->status != 201) return unexpected_status(*response);
   return to_member(parse_body(response->body));
 }
 
-Responded<void> update_member(Cluster& cluster, const std::string& id,
-                              const std::vector<std::string>& peer_urls, Cluster::Instant until) {
+CallResult<void> update_member(Cluster& cluster, const std::string& id,
+                               const std::vector<std::string>& peer_urls, Cluster::Instant until) {
   if (const auto trouble = url_trouble(peer_urls)) return *trouble;
   const auto response = cluster.ask(with_urls("PUT", member_path(id), peer_urls), until);
   if (!response) return response.error();
   if (response->status == 204) return {};
   if (response->status != 404 && response->status != 409) return unexpected_status(*response);
-  return Trouble{message_of(*response), {}, {}};
+  return CallError{message_of(*response), {}, {}};
 }
 
-Responded<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until) {
+CallResult<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until) {
   const auto response = cluster.ask({.method = "DELETE", .path = member_path(id)}, until);
   if (!response) return response.error();
   if (response->status != 204 && response->status != 410) return unexpected_status(*response);

@@ -15,13 +15,14 @@ struct Member {
   std::vector<std::string> client_urls;
 };
 
-Responded<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until);
-Responded<Member> find_leader(Cluster& cluster, Cluster::Instant until);
+CallResult<std::vector<Member>> list_members(Cluster& cluster, Cluster::Instant until);
+CallResult<Member> find_leader(Cluster& cluster, Cluster::Instant until);
 // Returns the new member, which has an id but no name yet.
-Responded<Member> add_member(Cluster& cluster, const std::string& peer_url, Cluster::Instant until);
+CallResult<Member> add_member(Cluster& cluster, const std::string& peer_url,
+                              Cluster::Instant until);
 // Replaces the member's peer URLs.
-Responded<void> update_member(Cluster& cluster, const std::string& id,
-                              const std::vector<std::string>& peer_urls, Cluster::Instant until);
-Responded<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until);
+CallResult<void> update_member(Cluster& cluster, const std::string& id,
+                               const std::vector<std::string>& peer_urls, Cluster::Instant until);
+CallResult<void> remove_member(Cluster& cluster, const std::string& id, Cluster::Instant until);
 
 }  // namespace quorate::ctl::v2

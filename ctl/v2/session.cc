@@ -163,7 +163,7 @@ Outcome<> Session::synchronise(const Request& request) {
   return {};
 }
 
-Failure failure_of(int status, const Trouble& trouble) {
+Failure failure_of(int status, const CallError& trouble) {
   Failure failure = marked_failure(status, trouble.text);
   if (!trouble.detail.empty()) failure.after += trouble.detail + '\n';
   return failure;

@@ -110,11 +110,11 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
       return bad_args(fmt::format("empty string is passed to --{} option", name));
     }
   }
-  const std::string executor = invocation_.variable("HOME");  // the paths may come from variables
+  const std::string home_dir = invocation_.variable("HOME");  // the paths may come from variables
   return dial::TlsSettings{
-      .cert_file = meant_path(flags_.cert, executor),
-      .key_file = meant_path(flags_.key, executor),
-      .ca_file = meant_path(flags_.cacert, executor),
+      .cert_file = meant_path(flags_.cert, home_dir),
+      .key_file = meant_path(flags_.key, home_dir),
+      .ca_file = meant_path(flags_.cacert, home_dir),
       .server_name = flags_.insecure_discovery ? std::string{} : flags_.discovery_srv,
       .skip_verify = flags_.insecure_skip_tls_verify};
 }

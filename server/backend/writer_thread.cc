@@ -32,7 +32,7 @@ constexpr std::size_t kLongWriteAheadBytes = std::size_t{256} << 20;
 // Rows deleted in one transaction: some milliseconds.
 constexpr std::size_t kRowsPerSlice = 2000;
 // A checkpoint between slices may spread over this time, so that the log can use the disk.
-constexpr milliseconds kTimeout{300};
+constexpr milliseconds kCheckpointSpread{300};
 // The pause between two attempts when another process holds the lock or the disk is full.
 constexpr milliseconds kPause{500};
 constexpr int kFailuresPerWarning = 20;
@@ -218,7 +218,8 @@ void WriterThread::give_back(std::chrono::nanoseconds time_max) {
   while (is_giving_back_ && Clock::now() < deadline) {
     writer_->vacuum_slice();
     is_giving_back_ = writer_->surplus_pages() > 0;
-    if (!is_giving_back_ || writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+    if (!is_giving_back_ || writer_->wants_checkpoint_between_slices())
+      checkpoint(kCheckpointSpread);
   }
 }
 
@@ -234,7 +235,7 @@ void WriterThread::drop_slice(Dropping rest) {
   const bool is_done = insist([&] { state = writer_->drop(slice); });
   if (!is_done) return;
   insist([&] {
-    if (writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+    if (writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
   });
   executor_.post([this, state, rest = std::move(rest)]() mutable {
     if (rest.rows.is_empty()) return rest.done(state);
@@ -247,7 +248,7 @@ void WriterThread::defragment_slice(Defragmentation rest) {
   if (rest.pages <= 0 || writer_->empty_pages() == 0) return end_defragment(rest);
   writer_->vacuum_slice();
   rest.pages -= BackendWriter::kPagesPerSlice;
-  if (writer_->wants_checkpoint_between_slices()) checkpoint(kTimeout);
+  if (writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
   // Go through the main thread: only it knows whether the writer thread still accepts work.
   executor_.post(
       [this, rest] { thread_.post([this, rest] { insist([&] { defragment_slice(rest); }); }); });

@@ -32,7 +32,7 @@ std::int64_t decimal(std::string_view text) {
 
 class Review {
  public:
-  Review(const FlagSet& flags, std::string_view executor) : flags_{flags}, executor_{executor} {}
+  Review(const FlagSet& flags, std::string_view home_dir) : flags_{flags}, home_dir_{home_dir} {}
 
   void look_at(const Flag& flag, const std::string& typed) {
     if (auto* const* text = std::get_if<std::string*>(&flag.target)) {
@@ -44,7 +44,7 @@ class Review {
   }
 
   void look_at_path(const std::string& setting, std::string& path) {
-    const std::string typed = std::exchange(path, meant_path(path, executor_));
+    const std::string typed = std::exchange(path, meant_path(path, home_dir_));
     if (path != trimmed(path) || (path.starts_with("~/") && path_exists(path))) {
       doubt(setting, typed,
             "A file has this very name, with its ~, blanks or line end, so the server uses it. "
@@ -116,7 +116,7 @@ class Review {
   }
 
   const FlagSet& flags_;
-  std::string_view executor_;
+  std::string_view home_dir_;
 };
 
 // "a=URL, b=URL" names the member "b", not " b".
@@ -128,8 +128,8 @@ void trim_members(std::string& initial_cluster) {
 
 }  // namespace
 
-std::vector<Doubt> review_values(const FlagSet& flags, Config& config, std::string_view executor) {
-  Review review{flags, executor};
+std::vector<Doubt> review_values(const FlagSet& flags, Config& config, std::string_view home_dir) {
+  Review review{flags, home_dir};
   const std::string default_dir = config.member.name + ".etcd";
   for (const auto& [name, typed] : flags.given()) {
     const Flag& flag = *flags.names().at(name);

@@ -20,6 +20,6 @@ struct Doubt {
 // Mends the values whose meaning is certain (Windows line ends, "~/"), and returns the doubts about
 // the others. `flags` must point into `config`.
 [[nodiscard]] std::vector<Doubt> review_values(const FlagSet& flags, Config& config,
-                                               std::string_view executor);
+                                               std::string_view home_dir);
 
 }  // namespace quorate::config

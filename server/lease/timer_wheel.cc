@@ -21,7 +21,7 @@ void TimerWheel::disarm(Timer timer) {
   if (due(timer) == kNever) return;
   const Node node = std::exchange(nodes_[timer], Node{});
   // Timers move down as soon as now enters their slot, so the computed place is still correct.
-  const Place place = meta_of(node.due);
+  const Place place = place_of(node.due);
   Level& level = levels_[place.level];
   Slot& slot = level.slots[place.slot];
   (node.previous == kNone ? slot.first : nodes_[node.previous].next) = node.next;
@@ -55,7 +55,7 @@ unsigned TimerWheel::digit(Tick tick, unsigned level) {
   return static_cast<unsigned>(tick >> (level * kDigitBits)) % kSlots;
 }
 
-TimerWheel::Place TimerWheel::meta_of(Tick due) const {
+TimerWheel::Place TimerWheel::place_of(Tick due) const {
   const auto differing_bits = static_cast<unsigned>(std::bit_width(due ^ now_));
   const unsigned level = differing_bits == 0 ? 0 : (differing_bits - 1) / kDigitBits;
   return {level, digit(due, level)};
@@ -78,7 +78,7 @@ TimerWheel::Tick TimerWheel::first_tick_of(const Place& place) const {
 }
 
 void TimerWheel::append(Timer timer) {
-  const Place place = meta_of(nodes_[timer].due);
+  const Place place = place_of(nodes_[timer].due);
   Level& level = levels_[place.level];
   Slot& slot = level.slots[place.slot];
   nodes_[timer].previous = slot.last;

@@ -65,7 +65,7 @@ class TimerWheel {
   };
 
   static unsigned digit(Tick tick, unsigned level);
-  [[nodiscard]] Place meta_of(Tick due) const;
+  [[nodiscard]] Place place_of(Tick due) const;
   // The next slot with timers after now; nothing if there is none.
   [[nodiscard]] std::optional<Place> next_occupied() const;
   [[nodiscard]] Tick first_tick_of(const Place& place) const;

@@ -23,14 +23,14 @@ std::size_t CurrentRows::cost_of(const Row& row) {
   return row.footprint() + row.footprint() / 16 + 2 * sizeof(RowPtr);
 }
 
-const RowPtr* CurrentRows::meta_of(RowNumber number) const {
+const RowPtr* CurrentRows::place_of(RowNumber number) const {
   const auto block = blocks_.find(number.value() / kBlockRows);
   if (block == blocks_.end()) return nullptr;
   return &block->second->rows[static_cast<std::size_t>(number.value() % kBlockRows)];
 }
 
 const RowPtr* CurrentRows::find(RowNumber number) const {
-  const RowPtr* place = is_off() ? nullptr : meta_of(number);
+  const RowPtr* place = is_off() ? nullptr : place_of(number);
   return place == nullptr || !*place ? nullptr : place;
 }
 
@@ -42,7 +42,7 @@ std::optional<std::vector<RowPtr>> CurrentRows::find(std::span<const RowNumber> 
   std::vector<const RowPtr*> places;
   places.reserve(numbers.size());
   for (const RowNumber number : numbers) {
-    places.push_back(meta_of(number));
+    places.push_back(place_of(number));
     if (places.back() == nullptr) return std::nullopt;
     __builtin_prefetch(places.back());
   }
@@ -67,7 +67,7 @@ void CurrentRows::begin() {
 
 void CurrentRows::want(RowNumber number) {
   if (is_off()) return;
-  const RowPtr* place = meta_of(number);
+  const RowPtr* place = place_of(number);
   if (place == nullptr || !*place) wanted_.add(number);
 }
 

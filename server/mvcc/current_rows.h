@@ -66,7 +66,7 @@ class CurrentRows {
     std::size_t count = 0;                // never 0
   };
 
-  [[nodiscard]] const RowPtr* meta_of(RowNumber number) const;
+  [[nodiscard]] const RowPtr* place_of(RowNumber number) const;
   [[nodiscard]] static std::size_t cost_of(const Row& row);
 
   std::size_t bytes_max_;

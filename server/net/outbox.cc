@@ -15,7 +15,7 @@ void Outbox::add(std::string_view bytes) {
   chunks_.back().append(bytes);
 }
 
-void Outbox::take_socket(std::string bytes) {
+void Outbox::add_owned(std::string bytes) {
   const bool is_short = bytes.size() < kChunkBytes / 4;
   if (is_short && !chunks_.empty()) return add(bytes);
   if (bytes.empty()) return;

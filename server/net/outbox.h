@@ -13,7 +13,7 @@ namespace quorate::net {
 class Outbox {
  public:
   void add(std::string_view bytes);
-  void take_socket(std::string bytes);
+  void add_owned(std::string bytes);
 
   [[nodiscard]] std::size_t size() const { return size_; }
   // Includes the sent part of the first chunk, because a chunk is freed only as a whole.

@@ -18,12 +18,12 @@ class PlainWire final : public Wire {
   Outcome open() override { return {}; }
   [[nodiscard]] std::optional<std::string> client_name() const override { return {}; }
 
-  Outcome read(std::span<char> capacity) override {
-    const auto got = ::recv(socket_, capacity.data(), capacity.size(), 0);
+  Outcome read(std::span<char> buffer) override {
+    const auto got = ::recv(socket_, buffer.data(), buffer.size(), 0);
     if (got < 0) return stopped_by(errno, Stop::no_input, 0);
     if (got == 0) return {0, Stop::end};
     const auto bytes = static_cast<std::size_t>(got);
-    return {bytes, bytes < capacity.size() ? Stop::no_input : Stop::nothing};
+    return {bytes, bytes < buffer.size() ? Stop::no_input : Stop::nothing};
   }
 
   Outcome write(std::string_view bytes) override {

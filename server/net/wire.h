@@ -46,8 +46,8 @@ class Wire {
   // The certificate that the client has shown, once the handshake has succeeded or refused it.
   [[nodiscard]] virtual std::optional<ClientCertificate> client_certificate() const { return {}; }
 
-  // Fills `capacity` as far as it can.
-  virtual Outcome read(std::span<char> capacity) = 0;
+  // Fills `buffer` as far as it can.
+  virtual Outcome read(std::span<char> buffer) = 0;
   // Takes some of `bytes`. After no_capacity the wire may still hold unsent bytes: call write()
   // again once the socket is writable, even with no new bytes.
   virtual Outcome write(std::string_view bytes) = 0;

@@ -11,7 +11,7 @@ namespace quorate::peer {
 namespace {
 
 // The speed at which a slow member is assumed to restore a snapshot that it has received.
-constexpr std::uint64_t kTakenOverPerSecond = std::uint64_t{8} << 20;
+constexpr std::uint64_t kRestoredBytesPerSecond = std::uint64_t{8} << 20;
 
 }  // namespace
 
@@ -102,7 +102,7 @@ void SnapshotSender::responded() {
 void SnapshotSender::watch_progress() {
   auto timeout = context_.options.snapshot_stall_max;
   if (snapshot_ != nullptr && given_bytes_ == snapshot_->bytes()) {
-    timeout += std::chrono::seconds{given_bytes_ / kTakenOverPerSecond};
+    timeout += std::chrono::seconds{given_bytes_ / kRestoredBytesPerSecond};
   }
   stall_.set(timeout, [this] { finish(Error{Code::deadline_exceeded, "the peer takes nothing"}); });
 }

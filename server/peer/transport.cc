@@ -44,8 +44,8 @@ void Transport::set_members(const membership::Members& members) {
     context_.log.info("added remote peer", {{"local-member-id", to_hex(context_.me.member)},
                                             {"remote-peer-id", to_hex(member.id)},
                                             {"remote-peer-urls", member.peer_urls}});
-    if (auto stranger = strangers_.extract(member.id)) {
-      destroy_later(std::move(stranger.mapped()));
+    if (auto unknown = unknown_peers_.extract(member.id)) {
+      destroy_later(std::move(unknown.mapped()));
     }
   }
   for (auto& [id, peer] : before) {
@@ -74,8 +74,9 @@ void Transport::send(std::vector<raft::Message> messages) {
     traffic_.sent.count(message, now);
     if (Peer* const peer = find(message.to)) {
       peer->send(std::move(message));
-    } else if (const auto stranger = strangers_.find(message.to); stranger != strangers_.end()) {
-      stranger->second->posts.send(std::move(message));
+    } else if (const auto unknown = unknown_peers_.find(message.to);
+               unknown != unknown_peers_.end()) {
+      unknown->second->posts.send(std::move(message));
     }
   }
 }
@@ -117,11 +118,11 @@ Peer* Transport::find(MemberId id) {
 
 void Transport::meet(MemberId id, const std::vector<std::string>& urls) {
   if (urls.empty() || id == context_.me.member || find(id) != nullptr || is_removed(id)) return;
-  if (const auto known = strangers_.find(id); known != strangers_.end()) {
+  if (const auto known = unknown_peers_.find(id); known != unknown_peers_.end()) {
     return known->second->addresses.set(urls);
   }
-  if (strangers_.size() >= kStrangersMax) return;
-  strangers_.emplace(id, std::make_unique<Stranger>(context_, id, urls));
+  if (unknown_peers_.size() >= kStrangersMax) return;
+  unknown_peers_.emplace(id, std::make_unique<UnknownPeer>(context_, id, urls));
 }
 
 // ---- Reports: delivered later, because the replica may be in the middle of sending

@@ -57,8 +57,8 @@ class Transport final : public replica::PeerPort, private Reports {
 
  private:
   // A sender that is not in this member's list of members: see meet().
-  struct Stranger {
-    Stranger(const Context& context, MemberId id, const std::vector<std::string>& urls)
+  struct UnknownPeer {
+    UnknownPeer(const Context& context, MemberId id, const std::vector<std::string>& urls)
         : addresses{context, urls}, status{context, id}, posts{context, id, addresses, status} {}
     Addresses addresses;
     PeerStatus status;
@@ -77,7 +77,7 @@ class Transport final : public replica::PeerPort, private Reports {
   SnapshotStore& snapshots_;
   membership::Members members_;
   std::map<MemberId, std::unique_ptr<Peer>> peers_;
-  std::map<MemberId, std::unique_ptr<Stranger>> strangers_;
+  std::map<MemberId, std::unique_ptr<UnknownPeer>> unknown_peers_;
   std::set<MemberId> lost_;  // not yet reported
   bool is_removed_ = false;
   Timer report_;

@@ -241,10 +241,10 @@ void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done)
 void LeaseCoordinator::leader_found(RequestId question, const Result<LeaseView>& lease) {
   const auto asked = std::ranges::find(look_ups_, question, &LookUp::question);
   if (asked == look_ups_.end()) return;  // it has timed out
-  LookUp responded = std::move(*asked);
+  LookUp look_up = std::move(*asked);
   look_ups_.erase(asked);
-  if (!lease) return responded.done(lease.error());
-  responded.done(view(responded.id, lease->remaining));
+  if (!lease) return look_up.done(lease.error());
+  look_up.done(view(look_up.id, lease->remaining));
 }
 
 void LeaseCoordinator::give_up_look_ups() {

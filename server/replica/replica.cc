@@ -62,7 +62,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       flusher_{core_, ports_, pins_, compaction_hashes_},
       quota_{core_, flusher_},
       leases_{core_, ports_.peers},
-      v2_store_expiry_{core_},
+      v2_expiry_{core_},
       changes_{core_, ports_.peers},
       transfers_{core_},
       publication_{core_},
@@ -146,7 +146,7 @@ void Replica::tick() {
   reads_.tick(timed_out());
   reader_.tick();
   leases_.tick();
-  v2_store_expiry_.tick();
+  v2_expiry_.tick();
   corruption_checker_.tick();
 }
 

@@ -231,7 +231,7 @@ class Replica final : private Consensus {
   BackendFlusher flusher_;
   Quota quota_;
   LeaseCoordinator leases_;
-  V2Expiry v2_store_expiry_;
+  V2Expiry v2_expiry_;
   MemberChanges changes_;
   LeaderTransfer transfers_;
   Publication publication_;

@@ -54,7 +54,7 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data,
   if (config_.is_continuous) archiver_.emplace(backend_, metrics_, executor_, clock_, log_);
   thread_.emplace("backup");
   open();
-  thread_->post(make_this_thread_modest);
+  thread_->post(make_this_thread_background);
 }
 
 Backups::~Backups() {

@@ -31,10 +31,10 @@ bool LeaderStepDown::before_stop() {
 void LeaderStepDown::look_at_disk(std::chrono::nanoseconds log_waits, bool is_full) {
   const bool stalls = log_waits > 2 * election_timeout_;
   if (!stalls && !is_full) return;
-  if (given_away_ && clock_.now() - *given_away_ < kPause) return;
+  if (last_transfer_ && clock_.now() - *last_transfer_ < kPause) return;
   const MemberId heir = peers_.heir();
   if (heir == MemberId{}) return;
-  given_away_ = clock_.now();
+  last_transfer_ = clock_.now();
   log_.warn(stalls ? "the log's disk stands still; another member shall lead"
                    : "the disk of the data directory is nearly full; another member shall lead",
             {{"log-waits", log_waits}, {"transferee", to_hex(heir)}});

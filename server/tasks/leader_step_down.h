@@ -43,7 +43,7 @@ class LeaderStepDown {
   Log log_;
   net::Timer timeout_;  // armed during a transfer that before_stop() started
   int transfers_before_stop_ = 0;
-  std::optional<Clock::Steady> given_away_;
+  std::optional<Clock::Steady> last_transfer_;
 };
 
 }  // namespace quorate

@@ -88,7 +88,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     disk_bytes = writer->disk_bytes();
     if (around.worker != nullptr) return;
     own_thread = std::make_unique<WorkerThread>("wal");
-    own_thread->post(make_this_thread_prompt);  // clients wait for it
+    own_thread->post(make_this_thread_interactive);  // clients wait for it
     around.worker = own_thread.get();
   }
 

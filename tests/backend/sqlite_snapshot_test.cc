@@ -19,7 +19,7 @@ namespace {
 
 // As finish_table of server/datadir does it.
 std::string put_in_order(const std::string& image) {
-  const std::size_t size = image.size() - kBackendHashBytes;
+  const std::size_t size = image.size() - kBackendChecksumBytes;
   const std::size_t head = std::min(size, kBackendHeadBytes);
   return image.substr(size - head, head) + image.substr(0, size - head);
 }
@@ -33,7 +33,7 @@ std::string read_all(
     between();
   }
   CHECK(bytes.size() == image.bytes());
-  CHECK(crc32c(0, bytes) == kWholeBackendHash);
+  CHECK(crc32c(0, bytes) == kCrcResidue);
   return bytes;
 }
 

@@ -11,7 +11,7 @@ TEST_CASE("only the thread that asks for it becomes modest") {
   const int before = ::getpriority(PRIO_PROCESS, 0);
   int modest = 0;
   std::thread{[&] {
-    make_this_thread_modest();
+    make_this_thread_background();
     modest = ::getpriority(PRIO_PROCESS, 0);
   }}.join();
   CHECK(modest > before);
@@ -22,7 +22,7 @@ TEST_CASE("a prompt thread keeps its priority") {
   const int before = ::getpriority(PRIO_PROCESS, 0);
   int prompt = 0;
   std::thread{[&] {
-    make_this_thread_prompt();
+    make_this_thread_interactive();
     prompt = ::getpriority(PRIO_PROCESS, 0);
   }}.join();
   CHECK(prompt == before);

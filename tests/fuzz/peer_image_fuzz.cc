@@ -48,7 +48,7 @@ struct GoodImages {
     write_good_backend(path);
     backend::SqliteSnapshot copy{path};
     for (auto chunk = copy.next(); !chunk.empty(); chunk = copy.next()) backend += chunk;
-    backend.resize(backend.size() - backend::kBackendHashBytes);
+    backend.resize(backend.size() - backend::kBackendChecksumBytes);
     const std::atomic<bool> is_cancelled = false;
     backend::EtcdSnapshot image{path, is_cancelled};
     document = image.document().value();

@@ -16,7 +16,7 @@ TEST_CASE("what goes in comes out in order, whatever is taken at a time") {
     const std::size_t size = rng.below(4) == 0 ? rng.below(40'000) : rng.below(100);
     std::string text(size, static_cast<char>('a' + i % 26));
     expected += text;
-    rng.below(2) == 0 ? box.add(text) : box.take_socket(std::move(text));
+    rng.below(2) == 0 ? box.add(text) : box.add_owned(std::move(text));
     while (box.size() > 100'000 || (!box.is_empty() && rng.below(3) == 0)) {
       const auto next = box.front();
       const std::size_t taken = 1 + rng.below(next.size());
@@ -38,7 +38,7 @@ TEST_CASE("a long text is kept where it was made") {
   std::string text(1'000'000, 'x');
   const char* place = text.data();
   box.add("head");
-  box.take_socket(std::move(text));
+  box.add_owned(std::move(text));
   box.pop(4);
   CHECK(box.front().data() == place);
 }
@@ -46,7 +46,7 @@ TEST_CASE("a long text is kept where it was made") {
 TEST_CASE("what is cleared is gone") {
   Outbox box;
   box.add("a");
-  box.take_socket(std::string(100'000, 'b'));
+  box.add_owned(std::string(100'000, 'b'));
   box.clear();
   CHECK(box.is_empty());
   box.add("c");
@@ -55,7 +55,7 @@ TEST_CASE("what is cleared is gone") {
 
 TEST_CASE("a long text takes its memory until its last byte has left") {
   Outbox box;
-  box.take_socket(std::string(100'000, 'a'));
+  box.add_owned(std::string(100'000, 'a'));
   box.add("end");
   box.pop(99'999);
   CHECK(box.size() == 4);

@@ -246,10 +246,10 @@ void ReplicaMember::receive_snapshot(const raft::Message& message, SnapshotPtr s
 
 template <class Response>
 void ReplicaMember::ask(MemberId member,
-                        std::function<void(ReplicaMember&, Responded<Response>)> question,
-                        Responded<Response> done) {
+                        std::function<void(ReplicaMember&, CallResult<Response>)> question,
+                        CallResult<Response> done) {
   // Shared by whoever comes first: the answer or the end of patience.
-  const auto waiting = std::make_shared<Responded<Response>>(std::move(done));
+  const auto waiting = std::make_shared<CallResult<Response>>(std::move(done));
   const auto hear = [this, life = lives_, waiting](const Result<Response>& response) {
     if (life != lives_ || !*waiting) return;
     turn([&] { std::exchange(*waiting, nullptr)(response); });

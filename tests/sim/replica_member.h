@@ -122,10 +122,10 @@ class ReplicaMember final : public Member,
 
   // A request of its own to another member, and an answer; either may get lost.
   template <class Response>
-  using Responded = Callback<void(Result<Response>)>;
+  using CallResult = Callback<void(Result<Response>)>;
   template <class Response>
-  void ask(MemberId member, std::function<void(ReplicaMember&, Responded<Response>)> question,
-           Responded<Response> done);
+  void ask(MemberId member, std::function<void(ReplicaMember&, CallResult<Response>)> question,
+           CallResult<Response> done);
   [[nodiscard]] raft::Restored restored() const;
   void flush();
   void end_process();

@@ -36,14 +36,14 @@ Outcome<Subject> open_role(const Request& request) {
 }
 
 template <class T>
-Outcome<> report(const Request& request, const Responded<T>& done, const std::string& success) {
+Outcome<> report(const Request& request, const CallResult<T>& done, const std::string& success) {
   if (!done) return plain_failure(kExitError, done.error().text);
   request.out() << success << '\n';
   return {};
 }
 
 Outcome<> print_names(const Request& request,
-                      Responded<std::vector<std::string>> (*ask)(Cluster&, Cluster::Instant)) {
+                      CallResult<std::vector<std::string>> (*ask)(Cluster&, Cluster::Instant)) {
   if (!request.words().empty()) return plain_failure(kExitError, "No arguments accepted");
   const auto session = Session::open(request);
   if (!session) return session.error();

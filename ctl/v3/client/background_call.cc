@@ -32,7 +32,7 @@ void BackgroundCall::on_response(Result<std::string> response) {
     retry_.set(kPause, [this] { ask(); });
     return;
   }
-  if (!response && client_.can_mend(response.error())) {
+  if (!response && client_.is_auth_retryable(response.error())) {
     retry_.set(kPause, [this] { renew(); });
     return;
   }

@@ -147,7 +147,7 @@ bool Client::may_ask_voter(const Error& error) const {
          error.message == "etcdserver: rpc not supported for learner";
 }
 
-bool Client::can_mend(const Error& error) const {
+bool Client::is_auth_retryable(const Error& error) const {
   if (has_credentials()) return is_about_token(error);
   // The server checks a certificate again with each call. A token from a flag cannot be renewed.
   return error.message == kOldRevision && config_.token.empty();
@@ -230,7 +230,7 @@ bool Client::may_repeat(std::string_view method, const Error& error, Deadline de
   const bool has_time = !deadline || std::chrono::steady_clock::now() < *deadline;
   if (!has_time) return false;
   if (may_ask_voter(error)) return true;
-  if (can_mend(error)) {
+  if (is_auth_retryable(error)) {
     return !has_credentials() || (log_in(deadline).has_value() && !token_.empty());
   }
   return error.code == Code::unavailable &&

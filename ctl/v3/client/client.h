@@ -52,7 +52,7 @@ class Client {
                                                std::ostream& err);
 
   // A unary call. It is repeated if it only reads and the server is unavailable, if a learner has
-  // refused it, or if can_mend() accepts the error.
+  // refused it, or if is_auth_retryable() accepts the error.
   template <class Response, class Request>
   Result<Response> call(std::string_view method, const Request& request, Deadline deadline) {
     auto bytes = call_bytes(method, request.SerializeAsString(), deadline);
@@ -92,7 +92,7 @@ class Client {
   }
   // True if a retry may succeed, after a new login if there are credentials: the token was refused,
   // or the users changed while the server checked a certificate.
-  [[nodiscard]] bool can_mend(const Error& error) const;
+  [[nodiscard]] bool is_auth_retryable(const Error& error) const;
   // Requires: has_credentials().
   [[nodiscard]] grpc::Call start_login(Deadline deadline, Callback<void(Status)> done);
 

@@ -16,9 +16,9 @@ KeepAlive::KeepAlive(Client& client, std::int64_t lease, Events events)
     : lease_{lease}, events_{std::move(events)}, next_{client.loop()}, end_{client.loop()} {
   stream_.emplace(
       client, kMethod, Client::NeedsLeader::yes,
-      LastingStream::Events{.opened = [this] { ask(); },
-                            .message = [this](const std::string& bytes) { on_message(bytes); },
-                            .ended = [this](const Error&) { lose(); }});
+      ReconnectingStream::Events{.opened = [this] { ask(); },
+                                 .message = [this](const std::string& bytes) { on_message(bytes); },
+                                 .ended = [this](const Error&) { lose(); }});
   end_.set(client.config().dial_timeout + kFirstResponse, [this] { lose(); });
 }
 
@@ -49,21 +49,22 @@ void KeepAlive::lose() {
 
 Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease) {
   std::optional<Result<pb::LeaseKeepAliveResponse>> response;
-  LastingStream* opened = nullptr;
-  LastingStream stream{client,
-                       kMethod,
-                       Client::NeedsLeader::no,
-                       {.opened =
-                            [&] {
-                              pb::LeaseKeepAliveRequest request;
-                              request.set_id(lease);
-                              opened->send(request);
-                            },
-                        .message =
-                            [&](const std::string& bytes) {
-                              response = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
-                            },
-                        .ended = [&](const Error& error) { response = error; }}};
+  ReconnectingStream* opened = nullptr;
+  ReconnectingStream stream{client,
+                            kMethod,
+                            Client::NeedsLeader::no,
+                            {.opened =
+                                 [&] {
+                                   pb::LeaseKeepAliveRequest request;
+                                   request.set_id(lease);
+                                   opened->send(request);
+                                 },
+                             .message =
+                                 [&](const std::string& bytes) {
+                                   response =
+                                       grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
+                                 },
+                             .ended = [&](const Error& error) { response = error; }}};
   opened = &stream;
   client.loop().run_until([&] { return response.has_value(); });
   if (*response && (*response)->ttl() <= 0) {

@@ -30,7 +30,7 @@ class KeepAlive {
   Events events_;
   Timer next_;
   Timer end_;
-  std::optional<LastingStream> stream_;  // none once the lease is lost
+  std::optional<ReconnectingStream> stream_;  // none once the lease is lost
 };
 
 // Renews the lease once. Error if it does not exist: "etcdserver: requested lease not found".

@@ -15,8 +15,8 @@ bool may_pass(const Error& error) {
 
 }  // namespace
 
-LastingStream::LastingStream(Client& client, std::string_view method,
-                             Client::NeedsLeader needs_leader, Events events)
+ReconnectingStream::ReconnectingStream(Client& client, std::string_view method,
+                                       Client::NeedsLeader needs_leader, Events events)
     : client_{client},
       method_{method},
       needs_leader_{needs_leader},
@@ -25,7 +25,7 @@ LastingStream::LastingStream(Client& client, std::string_view method,
   retry_.set(std::chrono::nanoseconds{0}, [this] { open(); });
 }
 
-void LastingStream::open() {
+void ReconnectingStream::open() {
   call_ = client_.start(
       method_,
       {.headers = nullptr,
@@ -36,10 +36,11 @@ void LastingStream::open() {
   events_.opened();
 }
 
-void LastingStream::on_broken(const Error& error) {
+void ReconnectingStream::on_broken(const Error& error) {
   const bool is_well = error.code == Code::ok;  // a clean end, for instance at shutdown
   const bool gives_up = ends_without_leader_ && error.message == "etcdserver: no leader";
-  const bool may_go_on = may_pass(error) || client_.can_mend(error) || client_.may_ask_voter(error);
+  const bool may_go_on =
+      may_pass(error) || client_.is_auth_retryable(error) || client_.may_ask_voter(error);
   if (gives_up || (!is_well && !may_go_on)) {
     events_.ended(error);
     return;
@@ -47,12 +48,12 @@ void LastingStream::on_broken(const Error& error) {
   renew();
 }
 
-void LastingStream::renew() {
+void ReconnectingStream::renew() {
   call_ = {};
   retry_.set(kLoginInterval, [this] { log_in(); });
 }
 
-void LastingStream::log_in() {
+void ReconnectingStream::log_in() {
   if (!client_.has_credentials()) {
     open();
     return;
@@ -66,12 +67,12 @@ void LastingStream::log_in() {
   });
 }
 
-void LastingStream::hold() {
+void ReconnectingStream::hold() {
   is_held_ = true;
   call_.hold();
 }
 
-void LastingStream::release() {
+void ReconnectingStream::release() {
   is_held_ = false;
   call_.release();
 }

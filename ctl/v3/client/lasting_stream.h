@@ -13,7 +13,7 @@
 namespace quorate::ctl::v3 {
 
 // Thread: the client's loop.
-class LastingStream {
+class ReconnectingStream {
  public:
   // Called from the loop. Any of them may destroy the stream.
   struct Events {
@@ -23,8 +23,8 @@ class LastingStream {
   };
 
   // `client` must outlive the stream. The first `opened` comes from the loop, not from here.
-  LastingStream(Client& client, std::string_view method, Client::NeedsLeader needs_leader,
-                Events events);
+  ReconnectingStream(Client& client, std::string_view method, Client::NeedsLeader needs_leader,
+                     Events events);
 
   template <class Message>
   void send(const Message& message) {

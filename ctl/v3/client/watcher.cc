@@ -86,7 +86,7 @@ void Watcher::on_refused(const std::string& reason) {
   const auto at = reason.find(kBeforeMessage);
   const std::string message =
       at == std::string::npos ? reason : reason.substr(at + kBeforeMessage.size());
-  if (client_.can_mend({Code::permission_denied, message})) {
+  if (client_.is_auth_retryable({Code::permission_denied, message})) {
     stream_.renew();
   } else {
     on_ended({Code::permission_denied, reason});

@@ -39,7 +39,7 @@ class Watcher {
   Events events_;
   bool is_created_ = false;
   bool wants_progress_ = false;
-  LastingStream stream_;
+  ReconnectingStream stream_;
 };
 
 // True for a progress notification: no event up to the header's revision was missed.

@@ -18,7 +18,7 @@ namespace quorate::ctl::v3 {
 namespace {
 
 const std::string kFirstKey(1, '\0');  // a request cannot name the key ""
-constexpr std::chrono::seconds kSecondThoughts{2};
+constexpr std::chrono::seconds kCancelDelay{2};
 
 std::string upper(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(),
@@ -210,7 +210,7 @@ Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>
                "delay.\n",
                go_quoted(args[0]), go_quoted(args[1]))
         << std::flush;
-    std::this_thread::sleep_for(kSecondThoughts);
+    std::this_thread::sleep_for(kCancelDelay);
   }
   pb::DeleteRangeRequest request;
   set_range(request, args, prefix, from_key);

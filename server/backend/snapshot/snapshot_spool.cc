@@ -64,7 +64,7 @@ void SnapshotSpool::next(Callback<void(Result<Chunk>)> done) {
 }
 
 void SnapshotSpool::run() {
-  make_this_thread_modest();
+  make_this_thread_background();
   Status sent = make();
   if (sent) sent = outlet_.finish(kChunkBytes);
   if (sent) return send_end();

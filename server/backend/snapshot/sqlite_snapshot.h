@@ -23,9 +23,9 @@ struct sqlite3_backup;
 namespace quorate::backend {
 
 inline constexpr std::size_t kBackendHeadBytes = 65'536;  // SQLite's largest page size
-inline constexpr std::size_t kBackendHashBytes = 4;
+inline constexpr std::size_t kBackendChecksumBytes = 4;
 // The CRC-32C of any data followed by its own CRC-32C is this constant.
-inline constexpr std::uint32_t kWholeBackendHash = 0x48674bc7;
+inline constexpr std::uint32_t kCrcResidue = 0x48674bc7;
 
 // Thread: one thread. Failures throw SqliteError.
 class SqliteSnapshot {
@@ -36,7 +36,7 @@ class SqliteSnapshot {
   SqliteSnapshot& operator=(const SqliteSnapshot&) = delete;
 
   [[nodiscard]] SnapshotMeta place() { return meta_of(backend_); }
-  [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendHashBytes; }
+  [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendChecksumBytes; }
   // The next chunk, of about 128 KiB. Valid until the next call. Empty after the end.
   [[nodiscard]] std::string_view next();
 

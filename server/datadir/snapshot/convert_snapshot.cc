@@ -33,10 +33,10 @@ Status copy_document(const std::string& document, BackendFiller& backend) {
 
 }  // namespace
 
-Status convert_snapshot(const std::filesystem::path& snapshot_data, const std::string& document,
+Status convert_snapshot(const std::filesystem::path& etcd_file, const std::string& document,
                         const raft::SnapshotMeta& snapshot, const std::filesystem::path& backend,
                         FunctionRef<Status()> go_on) {
-  const auto file = boltfile::File::open(snapshot_data);
+  const auto file = boltfile::File::open(etcd_file);
   if (!file) return file.error();
   {
     backend::RowLoader rows{backend.string()};

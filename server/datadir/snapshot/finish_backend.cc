@@ -16,7 +16,7 @@
 namespace quorate::datadir {
 namespace {
 
-using backend::kBackendHashBytes;
+using backend::kBackendChecksumBytes;
 using backend::kBackendHeadBytes;
 
 Error damaged_backend(const std::string& what) {
@@ -45,7 +45,7 @@ class OpenFile {
 // The stream ends with the file's head and the checksum. Moves the head to the front, and cuts both
 // off the end.
 bool put_head_in_place(int file) {
-  const off_t end = ::lseek(file, 0, SEEK_END) - static_cast<off_t>(kBackendHashBytes);
+  const off_t end = ::lseek(file, 0, SEEK_END) - static_cast<off_t>(kBackendChecksumBytes);
   const off_t size = end - static_cast<off_t>(kBackendHeadBytes);
   std::string head(std::min(static_cast<std::size_t>(size), kBackendHeadBytes), '\0');
   const auto head_bytes = static_cast<ssize_t>(head.size());
@@ -75,7 +75,7 @@ Status check_backend(const std::filesystem::path& path, const raft::SnapshotMeta
 
 Status finish_backend(const std::filesystem::path& backend, std::uint32_t hash,
                       const raft::SnapshotMeta& snapshot, const std::atomic<bool>& is_cancelled) {
-  if (hash != backend::kWholeBackendHash)
+  if (hash != backend::kCrcResidue)
     return damaged_backend("its checksum is not that of the leader");
   const OpenFile file{backend};
   if (file.descriptor() < 0) return backend_failed("cannot open", backend);

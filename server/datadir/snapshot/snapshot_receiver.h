@@ -52,7 +52,7 @@ class SnapshotReceiver {
   std::string document_;
   const std::atomic<bool>& is_cancelled_;
   std::filesystem::path directory_;  // empty: not begun
-  int snapshot_data_ = -1;
+  int descriptor_ = -1;
   std::uint64_t unchecked_bytes_ = 0;
   std::uint32_t hash_ = 0;  // CRC-32C of all received bytes
 };

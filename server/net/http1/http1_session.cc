@@ -175,7 +175,7 @@ class Http1Session final : public Session, public Http1Events {
     body_grew();
   }
   void body(std::string&& bytes) {
-    if (!is_head_request_) output_.take_socket(std::move(bytes));
+    if (!is_head_request_) output_.add_owned(std::move(bytes));
     body_grew();
   }
   void body_grew() {

@@ -43,7 +43,7 @@ void Http2Stream::add(std::string chunk) {
   if (!has_body_) return;
   moves_ = true;
   link_->count_unsent(static_cast<std::ptrdiff_t>(chunk.size()));
-  unsent_.take_socket(std::move(chunk));
+  unsent_.add_owned(std::move(chunk));
 }
 
 void Http2Stream::drop_unsent() {

@@ -20,18 +20,19 @@ constexpr std::size_t kAheadBytesMax = std::size_t{16} << 20;
 
 struct ConnectionThread::State {
   State(const PortContext& h, std::function<void()> e)
-      : executor{h},
+      : port_context{h},
         ended{std::move(e)},
-        back{*executor.application, executor.timers, to_connections},
-        front{executor.application->load(), to_application},
-        connections{PortContext{loop, timers, executor.limits, &front, executor.log, executor.side},
+        back{*port_context.application, port_context.timers, to_connections},
+        front{port_context.application->load(), to_application},
+        connections{PortContext{loop, timers, port_context.limits, &front, port_context.log,
+                                port_context.side},
                     [this] {
-                      executor.loop.post([this] {
+                      port_context.loop.post([this] {
                         --size;
                         ended();
                       });
                     }} {
-    if (executor.is_starting) connections.delay_prefaces();
+    if (port_context.is_starting) connections.delay_prefaces();
     loop.at_turn_end([this] {
       connections.flush();
       to_application.flush();
@@ -41,7 +42,7 @@ struct ConnectionThread::State {
   Loop loop;
 
   // ---- Thread: the application's loop
-  const PortContext& executor;
+  const PortContext& port_context;
   std::function<void()> ended;
   std::size_t size = 0;
   Channel to_connections{loop, [this](MessageBatch& batch) { front.take(batch); }};
@@ -50,7 +51,7 @@ struct ConnectionThread::State {
   // ---- Thread: the connection thread
   TimerWheel timers;
   WheelClock timers_clock{loop, timers};
-  Channel to_application{executor.loop, [this](MessageBatch& batch) { back.take(batch); },
+  Channel to_application{port_context.loop, [this](MessageBatch& batch) { back.take(batch); },
                          kAheadBytesMax};
   RelayFront front;
   Connections connections;
@@ -58,9 +59,9 @@ struct ConnectionThread::State {
   std::thread thread;
 };
 
-ConnectionThread::ConnectionThread(const std::string& name, const PortContext& executor,
+ConnectionThread::ConnectionThread(const std::string& name, const PortContext& port_context,
                                    std::function<void()> ended)
-    : state_{std::make_unique<State>(executor, std::move(ended))} {
+    : state_{std::make_unique<State>(port_context, std::move(ended))} {
   state_->thread = std::thread{[state = state_.get()] { state->loop.run(); }};
   pthread_setname_np(state_->thread.native_handle(), name.substr(0, 15).c_str());
 }

@@ -11,9 +11,10 @@ namespace quorate::net {
 // Thread: the application's loop.
 class ConnectionThread {
  public:
-  // `executor` has the application with its loop and timers, and must outlive this object. `ended`
-  // is called on that loop when a connection ends. `name` is shown by top; 15 bytes at most.
-  ConnectionThread(const std::string& name, const PortContext& executor,
+  // `port_context` has the application with its loop and timers, and must outlive this object.
+  // `ended` is called on that loop when a connection ends. `name` is shown by top; 15 bytes at
+  // most.
+  ConnectionThread(const std::string& name, const PortContext& port_context,
                    std::function<void()> ended);
   ~ConnectionThread();
 

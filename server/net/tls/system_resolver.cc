@@ -31,13 +31,13 @@ std::vector<unsigned char> address_bytes(const std::string& address) {
 // getnameinfo() would leave out the aliases of /etc/hosts.
 Found look_up_names(const std::string& address) {
   const auto bytes = address_bytes(address);
-  std::vector<char> capacity(kLookupBytesMax);
+  std::vector<char> buffer(kLookupBytesMax);
   hostent entry{};
   hostent* found = nullptr;
   int reason = 0;
   ::gethostbyaddr_r(bytes.data(), static_cast<socklen_t>(bytes.size()),
-                    bytes.size() == 4 ? AF_INET : AF_INET6, &entry, capacity.data(),
-                    capacity.size(), &found, &reason);
+                    bytes.size() == 4 ? AF_INET : AF_INET6, &entry, buffer.data(), buffer.size(),
+                    &found, &reason);
   if (found == nullptr) return not_resolved(address, reason == TRY_AGAIN);
   std::vector<std::string> names{found->h_name};
   for (char** alias = found->h_aliases; *alias != nullptr; ++alias) names.emplace_back(*alias);

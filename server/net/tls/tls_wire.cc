@@ -98,10 +98,10 @@ class TlsWire final : public Wire {
     return ClientCertificate{names_of(certificate)};
   }
 
-  Outcome read(std::span<char> capacity) override {
+  Outcome read(std::span<char> buffer) override {
     Outcome out;
-    while (out.bytes < capacity.size() && out.stop == Stop::nothing) {
-      const auto rest = capacity.subspan(out.bytes);
+    while (out.bytes < buffer.size() && out.stop == Stop::nothing) {
+      const auto rest = buffer.subspan(out.bytes);
       std::size_t got = 0;
       ERR_clear_error();
       const int result = SSL_read_ex(tls_.get(), rest.data(), rest.size(), &got);

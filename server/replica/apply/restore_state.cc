@@ -12,7 +12,7 @@ namespace quorate::replica {
 namespace {
 
 // The parsed content of the buckets.
-struct SmallParts {
+struct ParsedBuckets {
   membership::Members members;
   std::string cluster_version;
   membership::Downgrade downgrade;
@@ -36,7 +36,7 @@ Status take_parsed(Result<T> parsed, Use&& use) {
   return {};
 }
 
-Status SmallParts::take(const BucketChange& pair) {
+Status ParsedBuckets::take(const BucketChange& pair) {
   switch (pair.bucket) {
     case Bucket::meta:
       return take_meta(pair);
@@ -62,7 +62,7 @@ Status SmallParts::take(const BucketChange& pair) {
   return {};
 }
 
-Status SmallParts::take_meta(const BucketChange& pair) {
+Status ParsedBuckets::take_meta(const BucketChange& pair) {
   const bool is_scheduled = pair.key == "scheduledCompactRev";
   if (!is_scheduled && pair.key != "finishedCompactRev") return {};
   const auto revision = decode_revision(*pair.value);
@@ -71,7 +71,7 @@ Status SmallParts::take_meta(const BucketChange& pair) {
   return {};
 }
 
-Status SmallParts::take_cluster(const BucketChange& pair) {
+Status ParsedBuckets::take_cluster(const BucketChange& pair) {
   if (pair.key == "clusterVersion") cluster_version = *pair.value;
   if (pair.key != "downgrade") return {};
   return take_parsed(membership::parse_downgrade(*pair.value),
@@ -81,7 +81,7 @@ Status SmallParts::take_cluster(const BucketChange& pair) {
 }  // namespace
 
 Result<std::optional<Revision>> StateMachine::restore_state(const Restored& restored) {
-  SmallParts parts;
+  ParsedBuckets parts;
   for (const auto& pair : restored.buckets) {
     if (const Status taken = parts.take(pair); !taken) return taken.error();
   }

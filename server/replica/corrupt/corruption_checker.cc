@@ -16,7 +16,7 @@ void CorruptionChecker::tick() {
   }
   if (core_.config.corrupt_check_ticks != 0 && now >= next_whole_tick_) {
     next_whole_tick_ = now + core_.config.corrupt_check_ticks;
-    return compare_everything();
+    return check_whole_history();
   }
   if (core_.config.hash_check_ticks == 0 || now < next_tick_) return;
   next_tick_ = now + core_.config.hash_check_ticks;
@@ -24,7 +24,7 @@ void CorruptionChecker::tick() {
   if (newest && newest->at != compared_) begin(*newest, core_.ticks.deadline());
 }
 
-void CorruptionChecker::compare_everything() {
+void CorruptionChecker::check_whole_history() {
   if (core_.machine.members().size() < 2) return;
   hasher_.find(Revision{}, [this](const Result<KvHash>& own) {
     const bool leads = core_.consensus.node().role() == raft::Role::leader;
@@ -53,7 +53,7 @@ void CorruptionChecker::responded(RequestId round, MemberId from, const Result<K
   if (theirs && theirs->compacted == round_->own.before) {
     round_->holders[theirs->value].push_back(from);
   }
-  if (--round_->awaiting_response == 0) finish();
+  if (--round_->responses_pending == 0) finish();
 }
 
 void CorruptionChecker::finish() {

@@ -33,11 +33,11 @@ class CorruptionChecker {
     RequestId id;
     CompactionHash own;
     std::uint64_t deadline_tick = 0;
-    std::size_t awaiting_response = 0;
+    std::size_t responses_pending = 0;
     std::map<std::uint32_t, std::vector<MemberId>> holders;  // the members, grouped by their hashes
   };
 
-  void compare_everything();
+  void check_whole_history();
   void begin(const CompactionHash& own, std::uint64_t deadline_tick);
   void responded(RequestId round, MemberId from, const Result<KvHash>& theirs);
   void finish();

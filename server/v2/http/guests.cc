@@ -9,10 +9,10 @@
 namespace quorate::v2 {
 namespace {
 
-class GuestPage final : public BodyCall {
+class GuestHandler final : public BodyCall {
  public:
-  GuestPage(Context& context, const net::RequestHead& head, net::ExchangePtr exchange,
-            Callback<void(net::Exchange&)> respond)
+  GuestHandler(Context& context, const net::RequestHead& head, net::ExchangePtr exchange,
+               Callback<void(net::Exchange&)> respond)
       : BodyCall{context, std::move(exchange), 0},
         credentials_{head},
         respond_{std::move(respond)} {}
@@ -63,10 +63,10 @@ void require_login_if_closed(Context& context, const Credentials& credentials,
          });
 }
 
-net::ResponderPtr open_guest_page(Context& context, const net::RequestHead& head,
-                                  net::ExchangePtr exchange,
-                                  Callback<void(net::Exchange&)> respond) {
-  return new GuestPage{context, head, std::move(exchange), std::move(respond)};
+net::ResponderPtr open_guest_handler(Context& context, const net::RequestHead& head,
+                                     net::ExchangePtr exchange,
+                                     Callback<void(net::Exchange&)> respond) {
+  return new GuestHandler{context, head, std::move(exchange), std::move(respond)};
 }
 
 void warn_of_guests(Context& context, const Log& log) {

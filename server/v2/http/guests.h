@@ -33,9 +33,9 @@ inline constexpr std::string_view kClosedToGuests =
 void require_login_if_closed(Context& context, const Credentials& credentials,
                              net::ExchangePtr exchange, Callback<void()> serve);
 // Opens a handler that ignores the request body and applies require_login_if_closed().
-[[nodiscard]] net::ResponderPtr open_guest_page(Context& context, const net::RequestHead& head,
-                                                net::ExchangePtr exchange,
-                                                Callback<void(net::Exchange&)> respond);
+[[nodiscard]] net::ResponderPtr open_guest_handler(Context& context, const net::RequestHead& head,
+                                                   net::ExchangePtr exchange,
+                                                   Callback<void(net::Exchange&)> respond);
 
 // Call at the end of every turn. Warns at the start and after `auth enable` if guests are served.
 void warn_of_guests(Context& context, const Log& log);

@@ -255,7 +255,7 @@ net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
   if (head.method != "GET" && head.method != "HEAD") {
     return http::open_wrong_method(std::move(exchange), "GET,HEAD");
   }
-  return open_guest_page(context, head, std::move(exchange), [&context](net::Exchange& client) {
+  return open_guest_handler(context, head, std::move(exchange), [&context](net::Exchange& client) {
     client.respond(200, {http::kPlainText}, client_urls_text(context.replica.members()));
   });
 }

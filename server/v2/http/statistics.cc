@@ -89,10 +89,10 @@ net::ResponderPtr open_statistics(Context& context, const net::RequestHead& head
                                   std::string_view path, net::ExchangePtr exchange) {
   if (path != "/self" && path != "/leader" && path != "/store") return nullptr;
   if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
-  return open_guest_page(context, head, std::move(exchange),
-                         [&context, handler = std::string{path}](net::Exchange& client) {
-                           respond_with_statistics(context, handler, client);
-                         });
+  return open_guest_handler(context, head, std::move(exchange),
+                            [&context, own_path = std::string{path}](net::Exchange& client) {
+                              respond_with_statistics(context, own_path, client);
+                            });
 }
 
 }  // namespace quorate::v2

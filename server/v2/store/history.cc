@@ -29,7 +29,7 @@ void History::reset(EventIndex last) {
   next_ = last.next();
 }
 
-bool responds_late(const Event& event, std::string_view path, bool is_recursive) {
+bool matches_past_event(const Event& event, std::string_view path, bool is_recursive) {
   if (event.is_refresh) return false;
   if (event.key == path) return true;
   if (is_recursive && is_within(event.key, path)) return true;

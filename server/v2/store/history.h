@@ -45,6 +45,6 @@ class History {
 // Whether a past event matches a watch, by etcd's rules. Past events match more widely than live
 // ones: hidden nodes are included, and the removal of the directory "/1/d" matches every path with
 // that prefix, even "/1/dog".
-[[nodiscard]] bool responds_late(const Event& event, std::string_view path, bool is_recursive);
+[[nodiscard]] bool matches_past_event(const Event& event, std::string_view path, bool is_recursive);
 
 }  // namespace quorate::v2store

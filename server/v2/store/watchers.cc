@@ -103,7 +103,7 @@ void Watchers::note_past(Watch& watch, EventIndex from) {
        index = index.next()) {
     if (!watch.same_path_.is_linked()) return;
     if (index < history_.begin() ||
-        responds_late(*history_.at(index), *watch.path_, watch.is_recursive_)) {
+        matches_past_event(*history_.at(index), *watch.path_, watch.is_recursive_)) {
       note(watch, index);
     }
   }

@@ -115,7 +115,7 @@ class RowsByNumber {
   std::vector<RowNumber> unique_;
 };
 
-struct TxnResponder {
+struct TxnResult {
   TxnPtr request;
   mvcc::TxnOutcome outcome;
   std::vector<mvcc::RowPtr> rows;
@@ -123,7 +123,7 @@ struct TxnResponder {
 
 // `awaited` is the share of the budget that the call last waited for. The response's size is known
 // only when it is written, since a transaction may ask for the same rows many times.
-void send_txn(Services& services, const CallPtr& call, TxnResponder response,
+void send_txn(Services& services, const CallPtr& call, TxnResult response,
               std::size_t awaited = 0) {
   ResponseBudget& budget = services.budget;
   const std::size_t bytes_max = budget.free_bytes();

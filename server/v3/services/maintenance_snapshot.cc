@@ -21,9 +21,10 @@ constexpr std::size_t kSnapshotsMax = 4;
 constexpr std::size_t kBlobBytes = 32 * 1024;
 
 // Keeps itself alive until the last chunk is sent or the client is gone.
-class SnapshotHandler final : public net::Counted<SnapshotHandler> {
+class SnapshotResponder final : public net::Counted<SnapshotResponder> {
  public:
-  SnapshotHandler(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
+  SnapshotResponder(Services& services, CallPtr call)
+      : services_{services}, call_{std::move(call)} {}
 
   void start() {
     self_ = this;
@@ -93,7 +94,7 @@ class SnapshotHandler final : public net::Counted<SnapshotHandler> {
   std::unique_ptr<SnapshotStream> stream_;
   bool is_paused_ = false;
   StallTimeout stall_timeout_;
-  boost::intrusive_ptr<SnapshotHandler> self_;  // while it runs
+  boost::intrusive_ptr<SnapshotResponder> self_;  // while it runs
 };
 
 }  // namespace
@@ -104,7 +105,7 @@ void maintenance_snapshot(Services& services, const CallPtr& call, std::string_v
   if (!permit(services, *call, auth::Action::snapshot)) return;
   require_v2_root(services, call, [&services, call] {
     if (services.snapshots >= kSnapshotsMax) return call->fail(too_many_requests());
-    const boost::intrusive_ptr<SnapshotHandler> response{new SnapshotHandler{services, call}};
+    const boost::intrusive_ptr<SnapshotResponder> response{new SnapshotResponder{services, call}};
     response->start();
   });
 }

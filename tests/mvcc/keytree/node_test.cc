@@ -81,18 +81,18 @@ TEST_CASE("a leaf finds each of its keys and the place of all others") {
     CHECK(next.is_exact == (i + 1 < keys.size() && keys[i + 1] == keys[i] + '\0'));
     CHECK(next.at == i + 1);
   }
-  const auto meta_of = [&](std::string_view key) {
+  const auto place_of = [&](std::string_view key) {
     const Node::Place place = node->search(key);
     CHECK(!place.is_exact);
     return place.at;
   };
-  CHECK(meta_of("") == 0);
-  CHECK(meta_of("a") == 0);
-  CHECK(meta_of("azzz") == 0);
-  CHECK(meta_of("c") == 12);
-  CHECK(meta_of("\xff") == 12);
-  CHECK(meta_of("bba\x01") == 5);
-  CHECK(meta_of("bbaa15") == 6);
+  CHECK(place_of("") == 0);
+  CHECK(place_of("a") == 0);
+  CHECK(place_of("azzz") == 0);
+  CHECK(place_of("c") == 12);
+  CHECK(place_of("\xff") == 12);
+  CHECK(place_of("bba\x01") == 5);
+  CHECK(place_of("bbaa15") == 6);
   bench.maker.destroy(node);
 }
 

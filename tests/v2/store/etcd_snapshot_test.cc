@@ -107,7 +107,7 @@ TEST_CASE("a snapshot of etcd's is read, and etcd starts from ours") {
   CHECK(without_ttl(all) == without_ttl(pair.ours()(get("").recursive())) + '\n');
   const EventIndex past{loaded.index().value() - 50};
   const auto event = std::ranges::find_if(std::views::iota(past.value()), [&](std::uint64_t index) {
-    return responds_late(*loaded.history().at(EventIndex{index}), kKeys, true);
+    return matches_past_event(*loaded.history().at(EventIndex{index}), kKeys, true);
   });
   const std::string told = client
                                .ask("GET", "/v2/keys/?wait=true&recursive=true&waitIndex=" +

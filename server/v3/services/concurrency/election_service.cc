@@ -41,7 +41,7 @@ void respond_to_campaign(Services& services, Call& call, const concurrency::Lock
   call.send(Reply{response});
 }
 
-Place meta_of(const v3electionpb::LeaderKey& leader) {
+Place place_of(const v3electionpb::LeaderKey& leader) {
   return {leader.key(), Revision{leader.rev()}};
 }
 
@@ -49,7 +49,7 @@ Place meta_of(const v3electionpb::LeaderKey& leader) {
 void proclaim(Services& services, const CallPtr& call, const auth::Identity& who,
               const v3electionpb::ProclaimRequest& request, LeaseId lease) {
   if (!call->is_open()) return;
-  etcdserverpb::TxnRequest txn = if_still_there(meta_of(request.leader()));
+  etcdserverpb::TxnRequest txn = if_still_there(place_of(request.leader()));
   auto& put = *txn.add_success()->mutable_request_put();
   put.set_key(request.leader().key());
   put.set_value(request.value());
@@ -134,7 +134,7 @@ void election_resign(Services& services, const CallPtr& call, std::string_view m
   if (request.leader().key().empty()) return call->fail(no_leader_key());
   const auto who = caller_of(services, *call);
   if (!who) return call->fail(as_client_error(who.error()));
-  propose_txn(services.replica, *who, withdrawal(meta_of(request.leader())),
+  propose_txn(services.replica, *who, withdrawal(place_of(request.leader())),
               [&services, call](const Result<replica::Applied>& applied) {
                 if (!applied) return call->fail(as_client_error(applied.error()));
                 v3electionpb::ResignResponse response;

@@ -27,7 +27,6 @@ class RelayBack {
   using RequestPtr = boost::intrusive_ptr<Request>;
 
   void open(const MessageBatch::Message& message, MessageBatch& batch);
-  void cancel(std::uint32_t number);
 
   Application& application_;
   TimerWheel& timers_;

@@ -16,6 +16,8 @@ using backup::History;
 using backup::SnapshotInfo;
 using backup::Span;
 
+using Spans = std::vector<std::vector<Span>>;  // of each history
+
 // Times are rounded inwards, so that --time accepts them.
 void print_span(const Span& span, std::ostream& out) {
   const Clock::Wall first = std::chrono::ceil<std::chrono::seconds>(span.first.time);
@@ -31,24 +33,22 @@ void print_span(const Span& span, std::ostream& out) {
 }
 
 void print_other(const SnapshotInfo& file, std::ostream& out) {
-  out << "  " << file.path.filename().string() << "  "
+  out << "  " << file.path.string() << "  "
       << (file.fault.empty() ? fmt::format("revision {}", file.point.revision.value())
                              : "cannot be read: " + file.fault)
       << '\n';
 }
 
-Status print_text(const backup::Catalog& catalog, std::ostream& out) {
-  for (const History& history : catalog.histories) {
-    const auto spans = backup::spans_of(history);
-    if (!spans) return spans.error();
+void print_text(const backup::Catalog& catalog, const Spans& spans, std::ostream& out) {
+  for (std::size_t at = 0; at < spans.size(); ++at) {
+    const History& history = catalog.histories[at];
     const std::size_t count = history.snapshots.size();
     out << fmt::format("{}, {} snapshot{}\n", backup::describe(history.origin), count,
                        count == 1 ? "" : "s");
-    for (const Span& span : *spans) print_span(span, out);
+    for (const Span& span : spans[at]) print_span(span, out);
   }
   if (!catalog.other.empty()) out << "other files\n";
   for (const SnapshotInfo& file : catalog.other) print_other(file, out);
-  return {};
 }
 
 void write_point(std::string_view name, const backup::Point& point, JsonWriter& json) {
@@ -72,9 +72,7 @@ void write_files(std::string_view name, const std::vector<SnapshotInfo>& files, 
   json.end_array();
 }
 
-Status write_history(const History& history, JsonWriter& json) {
-  const auto spans = backup::spans_of(history);
-  if (!spans) return spans.error();
+void write_history(const History& history, const std::vector<Span>& spans, JsonWriter& json) {
   json.begin_object();
   json.string_unless_empty("history", history.origin.history);
   json.string_unless_empty("member", history.origin.name);
@@ -82,7 +80,7 @@ Status write_history(const History& history, JsonWriter& json) {
   write_files("snapshots", history.snapshots, json);
   json.key("spans");
   json.begin_array();
-  for (const Span& span : *spans) {
+  for (const Span& span : spans) {
     json.begin_object();
     write_point("from", span.first, json);
     write_point("to", span.last, json);
@@ -91,30 +89,53 @@ Status write_history(const History& history, JsonWriter& json) {
   }
   json.end_array();
   json.end_object();
-  return {};
 }
 
-Status print_json(const backup::Catalog& catalog, std::ostream& out) {
+void print_json(const backup::Catalog& catalog, const Spans& spans, std::ostream& out) {
   JsonWriter json;
   json.begin_object();
   json.key("histories");
   json.begin_array();
-  for (const History& history : catalog.histories) {
-    if (Status written = write_history(history, json); !written) return written;
+  for (std::size_t at = 0; at < spans.size(); ++at) {
+    write_history(catalog.histories[at], spans[at], json);
   }
   json.end_array();
   write_files("other", catalog.other, json);
   json.end_object();
   out << json.text() << '\n';
+}
+
+Outcome<> check_sound(const backup::Catalog& catalog, const Spans& spans) {
+  for (const SnapshotInfo& file : catalog.other) {
+    if (file.fault.empty()) continue;
+    return Failure{kExitError, file.path.string() + " cannot be read: " + file.fault};
+  }
+  for (const std::vector<Span>& each : spans) {
+    const auto& gap = each.back().gap;
+    if (gap) return Failure{kExitError, "the newest state cannot be restored: " + gap->why};
+  }
   return {};
 }
 
 }  // namespace
 
-Status list_backups(const std::string& folder, ListingFormat format, std::ostream& out) {
-  const auto catalog = backup::read_catalog(folder);
-  if (!catalog) return catalog.error();
-  return format == ListingFormat::json ? print_json(*catalog, out) : print_text(*catalog, out);
+Outcome<> list_backups(const std::string& folder, v3::OutputFormat format, OnDamage on_damage,
+                       std::ostream& out) {
+  const bool is_json = format == v3::OutputFormat::json;
+  if (!is_json && format != v3::OutputFormat::simple) {
+    return bad_args("a directory of backups is listed with --write-out=simple or json");
+  }
+  auto catalog = backup::read_catalog(folder);
+  if (!catalog) return Failure{kExitError, catalog.error().message};
+  backup::check_snapshots(*catalog);
+  Spans spans;
+  for (const History& history : catalog->histories) {
+    auto found = backup::spans_of(history);
+    if (!found) return Failure{kExitError, found.error().message};
+    spans.push_back(std::move(*found));
+  }
+  is_json ? print_json(*catalog, spans, out) : print_text(*catalog, spans, out);
+  return on_damage == OnDamage::fail ? check_sound(*catalog, spans) : Outcome<>{};
 }
 
 }  // namespace quorate::ctl::offline

@@ -1,18 +1,20 @@
-// `snapshot ls` of a backup directory: its histories, and the spans that can be restored.
+// `snapshot ls` and `status` of a backup directory: its histories, and the spans that they restore.
 #pragma once
 
 #include <cstdint>
 #include <iosfwd>
 #include <string>
 
-#include "common/result.h"
+#include "ctl/shell/failure.h"
+#include "ctl/v3/output/printer.h"
 
 namespace quorate::ctl::offline {
 
-enum class ListingFormat : std::uint8_t { text, json };
+// Damage is a file that cannot be read, or a gap that no snapshot follows.
+enum class OnDamage : std::uint8_t { list, fail };
 
-// Reads and checks all archives. Of the snapshots, it reads only the labels.
-[[nodiscard]] Status list_backups(const std::string& folder, ListingFormat format,
-                                  std::ostream& out);
+// Reads and checks all snapshots and archives.
+[[nodiscard]] Outcome<> list_backups(const std::string& folder, v3::OutputFormat format,
+                                     OnDamage on_damage, std::ostream& out);
 
 }  // namespace quorate::ctl::offline

@@ -21,17 +21,6 @@ Outcome<v3::pb::RangeResponse> read_file(const boltfile::File& file, std::string
   return response;
 }
 
-Outcome<> print_spans(const std::string& folder, v3::OutputFormat format, std::ostream& out) {
-  const bool is_json = format == v3::OutputFormat::json;
-  if (!is_json && format != v3::OutputFormat::simple) {
-    return bad_args("a directory of backups is listed with --write-out=simple or json");
-  }
-  const Status listed =
-      list_backups(folder, is_json ? ListingFormat::json : ListingFormat::text, out);
-  if (!listed) return Failure{kExitError, listed.error().message};
-  return {};
-}
-
 class SnapshotLs final : public Command {
  public:
   explicit SnapshotLs(const v3::OutputFlags& output)
@@ -55,7 +44,7 @@ class SnapshotLs final : public Command {
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
     if (args.size() == 1 && source_kind(args[0]) == SourceKind::backup_directory) {
-      return print_spans(args[0], (*printer)->format(), invocation.out);
+      return list_backups(args[0], (*printer)->format(), OnDamage::list, invocation.out);
     }
     const auto file = open_checked(args[0], source_);
     if (!file) return Failure{kExitError, file.error().message};

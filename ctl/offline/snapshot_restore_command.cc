@@ -149,9 +149,9 @@ Outcome<> SnapshotRestore::restore_backups(const std::string& folder, datadir::F
                                            std::ostream& err) {
   const auto state = wanted();
   if (!state) return state.error();
-  auto catalog = backup::read_catalog(folder);
+  const auto catalog = backup::read_catalog(folder);
   if (!catalog) return failed(catalog.error());
-  const auto plan = backup::plan_restore(std::move(*catalog), *state);
+  const auto plan = backup::plan_restore(*catalog, *state);
   if (!plan) return failed(plan.error());
   const Log log = make_error_log(err);
   for (const std::string& warning : plan->warnings) log.warn(warning);
@@ -164,6 +164,7 @@ Outcome<> SnapshotRestore::restore_backups(const std::string& folder, datadir::F
                               err);
   if (!done) return failed(done.error());
   log.info("restored from the backup directory", {{"history", plan->base.origin.history},
+                                                  {"member", plan->base.origin.name},
                                                   {"revision", plan->end.revision.value()},
                                                   {"as-of", backup::local_time(plan->end.time)}});
   return {};

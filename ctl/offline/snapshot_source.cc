@@ -74,6 +74,11 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
                      "can restore with `snapshot ls` and no prefix"};
   }
   if (kind != SourceKind::other_directory) return {};
+  if (::access(argument.c_str(), R_OK | X_OK) != 0) {
+    return Error{Code::permission_denied,
+                 fmt::format("open {}: {}. Run the command as the server's user, or as root",
+                             argument, go_errno(errno))};
+  }
   return Error{Code::invalid_argument,
                argument +
                    " is not a regular file, and holds no member/table.db that can be read: name a "

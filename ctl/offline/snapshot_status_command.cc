@@ -1,3 +1,4 @@
+#include "ctl/offline/backup_listing.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/offline/snapshot_status.h"
@@ -24,6 +25,9 @@ class SnapshotStatusCommand final : public Command {
     if (args.size() != 1) return bad_args("snapshot status requires exactly one argument");
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
+    if (source_kind(args[0]) == SourceKind::backup_directory) {
+      return list_backups(args[0], (*printer)->format(), OnDamage::fail, invocation.out);
+    }
     const auto source = SnapshotSource::open(args[0], source_);
     if (!source) return Failure{kExitError, source.error().message};
     const auto status = snapshot_status(source->path());

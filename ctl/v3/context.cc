@@ -12,6 +12,7 @@
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/v3/client_command.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -122,7 +123,7 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
 std::optional<Credentials> Context::credentials() {
   const bool has_token = !flags_.auth_jwt_token.empty();
   if (flags_.user.empty() || has_token) return std::nullopt;
-  auto who = split_user(flags_.user, flags_.password, "Password: ", invocation_);
+  auto who = split_user(flags_.user, flags_.password, "Password: ", invocation_, prompts_);
   if (who.user.empty() || who.password.empty()) return std::nullopt;
   return who;
 }
@@ -149,11 +150,12 @@ bool Context::has_deadline_flag() const {
 }
 
 Credentials split_user(const std::string& user, const std::string& password,
-                       const std::string& prompt, Invocation& invocation) {
+                       const std::string& prompt, Invocation& invocation, std::ostream* prompts) {
   if (!password.empty()) return {user, password};
   const auto colon = user.find(':');
   if (colon != std::string::npos) return {user.substr(0, colon), user.substr(colon + 1)};
-  return {user, invocation.input.ask_secret(prompt, invocation.out).value_or("")};
+  std::ostream& out = prompts != nullptr ? *prompts : invocation.out;
+  return {user, invocation.input.ask_secret(prompt, out).value_or("")};
 }
 
 }  // namespace quorate::ctl::v3

@@ -34,6 +34,8 @@ class Context {
   [[nodiscard]] Invocation& invocation() { return invocation_; }
   [[nodiscard]] const GlobalFlags& flags() const { return flags_; }
 
+  // For a command whose output is binary data. Call before client_config().
+  void prompt_on_standard_error() { prompts_ = &invocation_.err; }
   // Decides how to reach the cluster and how to print: applies the environment, looks up members in
   // DNS, and prompts for a missing password. Later calls return the same result.
   Outcome<ClientConfig> client_config();
@@ -70,6 +72,7 @@ class Context {
   Invocation& invocation_;
   GlobalFlags& flags_;
   Command& command_;
+  std::ostream* prompts_ = nullptr;  // null: standard output, as in etcdctl
   EventLoop loop_;
   std::optional<ClientConfig> config_;
   std::unique_ptr<Printer> printer_;
@@ -78,6 +81,7 @@ class Context {
 // Splits "name:password" at the first colon. If `password` is not empty, all of `user` is the name.
 // If neither holds a password, asks for one with `prompt`, such as "Password: ".
 Credentials split_user(const std::string& user, const std::string& password,
-                       const std::string& prompt, Invocation& invocation);
+                       const std::string& prompt, Invocation& invocation,
+                       std::ostream* prompts = nullptr);
 
 }  // namespace quorate::ctl::v3

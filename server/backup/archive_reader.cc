@@ -8,7 +8,6 @@
 namespace quorate::backup {
 namespace {
 
-constexpr std::string_view kSegmentEnding = ".changes";
 constexpr std::size_t kSegmentDigits = 8;
 
 // Code::data_loss says that the file is damaged.
@@ -70,15 +69,6 @@ class SegmentReader {
   std::uint64_t offset_ = 0;
   std::string buffer_;
 };
-
-std::optional<std::uint64_t> segment_number(std::string_view name) {
-  if (!name.ends_with(kSegmentEnding)) return std::nullopt;
-  const char* const end = name.data() + name.size() - kSegmentEnding.size();
-  std::uint64_t number = 0;
-  const auto parsed = std::from_chars(name.data(), end, number);
-  if (parsed.ec != std::errc{} || parsed.ptr != end) return std::nullopt;
-  return number;
-}
 
 Error in_segment(const Segment& segment, const Error& error) {
   if (error.code != Code::data_loss && error.code != Code::unimplemented) return error;
@@ -167,6 +157,15 @@ class Walk {
 };
 
 }  // namespace
+
+std::optional<std::uint64_t> segment_number(std::string_view name) {
+  if (!name.ends_with(kSegmentEnding)) return std::nullopt;
+  const char* const end = name.data() + name.size() - kSegmentEnding.size();
+  std::uint64_t number = 0;
+  const auto parsed = std::from_chars(name.data(), end, number);
+  if (parsed.ec != std::errc{} || parsed.ptr != end) return std::nullopt;
+  return number;
+}
 
 std::filesystem::path segment_path(const std::filesystem::path& archive, std::uint64_t number) {
   std::string name = std::to_string(number);

@@ -11,6 +11,8 @@
 
 namespace quorate::backup {
 
+inline constexpr std::string_view kSegmentEnding = ".changes";
+
 struct Segment {
   std::filesystem::path path;
   std::uint64_t number = 0;
@@ -20,6 +22,8 @@ struct Segment {
   Index whole_since{};
 };
 
+// Nothing unless this is the name of a segment.
+[[nodiscard]] std::optional<std::uint64_t> segment_number(std::string_view name);
 [[nodiscard]] std::filesystem::path segment_path(const std::filesystem::path& archive,
                                                  std::uint64_t number);
 // The oldest segment comes first. A missing folder has none.

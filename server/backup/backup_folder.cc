@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <ctime>
 #include <fcntl.h>
 #include <unistd.h>
 
 #include "common/boltfile/trailer.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
 #include "server/backend/sqlite_error.h"
+#include "server/backup/archive_reader.h"
 #include "server/backup/archive_writer.h"
 #include "server/datadir/snapshot/snapshot_file.h"
 #include "server/wal/posix_disk.h"
@@ -22,14 +22,6 @@ namespace {
 constexpr std::size_t kWriteBytes = 256 * 1024;
 // The log may share the disk. One sync of the whole file would block the log's writes for seconds.
 constexpr std::size_t kSyncBytes = 8 * kWriteBytes;
-
-std::string time_in_name(Clock::Wall time) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  char text[32];
-  return {text, std::strftime(text, sizeof text, "%Y%m%dT%H%M%SZ", &parts)};
-}
 
 // Drops the file from the page cache, so that the next read comes from the disk.
 void forget_cached(const fs::path& path) {
@@ -153,6 +145,22 @@ Result<fs::path> BackupFolder::publish(const fs::path& part, Clock::Wall time) c
     if (const Status synced = wal::PosixDisk{}.sync_dir(path_); !synced) return synced.error();
     return path;
   }
+}
+
+Status BackupFolder::check_archive() const {
+  const auto found = content();
+  if (!found) return found.error();
+  if (found->own.empty()) return Error{Code::not_found, "its snapshots are gone"};
+  const Index newest = found->own.back().point.index;
+  wal::PosixDisk disk;
+  const auto segments = list_segments(disk, archive());
+  if (!segments) return segments.error();
+  for (auto each = segments->rbegin(); each != segments->rend(); ++each) {
+    if (each != segments->rbegin() && each->number + 1 != std::prev(each)->number) break;
+    if (each->whole_since > newest) break;
+    if (each->after && *each->after <= newest) return {};
+  }
+  return Error{Code::not_found, "a segment behind its newest snapshot is gone"};
 }
 
 Status BackupFolder::keep_newest(std::size_t count) const {

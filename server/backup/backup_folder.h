@@ -41,6 +41,10 @@ class BackupFolder {
   Result<SnapshotInfo> add(const std::string& backend_path, Occasion occasion, const Clock& clock,
                            const std::atomic<bool>& is_cancelled) const;
 
+  // Fails unless the newest snapshot and all segments behind it are still there. Reads only their
+  // beginnings.
+  [[nodiscard]] Status check_archive() const;
+
   // Keeps the newest `count` scheduled snapshots, up to `count` later snapshots that were made
   // after gaps, and the archive since the oldest kept snapshot. The two kinds are counted
   // separately, so that a series of gaps does not shorten the time covered.

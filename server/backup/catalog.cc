@@ -9,10 +9,41 @@
 
 namespace quorate::backup {
 
+namespace {
+
+// Archives without a snapshot, renamed ones, and segments that somebody has compressed or renamed.
+Status find_stray_segments(wal::Disk& disk, Catalog& catalog) {
+  const auto items = disk.list(catalog.folder);
+  if (!items) return items.error();
+  for (const wal::DirItem& item : *items) {
+    if (item.is_file) continue;
+    const std::filesystem::path path = catalog.folder / item.name;
+    const auto files = disk.list(path);
+    if (!files) continue;  // lost+found, or no directory
+    const bool has_history = std::ranges::any_of(catalog.histories, [&](const History& each) {
+      return path == archive_path(catalog.folder, each.origin.history);
+    });
+    for (const wal::DirItem& file : *files) {
+      if (file.name.find(kSegmentEnding) == std::string::npos) continue;
+      if (!has_history) {
+        catalog.other.push_back({.path = path, .fault = "no snapshot belongs to this archive"});
+        break;
+      }
+      if (segment_number(file.name)) continue;
+      catalog.other.push_back(
+          {.path = path / file.name, .fault = "a segment must keep its name and be uncompressed"});
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
 bool is_backup_folder(const std::filesystem::path& folder) {
   const auto items = wal::PosixDisk{}.list(folder);
-  return items && std::ranges::any_of(
-                      *items, [](const wal::DirItem& each) { return each.name.ends_with(".db"); });
+  return items && std::ranges::any_of(*items, [](const wal::DirItem& each) {
+           return each.name.ends_with(".db") || each.name.starts_with("archive-");
+         });
 }
 
 Result<Catalog> read_catalog(const std::filesystem::path& folder) {
@@ -37,9 +68,28 @@ Result<Catalog> read_catalog(const std::filesystem::path& folder) {
     if (!segments) return segments.error();
     history.segments = std::move(*segments);
   }
+  if (const Status found = find_stray_segments(disk, catalog); !found) return found.error();
   std::ranges::sort(histories, {},
                     [](const History& each) { return each.snapshots.front().point.time; });
   return catalog;
+}
+
+void check_snapshots(Catalog& catalog) {
+  for (SnapshotInfo& each : catalog.other) {
+    if (!each.fault.empty()) continue;
+    if (const Status sound = check_snapshot(each); !sound) each.fault = sound.error().message;
+  }
+  for (History& history : catalog.histories) {
+    std::erase_if(history.snapshots, [&](const SnapshotInfo& each) {
+      const Status sound = check_snapshot(each);
+      std::error_code ignored;
+      // A server may have just removed the file.
+      if (!sound && std::filesystem::exists(each.path, ignored))
+        catalog.other.push_back({.path = each.path, .fault = sound.error().message});
+      return !sound;
+    });
+  }
+  std::erase_if(catalog.histories, [](const History& each) { return each.snapshots.empty(); });
 }
 
 Result<std::vector<Span>> spans_of(const History& history) {

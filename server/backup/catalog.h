@@ -23,9 +23,12 @@ struct Catalog {
   std::vector<SnapshotInfo> other;  // files without a label, and unreadable ones
 };
 
-// True if the folder has any file `*.db`.
+// True if the folder has any file `*.db`, or an archive.
 [[nodiscard]] bool is_backup_folder(const std::filesystem::path& folder);
 [[nodiscard]] Result<Catalog> read_catalog(const std::filesystem::path& folder);
+
+// Reads all snapshots. Afterwards the damaged ones are in `other`, with their faults.
+void check_snapshots(Catalog& catalog);
 
 // Every state from `first` to `last` can be restored.
 struct Span {

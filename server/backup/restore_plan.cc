@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/wal/posix_disk.h"
 
 namespace quorate::backup {
@@ -81,28 +80,40 @@ Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& want
 }
 
 // Members of one cluster have the same data. Two histories of one member, or of two clusters, may
-// differ in everything. Two histories may also differ if the one with the lower index went on long
-// after the other had ended.
-bool may_differ(const Reach& one, const Reach& other) {
-  const Origin& first = one.history->origin;
-  const Origin& second = other.history->origin;
-  if (first.cluster != second.cluster || first.member == second.member) return true;
+// differ in everything.
+bool may_differ(const Origin& one, const Origin& other) {
+  return one.cluster != other.cluster || one.member == other.member;
+}
+
+// A member that went on alone has left the others behind in time, but maybe not in its log index.
+bool has_forked(const Reach& one, const Reach& other) {
   return one.end.reached.index < other.end.reached.index &&
          one.end.reached.time > other.end.reached.time + kLongSilence;
 }
 
+template <class T, class Test>
+bool any_pair(const std::vector<T>& all, Test test) {
+  return std::ranges::any_of(all, [&](const T& one) {
+    return std::ranges::any_of(all,
+                               [&](const T& other) { return &one != &other && test(one, other); });
+  });
+}
+
+Error ambiguous(const Catalog& catalog) {
+  const auto newest = reaches_of(catalog, {});
+  if (!newest) return newest.error();
+  std::string text =
+      catalog.folder.string() + " holds backups of different histories. Choose one with --history:";
+  for (const Reach& each : *newest) {
+    text += "\n  " + describe(each.history->origin) + ": from " +
+            local_time(each.history->snapshots.front().point.time) + " to " +
+            describe(each.end.reached);
+  }
+  return {Code::failed_precondition, text};
+}
+
 Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& reaches) {
-  bool is_ambiguous = false;
-  std::string list;
-  for (const Reach& one : reaches) {
-    list += "\n  " + describe(one.history->origin) + ": " + describe(one.end.reached);
-    for (const Reach& other : reaches) is_ambiguous |= &one != &other && may_differ(one, other);
-  }
-  if (is_ambiguous) {
-    return Error{Code::failed_precondition,
-                 catalog.folder.string() +
-                     " holds backups of different histories. Choose one with --history:" + list};
-  }
+  if (any_pair(reaches, has_forked)) return ambiguous(catalog);
   return &*std::ranges::max_element(reaches, {}, [](const Reach& each) {
     return std::tie(each.end.reached.index, each.end.reached.time);
   });
@@ -141,6 +152,7 @@ Status check_other_files(const Catalog& catalog, const Wanted& wanted, const Res
   if (wanted.revision || wanted.time || !wanted.history.empty()) return {};
   for (const SnapshotInfo& other : catalog.other) {
     if (other.fault.empty() && other.point.revision <= plan.end.revision) continue;
+    if (!other.fault.empty() && is_named_before(other.path, plan.end.time)) continue;
     const std::string doubt = other.fault.empty()
                                   ? "has revision " + std::to_string(other.point.revision.value())
                                   : "cannot be read (" + other.fault + ")";
@@ -175,21 +187,37 @@ Result<RestorePlan> make_plan(const Reach& chosen, const std::optional<std::stri
 
 Status select_history(Catalog& catalog, const std::string& id) {
   if (catalog.histories.empty()) {
-    const char* const advice = catalog.other.empty() ? "" : ". Name one of its snapshot files";
+    const char* const advice =
+        catalog.other.empty() ? "" : ". `snapshot ls` lists its files; name one of them";
     return Error{Code::not_found,
                  catalog.folder.string() + " holds no labelled snapshot of --backup-dir" + advice};
   }
   std::erase_if(catalog.histories,
                 [&](const History& each) { return !each.origin.history.starts_with(id); });
-  if (!catalog.histories.empty()) return {};
-  return Error{Code::not_found, catalog.folder.string() + " has no history " + id +
-                                    "; `snapshot ls` lists the histories of a directory"};
+  if (catalog.histories.empty()) {
+    return Error{Code::not_found, catalog.folder.string() + " has no history " + id +
+                                      "; `snapshot ls` lists the histories of a directory"};
+  }
+  // That only one history has the wanted state does not show that the operator means this one.
+  const bool is_ambiguous =
+      any_pair(catalog.histories, [](const History& one, const History& other) {
+        return may_differ(one.origin, other.origin);
+      });
+  return is_ambiguous ? Status{ambiguous(catalog)} : Status{};
 }
 
-Status check_snapshot(const SnapshotInfo& snapshot) {
-  const auto file = datadir::SnapshotFile::open(snapshot.path, datadir::HashCheck::on);
-  if (!file) return file.error();
-  return file->check_hash();
+// An operator who has to choose a history may take that of a member which stopped early.
+Status warn_of_other_members(Catalog all, RestorePlan& plan) {
+  std::erase_if(all.histories,
+                [&](const History& each) { return may_differ(each.origin, plan.base.origin); });
+  const auto others = reaches_of(all, {});
+  if (!others) return others.error();
+  for (const Reach& other : *others) {
+    if (other.end.reached.revision <= plan.end.revision) continue;
+    plan.warnings.push_back(describe(other.history->origin) + " reaches further, to " +
+                            describe(other.end.reached));
+  }
+  return {};
 }
 
 void forget_snapshot(Catalog& catalog, const std::filesystem::path& path) {
@@ -199,12 +227,7 @@ void forget_snapshot(Catalog& catalog, const std::filesystem::path& path) {
   std::erase_if(catalog.histories, [](const History& each) { return each.snapshots.empty(); });
 }
 
-}  // namespace
-
-Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted) {
-  if (const Status selected = select_history(catalog, wanted.history); !selected) {
-    return selected.error();
-  }
+Result<RestorePlan> plan_within(Catalog catalog, const Wanted& wanted) {
   std::optional<Gap> bad_snapshot;  // the newest one
   std::vector<std::string> warnings;
   for (const SnapshotInfo& other : catalog.other) {
@@ -233,6 +256,19 @@ Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted) {
     plan->warnings.insert(plan->warnings.begin(), warnings.begin(), warnings.end());
     return plan;
   }
+}
+
+}  // namespace
+
+Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted) {
+  Catalog selection = catalog;
+  if (const Status selected = select_history(selection, wanted.history); !selected) {
+    return selected.error();
+  }
+  auto plan = plan_within(std::move(selection), wanted);
+  if (!plan || wanted.history.empty() || wanted.revision || wanted.time) return plan;
+  if (const Status read = warn_of_other_members(catalog, *plan); !read) return read.error();
+  return plan;
 }
 
 }  // namespace quorate::backup

@@ -29,6 +29,6 @@ struct RestorePlan {
 
 // Checks the hash of the chosen snapshot, and falls back on an older snapshot if the check fails.
 // An error says which state the directory holds instead, and how to restore that state.
-[[nodiscard]] Result<RestorePlan> plan_restore(Catalog catalog, const Wanted& wanted);
+[[nodiscard]] Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted);
 
 }  // namespace quorate::backup

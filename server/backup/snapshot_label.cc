@@ -1,12 +1,14 @@
 #include "server/backup/snapshot_label.h"
 
 #include <algorithm>
+#include <ctime>
 #include <tuple>
 
 #include "common/boltfile/file.h"
 #include "common/rng.h"
 #include "common/text/hex.h"
 #include "common/text/rfc3339.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/wal/posix_disk.h"
 
@@ -109,6 +111,29 @@ Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& fo
     return std::tie(each.point.index, each.point.time);
   });
   return snapshots;
+}
+
+Status check_snapshot(const SnapshotInfo& snapshot) {
+  const auto file = datadir::SnapshotFile::open(snapshot.path, datadir::HashCheck::on);
+  if (!file) return file.error();
+  Status sound = file->check_hash();
+  if (sound || sound.error().code != Code::data_loss) return sound;
+  return Error{Code::data_loss, "its content does not match its sha256 hash"};
+}
+
+std::string time_in_name(Clock::Wall time) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  char text[32];
+  return {text, std::strftime(text, sizeof text, "%Y%m%dT%H%M%SZ", &parts)};
+}
+
+bool is_named_before(const std::filesystem::path& snapshot, Clock::Wall time) {
+  const std::string limit = time_in_name(time);
+  const std::string stem = snapshot.stem().string();
+  const std::string named = stem.substr(stem.rfind('-') + 1);
+  return named.size() == limit.size() && named.ends_with('Z') && named <= limit;
 }
 
 std::filesystem::path archive_path(const std::filesystem::path& folder,

@@ -43,6 +43,14 @@ struct SnapshotInfo {
 // All files `*.db` of the folder, in the order of their log indexes. Reads a few pages of each.
 [[nodiscard]] Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& folder);
 
+// Reads the whole file, and checks its hash.
+[[nodiscard]] Status check_snapshot(const SnapshotInfo& snapshot);
+
+// "20260102T150405Z", as in the name of a snapshot.
+[[nodiscard]] std::string time_in_name(Clock::Wall time);
+// True if the file's name has a time, and that time is not later than `time`.
+[[nodiscard]] bool is_named_before(const std::filesystem::path& snapshot, Clock::Wall time);
+
 [[nodiscard]] std::filesystem::path archive_path(const std::filesystem::path& folder,
                                                  const std::string& history);
 

@@ -7,9 +7,9 @@
 namespace quorate::config {
 
 // Exit statuses, as etcd's.
-inline constexpr int kExitResponded = 0;  // --help, --version
-inline constexpr int kExitRefused = 1;    // values that contradict each other or the machine
-inline constexpr int kExitSyntax = 2;     // a command line that cannot be read
+inline constexpr int kExitOk = 0;       // --help, --version
+inline constexpr int kExitRefused = 1;  // values that contradict each other or the machine
+inline constexpr int kExitSyntax = 2;   // a command line that cannot be read
 
 // Thrown at start-up; main prints `out` and `err` and ends with `exit_code`. what() is the reason
 // in one sentence. If the reason has been logged instead, both texts are empty.

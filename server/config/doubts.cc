@@ -49,6 +49,11 @@ class Review {
       doubt(setting, typed,
             "A file has this very name, with its ~, blanks or line end, so the server uses it. "
             "Rename the file while the server is stopped.");
+    } else if (setting.ends_with("-dir") && path.find("://") != std::string::npos) {
+      doubts.push_back({setting, typed,
+                        "It is a URL, but the server writes only to a local directory. Mount the "
+                        "storage, and name its path.",
+                        true});
     } else if (const auto syntax = unexpanded_syntax(path); !syntax.empty() && !path_exists(path)) {
       doubts.push_back({setting, typed, no_shell(syntax), true});
     }

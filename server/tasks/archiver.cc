@@ -56,6 +56,12 @@ void Archiver::note_snapshot(Index index) {
   if (writer_) thread_.post([this] { writer_->end_segment(); });
 }
 
+void Archiver::note_loss(const Error& error) {
+  snapshot_.reset();
+  metrics_.archive_gaps.add();
+  log_.warn("the archive has a gap; it goes on from the next snapshot", {{"error", error.message}});
+}
+
 bool Archiver::needs_snapshot() const {
   return run_ && !is_failing_ && (!snapshot_ || *snapshot_ < run_->since);
 }

@@ -34,6 +34,10 @@ class Archiver final : public replica::BackendPort {
   void note_snapshot(Index index);
   // True if the archive's newest part has no snapshot to start from.
   [[nodiscard]] bool needs_snapshot() const;
+  // True if the files, as they were written, restore the newest synced state.
+  [[nodiscard]] bool is_whole() const { return run_ && !is_failing_ && !needs_snapshot(); }
+  // Somebody has removed files that a restore needs.
+  void note_loss(const Error& error);
 
   // Call about every second. `settled` is the member's state, if the member has a leader and has
   // passed everything that is committed to write().

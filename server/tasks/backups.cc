@@ -14,6 +14,8 @@ constexpr std::chrono::minutes kRetryAfter{1};
 // Short, because changes for the archive pile up in memory until the directory is open.
 constexpr std::chrono::seconds kReopenAfter{5};
 
+constexpr std::chrono::seconds kCheckInterval{10};
+
 double seconds_of(Clock::Wall time) {
   return std::chrono::duration<double>(time.time_since_epoch()).count();
 }
@@ -108,11 +110,25 @@ void Backups::tick(replica::Replica& replica) {
   // A member that does not serve yet may hold nothing, or a history that is not the cluster's.
   if (!replica.position().is_serving) return;
   const bool is_due = clock_.now() >= due_;
-  if (!is_due && !(archiver_ && archiver_->needs_snapshot())) return;
+  if (!is_due && !(archiver_ && archiver_->needs_snapshot())) return check_archive();
   is_busy_ = true;
   const auto occasion = is_due ? backup::Occasion::schedule : backup::Occasion::gap;
   // The snapshot must hold every change that was acknowledged before now.
   replica.when_written([this, occasion] { thread_->post([this, occasion] { make(occasion); }); });
+}
+
+// Scripts that clean up by age delete files from under the server.
+void Backups::check_archive() {
+  if (!archiver_ || !archiver_->is_whole() || clock_.now() < check_at_) return;
+  is_busy_ = true;
+  thread_->post([this] {
+    ENSURE(folder_.has_value());
+    executor_.post([this, whole = folder_->check_archive()] {
+      is_busy_ = false;
+      check_at_ = clock_.now() + kCheckInterval;
+      if (!whole && archiver_) archiver_->note_loss(whole.error());
+    });
+  });
 }
 
 void Backups::finish(replica::Replica& replica) {

@@ -41,6 +41,7 @@ class Backups {
  private:
   void open();
   void opened(Result<backup::OpenHistory> history);
+  void check_archive();
   void make(backup::Occasion occasion);  // runs on the worker thread
   void made(const Result<backup::SnapshotInfo>& snapshot, const Status& cleaned);
   void failed(const Error& error, std::chrono::nanoseconds retry_after);
@@ -60,6 +61,7 @@ class Backups {
   std::optional<Archiver> archiver_;
   Clock::Steady due_;       // of the next scheduled snapshot
   Clock::Steady retry_at_;  // after a failure, the earliest time for the next attempt
+  Clock::Steady check_at_;  // of the archive's files
   bool is_busy_ = false;
   std::atomic<bool> is_cancelled_{false};
   std::optional<WorkerThread> thread_;  // nothing: there are no backups to make

@@ -131,8 +131,8 @@ TEST_CASE("a member keeps the directory that an earlier release made of an odd v
 
 TEST_CASE("a new member refuses a path with shell syntax in it, and one with data warns") {
   const InEmptyDirectory here;
-  for (const std::string path :
-       {"~/d", "~you/d", "$HOME/d", "/d/$(POD)", "\"/d\"", "%TEMP%/d", "--name=a"}) {
+  for (const std::string path : {"~/d", "~you/d", "$HOME/d", "/d/$(POD)", "\"/d\"", "%TEMP%/d",
+                                 "--name=a", "s3://bucket/d"}) {
     CAPTURE(path);
     CHECK(refuses(try_load({"--data-dir", path}, {}, DataState::none), "for --data-dir: "));
     CHECK(warns(try_load({"--data-dir", path}), R"("setting":"data-dir")"));

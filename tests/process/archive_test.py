@@ -165,18 +165,45 @@ class PointInTimeTest(ArchiveCase):
         shutil.rmtree(live.directory)
         live.start()
         live.await_line("made a backup", 2)
-        self.assertIn("different histories", self.refused())
+        for flags in ((), ("--revision=2",), (f"--time={now()}", "--ignore-gap")):
+            self.assertIn("different histories", self.refused(*flags))
         self.assertEqual(self.restored(f"--history={history}").get("precious"), "data")
 
     def test_a_damaged_snapshot_is_replaced_by_an_older_one_and_the_archive(self):
         (live,) = self.archiving("a", "--backup-interval=1s")
         live.put("colour", "blue" * 5000)
         live.await_line("made a backup", live.log().count("made a backup") + 2)
+        self.await_archived(live.put("later", "too"))
         stop(live)
-        with open(max(glob.glob(f"{self.folder}/*.db")), "r+b") as file:
+        self.assertEqual(ctl("snapshot", "status", self.folder).returncode, 0)
+        *_, older, newest = sorted(glob.glob(f"{self.folder}/*.db"))
+        with open(newest, "r+b") as file:
             file.seek(file.read().index(b"blueblue"))
             file.write(b"red!")
+        self.assertIn(newest, ctl("snapshot", "status", self.folder).stderr)
+        os.truncate(older, 4000)
         self.assertEqual(self.restored().get("colour"), "blue" * 5000)
+
+    def test_the_server_replaces_files_that_were_deleted(self):
+        (live,) = self.archiving("a")
+        for pattern in ("*.db", "archive-*/*.changes"):
+            made = live.log().count("made a backup")
+            self.await_archived(live.put("deleted", pattern))
+            stop(live)
+            live.start()
+            self.await_archived(live.put("and", "more"))
+            stop(live)
+            os.remove(sorted(glob.glob(f"{self.folder}/{pattern}"))[-2:][0])
+            live.start()
+            live.await_line("made a backup", made + 1)
+            self.assertEqual(self.restored().get("deleted"), pattern)
+
+    def test_a_compressed_segment_is_not_passed_over(self):
+        (live,) = self.archiving("a")
+        live.put("colour", "blue")
+        stop(live)
+        subprocess.run(["gzip", max(glob.glob(f"{self.folder}/archive-*/*.changes"))], check=True)
+        self.assertIn(".changes.gz cannot be read", self.refused())
 
     def test_links_to_the_files_serve_as_well(self):
         (live,) = self.archiving("a")

@@ -47,11 +47,12 @@ def everything_accepted():
     names = set()
     for request in messages.request_descriptors():
         fields_of(request, names)
-    for file in ("api/rpc/grpc_call.cc", "api/gateway/gateway_reply.cc"):
+    for file in ("v3/rpc/grpc_call.cc", "v3/gateway/gateway_reply.cc"):
         found = re.findall(r'headers->(?:find|has)\("(?:grpc-metadata-)?([^"]+)"',
                            (SOURCES / file).read_text())
         names |= {f"metadata:{key}" for key in set(found) - NO_METADATA}
-    found = re.findall(r'parameters\.\w+\("(\w+)"', (SOURCES / "v2/key_request.cc").read_text())
+    found = re.findall(r'parameters\.\w+\("(\w+)"',
+                       (SOURCES / "v2/http/key_request.cc").read_text())
     return names | {f"v2:{name}" for name in found}
 
 

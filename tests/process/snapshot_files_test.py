@@ -6,11 +6,17 @@ import lzma
 import os
 import signal
 import subprocess
+import sys
 import unittest
 
 from member import MEGABYTE, free_port
 from member_case import main
 from snapshot_case import CTL, SnapshotCase
+
+# A child's peak includes the memory of the process that forked it, so a small process forks it.
+PEAK_KILOBYTES = """import resource, subprocess, sys
+subprocess.run(sys.argv[1:], stdout=subprocess.DEVNULL, check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)"""
 
 
 def zstd_frame(content):
@@ -48,6 +54,13 @@ class SnapshotFilesTest(SnapshotCase):
         mixed = self.run_ctl(endpoint, "snapshot", "save", "-", stderr=subprocess.STDOUT)
         self.assertNotEqual(mixed.returncode, 0)
         self.assertIn(b"redirect standard error", mixed.stdout)
+
+    def test_the_prompt_for_a_password_stays_out_of_a_piped_snapshot(self):
+        endpoint = f"--endpoints={self.single('--bcrypt-cost=4').url}"
+        self.ctl(endpoint, "user", "add", "root:secret")
+        self.ctl(endpoint, "auth", "enable")
+        piped = self.ctl(endpoint, "--user=root", "snapshot", "save", "-", stdin=b"secret\n")
+        self.ctl("snapshot", "status", "-", stdin=piped)
 
     def test_a_save_into_a_full_pipe_ends_by_a_signal(self):
         _, endpoint = self.server()
@@ -115,11 +128,10 @@ class SnapshotFilesTest(SnapshotCase):
         self.ctl(f"--endpoints={member.url}", "snapshot", "save", "s.db")
         for words in (["ls", "s.db"], ["ls", "s.db", "-w", "json"], ["get", "s.db", "k"]):
             with self.subTest(words):
-                child = subprocess.Popen([CTL, "snapshot", *words], cwd=self.directory,
-                                         stdout=subprocess.DEVNULL)
-                _, status, usage = os.wait4(child.pid, 0)
-                self.assertEqual(status, 0)
-                self.assertLess(usage.ru_maxrss * 1024, os.path.getsize(self.path("s.db")))
+                peak = subprocess.check_output(
+                    [sys.executable, "-c", PEAK_KILOBYTES, CTL, "snapshot", *words],
+                    cwd=self.directory)
+                self.assertLess(int(peak) * 1024, os.path.getsize(self.path("s.db")))
 
     def test_messages_name_flags_that_exist(self):
         for flag in ("--bump-revision=5", "--mark-compacted"):

@@ -56,7 +56,8 @@ Result<Clock::Wall> parse_typed_time(std::string_view text) {
     return Error{Code::invalid_argument, go_quoted(text) + why};
   };
   const char* const no_time =
-      " is no date with a time of day: write '2026-12-24 14:05' or '2026-12-24 14:05:30 +0100'";
+      " is no date with a time of day: write '2026-12-24 14:05' or '2026-12-24 14:05:30 +0100'. A "
+      "zone is UTC or an offset";
   if (text.size() <= kDateBytes || text.find_first_of(" Tt") != kDateBytes) return wrong(no_time);
   const std::string_view rest = trimmed(text.substr(kDateBytes + 1));
   std::string clock{rest.substr(0, rest.find_first_not_of("0123456789:."))};

@@ -132,6 +132,8 @@ class SnapshotSave final : public ClientCommand {
 
 Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& args) {
   if (args.size() != 1) return bad_args("snapshot save expects one argument <filename>");
+  const bool is_piped = PartFile::is_standard_output(args[0]);
+  if (is_piped) context.prompt_on_standard_error();
   const auto config = context.client_config();
   if (!config) return config.error();
   if (config->endpoints.size() != 1) {
@@ -141,7 +143,6 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   }
   const auto client = context.connect();
   if (!client) return client.error();
-  const bool is_piped = PartFile::is_standard_output(args[0]);
   auto file = PartFile::create(args[0]);
   if (!file) return save_failure(file.error().message);
   // A pipe needs no cleanup and a write to it may block, so signals keep their default action.

@@ -28,16 +28,16 @@ Status take(T* to, const Result<Parsed>& value) {
 }
 
 std::vector<std::string> list_items(std::string_view list) {
-  auto chunks = split_commas(list);
-  for (std::string& chunk : chunks) chunk = std::string{trimmed(chunk)};
-  return chunks;
+  auto items = split_commas(list);
+  for (std::string& item : items) item = std::string{trimmed(item)};
+  return items;
 }
 
 std::vector<std::string> sorted_set(std::string_view list) {
-  auto chunks = list_items(list);
-  std::sort(chunks.begin(), chunks.end());
-  chunks.erase(std::unique(chunks.begin(), chunks.end()), chunks.end());
-  return chunks;
+  auto items = list_items(list);
+  std::sort(items.begin(), items.end());
+  items.erase(std::unique(items.begin(), items.end()), items.end());
+  return items;
 }
 
 bool is_among(std::string_view word, const std::vector<std::string_view>& words) {

@@ -42,9 +42,9 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
     const bool is_candidate = has_prefix || bare == "etcd" + bare_name(name);
     if (is_candidate) nearest.offer(bare.substr(4), name, variable_name(name));
   }
-  if (!nearest.respond().empty()) {
+  if (!nearest.suggestion().empty()) {
     log.warn("unrecognized environment variable",
-             {{"environment-variable", entry}, {"did-you-mean", nearest.respond()}});
+             {{"environment-variable", entry}, {"did-you-mean", nearest.suggestion()}});
   } else if (has_prefix) {
     log.warn("unrecognized environment variable", {{"environment-variable", entry}});
   }

@@ -267,7 +267,7 @@ std::string nearest_place(const Places& places, const std::string& folder, std::
   for (const auto& [path, place] : places) {
     nearest.offer(key, path.substr(path.rfind('/') + 1), path);
   }
-  return nearest.respond();
+  return nearest.suggestion();
 }
 
 class FileReader {

@@ -142,7 +142,7 @@ std::string usage_text(const std::string& program) {
 }
 
 ConfigError help_response(const FlagSet& flags, const std::string& program) {
-  ConfigError response{kExitResponded, "help was asked for"};
+  ConfigError response{kExitOk, "help was asked for"};
   response.err = usage_text(program);
   for (const Heading& heading : kHeadings) response.out += group_text(flags, heading);
   response.out += "\nFeatures for --feature-gates:\n" + feature_text();
@@ -180,7 +180,7 @@ std::string manual_page() {
 }
 
 ConfigError version_response(const std::string& program) {
-  ConfigError response{kExitResponded, "the version was asked for"};
+  ConfigError response{kExitOk, "the version was asked for"};
   response.out = fmt::format("etcd Version: {}\nGit SHA: {}\nGo Version: {}\nGo OS/Arch: {}\n",
                              kApiVersion, kGitSha, kGoVersion, kPlatform);
   if (program != "etcd") response.out += fmt::format("Quorate Version: {}\n", project_version());

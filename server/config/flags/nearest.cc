@@ -36,14 +36,14 @@ std::string bare_name(std::string_view name) {
   return bare;
 }
 
-void Nearest::offer(std::string_view typed, std::string_view name, std::string_view response) {
+void Nearest::offer(std::string_view typed, std::string_view name, std::string_view suggestion) {
   const std::string wrong = bare_name(typed);
   const std::string right = bare_name(name);
   if (right.empty() || wrong.size() > right.size() + kEditsMax) return;
   const std::size_t distance = edits_between(wrong, right);
   if (distance > std::min(kEditsMax, right.size() / 3)) return;
-  if (!response_.empty() && distance >= distance_) return;
-  response_ = response;
+  if (!suggestion_.empty() && distance >= distance_) return;
+  suggestion_ = suggestion;
   distance_ = distance;
 }
 

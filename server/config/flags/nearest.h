@@ -9,15 +9,15 @@ namespace quorate::config {
 
 class Nearest {
  public:
-  // Records `response` as the suggestion if `typed` is similar to `name`, and closer than in all
+  // Records `suggestion` as the suggestion if `typed` is similar to `name`, and closer than in all
   // earlier calls. Letter case, dashes, underscores and slashes are ignored.
-  void offer(std::string_view typed, std::string_view name, std::string_view response);
+  void offer(std::string_view typed, std::string_view name, std::string_view suggestion);
 
   // Empty if no name was near enough.
-  [[nodiscard]] const std::string& respond() const { return response_; }
+  [[nodiscard]] const std::string& suggestion() const { return suggestion_; }
 
  private:
-  std::string response_;
+  std::string suggestion_;
   std::size_t distance_ = 0;
 };
 

@@ -45,7 +45,7 @@ class UtilityRoot final : public Command {
                  .examples = "",
                  .group = Group::none}} {
     output_.declare(shared_flags());
-    auto snapshot = make_group("snapshot <subcommand>", "Restore backups and look at them");
+    auto snapshot = make_group("snapshot <subcommand>", "Restore and inspect snapshots");
     add_snapshot_files(*snapshot, output_);
     add(std::move(snapshot));
     add(offline::make_defrag());
@@ -90,8 +90,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(make_version(versions(program)));
   root->add(v3::make_lease());
   root->add(v3::make_member());
-  auto snapshot =
-      make_group("snapshot <subcommand>", "Make backups, restore them and look at them");
+  auto snapshot = make_group("snapshot <subcommand>", "Save, restore and inspect snapshots");
   snapshot->add(v3::make_snapshot_save());
   add_snapshot_files(*snapshot, root->global_flags().output);
   root->add(std::move(snapshot));
@@ -104,7 +103,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(v3::make_check());
   root->add(make_completion());
   root->add(v3::make_downgrade());
-  auto from_v2 = make_group("migrate <subcommand>", "Copy the keys of version 2 into version 3");
+  auto from_v2 = make_group("migrate <subcommand>", "Copy keys from the v2 store to the v3 store");
   from_v2->add(migrate::make_v2_to_v3());
   root->add(std::move(from_v2));
   root->add(make_options());

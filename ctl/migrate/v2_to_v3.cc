@@ -34,23 +34,23 @@ class V2ToV3 final : public v3::ClientCommand {
   V2ToV3()
       : ClientCommand{
             {.use = "v2-to-v3 [options] [directory]",
-             .summary = "Copy the keys of version 2 into version 3",
-             .description =
-                 "Copies the values of version 2 of the API, or those in [directory], into keys of "
-                 "version 3: /app/port\nbecomes <prefix>/app/port. A key that expires gets a lease "
-                 "for the time it has left. Run it again to copy\nwhat has changed since; keys "
-                 "that were "
-                 "deleted meanwhile stay in version 3. Empty directories are left out,\nand so are "
-                 "hidden ones, unless one is [directory].",
+             .summary = "Copy keys from the v2 store to the v3 store",
+             .description = "Copies all v2 keys, or those in [directory], to v3 keys: /app/port "
+                            "becomes <prefix>/app/port. A\n"
+                            "key with a TTL gets a lease for its remaining time. Run the command "
+                            "again to copy later changes;\n"
+                            "keys deleted from v2 in the meantime stay in v3. Empty directories "
+                            "are skipped. So are hidden\n"
+                            "directories, unless given as [directory].",
              .examples =
                  "  quoratectl migrate v2-to-v3 --prefix /v2\n"
                  "  quoratectl migrate v2-to-v3 --v2-endpoints http://old:2379 --prefix ''\n"
                  "  quoratectl migrate v2-to-v3 --prefix /v2 /_hidden",
              .group = Group::none}} {
-    flags().add("prefix", prefix_, "what the new keys begin with");
+    flags().add("prefix", prefix_, "prefix for the v3 keys");
     flags().add("v2-endpoints", v2_endpoints_,
-                "URLs of the servers to read from, if they are others than --endpoints");
-    flags().add("v2-user", v2_user_, "user[:password] for version 2");
+                "URLs of the v2 servers to read from, if they differ from --endpoints");
+    flags().add("v2-user", v2_user_, "user[:password] for the v2 API");
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;

@@ -14,10 +14,10 @@ class Defrag final : public Command {
  public:
   Defrag()
       : Command{{.use = "defrag",
-                 .summary = "Give unused space of a stopped server's database back to the disk",
-                 .description =
-                     "Gives unused space of a stopped server's database back to the disk. A "
-                     "running server does so by itself.",
+                 .summary = "Release unused space in a stopped server's database",
+                 .description = "Releases unused space in a stopped server's database to the file "
+                                "system. A running server does\n"
+                                "this automatically.",
                  .examples = "  etcdutl defrag --data-dir /var/lib/quorate",
                  .group = Group::utility}} {
     flags().add("data-dir", data_dir_, "The data directory of the stopped server");

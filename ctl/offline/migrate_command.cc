@@ -43,14 +43,15 @@ class Migrate final : public Command {
   Migrate()
       : Command{{.use = "migrate",
                  .summary = "Prepare a stopped server's data for another version of etcd's API",
-                 .description = "Prepares a stopped server's data for another version of etcd's "
-                                "API. Nothing is to be done: the files are the same for all "
-                                "versions. The data of etcd itself is refused.",
+                 .description =
+                     "Checks a stopped server's data directory and changes nothing, because the "
+                     "files are the same for\n"
+                     "all versions of etcd's API. Refuses a data directory that etcd wrote.",
                  .examples = "  etcdutl migrate --data-dir /var/lib/quorate --target-version 3.6",
                  .group = Group::utility}} {
     flags().add("data-dir", data_dir_, "The data directory of the stopped server");
     flags().add("target-version", target_, "The version to prepare for: 3.5 or later");
-    flags().add("force", is_forced_, "Taken, without effect");
+    flags().add("force", is_forced_, "Has no effect");
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>&) override {

@@ -27,8 +27,9 @@ class SnapshotLs final : public Command {
       : Command{{.use = "ls <filename> [prefix]",
                  .summary = "List the keys in a snapshot file",
                  .description = "Lists the keys in a snapshot file, or those that begin with "
-                                "[prefix]. For a server's --backup-dir, lists the times and "
-                                "revisions that can be restored. Needs no server.",
+                                "[prefix]. For a server's\n"
+                                "--backup-dir, lists the times and revisions that can be restored. "
+                                "Needs no server.",
                  .examples = "  quoratectl snapshot ls backup.db\n"
                              "  quoratectl snapshot ls backup.db app/\n"
                              "  quoratectl snapshot ls /backups/quorate",

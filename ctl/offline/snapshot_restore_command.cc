@@ -58,35 +58,40 @@ SnapshotRestore::SnapshotRestore()
     : Command{{.use = "restore <filename> [options]",
                .summary = "Make a data directory from a snapshot file",
                .description =
-                   "Makes a new data directory from a snapshot file. A server that starts with it "
-                   "has the snapshot's keys, leases, users and roles, and begins a new cluster. "
-                   "Needs no server. The directory appears when it is complete and on disk. The "
-                   "file may be compressed with gzip or zstd, and - means standard input. The data "
-                   "directory of a stopped member can stand in its place. So can a server's "
-                   "--backup-dir, which gives the newest state unless --revision or --time asks "
-                   "for an earlier one.",
+                   "Creates a data directory from a snapshot file. A server started on this "
+                   "directory forms a new\n"
+                   "cluster with the snapshot's keys, leases, users and roles. The directory "
+                   "appears only when it is\n"
+                   "complete and on disk. Needs no server.\n\n"
+                   "The file may be compressed with gzip or zstd, and - means standard input. "
+                   "<filename> may also be\n"
+                   "the data directory of a stopped member, or a server's --backup-dir. From a "
+                   "--backup-dir, the\n"
+                   "newest state is restored unless --revision or --time selects an earlier one.",
                .examples =
                    "  quoratectl snapshot restore backup.db --data-dir /var/lib/quorate\n"
                    "  quoratectl snapshot restore - --data-dir new.etcd <backup.db.gz\n"
                    "  quoratectl snapshot restore /backups/quorate --time '2026-12-24 14:05'",
                .group = Group::none}} {
-  flags().add("data-dir", data_dir_, "The directory to make (default: <name>.etcd)");
-  flags().add("wal-dir", wal_dir_, "Where the log goes (default: into the data directory)");
-  flags().add("name", name_, "Name of the member whose directory this is");
-  flags().add("initial-cluster", initial_cluster_, "The members that the cluster begins with");
-  flags().add("initial-cluster-token", token_, "Keeps apart clusters that had the same members");
+  flags().add("data-dir", data_dir_, "The data directory to create (default: <name>.etcd)");
+  flags().add("wal-dir", wal_dir_,
+              "Directory of the write-ahead log (default: in the data directory)");
+  flags().add("name", name_, "Name of the restored member");
+  flags().add("initial-cluster", initial_cluster_, "The initial members of the new cluster");
+  flags().add("initial-cluster-token", token_,
+              "Token that distinguishes clusters with the same peer URLs");
   flags().add("initial-advertise-peer-urls", peer_urls_, "This member's URLs for its peers");
   source_.add_to(flags());
   flags().add("initial-memory-map-size", memory_map_size_, "Has no effect");
   flags().add("bump-revision", revision_bump_,
-              "Go on so many revisions later than the snapshot; needs --mark-compacted");
+              "Add this number to the snapshot's revision; needs --mark-compacted");
   flags().add("mark-compacted", marks_compacted_,
               "Mark all revisions up to the new one as compacted; needs --bump-revision");
   flags().add("revision", revision_, "Restore the keys as they were at this revision");
   flags().add("time", time_, "Restore a --backup-dir as of this local time: '2026-12-24 14:05'");
   flags().add("history", history_, "The history to restore, if a --backup-dir holds several");
   flags().add("ignore-gap", ignores_gap_,
-              "Restore the nearest earlier state if a --backup-dir lacks the wanted one");
+              "Restore the nearest earlier state if a --backup-dir lacks the requested one");
 }
 
 Outcome<> SnapshotRestore::check_numbers() const {

@@ -12,9 +12,9 @@ class SnapshotStatusCommand final : public Command {
   explicit SnapshotStatusCommand(const v3::OutputFlags& output)
       : Command{{.use = "status <filename>",
                  .summary = "Check a snapshot file and show what is in it",
-                 .description = "Checks a snapshot file and prints its hash, revision, number of "
-                                "pairs and size. Fails if the file is damaged. Takes the same "
-                                "sources as restore. Needs no server.",
+                 .description = "Checks a snapshot file and prints its hash, revision, total keys "
+                                "and size. Fails if the file is\n"
+                                "damaged. Accepts the same sources as restore. Needs no server.",
                  .examples = "  quoratectl snapshot status backup.db -w table",
                  .group = Group::none}},
         output_{output} {

@@ -17,7 +17,7 @@ class Completion final : public Command {
  public:
   Completion()
       : Command{{.use = "completion [bash|zsh|fish|powershell]",
-                 .summary = "Print a script for completion in a shell",
+                 .summary = "Print a shell completion script",
                  .description = "Prints a script that makes a shell complete commands and flags.",
                  .examples =
                      "  source <(quoratectl completion bash)\n"
@@ -87,7 +87,7 @@ class Version final : public Command {
  public:
   explicit Version(std::string text)
       : Command{{.use = "version",
-                 .summary = "Print the version of etcdctl this equals, and its own",
+                 .summary = "Print the version and the matching etcd release",
                  .description = "",
                  .examples = "",
                  .group = Group::utility}},

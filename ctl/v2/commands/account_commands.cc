@@ -207,11 +207,10 @@ Outcome<> run_auth_disable(const Request& request) {
 }
 
 const Flags kRolesFlag{{"roles", Flag::Kind::list, "a role; can be given several times", {}}};
-const Flags kPatternFlags{
-    {"path", Flag::Kind::text, "the key, or the beginning of keys with a * behind it", {}},
-    {"read", Flag::Kind::boolean, "reading", {}},
-    {"write", Flag::Kind::boolean, "writing", {}},
-    {"readwrite, rw", Flag::Kind::boolean, "both", {}}};
+const Flags kPatternFlags{{"path", Flag::Kind::text, "a key, or a key prefix followed by *", {}},
+                          {"read", Flag::Kind::boolean, "read access", {}},
+                          {"write", Flag::Kind::boolean, "write access", {}},
+                          {"readwrite, rw", Flag::Kind::boolean, "read and write access", {}}};
 
 // A command without subcommands.
 Command leaf(const char* name, const char* summary, const char* arguments,
@@ -238,28 +237,29 @@ Command make_user() {
 }
 
 Command make_role() {
-  return {"role",
-          "manage roles",
-          {},
-          {},
-          nullptr,
-          {leaf("add", "add a role", "<role>", run_role_add),
-           leaf("get", "show what a role allows", "<role>", run_role_get),
-           leaf("list", "list the roles", " ", run_role_list),
-           leaf("remove", "remove a role", "<role>", run_role_remove),
-           leaf("grant", "allow keys to a role", "<role>", run_role_grant, kPatternFlags),
-           leaf("revoke", "take back what was granted", "<role>", run_role_revoke, kPatternFlags)},
-          {}};
+  return {
+      "role",
+      "manage roles",
+      {},
+      {},
+      nullptr,
+      {leaf("add", "add a role", "<role>", run_role_add),
+       leaf("get", "show what a role allows", "<role>", run_role_get),
+       leaf("list", "list the roles", " ", run_role_list),
+       leaf("remove", "remove a role", "<role>", run_role_remove),
+       leaf("grant", "grant a role access to keys", "<role>", run_role_grant, kPatternFlags),
+       leaf("revoke", "revoke a role's access to keys", "<role>", run_role_revoke, kPatternFlags)},
+      {}};
 }
 
 Command make_auth() {
   return {"auth",
-          "switch users and roles on or off",
+          "enable or disable authentication",
           {},
           {},
           nullptr,
-          {leaf("enable", "from now on, users may do what their roles allow", " ", run_auth_enable),
-           leaf("disable", "from now on, everybody may do everything", " ", run_auth_disable)},
+          {leaf("enable", "enable authentication", " ", run_auth_enable),
+           leaf("disable", "disable authentication", " ", run_auth_disable)},
           {}};
 }
 

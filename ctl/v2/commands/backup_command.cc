@@ -42,17 +42,18 @@ Outcome<> run_backup(const Request& request) {
 }  // namespace
 
 Command make_backup() {
-  return {"backup",
-          "copy the data directory",
-          " ",
-          {{"data-dir", Flag::Kind::text, "the directory to copy", {}},
-           {"wal-dir", Flag::Kind::text, "its log, if that lies elsewhere", {}},
-           {"backup-dir", Flag::Kind::text, "the directory to make", {}},
-           {"backup-wal-dir", Flag::Kind::text, "where to copy the log of --wal-dir", {}},
-           {"with-v3", Flag::Kind::boolean, "no effect: the copy has both versions", {}}},
-          run_backup,
-          {},
-          {}};
+  return {
+      "backup",
+      "copy the data directory",
+      " ",
+      {{"data-dir", Flag::Kind::text, "the directory to copy", {}},
+       {"wal-dir", Flag::Kind::text, "the directory of the write-ahead log, if it is separate", {}},
+       {"backup-dir", Flag::Kind::text, "the directory to make", {}},
+       {"backup-wal-dir", Flag::Kind::text, "where to copy the log of --wal-dir", {}},
+       {"with-v3", Flag::Kind::boolean, "no effect: the copy always has both v2 and v3 data", {}}},
+      run_backup,
+      {},
+      {}};
 }
 
 }  // namespace quorate::ctl::v2

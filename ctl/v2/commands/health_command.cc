@@ -76,7 +76,7 @@ Outcome<> run_cluster_health(const Request& request) {
 
 Command make_cluster_health() {
   return {"cluster-health",
-          "check each member",
+          "check the health of each member",
           " ",
           {{"forever, f", Flag::Kind::boolean, "check again every 10 seconds", {}}},
           run_cluster_health,

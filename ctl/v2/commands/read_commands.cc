@@ -9,7 +9,7 @@ namespace {
 
 const Flag kSortFlag{"sort", Flag::Kind::boolean, "sort by key", {}};
 const Flag kQuorumFlag{
-    "quorum, q", Flag::Kind::boolean, "read what a majority of the members agrees on", {}};
+    "quorum, q", Flag::Kind::boolean, "make a linearizable read, confirmed by a quorum", {}};
 
 std::string truth(bool value) {
   return value ? "true" : "false";
@@ -74,7 +74,7 @@ Command make_ls() {
           "list the keys in a directory",
           "[key]",
           {kSortFlag,
-           {"recursive, r", Flag::Kind::boolean, "also what is in directories below it", {}},
+           {"recursive, r", Flag::Kind::boolean, "also list the contents of subdirectories", {}},
            {"p", Flag::Kind::boolean, "end the names of directories with a slash", {}},
            kQuorumFlag},
           run_ls,

@@ -12,9 +12,9 @@ namespace quorate::ctl::v2 {
 namespace {
 
 const Flag kAfterFlag{"after-index", Flag::Kind::number,
-                      "changes behind this index, not only new ones", "0"};
+                      "start with the first change after this index", "0"};
 const Flag kRecursiveFlag{
-    "recursive, r", Flag::Kind::boolean, "also changes of keys in directories below it", {}};
+    "recursive, r", Flag::Kind::boolean, "also watch all keys below <key>", {}};
 
 // Watches are ended with Ctrl-C, which is no failure.
 void end_well_when_interrupted() {
@@ -78,7 +78,7 @@ Command make_watch() {
   return {"watch",
           "wait for a change of a key and print it",
           "<key>",
-          {{"forever, f", Flag::Kind::boolean, "go on with the next changes", {}},
+          {{"forever, f", Flag::Kind::boolean, "keep watching until interrupted", {}},
            kAfterFlag,
            kRecursiveFlag},
           run_watch,

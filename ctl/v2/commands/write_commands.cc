@@ -151,9 +151,10 @@ Command make_mkdir() {
 }
 
 Command make_setdir() {
-  return {
-      "setdir", "make a directory, in place of a value too", "<key>", {kTtlFlag}, run_setdir, {},
-      {}};
+  return {"setdir",   "make a directory, replacing the key if it holds a value",
+          "<key>",    {kTtlFlag},
+          run_setdir, {},
+          {}};
 }
 
 Command make_updatedir() {
@@ -165,8 +166,8 @@ Command make_rm() {
   return {"rm",
           "remove a key",
           "<key>",
-          {{"dir", Flag::Kind::boolean, "also an empty directory", {}},
-           {"recursive, r", Flag::Kind::boolean, "also a directory with all that is in it", {}},
+          {{"dir", Flag::Kind::boolean, "remove the key even if it is an empty directory", {}},
+           {"recursive, r", Flag::Kind::boolean, "remove a directory and everything in it", {}},
            {"with-value", Flag::Kind::text, "only if the key has this value", {}},
            kWithIndexFlag},
           run_rm,

@@ -18,8 +18,9 @@ class AlarmList final : public ClientCommand {
       : ClientCommand{{.use = "list",
                        .summary = "List the alarms",
                        .description =
-                           "Lists the alarms: NOSPACE, a member's database has reached its "
-                           "limit; CORRUPT, a member holds something\nelse than the others.",
+                           "Lists the alarms. NOSPACE means that a member's database has reached "
+                           "its quota. CORRUPT means\n"
+                           "that a member's data differs from that of the other members.",
                        .examples = "",
                        .group = Group::none}} {}
 
@@ -35,10 +36,9 @@ class AlarmDisarm final : public ClientCommand {
  public:
   AlarmDisarm()
       : ClientCommand{{.use = "disarm",
-                       .summary = "Take back all alarms",
-                       .description =
-                           "Takes back all alarms and shows which. One whose cause is still "
-                           "there comes back.",
+                       .summary = "Clear all alarms",
+                       .description = "Clears all alarms and prints them. An alarm is raised again "
+                                      "if its cause remains.",
                        .examples = "",
                        .group = Group::none}} {}
 
@@ -65,7 +65,7 @@ class AlarmDisarm final : public ClientCommand {
 
 std::unique_ptr<Command> make_alarm() {
   auto group = std::make_unique<CommandGroup>(About{.use = "alarm <subcommand>",
-                                                    .summary = "Show alarms and take them back",
+                                                    .summary = "List and clear alarms",
                                                     .description = "",
                                                     .examples = "",
                                                     .group = Group::maintenance});

@@ -10,14 +10,14 @@ namespace {
 class Compaction final : public ClientCommand {
  public:
   Compaction()
-      : ClientCommand{
-            {.use = "compaction [options] <revision>",
-             .summary = "Forget old revisions",
-             .description = "Forgets what was there before the revision: older revisions can "
-                            "no longer be read or watched.",
-             .examples = "  quoratectl compaction 1234\n"
-                         "  quoratectl compaction --physical 1234 # returns when it is done",
-             .group = Group::key_value}} {
+      : ClientCommand{{.use = "compaction [options] <revision>",
+                       .summary = "Discard the history before a revision",
+                       .description = "Discards the history before <revision>. Older revisions can "
+                                      "no longer be read or watched.",
+                       .examples =
+                           "  quoratectl compaction 1234\n"
+                           "  quoratectl compaction --physical 1234 # returns when it is done",
+                       .group = Group::key_value}} {
     flags().add("physical", is_physical_, "return only when the old revisions are removed");
   }
 

@@ -13,17 +13,17 @@ namespace {
 class Defrag final : public ClientCommand {
  public:
   Defrag()
-      : ClientCommand{
-            {.use = "defrag",
-             .summary = "Give unused space of the database back to the disk",
-             .description =
-                 "Gives unused space of the members' databases back to the disk, one member "
-                 "after the other. An etcd\nmember answers nobody meanwhile; raise "
-                 "--command-timeout where databases are large.",
-             .examples = "  quoratectl defrag --endpoints=10.0.0.1:2379\n"
-                         "  quoratectl defrag --cluster --command-timeout=60s",
-             .group = Group::maintenance}} {
-    flags().add("cluster", is_cluster_, "all members of the cluster, not only --endpoints");
+      : ClientCommand{{.use = "defrag",
+                       .summary = "Release unused space in members' databases",
+                       .description = "Releases unused space in the members' databases to the file "
+                                      "system, one member at a time. An\n"
+                                      "etcd member serves no requests meanwhile. Raise "
+                                      "--command-timeout for large databases.",
+                       .examples = "  quoratectl defrag --endpoints=10.0.0.1:2379\n"
+                                   "  quoratectl defrag --cluster --command-timeout=60s",
+                       .group = Group::maintenance}} {
+    flags().add("cluster", is_cluster_,
+                "defragment all members of the cluster, not only --endpoints");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {

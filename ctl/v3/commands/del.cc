@@ -8,16 +8,17 @@ namespace {
 class Del final : public ClientCommand {
  public:
   Del()
-      : ClientCommand{
-            {.use = "del [options] <key> [range_end]",
-             .summary = "Delete a key, or many",
-             .description = "Removes the key, or the keys from <key> up to but not including "
-                            "[range_end], and prints how many\nthere were.",
-             .examples = "  quoratectl del foo\n"
-                         "  quoratectl del --prefix app/\n"
-                         "  quoratectl del --range a m            # a <= key < m\n"
-                         "  quoratectl del foo --prev-kv          # shows what was deleted",
-             .group = Group::key_value}} {
+      : ClientCommand{{.use = "del [options] <key> [range_end]",
+                       .summary = "Delete a key or a range of keys",
+                       .description = "Deletes the key, or the keys from <key> up to but not "
+                                      "including [range_end]. Prints the number\n"
+                                      "of deleted keys.",
+                       .examples =
+                           "  quoratectl del foo\n"
+                           "  quoratectl del --prefix app/\n"
+                           "  quoratectl del --range a m            # a <= key < m\n"
+                           "  quoratectl del foo --prev-kv          # shows what was deleted",
+                       .group = Group::key_value}} {
     del_.declare(flags());
   }
 

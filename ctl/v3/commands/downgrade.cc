@@ -37,7 +37,7 @@ class DowngradeCancel final : public ClientCommand {
  public:
   DowngradeCancel()
       : ClientCommand{{.use = "cancel",
-                       .summary = "Give up a downgrade that has begun",
+                       .summary = "Cancel a downgrade in progress",
                        .description = "",
                        .examples = "",
                        .group = Group::none}} {}

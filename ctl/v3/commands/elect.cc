@@ -104,8 +104,9 @@ class Elect final : public ClientCommand {
             {.use = "elect <election-name> [proposal]",
              .summary = "Take part in an election, or follow one",
              .description =
-                 "Waits until it leads, prints its key and proposal, and leads until it is "
-                 "interrupted. With --listen,\nprints each leader's key and proposal instead.",
+                 "Campaigns in an election. Once elected, prints its key and proposal and stays "
+                 "the leader until\n"
+                 "interrupted. With --listen, prints each leader's key and proposal instead.",
              .examples = "  quoratectl elect primary node1\n"
                          "  quoratectl elect --listen primary",
              .group = Group::concurrency}} {

@@ -90,10 +90,10 @@ class Health final : public ClientCommand {
  public:
   explicit Health(const bool& is_cluster)
       : ClientCommand{{.use = "health",
-                       .summary = "Check that endpoints take part in a quorum",
-                       .description =
-                           "Reads through each endpoint what a majority agrees on, and looks "
-                           "for alarms. Ends with status 1 unless\nall are well.",
+                       .summary = "Check the health of each endpoint",
+                       .description = "Makes a linearizable read through each endpoint and checks "
+                                      "for alarms. Exits with status 1\n"
+                                      "unless all endpoints are healthy.",
                        .examples = "  quoratectl endpoint health\n"
                                    "  quoratectl endpoint health --cluster -w table",
                        .group = Group::none}},
@@ -161,7 +161,7 @@ class EndpointStatusCommand final : public ClientCommand {
  public:
   explicit EndpointStatusCommand(const bool& is_cluster)
       : ClientCommand{{.use = "status",
-                       .summary = "Show how endpoints are doing",
+                       .summary = "Show the status of each endpoint",
                        .description =
                            "Prints for each endpoint: endpoint, ID, version, storage version, db "
                            "size, "
@@ -194,14 +194,14 @@ class HashKv final : public ClientCommand {
  public:
   explicit HashKv(const bool& is_cluster)
       : ClientCommand{{.use = "hashkv",
-                       .summary = "Compare what endpoints hold, by hash",
-                       .description =
-                           "Prints the hash of the key-value history of each endpoint: members "
-                           "that agree at the same revision have\nthe same one.",
+                       .summary = "Print the hash of each endpoint's key-value history",
+                       .description = "Prints the hash of each endpoint's key-value history. "
+                                      "Members with the same history have the\n"
+                                      "same hash at the same revision.",
                        .examples = "  quoratectl endpoint hashkv --cluster --rev=1000",
                        .group = Group::none}},
         is_cluster_{is_cluster} {
-    flags().add("rev", revision_, "newest revision to take in (0: the newest there is)");
+    flags().add("rev", revision_, "hash the history up to this revision (0: the newest)");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
@@ -227,8 +227,8 @@ class Endpoint final : public ClientCommand {
  public:
   Endpoint()
       : ClientCommand{{.use = "endpoint <subcommand>",
-                       .summary = "Look at members one by one",
-                       .description = "Looks at members one by one.",
+                       .summary = "Show the health, status or hash of each endpoint",
+                       .description = "Shows the health, status or hash of each endpoint.",
                        .examples = "",
                        .group = Group::maintenance}} {
     shared_flags().add("cluster", is_cluster_,

@@ -13,7 +13,7 @@ class Get final : public ClientCommand {
   Get()
       : ClientCommand{
             {.use = "get [options] <key> [range_end]",
-             .summary = "Show a key, or many",
+             .summary = "Get a key or a range of keys",
              .description = "Gets the key, or the keys from <key> up to but not including "
                             "[range_end]: each key on a line, then\nits value. A key that "
                             "does not exist prints nothing.",

@@ -67,13 +67,13 @@ Outcome<bool> is_serializable(const std::string& consistency) {
 
 void GetFlags::declare(FlagSet& flags) {
   flags.add("consistency", consistency,
-            "l: what a majority holds (linearizable), s: what the member holds (serializable)");
+            "l (linearizable: confirmed by a quorum) or s (serializable: may be stale)");
   flags.add("order", order, "order of the results: ASCEND (the default) or DESCEND");
   flags.add("sort-by", sort_by, "what to sort by: CREATE, KEY, MODIFY, VALUE or VERSION");
-  flags.add("limit", limit, "most results to get (0: all)");
+  flags.add("limit", limit, "maximum number of results (0: no limit)");
   flags.add("prefix", prefix, "get all keys that begin with <key>");
-  flags.add("from-key", from_key, "get all keys from <key> on, in the order of their bytes");
-  flags.add("rev", rev, "get what was there at this revision (0: the newest)");
+  flags.add("from-key", from_key, "get all keys greater than or equal to <key>, in byte order");
+  flags.add("rev", rev, "read the keys as of this revision (0: the newest)");
   flags.add("keys-only", keys_only, "get only the keys");
   flags.add("count-only", count_only, "get only the number of keys (with --write-out=fields)");
   flags.add("print-value-only", print_value_only,
@@ -82,7 +82,7 @@ void GetFlags::declare(FlagSet& flags) {
   flags.add("max-create-rev", max_create_rev, "leave out keys created after this revision");
   flags.add("min-mod-rev", min_mod_rev, "leave out keys last changed before this revision");
   flags.add("max-mod-rev", max_mod_rev, "leave out keys last changed after this revision");
-  flags.add("stream", stream, "get the results in a stream of answers (RangeStream)");
+  flags.add("stream", stream, "get the results as a stream of responses (RangeStream)");
 }
 
 namespace {
@@ -157,10 +157,10 @@ Outcome<pb::RangeRequest> GetFlags::request(const std::vector<std::string>& args
 // ---- put
 
 void PutFlags::declare(FlagSet& flags) {
-  flags.add("lease", lease, "lease to attach the key to, its id in hexadecimal");
-  flags.add("prev-kv", prev_kv, "also print the key and value that were there before");
-  flags.add("ignore-value", ignore_value, "keep the value that is there");
-  flags.add("ignore-lease", ignore_lease, "keep the lease that is there");
+  flags.add("lease", lease, "ID of the lease to attach the key to, in hexadecimal");
+  flags.add("prev-kv", prev_kv, "also print the previous key and value");
+  flags.add("ignore-value", ignore_value, "keep the key's current value");
+  flags.add("ignore-lease", ignore_lease, "keep the key's current lease");
 }
 
 Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) const {
@@ -192,8 +192,8 @@ Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) 
 void DelFlags::declare(FlagSet& flags) {
   flags.add("prefix", prefix, "delete all keys that begin with <key>");
   flags.add("prev-kv", prev_kv, "also print the keys and values that were deleted");
-  flags.add("from-key", from_key, "delete all keys from <key> on, in the order of their bytes");
-  flags.add("range", range, "delete the range without a pause to think again");
+  flags.add("from-key", from_key, "delete all keys greater than or equal to <key>, in byte order");
+  flags.add("range", range, "delete a range at once, without the 2-second delay for cancelling");
 }
 
 Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>& args,

@@ -34,10 +34,9 @@ class LeaseGrant final : public ClientCommand {
   LeaseGrant()
       : ClientCommand{{.use = "grant <ttl>",
                        .summary = "Create a lease",
-                       .description =
-                           "Creates a lease that lasts so many seconds from the last time it "
-                           "was kept alive. Keys are attached\nto it by put --lease, and go "
-                           "when it ends.",
+                       .description = "Creates a lease that expires <ttl> seconds after its last "
+                                      "renewal. Attach keys with put --lease;\n"
+                                      "they are deleted when the lease expires or is revoked.",
                        .examples = "  quoratectl lease grant 60\n"
                                    "  quoratectl put foo bar --lease=32695410dcc0ca06",
                        .group = Group::none}} {}
@@ -59,8 +58,8 @@ class LeaseRevoke final : public ClientCommand {
  public:
   LeaseRevoke()
       : ClientCommand{{.use = "revoke <leaseID>",
-                       .summary = "End a lease",
-                       .description = "Ends a lease: the keys attached to it are deleted.",
+                       .summary = "Revoke a lease",
+                       .description = "Revokes a lease and deletes the keys attached to it.",
                        .examples = "  quoratectl lease revoke 32695410dcc0ca06",
                        .group = Group::none}} {}
 
@@ -81,12 +80,12 @@ class LeaseTimeToLive final : public ClientCommand {
  public:
   LeaseTimeToLive()
       : ClientCommand{{.use = "timetolive <leaseID> [options]",
-                       .summary = "Show how long a lease lasts",
+                       .summary = "Show the remaining TTL of a lease",
                        .description = "",
                        .examples = "  quoratectl lease timetolive 32695410dcc0ca06\n"
                                    "  quoratectl lease timetolive 32695410dcc0ca06 --keys",
                        .group = Group::none}} {
-    flags().add("keys", has_keys_, "also show the keys attached to it");
+    flags().add("keys", has_keys_, "also show the keys attached to the lease");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
@@ -126,12 +125,12 @@ class LeaseList final : public ClientCommand {
 }  // namespace
 
 std::unique_ptr<Command> make_lease() {
-  auto group = std::make_unique<CommandGroup>(
-      About{.use = "lease <subcommand>",
-            .summary = "Create leases, keep them alive, end them",
-            .description = "Creates leases, keeps them alive and ends them.",
-            .examples = "",
-            .group = Group::key_value});
+  auto group =
+      std::make_unique<CommandGroup>(About{.use = "lease <subcommand>",
+                                           .summary = "Grant, renew and revoke leases",
+                                           .description = "Grants, renews and revokes leases.",
+                                           .examples = "",
+                                           .group = Group::key_value});
   group->add(std::make_unique<LeaseGrant>());
   group->add(std::make_unique<LeaseRevoke>());
   group->add(std::make_unique<LeaseTimeToLive>());

@@ -14,14 +14,13 @@ class LeaseKeepAlive final : public ClientCommand {
  public:
   LeaseKeepAlive()
       : ClientCommand{{.use = "keep-alive [options] <leaseID>",
-                       .summary = "Keep a lease from running out",
-                       .description =
-                           "Keeps a lease from running out until it is interrupted, or the "
-                           "lease is gone all the same.",
+                       .summary = "Keep renewing a lease",
+                       .description = "Renews a lease until the command is interrupted, or the "
+                                      "lease expires or is revoked.",
                        .examples = "  quoratectl lease keep-alive 32695410dcc0ca06\n"
                                    "  quoratectl lease keep-alive 32695410dcc0ca06 --once",
                        .group = Group::none}} {
-    flags().add("once", is_once_, "let it begin anew once, and end");
+    flags().add("once", is_once_, "renew the lease once and exit");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {

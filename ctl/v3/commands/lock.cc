@@ -16,18 +16,21 @@ class Lock final : public ClientCommand {
             {.use = "lock <lockname> [exec-command arg1 arg2 ...]",
              .summary = "Hold a lock",
              .description =
-                 "Waits for the lock and holds it: until it is interrupted, or as long as the "
-                 "command runs, whose\nexit status it then ends with. The command finds the "
-                 "lock's key in ETCD_LOCK_KEY and the revision at\nwhich it was taken in "
-                 "ETCD_LOCK_REV. A command with flags of its own stands behind --.\n\n"
-                 "Whoever holds the lock and goes away without a word loses it when --ttl has "
-                 "passed.",
+                 "Acquires the lock and holds it until interrupted. If a command is given, holds "
+                 "the lock while\n"
+                 "the command runs and exits with the command's status. The command gets the "
+                 "lock's key in\n"
+                 "ETCD_LOCK_KEY and the revision at which the lock was acquired in ETCD_LOCK_REV. "
+                 "Put -- before a\n"
+                 "command that has flags of its own.\n\n"
+                 "A holder that crashes or is disconnected loses the lock after --ttl seconds.",
              .examples = "  quoratectl lock deploy ./deploy.sh\n"
                          "  quoratectl lock deploy -- sh -c 'echo I have $ETCD_LOCK_KEY'\n"
                          "  quoratectl lock deploy               # prints the key when it has "
                          "the lock",
              .group = Group::concurrency}} {
-    flags().add("ttl", ttl_seconds_, "seconds after which a holder that is gone loses the lock");
+    flags().add("ttl", ttl_seconds_,
+                "seconds until a crashed or disconnected holder loses the lock");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;

@@ -65,31 +65,35 @@ class MakeMirror final : public ClientCommand {
 };
 
 MakeMirror::MakeMirror()
-    : ClientCommand{
-          {.use = "make-mirror [options] <destination>",
-           .summary = "Copy keys to another cluster, and go on copying",
-           .description =
-               "Copies the keys to another cluster and then makes every change there too, until "
-               "it is interrupted. Prints\nevery 30 seconds how many keys and changes that "
-               "were. Leases are not copied.",
-           .examples = "  quoratectl make-mirror 10.1.0.1:2379\n"
-                       "  quoratectl make-mirror --prefix=app/ --dest-prefix=copy/app/ "
-                       "10.1.0.1:2379\n"
-                       "  quoratectl make-mirror --rev=1000 10.1.0.1:2379 # goes on after a "
-                       "pause",
-           .group = Group::utility}} {
-  flags().add("prefix", prefix_, "mirror only keys that begin with this");
-  flags().add("dest-prefix", dest_prefix_, "what stands instead of --prefix in the mirror");
-  flags().add("no-dest-prefix", has_no_dest_prefix_, "take --prefix away in the mirror");
+    : ClientCommand{{.use = "make-mirror [options] <destination>",
+                     .summary = "Mirror keys to another cluster continuously",
+                     .description = "Copies the keys to another cluster, then applies every change "
+                                    "there until interrupted. Every 30\n"
+                                    "seconds, prints the number of keys and changes copied so far. "
+                                    "Leases are not copied.",
+                     .examples =
+                         "  quoratectl make-mirror 10.1.0.1:2379\n"
+                         "  quoratectl make-mirror --prefix=app/ --dest-prefix=copy/app/ "
+                         "10.1.0.1:2379\n"
+                         "  quoratectl make-mirror --rev=1000 10.1.0.1:2379 # goes on after a "
+                         "pause",
+                     .group = Group::utility}} {
+  flags().add("prefix", prefix_, "mirror only keys with this prefix");
+  flags().add("dest-prefix", dest_prefix_, "prefix that replaces --prefix in the destination");
+  flags().add("no-dest-prefix", has_no_dest_prefix_,
+              "strip --prefix from the keys in the destination");
   flags().add("rev", revision_,
-              "mirror only changes, from this revision on (0: also what is there)");
-  flags().add("max-txn-ops", txn_ops_max_, "most changes in one transaction of the destination");
-  flags().add("dest-cert", dest_tls_.cert_file, "certificate to identify as there, a file in PEM");
-  flags().add("dest-key", dest_tls_.key_file, "key of that certificate, a file in PEM");
-  flags().add("dest-cacert", dest_tls_.ca_file, "authorities to trust there, a file in PEM");
+              "mirror only changes, starting at this revision (0: copy the existing keys first)");
+  flags().add("max-txn-ops", txn_ops_max_,
+              "maximum number of operations in a transaction at the destination");
+  flags().add("dest-cert", dest_tls_.cert_file,
+              "client certificate file (PEM) for the destination");
+  flags().add("dest-key", dest_tls_.key_file, "private key file (PEM) for --dest-cert");
+  flags().add("dest-cacert", dest_tls_.ca_file,
+              "CA file (PEM) for verifying the destination's certificate");
   flags().add("dest-insecure-transport", is_dest_insecure_,
-              "no TLS where neither the destination nor another flag asks for it");
-  flags().add("dest-user", dest_user_, "user to log in as there, name[:password]");
+              "connect without TLS unless the destination's URL or another flag asks for TLS");
+  flags().add("dest-user", dest_user_, "user for the destination, as name[:password]");
   flags().add("dest-password", dest_password_, "password of --dest-user");
 }
 

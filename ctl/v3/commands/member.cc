@@ -30,16 +30,16 @@ class MemberAdd final : public ClientCommand {
  public:
   MemberAdd()
       : ClientCommand{{.use = "add <memberName> [options]",
-                       .summary = "Announce a new member",
+                       .summary = "Add a member to the cluster",
                        .description =
-                           "Announces a new member to the cluster and prints the settings to "
-                           "start it with.",
+                           "Adds a member to the cluster and prints the settings to start it with.",
                        .examples = "  quoratectl member add m4 --peer-urls=http://10.0.0.4:2380\n"
                                    "  quoratectl member add m4 --peer-urls=http://10.0.0.4:2380 "
                                    "--learner",
                        .group = Group::none}} {
-    flags().add("peer-urls", peer_urls_, "where the other members reach it, comma separated");
-    flags().add("learner", is_learner_, "it takes part without a vote until it is promoted");
+    flags().add("peer-urls", peer_urls_, "the member's peer URLs, comma separated");
+    flags().add("learner", is_learner_,
+                "add the member as a learner, which does not vote until it is promoted");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
@@ -98,7 +98,7 @@ class MemberRemove final : public ClientCommand {
  public:
   MemberRemove()
       : ClientCommand{{.use = "remove <memberID>",
-                       .summary = "Take a member out of the cluster",
+                       .summary = "Remove a member from the cluster",
                        .description = "",
                        .examples = "  quoratectl member remove 8e9e05c52164694d",
                        .group = Group::none}} {}
@@ -118,13 +118,14 @@ class MemberRemove final : public ClientCommand {
 class MemberUpdate final : public ClientCommand {
  public:
   MemberUpdate()
-      : ClientCommand{{.use = "update <memberID> [options]",
-                       .summary = "Change a member's peer addresses",
-                       .description = "Tells the cluster where a member is reached from now on.",
-                       .examples = "  quoratectl member update 8e9e05c52164694d "
-                                   "--peer-urls=http://10.0.0.5:2380",
-                       .group = Group::none}} {
-    flags().add("peer-urls", peer_urls_, "where the other members reach it, comma separated");
+      : ClientCommand{
+            {.use = "update <memberID> [options]",
+             .summary = "Change a member's peer URLs",
+             .description = "Changes the peer URLs at which the other members reach a member.",
+             .examples = "  quoratectl member update 8e9e05c52164694d "
+                         "--peer-urls=http://10.0.0.5:2380",
+             .group = Group::none}} {
+    flags().add("peer-urls", peer_urls_, "the member's peer URLs, comma separated");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
@@ -151,8 +152,9 @@ class MemberPromote final : public ClientCommand {
  public:
   MemberPromote()
       : ClientCommand{{.use = "promote <memberID>",
-                       .summary = "Give a learner its vote",
-                       .description = "Gives a learner that has caught up its vote.",
+                       .summary = "Promote a learner to a voting member",
+                       .description = "Promotes a learner to a voting member. The learner must "
+                                      "have caught up with the leader.",
                        .examples = "  quoratectl member promote 8e9e05c52164694d",
                        .group = Group::none}} {}
 
@@ -173,15 +175,15 @@ class MemberList final : public ClientCommand {
   MemberList()
       : ClientCommand{{.use = "list",
                        .summary = "List the members",
-                       .description = "Lists the members: id, whether it has started, name, peer "
-                                      "addresses, client addresses, whether it is a\nlearner.",
+                       .description = "Lists each member's ID, status, name, peer URLs and client "
+                                      "URLs, and whether it is a learner.",
                        .examples =
                            "  quoratectl member list\n"
                            "  quoratectl member list -w table\n"
                            "  quoratectl member list --consistency=s # also without a leader",
                        .group = Group::none}} {
     flags().add("consistency", consistency_,
-                "l: what a majority knows (linearizable), s: what the member knows (serializable)");
+                "l (linearizable: confirmed by a quorum) or s (serializable: may be stale)");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
@@ -204,8 +206,8 @@ class MemberList final : public ClientCommand {
 std::unique_ptr<Command> make_member() {
   auto group = std::make_unique<CommandGroup>(
       About{.use = "member <subcommand>",
-            .summary = "Show and change who is in the cluster",
-            .description = "Shows and changes who is in the cluster.",
+            .summary = "List and change the cluster's members",
+            .description = "Lists and changes the cluster's members.",
             .examples = "",
             .group = Group::maintenance});
   group->add(std::make_unique<MemberAdd>());

@@ -12,10 +12,9 @@ class MoveLeader final : public ClientCommand {
  public:
   MoveLeader()
       : ClientCommand{{.use = "move-leader <transferee-member-id>",
-                       .summary = "Let another member lead",
-                       .description =
-                           "Hands leadership to another member. The leader must be among "
-                           "--endpoints, for only it can do that.",
+                       .summary = "Transfer leadership to another member",
+                       .description = "Transfers leadership to another member. --endpoints must "
+                                      "include the current leader.",
                        .examples = "  quoratectl member list\n"
                                    "  quoratectl move-leader c89feb932daef420",
                        .group = Group::maintenance}} {}

@@ -10,12 +10,12 @@ class Put final : public ClientCommand {
   Put()
       : ClientCommand{
             {.use = "put [options] <key> <value> (<value> can also be given from stdin)",
-             .summary = "Give a key a value",
+             .summary = "Set the value of a key",
              .description =
-                 "Gives the key a value.\n\n"
-                 "Without <value> (and without --ignore-value) the value is all of standard "
-                 "input, as it comes.\nA value that begins with '-' would be taken for a "
-                 "flag: put '--' before it.",
+                 "Sets the value of a key.\n\n"
+                 "Without <value> and without --ignore-value, all of standard input becomes the "
+                 "value, unchanged.\n"
+                 "Put '--' before a value that begins with '-', or it is parsed as a flag.",
              .examples = "  quoratectl put foo bar\n"
                          "  quoratectl put config < config.yaml\n"
                          "  quoratectl put -- temperature -5\n"

@@ -113,16 +113,15 @@ Status Download::finish() {
 class SnapshotSave final : public ClientCommand {
  public:
   SnapshotSave()
-      : ClientCommand{
-            {.use = "save <filename>",
-             .summary = "Copy a member's whole database to a file",
-             .description =
-                 "Copies the whole database of one member to a file: the file appears when "
-                 "it is complete and on disk. The name - means standard output.",
-             .examples = "  quoratectl snapshot save backup.db\n"
-                         "  quoratectl snapshot save - | gzip >backup.db.gz\n"
-                         "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
-             .group = Group::none}} {}
+      : ClientCommand{{.use = "save <filename>",
+                       .summary = "Copy a member's whole database to a file",
+                       .description = "Saves a snapshot of one member's database to a file. The "
+                                      "file appears only when it is complete\n"
+                                      "and on disk. The name - means standard output.",
+                       .examples = "  quoratectl snapshot save backup.db\n"
+                                   "  quoratectl snapshot save - | gzip >backup.db.gz\n"
+                                   "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
+                       .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;
 

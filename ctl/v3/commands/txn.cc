@@ -13,29 +13,31 @@ namespace {
 class Txn final : public ClientCommand {
  public:
   Txn()
-      : ClientCommand{
-            {.use = "txn [options]",
-             .summary = "Check conditions and change several keys at once",
-             .description =
-                 "Reads a transaction from standard input and carries it out at once.\n\n"
-                 "Three parts, each ended by an empty line: comparisons, one a line; what to "
-                 "do when all of them\nhold; what to do when one does not. The end of a file ends "
-                 "the last part too.\n\n"
-                 "A comparison is target(\"key\") op \"value\": target is one of create, mod, "
-                 "version, value and lease,\nop one of = != < >. Then come lines of put, get "
-                 "and del with the flags of these commands.",
-             .examples = "  quoratectl txn <<'END'\n"
-                         "  mod(\"key1\") > \"0\"\n"
-                         "\n"
-                         "  put key1 \"overwrote-key1\"\n"
-                         "\n"
-                         "  put key1 \"created-key1\"\n"
-                         "  put key2 \"some extra key\"\n"
-                         "\n"
-                         "  END\n"
-                         "  quoratectl txn -i                  # says what it expects",
-             .group = Group::key_value}} {
-    flags().add("interactive,i", is_interactive_, "say what is expected next");
+      : ClientCommand{{.use = "txn [options]",
+                       .summary = "Check conditions and change several keys at once",
+                       .description =
+                           "Reads a transaction from standard input and applies it atomically.\n\n"
+                           "The input has three parts, each ended by an empty line: the "
+                           "comparisons, one per line; the\n"
+                           "requests to run if all comparisons are true; and the requests to run "
+                           "otherwise. The end of the\n"
+                           "input also ends the last part.\n\n"
+                           "A comparison is target(\"key\") op \"value\", where target is create, "
+                           "mod, version, value or\n"
+                           "lease, and op is one of = != < >. A request is a put, get or del line "
+                           "with that command's flags.",
+                       .examples = "  quoratectl txn <<'END'\n"
+                                   "  mod(\"key1\") > \"0\"\n"
+                                   "\n"
+                                   "  put key1 \"overwrote-key1\"\n"
+                                   "\n"
+                                   "  put key1 \"created-key1\"\n"
+                                   "  put key2 \"some extra key\"\n"
+                                   "\n"
+                                   "  END\n"
+                                   "  quoratectl txn -i                  # says what it expects",
+                       .group = Group::key_value}} {
+    flags().add("interactive,i", is_interactive_, "prompt for each part of the transaction");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {

@@ -122,14 +122,16 @@ class Watch final : public ClientCommand {
                     "[exec-command arg1 arg2 ...]",
              .summary = "Show changes as they happen",
              .description =
-                 "Shows the changes of a key, or of the keys from <key> up to but not "
-                 "including [range_end]: PUT or\nDELETE on a line, then the key, then the "
-                 "value. Ends when it is interrupted.\n\n"
-                 "A command behind -- is run for each change, with ETCD_WATCH_EVENT_TYPE, "
-                 "ETCD_WATCH_KEY,\nETCD_WATCH_VALUE (all three in double quotes) and "
-                 "ETCD_WATCH_REVISION in its environment.\n\n"
-                 "With -i, lines on standard input say what to watch, as on a command line; "
-                 "the line `progress`\nasks up to which revision everything was shown.",
+                 "Watches a key, or the keys from <key> up to but not including [range_end], until "
+                 "interrupted.\n"
+                 "Prints three lines for each change: PUT or DELETE, the key, and the value.\n\n"
+                 "A command after -- is run for each change, with ETCD_WATCH_EVENT_TYPE, "
+                 "ETCD_WATCH_KEY,\n"
+                 "ETCD_WATCH_VALUE (all three in double quotes) and ETCD_WATCH_REVISION in its "
+                 "environment.\n\n"
+                 "With -i, reads watch commands from standard input, one per line. The line "
+                 "`progress` requests\n"
+                 "the revision up to which all changes have been shown.",
              .examples = "  quoratectl watch foo\n"
                          "  quoratectl watch app/ --prefix --prev-kv\n"
                          "  quoratectl watch foo --rev=17         # also what happened since "

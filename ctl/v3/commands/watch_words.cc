@@ -23,9 +23,8 @@ void WatchFlags::declare(FlagSet& flags) {
   flags.add("interactive,i", interactive, "read what to watch from standard input");
   flags.add("prefix", prefix, "watch all keys that begin with <key>");
   flags.add("rev", rev, "begin with the changes of this revision (0: with the next change)");
-  flags.add("prev-kv", prev_kv, "also show the key and value that were there before");
-  flags.add("progress-notify", progress_notify,
-            "also say from time to time up to which revision everything was shown");
+  flags.add("prev-kv", prev_kv, "also show the previous key and value");
+  flags.add("progress-notify", progress_notify, "also print periodic progress notifications");
 }
 
 Outcome<pb::WatchCreateRequest> WatchFlags::request(const std::vector<std::string>& keys) const {

@@ -3,7 +3,7 @@
 namespace quorate::ctl::v3 {
 
 void OutputFlags::declare(FlagSet& flags) {
-  flags.add("write-out,w", write_out, "form of the output (fields, json, protobuf, simple, table)");
+  flags.add("write-out,w", write_out, "output format (fields, json, protobuf, simple, table)");
   flags.add("hex", hex, "print keys, values and ids in hexadecimal");
 }
 

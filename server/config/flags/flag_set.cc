@@ -14,14 +14,14 @@ FlagSet::FlagSet(Config& config, std::string program)
     : program_{std::move(program)}, table_{flag_table(config)} {
   table_.push_back({"config-file",
                     &config_file_,
-                    "YAML or JSON file with all settings; flags and variables then count for "
-                    "nothing.",
+                    "YAML or JSON file with all settings. Other flags and environment variables "
+                    "are then ignored.",
                     Group::member,
                     {},
                     std::string{kNotInFile}});
   table_.push_back({"version",
                     &wants_version_,
-                    "Print the version and end.",
+                    "Print the version and exit.",
                     Group::member,
                     {},
                     std::string{kNotInFile}});

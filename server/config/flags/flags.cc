@@ -28,16 +28,16 @@ Flags member_flags(Config& c) {
   constexpr Group g = Group::member;
   return {
       {"name", &c.member.name, "Name of this member, unique in the cluster.", g},
-      {"data-dir", &c.member.data_dir, "Directory of all data; empty means <name>.etcd.", g},
-      {"wal-dir", &c.member.wal_dir, "Directory of the log, if it is to be on a disk of its own.",
-       g},
-      {"listen-peer-urls", &c.listen.peer_urls, "Where other members reach this one.", g},
+      {"data-dir", &c.member.data_dir, "Path of the data directory; empty means <name>.etcd.", g},
+      {"wal-dir", &c.member.wal_dir,
+       "Directory of the write-ahead log; empty keeps the log in the data directory.", g},
+      {"listen-peer-urls", &c.listen.peer_urls, "URLs to listen on for other members.", g},
       {"listen-client-urls", &c.listen.client_urls,
-       "Where clients reach this member: gRPC, the JSON gateway and the other HTTP pages.", g},
-      {"listen-client-http-urls", &c.listen.client_http_urls, "Further addresses for the same.", g},
+       "URLs to listen on for clients: gRPC, the JSON gateway and the other HTTP paths.", g},
+      {"listen-client-http-urls", &c.listen.client_http_urls,
+       "Additional URLs that serve the same as --listen-client-urls.", g},
       {"listen-metrics-urls", &c.listen.metrics_urls,
-       "Further addresses for /metrics and the health pages. https uses the client certificate.",
-       g},
+       "Additional URLs that serve /metrics and the health checks. https URLs use --cert-file.", g},
       {"heartbeat-interval", &c.raft.heartbeat_interval,
        "Milliseconds between a leader's heartbeats.", g},
       {"election-timeout", &c.raft.election_timeout,
@@ -45,18 +45,19 @@ Flags member_flags(Config& c) {
       {"initial-election-tick-advance", &c.raft.initial_election_tick_advance,
        "Shorten the first wait for an election after a start.", g},
       {"pre-vote", &c.raft.pre_vote,
-       "Ask whether an election could be won before holding it; a member that was cut off then "
-       "disturbs nobody.",
+       "Check that an election can be won before starting it, so that a member that was cut off "
+       "does not disrupt the cluster when it returns.",
        g},
       not_in_file({"raft-read-timeout", &c.raft.read_timeout,
-                   "Longest silence on a connection between members.", g}),
+                   "Read timeout of connections between members.", g}),
       not_in_file({"raft-write-timeout", &c.raft.write_timeout,
-                   "Longest write on a connection between members.", g}),
+                   "Write timeout of connections between members.", g}),
       at("socket-options/reuse-port",
          {"socket-reuse-port", &c.listen.reuse_port, "Listen with SO_REUSEPORT.", g}),
       at("socket-options/reuse-address",
          {"socket-reuse-address", &c.listen.reuse_address, "Listen with SO_REUSEADDR.", g}),
-      {"feature-gates", &c.features, "Features to switch, as Name=true,Name=false; see below.", g},
+      {"feature-gates", &c.features,
+       "Features to enable or disable, as Name=true,Name=false; see the list below.", g},
   };
 }
 
@@ -64,20 +65,20 @@ Flags cluster_flags(Config& c) {
   constexpr Group g = Group::cluster;
   return {
       {"initial-advertise-peer-urls", &c.cluster.advertise_peer_urls,
-       "This member's peer URLs as the others should know them.", g},
+       "This member's peer URLs, as advertised to the other members.", g},
       {"advertise-client-urls", &c.cluster.advertise_client_urls,
-       "This member's client URLs as clients should know them. Has to be given when "
-       "--listen-client-urls is.",
+       "This member's client URLs, as advertised to clients. Required if --listen-client-urls is "
+       "set.",
        g},
       {"initial-cluster", &c.cluster.initial_cluster,
-       "All first members as name=peer-url,..; a name with several URLs is repeated.", g},
+       "The initial members, as name=peer-url,...; repeat the name for each URL of a member.", g},
       {"initial-cluster-state", Choice{&c.cluster.initial_cluster_state, {"new", "existing"}},
-       "'new' to form a cluster, 'existing' to join one. Without meaning once there is data.", g},
+       "'new' to form a cluster, 'existing' to join one. Ignored once the member has data.", g},
       {"initial-cluster-token", &c.cluster.initial_cluster_token,
-       "Keeps clusters apart that are made of the same addresses.", g},
+       "Token that distinguishes clusters created with the same peer URLs.", g},
       {"strict-reconfig-check", &c.cluster.strict_reconfig_check,
-       "Refuse membership changes that would cost the quorum.", g},
-      {"max-learners", &c.cluster.max_learners, "Learners the cluster may have at a time.", g},
+       "Refuse membership changes that would cause a loss of quorum.", g},
+      {"max-learners", &c.cluster.max_learners, "Maximum number of learners in the cluster.", g},
   };
 }
 
@@ -86,37 +87,39 @@ Flags discovery_flags(Config& c) {
   DiscoveryConfig& d = c.discovery;
   const std::string in_file = "discovery-config/client/";
   return {
-      {"discovery-srv", &d.srv, "DNS domain whose SRV records name the first members.", g},
-      {"discovery-srv-name", &d.srv_name, "Suffix of the service name in those records.", g},
-      at(in_file + "endpoints",
-         {"discovery-endpoints", StringSet{&d.endpoints},
-          "Addresses of a cluster that brings the first members together.", g}),
+      {"discovery-srv", &d.srv, "DNS domain whose SRV records list the initial members.", g},
+      {"discovery-srv-name", &d.srv_name,
+       "Suffix of the service name in the SRV records of --discovery-srv.", g},
+      at(in_file + "endpoints", {"discovery-endpoints", StringSet{&d.endpoints},
+                                 "Endpoints of the v3 discovery service.", g}),
       at("discovery-config/token",
-         {"discovery-token", &d.token, "What the members meet under there.", g}),
-      at(in_file + "dial-timeout",
-         {"discovery-dial-timeout", &d.dial_timeout, "Time to connect.", g}),
-      at(in_file + "request-timeout",
-         {"discovery-request-timeout", &d.request_timeout, "Time for a request.", g}),
-      at(in_file + "keepalive-time",
-         {"discovery-keepalive-time", &d.keepalive_time, "Time between pings.", g}),
-      at(in_file + "keepalive-timeout",
-         {"discovery-keepalive-timeout", &d.keepalive_timeout, "Time for a ping's answer.", g}),
+         {"discovery-token", &d.token,
+          "Token that identifies the new cluster at the discovery service.", g}),
+      at(in_file + "dial-timeout", {"discovery-dial-timeout", &d.dial_timeout,
+                                    "Timeout for connecting to the discovery service.", g}),
+      at(in_file + "request-timeout", {"discovery-request-timeout", &d.request_timeout,
+                                       "Timeout for a request to the discovery service.", g}),
+      at(in_file + "keepalive-time", {"discovery-keepalive-time", &d.keepalive_time,
+                                      "Time between pings to the discovery service.", g}),
+      at(in_file + "keepalive-timeout", {"discovery-keepalive-timeout", &d.keepalive_timeout,
+                                         "Timeout for a ping to the discovery service.", g}),
       at(in_file + "secure/insecure-transport",
          {"discovery-insecure-transport", &d.insecure_transport, "Connect without TLS.", g}),
       at(in_file + "secure/insecure-skip-tls-verify",
          {"discovery-insecure-skip-tls-verify", &d.insecure_skip_tls_verify,
           "Accept any server certificate; for tests only.", g}),
       at(in_file + "secure/cert", {"discovery-cert", &d.cert_file, "Client certificate file.", g}),
-      at(in_file + "secure/key", {"discovery-key", &d.key_file, "Its key file.", g}),
+      at(in_file + "secure/key",
+         {"discovery-key", &d.key_file, "Private key file for --discovery-cert.", g}),
       at(in_file + "secure/cacert",
          {"discovery-cacert", &d.ca_file,
-          "Authorities that may have signed the server's certificate.", g}),
+          "CA file for verifying the discovery service's certificate.", g}),
       at(in_file + "auth/username", {"discovery-user", &d.user, "User, or user:password.", g}),
       at(in_file + "auth/password", {"discovery-password", &d.password, "The user's password.", g}),
       not_in_file({"discovery-fallback", Choice{&d.fallback, {"exit", "proxy"}},
                    "What to do when discovery fails; only 'exit' is possible.", g}),
       {"discovery", &d.url, "URL of a v2 discovery service.", g},
-      {"discovery-proxy", &d.proxy, "HTTP proxy on the way to it.", g},
+      {"discovery-proxy", &d.proxy, "HTTP proxy for reaching the v2 discovery service.", g},
   };
 }
 
@@ -124,28 +127,33 @@ Flags limit_flags(Config& c) {
   constexpr Group g = Group::limits;
   ClientLimits& l = c.limits;
   return {
-      {"max-txn-ops", &l.max_txn_ops, "Operations in a transaction.", g},
-      {"max-request-bytes", &l.max_request_bytes, "Bytes of a request.", g},
-      {"max-concurrent-streams", &l.max_concurrent_streams, "Streams of a client connection.", g},
+      {"max-txn-ops", &l.max_txn_ops, "Maximum number of operations in a transaction.", g},
+      {"max-request-bytes", &l.max_request_bytes, "Maximum size of a request, in bytes.", g},
+      {"max-concurrent-streams", &l.max_concurrent_streams,
+       "Maximum number of concurrent streams on a client connection.", g},
       {"client-threads", &l.client_threads,
-       "Threads for clients' connections besides the main one; -1 = by the number of processors.",
+       "Threads for client connections, besides the main thread; -1 chooses by the number of "
+       "processors.",
        g},
       {"grpc-keepalive-min-time", &l.keepalive_min_time,
-       "Clients that ping more often are disconnected.", g},
+       "Minimum time between a client's pings. A client that pings more often is disconnected.", g},
       {"grpc-keepalive-interval", &l.keepalive_interval,
-       "Silence after which a client is pinged; 0 means never.", g},
+       "Idle time after which the server pings a client; 0 means never.", g},
       {"grpc-keepalive-timeout", &l.keepalive_timeout,
-       "Time for the ping's answer before the connection is closed.", g},
-      {"client-handshake-timeout", &l.handshake_timeout, "Time for a TLS handshake; 0 = no limit.",
-       g},
+       "Time to wait for the response to a ping before closing the connection.", g},
+      {"client-handshake-timeout", &l.handshake_timeout,
+       "Timeout for a client's TLS handshake; 0 means no limit.", g},
       {"client-header-timeout", &l.header_timeout,
-       "Time for the head of an HTTP request; 0 = no limit.", g},
+       "Timeout for receiving the headers of an HTTP request; 0 means no limit.", g},
       {"client-body-timeout", &l.body_timeout,
-       "Time from a request's head to its end; 0 = no limit.", g},
+       "Timeout for receiving a request's body after its headers; 0 means no limit.", g},
       {"client-answer-timeout", &l.response_timeout,
-       "Time in which a client must take some of its answer; 0 = no limit.", g},
+       "Time in which a client must read at least part of a pending response; 0 means no limit.",
+       g},
       {"client-memory-bytes", &l.client_memory_bytes,
-       "Bytes of answers under way to all clients; further answers wait.", g},
+       "Memory budget, in bytes, for the responses in flight to all clients. Further responses "
+       "wait.",
+       g},
       renamed("experimental-watch-progress-notify-interval",
               {"watch-progress-notify-interval", &c.http.watch_progress_notify_interval,
                "Time between progress messages on watches without events.", g}),
@@ -157,32 +165,38 @@ Flags storage_flags(Config& c) {
   StorageConfig& s = c.storage;
   return {
       {"quota-backend-bytes", &s.quota_backend_bytes,
-       "Bytes of data at which writes are refused; 0 means 2 GiB, negative no limit.", g},
+       "Backend size, in bytes, at which writes are refused; 0 means 2 GiB, negative means no "
+       "limit.",
+       g},
       {"snapshot-count", &c.raft.snapshot_count,
-       "Changes between two cuts of the log; 0 means 10000.", g},
+       "Log entries between two snapshots; 0 means 10000.", g},
       renamed("experimental-snapshot-catchup-entries",
               {"snapshot-catchup-entries", &c.raft.snapshot_catchup_entries,
-               "Changes kept behind the cut for members that lag.", g}),
-      {"max-wals", &s.max_wals, "Log files kept; 0 = all.", g},
-      {"wal-segment-bytes", &s.wal_segment_bytes, "Bytes of a log file.", g},
-      {"value-cache-bytes", &s.value_cache_bytes, "Bytes of recent values kept in memory.", g},
+               "Applied log entries to keep in memory, so that slow followers can catch up.", g}),
+      {"max-wals", &s.max_wals, "Number of write-ahead log files to keep; 0 keeps all.", g},
+      {"wal-segment-bytes", &s.wal_segment_bytes, "Size of a write-ahead log file, in bytes.", g},
+      {"value-cache-bytes", &s.value_cache_bytes, "Size of the cache of recent values, in bytes.",
+       g},
       {"list-cache-bytes", &s.list_cache_bytes,
-       "Bytes for all current values, in memory while clients read lists; 0 = never.", g},
+       "Memory budget, in bytes, for caching all current values while clients list keys; 0 "
+       "disables this cache.",
+       g},
       {"reader-threads", &s.reader_threads,
-       "Threads that read from disk; 0 = by the number of processors.", g},
+       "Threads that read from the backend; 0 chooses by the number of processors.", g},
       {"backend-batch-interval", &s.backend_batch_interval,
-       "Longest wait before changes are written to the table; 0 means 100ms.", g},
+       "Maximum time before a backend commit; 0 means 100ms.", g},
       {"backend-batch-limit", &s.backend_batch_limit,
-       "Changes that are written to the table at once; 0 means 10000.", g},
+       "Maximum operations in a backend commit; 0 means 10000.", g},
       renamed("experimental-memory-mlock",
               {"memory-mlock", &s.memory_mlock, "Keep the process's memory from being swapped out.",
                g}),
       {"auto-compaction-mode", &c.compaction.mode_name,
-       "What --auto-compaction-retention counts: 'periodic' time, 'revision' revisions.", g},
+       "Unit of --auto-compaction-retention: 'periodic' for time, 'revision' for a number of "
+       "revisions.",
+       g},
       {"auto-compaction-retention", &c.compaction.retention,
        "History to keep, as 30m, 8 (hours) or 1000 (revisions); 0 keeps all.", g},
-      {"backup-dir", &c.backup.dir,
-       "Directory for snapshots that the server makes by itself; empty means none.", g},
+      {"backup-dir", &c.backup.dir, "Directory for automatic snapshots; empty disables them.", g},
       {"backup-interval", &c.backup.interval, "Time between two snapshots in --backup-dir.", g},
       {"backup-keep", &c.backup.keep, "How many snapshots to keep in --backup-dir.", g},
       {"backup-continuous", &c.backup.is_continuous,
@@ -192,22 +206,22 @@ Flags storage_flags(Config& c) {
                "Revisions a compaction removes at once; 0 means 1000.", g}),
       renamed("experimental-compaction-sleep-interval",
               {"compaction-sleep-interval", &c.compaction.sleep_interval,
-               "Pause between two such removals; 0 means 10ms.", g}),
+               "Pause between compaction batches; 0 means 10ms.", g}),
       renamed("experimental-corrupt-check-time",
               {"corrupt-check-time", &c.checks.corrupt_check_time,
-               "Time between comparisons of all members' data; 0 means never.", g}),
+               "Time between corruption checks of all members' data; 0 means never.", g}),
       renamed("experimental-compact-hash-check-time",
               {"compact-hash-check-time", &c.checks.compact_hash_check_time,
-               "Time between comparisons of the members' compaction hashes.", g}),
+               "Time between corruption checks that compare the members' compaction hashes.", g}),
       renamed("experimental-downgrade-check-time",
               {"downgrade-check-time", &c.checks.downgrade_check_time,
-               "Time between looks at the state of a downgrade.", g}),
+               "Time between checks of the downgrade status.", g}),
       renamed("experimental-bootstrap-defrag-threshold-megabytes",
               {"bootstrap-defrag-threshold-megabytes", &s.bootstrap_defrag_threshold_megabytes,
-               "Free space from which etcd defragments at the start.", g}),
+               "Defragment at startup if that frees this many megabytes.", g}),
       renamed("experimental-backend-bbolt-freelist-type",
               {"backend-bbolt-freelist-type", &s.backend_bbolt_freelist_type,
-               "How etcd keeps its free pages.", g}),
+               "Type of bbolt's freelist: 'array' or 'map'.", g}),
   };
 }
 
@@ -217,19 +231,23 @@ Flags tls_flags(TlsConfig& tls, const std::string& flag, const std::string& map,
                 const std::string& whom) {
   constexpr Group g = Group::security;
   return {
-      at(map + "cert-file",
-         {flag + "cert-file", &tls.cert_file, "Certificate shown to " + whom + ".", g}),
-      at(map + "key-file", {flag + "key-file", &tls.key_file, "Its key.", g}),
+      at(map + "cert-file", {flag + "cert-file", &tls.cert_file,
+                             "TLS certificate file presented to " + whom + ".", g}),
+      at(map + "key-file",
+         {flag + "key-file", &tls.key_file, "Private key file for the TLS certificate.", g}),
       at(map + "client-cert-auth", {flag + "client-cert-auth", &tls.client_cert_auth,
-                                    "Demand a certificate of " + whom + ".", g}),
-      at(map + "trusted-ca-file",
-         {flag + "trusted-ca-file", &tls.trusted_ca_file,
-          "Authorities that may have signed it; naming them demands one, too.", g}),
-      at(map + "auto-tls",
-         {flag + "auto-tls", &tls.auto_tls, "Make a certificate if none is given.", g}),
+                                    "Require a valid certificate from " + whom + ".", g}),
+      at(map + "trusted-ca-file", {flag + "trusted-ca-file", &tls.trusted_ca_file,
+                                   "CA file for verifying the certificate of the other side. If it "
+                                   "is set, incoming connections must present a certificate.",
+                                   g}),
+      at(map + "auto-tls", {flag + "auto-tls", &tls.auto_tls,
+                            "Generate a self-signed certificate if none is given.", g}),
       at(map + "client-cert-file", {flag + "client-cert-file", &tls.client_cert_file,
-                                    "Certificate to show when connecting, if it is another.", g}),
-      at(map + "client-key-file", {flag + "client-key-file", &tls.client_key_file, "Its key.", g}),
+                                    "Separate certificate file for outgoing connections.", g}),
+      at(map + "client-key-file",
+         {flag + "client-key-file", &tls.client_key_file,
+          "Private key file for the certificate of outgoing connections.", g}),
   };
 }
 
@@ -238,10 +256,11 @@ Flags client_tls_flags(Config& c) {
   const std::string map = "client-transport-security/";
   Flags flags = tls_flags(c.client_tls, "", map, "clients");
   const Flags more{
-      {"client-crl-file", &c.client_tls.crl_file, "List of revoked client certificates.", g},
+      {"client-crl-file", &c.client_tls.crl_file,
+       "File with the revocation list for client certificates.", g},
       at(map + "allowed-hostname",
          {"client-cert-allowed-hostname", StringList{&c.client_tls.allowed_hostnames},
-          "Host names, one of which a client certificate has to be for.", g}),
+          "A client certificate must be valid for one of these host names.", g}),
       at(map + "allowed-cn",
          {std::string{kOnlyInFile}, StringList{&c.client_tls.allowed_cns}, "", g}),
       at(map + "skip-client-san-verification",
@@ -256,16 +275,17 @@ Flags peer_tls_flags(Config& c) {
   const std::string map = "peer-transport-security/";
   Flags flags = tls_flags(c.peer_tls, "peer-", map, "other members");
   const Flags more{
-      {"peer-crl-file", &c.peer_tls.crl_file, "List of revoked member certificates.", g},
+      {"peer-crl-file", &c.peer_tls.crl_file,
+       "File with the revocation list for peer certificates.", g},
       at(map + "allowed-cn", {"peer-cert-allowed-cn", StringList{&c.peer_tls.allowed_cns},
-                              "Common names, one of which a member's certificate has to have.", g}),
+                              "A peer certificate must have one of these common names.", g}),
       at(map + "allowed-hostname",
          {"peer-cert-allowed-hostname", StringList{&c.peer_tls.allowed_hostnames},
-          "Host names, one of which a member's certificate has to be for.", g}),
+          "A peer certificate must be valid for one of these host names.", g}),
       at(map + "skip-client-san-verification",
          renamed("experimental-peer-skip-client-san-verification",
                  {"peer-skip-client-san-verification", &c.peer_tls.skip_client_san_verification,
-                  "Do not compare a member's certificate with its address.", g})),
+                  "Do not check that a connecting member's certificate matches its address.", g})),
   };
   flags.insert(flags.end(), more.begin(), more.end());
   return flags;
@@ -274,25 +294,29 @@ Flags peer_tls_flags(Config& c) {
 Flags security_flags(Config& c) {
   constexpr Group g = Group::security;
   return {
-      {"tls-min-version", &c.tls_policy.min_version_name, "Oldest TLS: TLS1.2 or TLS1.3.", g},
-      {"tls-max-version", &c.tls_policy.max_version_name, "Newest TLS; empty = the newest known.",
+      {"tls-min-version", &c.tls_policy.min_version_name, "Minimum TLS version: TLS1.2 or TLS1.3.",
        g},
+      {"tls-max-version", &c.tls_policy.max_version_name,
+       "Maximum TLS version; empty means the newest supported.", g},
       {"cipher-suites", StringList{&c.tls_policy.cipher_suites},
-       "Ciphers for TLS 1.2 by their standard names; empty = all that are good.", g},
+       "Cipher suites for TLS 1.2, by their standard names; empty means the default suites.", g},
       {"self-signed-cert-validity", &c.tls_policy.self_signed_cert_validity_years,
        "Years a certificate made by --auto-tls or --peer-auto-tls is valid.", g},
-      {"cors", Origins{&c.http.cors}, "Origins whose pages may ask this server; * = all.", g},
+      {"cors", Origins{&c.http.cors},
+       "Origins allowed to make cross-origin (CORS) requests; * allows all.", g},
       {"host-whitelist", StringSet{&c.http.host_whitelist},
-       "Host names plain HTTP requests may be for; * = all.", g},
+       "Host names accepted in the Host header of HTTP requests without TLS; * allows all.", g},
   };
 }
 
 Flags auth_flags(Config& c) {
   constexpr Group g = Group::auth;
   return {
-      {"auth-token", &c.auth.token, "Kind of tokens: 'simple', or 'jwt,' and its options.", g},
+      {"auth-token", &c.auth.token,
+       "Type of authentication token: 'simple', or 'jwt,' followed by its options.", g},
       {"bcrypt-cost", &c.auth.bcrypt_cost, "Cost of hashing a password, 4 to 31.", g},
-      {"auth-token-ttl", &c.auth.token_ttl_seconds, "Seconds a simple token lives unused.", g},
+      {"auth-token-ttl", &c.auth.token_ttl_seconds,
+       "Seconds after which an unused simple token expires.", g},
   };
 }
 
@@ -306,15 +330,15 @@ Flags monitoring_flags(Config& c) {
       {"v2-deprecation",
        Choices{&c.http.v2_deprecation,
                {"not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone"}},
-       "'write-only' closes the v2 API and refuses to start with v2 data; 'write-only-skip-check' "
-       "only closes it.",
+       "'write-only' disables the v2 API and refuses to start if v2 data exists; "
+       "'write-only-skip-check' only disables the API.",
        g},
       renamed("experimental-warning-apply-duration",
               {"warning-apply-duration", &c.checks.warning_apply_duration,
-               "Changes that take longer to carry out are logged.", g}),
+               "Log a warning if applying a request takes longer than this.", g}),
       renamed("experimental-warning-unary-request-duration",
               {"warning-unary-request-duration", &c.checks.warning_unary_request_duration,
-               "Requests that take longer to answer are logged.", g}),
+               "Log a warning if a unary request takes longer than this.", g}),
   };
 }
 
@@ -323,11 +347,15 @@ Flags logging_flags(Config& c) {
   return {
       {"log-level", &c.log.level_name, "debug, info, warn, error, panic or fatal.", g},
       {"log-outputs", StringSet{&c.log.outputs},
-       "Where lines go: default (standard error), stderr, stdout, systemd/journal or files.", g},
+       "Log destinations: default (standard error), stderr, stdout, systemd/journal or file paths.",
+       g},
       {"log-format", &c.log.format_name, "json or console.", g},
-      {"logger", &c.log.logger, "zap, the form of lines.", g},
+      {"logger", &c.log.logger, "The logger; only 'zap' is supported.", g},
       {"enable-log-rotation", &c.log.enable_rotation, "Start a new log file when one is full.", g},
-      {"log-rotation-config-json", &c.log.rotation_json, "When, and how many old ones to keep.", g},
+      {"log-rotation-config-json", &c.log.rotation_json,
+       "Settings for --enable-log-rotation, as JSON: when to rotate, and how many old files to "
+       "keep.",
+       g},
   };
 }
 
@@ -337,17 +365,18 @@ Flags tracing_flags(Config& c) {
   const std::string old = "experimental-";
   return {
       renamed(old + "enable-distributed-tracing",
-              {"enable-distributed-tracing", &t.enable, "Report traces by OpenTelemetry.", g}),
+              {"enable-distributed-tracing", &t.enable, "Export traces with OpenTelemetry.", g}),
       renamed(old + "distributed-tracing-address",
               {"distributed-tracing-address", &t.address, "Address of the collector.", g}),
-      renamed(
-          old + "distributed-tracing-service-name",
-          {"distributed-tracing-service-name", &t.service_name, "The same for all members.", g}),
+      renamed(old + "distributed-tracing-service-name",
+              {"distributed-tracing-service-name", &t.service_name,
+               "Service name in traces, the same for all members.", g}),
       renamed(old + "distributed-tracing-instance-id",
-              {"distributed-tracing-instance-id", &t.instance_id, "Unique for each member.", g}),
-      renamed(
-          old + "distributed-tracing-sampling-rate",
-          {"distributed-tracing-sampling-rate", &t.samples_per_million, "Of a million spans.", g}),
+              {"distributed-tracing-instance-id", &t.instance_id,
+               "Instance ID in traces, unique for each member.", g}),
+      renamed(old + "distributed-tracing-sampling-rate",
+              {"distributed-tracing-sampling-rate", &t.samples_per_million,
+               "Number of spans to sample per million.", g}),
   };
 }
 
@@ -355,9 +384,9 @@ Flags unsafe_flags(Config& c) {
   constexpr Group g = Group::unsafe;
   return {
       {"force-new-cluster", &c.cluster.force_new_cluster,
-       "Drop all other members and go on alone with the data here.", g},
+       "Remove all other members and start a one-member cluster with this member's data.", g},
       {"unsafe-no-fsync", &c.storage.unsafe_no_fsync,
-       "Do not wait for the disk. A power cut then loses and damages data.", g},
+       "Never call fsync. A power failure can then lose or corrupt data.", g},
   };
 }
 

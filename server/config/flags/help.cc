@@ -42,7 +42,7 @@ struct Form {
 // The ways to call the program.
 constexpr std::array<Form, 4> kForms{{
     {"[flags]", "Start the server."},
-    {"--config-file FILE", "Start it with the settings in the file alone, which is YAML or JSON."},
+    {"--config-file FILE", "Start the server with only the settings in this YAML or JSON file."},
     {"--version", "Print the version."},
     {"-h | --help", "Print all flags."},
 }};
@@ -114,7 +114,7 @@ std::string feature_text() {
     fmt::format_to(std::back_inserter(out), "  {}=true|false ({} - default={})\n", info.name,
                    stage_name(info.stage), info.stage == Stage::beta);
   }
-  return out + "  AllAlpha, AllBeta: all of that kind that are not named\n";
+  return out + "  AllAlpha, AllBeta: set all alpha or all beta features that are not set by name\n";
 }
 
 // The help lists old flags by name only, without descriptions.

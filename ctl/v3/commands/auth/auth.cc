@@ -13,10 +13,11 @@ class AuthEnable final : public ClientCommand {
  public:
   AuthEnable()
       : ClientCommand{{.use = "enable",
-                       .summary = "Ask who calls, from now on",
+                       .summary = "Enable authentication",
                        .description =
-                           "From now on every call needs a user with the permission for it. "
-                           "The user root must exist; it is given\nthe role root.",
+                           "Enables authentication, so that requests need a user with the right "
+                           "permissions. The user root\n"
+                           "must exist. It is granted the role root if it lacks that role.",
                        .examples = "  quoratectl user add root\n"
                                    "  quoratectl auth enable",
                        .group = Group::none}} {}
@@ -88,12 +89,12 @@ Status AuthEnable::make_root(Client& client, Deadline deadline) {
 class AuthDisable final : public ClientCommand {
  public:
   AuthDisable()
-      : ClientCommand{
-            {.use = "disable",
-             .summary = "Let everybody do everything",
-             .description = "From now on nobody is asked who they are. Users and roles stay.",
-             .examples = "  quoratectl --user=root auth disable",
-             .group = Group::none}} {}
+      : ClientCommand{{.use = "disable",
+                       .summary = "Disable authentication",
+                       .description = "Disables authentication, so that every client has full "
+                                      "access. Users and roles are kept.",
+                       .examples = "  quoratectl --user=root auth disable",
+                       .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return bad_args("auth disable command does not accept any arguments");
@@ -109,7 +110,7 @@ class AuthStatus final : public ClientCommand {
  public:
   AuthStatus()
       : ClientCommand{{.use = "status",
-                       .summary = "Show whether callers are asked who they are",
+                       .summary = "Show whether authentication is enabled",
                        .description = "",
                        .examples = "  quoratectl auth status",
                        .group = Group::none}} {}

@@ -6,7 +6,7 @@ namespace quorate::ctl::v3 {
 
 void PermissionRangeFlags::declare(FlagSet& flags, const std::string& verb) {
   flags.add("prefix", prefix, verb + " all keys that begin with <key>");
-  flags.add("from-key", from_key, verb + " all keys from <key> on, in the order of their bytes");
+  flags.add("from-key", from_key, verb + " all keys greater than or equal to <key>, in byte order");
 }
 
 Outcome<PermissionRange> PermissionRangeFlags::range(const std::vector<std::string>& keys) const {

@@ -38,7 +38,7 @@ class RoleDelete final : public ClientCommand {
   RoleDelete()
       : ClientCommand{{.use = "delete <role name>",
                        .summary = "Delete a role",
-                       .description = "Deletes a role and takes it from all users who have it.",
+                       .description = "Deletes a role and revokes it from all users.",
                        .examples = "  quoratectl role delete reader",
                        .group = Group::none}} {}
 
@@ -106,8 +106,9 @@ class RoleGrant final : public ClientCommand {
       : ClientCommand{
             {.use = "grant-permission [options] <role name> <permission type> <key> [endkey]",
              .summary = "Let a role read or write keys",
-             .description = "Lets a role read, write or readwrite a key, or the keys from "
-                            "<key> up to but not including [endkey].",
+             .description = "Grants a role read, write or readwrite permission on a key, or on the "
+                            "keys from <key> up to but\n"
+                            "not including [endkey].",
              .examples = "  quoratectl role grant-permission reader read foo\n"
                          "  quoratectl role grant-permission app readwrite app/ --prefix\n"
                          "  quoratectl role grant-permission all read '' --prefix",
@@ -144,10 +145,9 @@ class RoleRevoke final : public ClientCommand {
  public:
   RoleRevoke()
       : ClientCommand{{.use = "revoke-permission <role name> <key> [endkey]",
-                       .summary = "Take a permission from a role",
-                       .description =
-                           "Takes a permission from a role: the same range must have been "
-                           "granted.",
+                       .summary = "Revoke a permission from a role",
+                       .description = "Revokes a permission from a role. The key or range must be "
+                                      "exactly the one that was granted.",
                        .examples = "  quoratectl role revoke-permission reader foo\n"
                                    "  quoratectl role revoke-permission app app/ --prefix",
                        .group = Group::none}} {
@@ -179,7 +179,7 @@ class RoleRevoke final : public ClientCommand {
 
 std::unique_ptr<Command> make_role() {
   auto group = std::make_unique<CommandGroup>(About{.use = "role <subcommand>",
-                                                    .summary = "Say what roles permit",
+                                                    .summary = "Manage roles and their permissions",
                                                     .description = "",
                                                     .examples = "",
                                                     .group = Group::auth});

@@ -168,7 +168,7 @@ class UserPassword final : public ClientCommand {
  public:
   UserPassword()
       : ClientCommand{{.use = "passwd <user name> [options]",
-                       .summary = "Give a user a new password",
+                       .summary = "Change a user's password",
                        .description = "",
                        .examples =
                            "  quoratectl user passwd alice\n"
@@ -201,7 +201,7 @@ class UserGrantRole final : public ClientCommand {
  public:
   UserGrantRole()
       : ClientCommand{{.use = "grant-role <user name> <role name>",
-                       .summary = "Give a user a role",
+                       .summary = "Grant a role to a user",
                        .description = "",
                        .examples = "  quoratectl user grant-role alice reader",
                        .group = Group::none}} {}
@@ -224,7 +224,7 @@ class UserRevokeRole final : public ClientCommand {
  public:
   UserRevokeRole()
       : ClientCommand{{.use = "revoke-role <user name> <role name>",
-                       .summary = "Take a role from a user",
+                       .summary = "Revoke a role from a user",
                        .description = "",
                        .examples = "  quoratectl user revoke-role alice reader",
                        .group = Group::none}} {}
@@ -247,7 +247,7 @@ class UserRevokeRole final : public ClientCommand {
 
 std::unique_ptr<Command> make_user() {
   auto group = std::make_unique<CommandGroup>(About{.use = "user <subcommand>",
-                                                    .summary = "Say who may log in, and as what",
+                                                    .summary = "Manage users and their roles",
                                                     .description = "",
                                                     .examples = "",
                                                     .group = Group::auth});

@@ -12,8 +12,8 @@
 namespace quorate::ctl::v3 {
 
 void CheckFlags::declare(FlagSet& flags, const std::string& what) {
-  flags.add("load", load, "how much: s(mall), m(edium), l(arge) or xl (xLarge)");
-  flags.add("prefix", prefix, "where the keys of the " + what + " check are put, and deleted");
+  flags.add("load", load, "size of the workload: s(mall), m(edium), l(arge) or xl (xLarge)");
+  flags.add("prefix", prefix, "prefix of the keys that the " + what + " check writes and deletes");
   flags.add("auto-compact", auto_compact, "compact afterwards");
   flags.add("auto-defrag", auto_defrag, "defragment afterwards");
 }
@@ -111,11 +111,12 @@ Outcome<> clean_up(Context& context, Client& client, const CheckFlags& flags) {
 }
 
 std::unique_ptr<Command> make_check() {
-  auto group = std::make_unique<CommandGroup>(About{.use = "check <subcommand>",
-                                                    .summary = "Measure what a cluster can take",
-                                                    .description = "",
-                                                    .examples = "",
-                                                    .group = Group::utility});
+  auto group = std::make_unique<CommandGroup>(
+      About{.use = "check <subcommand>",
+            .summary = "Measure a cluster's performance and memory use",
+            .description = "",
+            .examples = "",
+            .group = Group::utility});
   group->add(make_check_perf());
   group->add(make_check_datascale());
   return group;

@@ -21,15 +21,14 @@ std::uint64_t puts_count(LoadSize size) {
 class CheckDatascale final : public ClientCommand {
  public:
   CheckDatascale()
-      : ClientCommand{
-            {.use = "datascale [options]",
-             .summary = "Check how much memory a server needs for many keys",
-             .description =
-                 "Puts 10000 keys (s), 100000 (m), 1000000 (l) or 3000000 (xl) of 1 KB and "
-                 "tells by how much the memory of\nthe first endpoint grew. Deletes what it "
-                 "has put.",
-             .examples = "  quoratectl check datascale --load=m",
-             .group = Group::none}} {
+      : ClientCommand{{.use = "datascale [options]",
+                       .summary = "Check how much memory a server needs for many keys",
+                       .description =
+                           "Writes 10000 (s), 100000 (m), 1000000 (l) or 3000000 (xl) keys of 1 KB "
+                           "and reports how much the\n"
+                           "memory use of the first endpoint grew. Deletes the keys afterwards.",
+                       .examples = "  quoratectl check datascale --load=m",
+                       .group = Group::none}} {
     check_.prefix = "/etcdctl-check-datascale/";
     check_.declare(flags(), "datascale");
   }

@@ -22,17 +22,17 @@ std::int64_t puts_per_second(LoadSize size) {
 class CheckPerf final : public ClientCommand {
  public:
   CheckPerf()
-      : ClientCommand{
-            {.use = "perf [options]",
-             .summary = "Check that the cluster keeps up with a rate of writes",
-             .description =
-                 "Writes for a minute at a steady rate and tells whether the cluster kept up: "
-                 "150 writes a second with\n50 clients (s), 1000 with 200 (m), 8000 with 500 "
-                 "(l), 15000 with 1000 (xl). Deletes what it has\nwritten. Not for a cluster "
-                 "that others need meanwhile.",
-             .examples = "  quoratectl check perf\n"
-                         "  quoratectl check perf --load=m --auto-compact --auto-defrag",
-             .group = Group::none}} {
+      : ClientCommand{{.use = "perf [options]",
+                       .summary = "Check that the cluster keeps up with a rate of writes",
+                       .description =
+                           "Writes for a minute at a steady rate and reports whether the cluster "
+                           "kept up: 150 writes a\n"
+                           "second with 50 clients (s), 1000 with 200 (m), 8000 with 500 (l), "
+                           "15000 with 1000 (xl). Deletes\n"
+                           "the keys afterwards. Do not run it on a cluster that is in use.",
+                       .examples = "  quoratectl check perf\n"
+                                   "  quoratectl check perf --load=m --auto-compact --auto-defrag",
+                       .group = Group::none}} {
     check_.prefix = "/etcdctl-check-perf/";
     check_.declare(flags(), "performance");
   }

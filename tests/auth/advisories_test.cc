@@ -1,4 +1,4 @@
-// Ways around etcd's authorization that were published, each as the test that would have found it.
+// Published vulnerabilities in etcd's authorization. Each test would have found one of them.
 #include <doctest/doctest.h>
 
 #include "proto/rpc.pb.h"
@@ -13,7 +13,7 @@ namespace pb = etcdserverpb;
 
 namespace {
 
-// u owns the key "mine" and may write "box"; nothing else.
+// The user u may read and write the key "mine", may write "box", and nothing else.
 struct AdvisoryWorld : StoreWorld {
   AdvisoryWorld() {
     set_up({{"u", {{kReadWrite, "mine", {}}, {kWrite, "box", {}}}}, {"other", {}}});
@@ -23,7 +23,7 @@ struct AdvisoryWorld : StoreWorld {
   }
 };
 
-// `inner` at the bottom of so many transactions, on the side that will not be taken.
+// Nests `inner` in `depth` transactions. It stands in a failure branch, which never runs.
 pb::TxnRequest buried(const pb::RequestOp& inner, int depth) {
   pb::TxnRequest request;
   pb::TxnRequest* at = &request;

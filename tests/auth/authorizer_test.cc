@@ -51,7 +51,7 @@ TEST_CASE("nobody, old identities and unknown users may not touch keys") {
   const Identity old_root{"root", world.store.revision().prev()};
   CHECK(world.authorizer.range(old_root, "r", {}).error() == old_revision());
   CHECK(is_denied(world.authorizer.range(world.as("nobody"), "r", {})));
-  // A token of a member that is ahead of this one.
+  // The token comes from a member that is ahead of this one.
   CHECK(world.authorizer.range({"u", world.store.revision().next()}, "r", {}).has_value());
 }
 
@@ -92,7 +92,7 @@ TEST_CASE("a put that attaches a lease needs write on all keys of the lease") {
   world.leases.keys[LeaseId{2}] = {"w1", "o1"};
   CHECK(world.authorizer.put(world.u(), {"w2", LeaseId{1}}).has_value());
   CHECK(is_denied(world.authorizer.put(world.u(), {"w2", LeaseId{2}})));
-  CHECK(world.authorizer.put(world.u(), {"w2", LeaseId{3}}).has_value());  // the store says no
+  CHECK(world.authorizer.put(world.u(), {"w2", LeaseId{3}}).has_value());  // the store refuses it
 }
 
 TEST_CASE("a deletion needs write, and read for the previous values") {

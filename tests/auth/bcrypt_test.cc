@@ -38,7 +38,7 @@ TEST_CASE("one hash under three names") {
     hash[2] = kind;
     CHECK(fits_hash("\xff\xa3", hash));
   }
-  hash[2] = 'x';  // of a library with an error, no longer made
+  hash[2] = 'x';  // "$2x$" marks the hashes of an old library with a bug
   CHECK_FALSE(fits_hash("\xff\xa3", hash));
 }
 

@@ -1,4 +1,4 @@
-// Side by side with a real etcd: the same requests, the same answers, the same bytes on disk.
+// Side by side with a real etcd: the same requests, the same responses, the same bytes on disk.
 #include <fstream>
 #include <map>
 #include <optional>
@@ -69,7 +69,7 @@ class Etcd {
     REQUIRE(call<Response>(method, request).has_value());
   }
 
-  // As StoreWorld::set_up with one user, "u", and step for step the same.
+  // The same steps as StoreWorld::set_up with one user, "u".
   void set_up(const std::vector<StoreWorld::Grant>& grants) {
     for (const std::string user : {"root", "u"}) {
       pb::AuthUserAddRequest add;
@@ -97,7 +97,7 @@ class Etcd {
     must<pb::AuthEnableResponse>("Auth/AuthEnable", pb::AuthEnableRequest{});
   }
 
-  // What stands in the buckets of authentication. Requires: it is still off.
+  // The contents of the auth buckets. Requires: authentication is still off.
   [[nodiscard]] std::map<std::pair<Bucket, std::string>, std::string> stored() const {
     const test::TempDir dir;
     const std::string path = dir.path() / "snapshot";
@@ -122,7 +122,8 @@ class Etcd {
   }
 
  private:
-  // Before 3.5 a user without a password gets one by a change of it, which then serves for nothing.
+  // Before 3.5, etcd stores a hash when the password of a user without a password is changed.
+  // Nothing uses that hash, so the test ignores it.
   static std::string without_hash(const std::string& name, const std::string& value) {
     auto user = decode_user(name, value);
     REQUIRE(user.has_value());
@@ -143,7 +144,7 @@ class Etcd {
   grpc::Channel channel_;
 };
 
-// The same request to both; both must say the same.
+// Sends each request to etcd and to our store, and requires the same response.
 class Pair {
  public:
   template <class Response, class Request>
@@ -173,7 +174,7 @@ class Pair {
   StoreWorld world;
 };
 
-// Requests about few users and roles, so that most of them meet something.
+// Random requests about a few users and roles, so that most requests name one that exists.
 class RequestSource {
  public:
   RequestSource(std::uint64_t seed, Pair& pair) : rng_{seed}, pair_{pair} {}
@@ -213,7 +214,7 @@ class RequestSource {
       pair_.ask<pb::AuthUserGetResponse>("UserGet", request);
     }
     for (const char* name : kRoles) {
-      if (std::string_view{name} == kRoot) continue;  // shown otherwise before 3.6
+      if (std::string_view{name} == kRoot) continue;  // etcd before 3.6 shows it differently
       pb::AuthRoleGetRequest request;
       request.set_role(name);
       pair_.ask<pb::AuthRoleGetResponse>("RoleGet", request);
@@ -348,7 +349,7 @@ TEST_CASE("random permissions: the authorizer lets through what etcd lets throug
       range.set_key(any_key());
       if (rng.chance(1, 2)) range.set_range_end(any_key());
       if (rng.chance(1, 12)) range.set_range_end(std::string(1, '\0'));
-      // What a range that ends before it begins gets depends on the shape of etcd's tree.
+      // In etcd, the result for a range that ends before it begins depends on the shape of a tree.
       if (range.range_end() > std::string(1, '\0') && range.range_end() < range.key()) continue;
       INFO(range.ShortDebugString());
       const auto theirs = etcd.call<pb::RangeResponse>("KV/Range", range, token);

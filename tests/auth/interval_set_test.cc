@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view kOpen{"\0", 1};
 
-// Every key of up to three letters out of 0x00, 'a', 'b' and 0xff: what bounds are drawn from.
+// Every key of up to three bytes out of 0x00, 'a', 'b' and 0xff. Ranges use them as bounds.
 std::vector<std::string> bounds() {
   const std::string letters{"\0ab\xff", 4};
   std::vector<std::string> keys{""};
@@ -31,7 +31,7 @@ std::vector<std::string> bounds() {
   return keys;
 }
 
-// With the key right behind each: where something can begin or end.
+// Adds the immediate successor of each key, since a range can also begin or end there.
 std::vector<std::string> with_next(std::vector<std::string> keys) {
   const std::size_t count = keys.size();
   for (std::size_t i = 0; i < count; ++i) keys.push_back(keys[i] + '\0');
@@ -44,7 +44,7 @@ bool holds(std::string_view key, std::string_view range_end, std::string_view wa
   return wanted >= key && wanted < range_end;
 }
 
-// By looking at each key there is.
+// A slow model of IntervalSet::covers: checks each of `keys`.
 bool covers_by_hand(const std::vector<IntervalSet::Range>& ranges, std::string_view key,
                     std::string_view range_end, const std::vector<std::string>& keys) {
   const auto in_some = [&](std::string_view wanted) {
@@ -52,7 +52,7 @@ bool covers_by_hand(const std::vector<IntervalSet::Range>& ranges, std::string_v
       return holds(range.key, range.range_end, wanted);
     });
   };
-  // Beyond the last key there are more than the list has: only an open range holds them all.
+  // An open range includes keys beyond the end of `keys`. Only another open range covers them.
   if (range_end == kOpen && std::none_of(ranges.begin(), ranges.end(), [](const auto& range) {
         return range.range_end == kOpen;
       })) {

@@ -27,7 +27,7 @@ struct JwtWorld {
   }
   bool is_valid(const std::string& token) { return tokens.check(token, {}).has_value(); }
 
-  // Well signed, whatever it says.
+  // A token with a valid signature, for any header and claims.
   static std::string sign(const std::string& header, const std::string& claims) {
     const std::string text = encode_base64url(header) + '.' + encode_base64url(claims);
     return text + '.' + encode_base64url(*load_test_key(kMethod, kKey).sign(text));

@@ -16,7 +16,7 @@ using namespace quorate::auth;
 
 namespace {
 
-// Runs what was posted when it is told to.
+// Runs the posted work only when the test calls run().
 class StepExecutor final : public Executor {
  public:
   void post(Callback<void()> work) override { queue_.push_back(std::move(work)); }
@@ -132,7 +132,7 @@ TEST_CASE("a new password's hash comes as requests carry it") {
   std::string hash;
   REQUIRE_FALSE(json::decode_base64(hashed->value(), hash).has_value());
   CHECK(fits_hash("new", hash));
-  world.checker->hash(std::string(73, 'x'), take);  // and the place is free again
+  world.checker->hash(std::string(73, 'x'), take);  // the first hash freed its slot
   world.worker.run();
   world.executor.run();
   CHECK(hashed->error() == password_too_long());

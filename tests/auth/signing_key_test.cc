@@ -50,7 +50,7 @@ TEST_CASE("each method signs what it verifies, and nothing else") {
     CHECK_FALSE(signer.verify("text", {}));
     CHECK_FALSE(signer.verify("text", std::string(signature.size(), '\0')));
     CHECK_FALSE(signer.verify("text", std::string(signature.size(), '\xff')));
-    // This thread's TLS looks at the queue.
+    // TLS on this thread reads the same OpenSSL error queue, so the queue must stay empty.
     CHECK(ERR_peek_error() == 0);
 
     if (key.public_text.empty()) continue;
@@ -97,10 +97,10 @@ TEST_CASE("a key must be of the method's kind, and both halves one key") {
   CHECK(refuses("PS512", ed.private_text, {}));
   CHECK(refuses("EdDSA", {}, p256.public_text));
   CHECK(refuses("ES384", p256.private_text, {}));  // another curve
-  CHECK(refuses("RS256", rsa.public_text, {}));    // only half of it
+  CHECK(refuses("RS256", rsa.public_text, {}));    // a public key as the private one
   CHECK(refuses("RS256", "no key", {}));
   CHECK(refuses("RS256", {}, "no key"));
-  CHECK(refuses("RS256", lock_key(rsa.private_text), {}));  // nobody to ask for the phrase
+  CHECK(refuses("RS256", lock_key(rsa.private_text), {}));  // needs a passphrase
   CHECK(SigningKey::load(method("RS256"), {}, {}).error() == missing_key());
   CHECK(SigningKey::load(method("HS256"), {}, "public").error() == missing_key());
   CHECK(SigningKey::load(method("RS256"), rsa.private_text,

@@ -1,4 +1,4 @@
-// What etcd 3.4.23 answers and counts, in the order it was asked; and what later versions changed.
+// The responses and auth revisions of etcd 3.4.23, and the changes of later versions.
 #include "server/auth/store.h"
 
 #include <doctest/doctest.h>
@@ -88,7 +88,7 @@ TEST_CASE("every change moves the revision on; enabling and repeated grants do n
   CHECK(revision_of(world) == 3);
   REQUIRE(world.add_role("r").has_value());
   REQUIRE(world.grant("r", kRead, "a").has_value());
-  REQUIRE(world.grant("r", kRead, "a").has_value());  // counts all the same
+  REQUIRE(world.grant("r", kRead, "a").has_value());  // still raises the revision
   CHECK(revision_of(world) == 6);
   REQUIRE(world.enable().has_value());
   CHECK(revision_of(world) == 6);
@@ -146,7 +146,8 @@ TEST_CASE("permissions stand by key, then in the order they came") {
   REQUIRE(world.grant("r", kWrite, "a", "b").has_value());
   CHECK(permissions(world, "r") == std::vector<std::string>{"0 a-", "1 a-c", "1 a-b", "0 b-"});
 
-  // The first of a key is changed; an equal one behind it gets a companion, as in etcd.
+  // A grant updates only the first permission with its key. If a later permission has the same
+  // range, the grant adds a duplicate, as in etcd.
   REQUIRE(world.grant("r", kReadWrite, "a").has_value());
   REQUIRE(world.grant("r", kReadWrite, "a", "b").has_value());
   CHECK(permissions(world, "r") ==

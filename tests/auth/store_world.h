@@ -1,4 +1,4 @@
-// A store with what it needs around it, and its requests by name.
+// An auth store with its dependencies, and a function for each common request.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace quorate::auth {
 
-// The same for the same seed: for tests only.
+// Gives the same bytes for the same seed. For tests only.
 class SeededSecrets final : public SecretSource {
  public:
   explicit SeededSecrets(std::uint64_t seed) : rng_{seed} {}
@@ -57,7 +57,8 @@ struct StoreWorld {
   Status grant(const std::string& role, PermissionType type, const std::string& key,
                const std::string& range_end = {});
 
-  // Root, and a user for each of the lists with a role of the same name; then on.
+  // set_up() adds root, and each user with a role of the same name that has the user's grants. Then
+  // it enables authentication.
   struct Grant {
     PermissionType type;
     std::string key;

@@ -16,7 +16,7 @@ struct TestKey {
 // The same key, locked with a passphrase.
 [[nodiscard]] std::string lock_key(const std::string& private_text);
 
-// A key that has both halves. Requires: they fit.
+// Loads the private and the public key. Requires: they match.
 [[nodiscard]] SigningKey load_test_key(const SigningMethod& method, const TestKey& key);
 
 }  // namespace quorate::auth

@@ -17,7 +17,7 @@ namespace {
 
 using RowsResult = Result<std::vector<mvcc::RowPtr>>;
 
-// A table's file whose home is the test.
+// A backend that runs its callbacks on the test's thread.
 struct Fixture {
   explicit Fixture(Options options) : file{options, loop, Log{}} { (void)file.load(); }
   explicit Fixture(const TempDir& dir) : Fixture{options_for(dir.file("table.db"))} {}
@@ -86,7 +86,7 @@ TEST_CASE("a table takes the place of another, whoever still looks at the old on
   f.file.take_over(dir.file("next.db"), [&](Loaded state) { loaded = std::move(state); });
   f.wait_for([&] { return loaded.has_value(); });
   CHECK(loaded->applied == Index{50});
-  // Nothing was copied unless it had to be.
+  // The new file was copied only if another connection had the old file open.
   CHECK(std::filesystem::exists(dir.file("next.db")) == shell.has_value());
   for (int i = 0; i < 6; ++i) {
     const auto read = f.read({RowNumber{10}, RowNumber{14}});
@@ -102,7 +102,7 @@ TEST_CASE("a table takes the place of another, whoever still looks at the old on
             "SELECT count(*) FROM revisions") == 6);
 }
 
-// What the reader works on must outlive its thread: a fault would end the test.
+// The reader's data must outlive the reader's thread. Otherwise this test crashes.
 TEST_CASE("a table is closed while it is being read") {
   const TempDir dir;
   Fixture f{dir};

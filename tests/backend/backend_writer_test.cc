@@ -30,7 +30,7 @@ void change(BackendWriter& writer, std::vector<replica::BucketChange> changes) {
   write(writer, std::move(batch));
 }
 
-// "area/key=value", in the order of the tables.
+// "bucket/key=value" for each entry, in the order of the buckets.
 std::vector<std::string> buckets_of(const Loaded& loaded) {
   std::vector<std::string> out;
   for (const auto& each : loaded.buckets) {
@@ -116,7 +116,7 @@ TEST_CASE("the applied index and its term are those of the last batch") {
   const Loaded loaded = writer.load();
   CHECK(loaded.applied == Index{std::uint64_t{1} << 40});
   CHECK(loaded.term == Term{3});
-  CHECK(loaded.buckets.empty());  // they are no entries of meta to anybody else
+  CHECK(loaded.buckets.empty());  // index and term are not listed as entries of meta
 }
 
 TEST_CASE("small tables: a value is put, replaced and taken away; areas do not mix") {
@@ -178,7 +178,7 @@ TEST_CASE("a reader that holds up the checkpoint keeps nothing from becoming dur
   CHECK(writer.checkpoint().durable == Index{2});
   writer.truncate_write_ahead();
   CHECK(writer.write_ahead_bytes() > 0);
-  // What a power cut leaves.
+  // Copy the files as a power cut would leave them.
   for (const char* name : {"table.db", "table.db-wal"}) {
     std::filesystem::copy_file(dir.file(name), copy.file(name));
   }

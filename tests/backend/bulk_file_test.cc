@@ -16,7 +16,7 @@ TEST_CASE("a bulk file is sound even if SQLite reads and writes all over it") {
     Database database{path, file};
     database.execute("PRAGMA journal_mode = OFF; PRAGMA cache_size = 10");
     database.execute("CREATE TABLE t (n INTEGER PRIMARY KEY, filling TEXT)");
-    // Each number up to 5002 once, in leaps: 5003 is a prime.
+    // Inserts each number up to 5002 once, in scattered order: 5003 is a prime.
     database.execute(
         "WITH RECURSIVE i(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM i WHERE x < 5002) "
         "INSERT INTO t SELECT x * 1234 % 5003, printf('%900d', x * 1234 % 5003) FROM i");

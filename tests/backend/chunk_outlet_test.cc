@@ -13,12 +13,12 @@
 namespace quorate::backend {
 namespace {
 
-constexpr std::size_t kOutletChunks = 100;  // more than wait in memory
+constexpr std::size_t kOutletChunks = 100;  // more than the outlet keeps in memory
 constexpr std::size_t kOutletChunkBytes = 100;
 
-// An image of 10,000 bytes. The taker begins only after the outlet has looked at the disk twice, or
-// has made the whole image. The disk has `first` bytes of room, and `later` from the second look
-// on.
+// A snapshot of 10,000 bytes. The consumer begins only after the outlet has checked the disk twice,
+// or after all chunks were added. The disk has `first` bytes of space at the first check, and
+// `later` bytes from the second check on.
 struct SlowTransfer {
   SlowTransfer(std::uint64_t first, std::uint64_t later)
       : outlet{dir.path(), loop, [this, first, later](const std::filesystem::path&) {

@@ -1,4 +1,4 @@
-// The file as it is found after the process ended at some moment, and after a disk that failed.
+// The backend's file after the process ends at any moment, and after the disk fails.
 #include <algorithm>
 
 #include <doctest/doctest.h>
@@ -16,8 +16,8 @@ namespace {
 constexpr std::uint64_t kBatches = 12;
 constexpr std::int64_t kRowsPerBatch = 4;
 
-// Batch after batch, a checkpoint now and then, some rows dropped. After batch n the rows and the
-// applied index say n, in every file that is whole.
+// Writes kBatches batches, with a checkpoint after every fourth. Batch n has applied index n, so an
+// intact file has kRowsPerBatch rows for each applied index.
 void write_history(BackendWriter& writer) {
   for (std::uint64_t applied = 1; applied <= kBatches; ++applied) {
     const auto first = static_cast<std::int64_t>(applied - 1) * kRowsPerBatch + 1;
@@ -26,7 +26,7 @@ void write_history(BackendWriter& writer) {
   }
 }
 
-// Rows and applied index of a file found after a crash. Returns the index.
+// Checks that the rows of a file match its applied index after a crash. Returns the index.
 std::uint64_t check_whole(const std::string& path) {
   BackendWriter writer{options_for(path)};
   const auto applied = writer.load().applied.value();
@@ -110,8 +110,9 @@ TEST_CASE("a sync that failed makes nothing durable") {
   CHECK_FALSE(writer.is_synced());
 }
 
-// What a power cut may not find: pages of the table without the write-ahead file they came from, or
-// that file written over before they are durable.
+// Without the first sync, a power cut could leave pages in the database file without the
+// write-ahead file that they came from. Without the second, the write-ahead file could be
+// overwritten before those pages are durable.
 TEST_CASE("a checkpoint syncs before it changes the table, and after") {
   const TempDir dir;
   std::vector<FileChange> changes;

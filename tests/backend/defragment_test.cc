@@ -1,4 +1,4 @@
-// Giving room back while the table goes on being written.
+// Defragmentation while writes to the backend go on.
 #include <optional>
 
 #include <doctest/doctest.h>
@@ -72,7 +72,7 @@ TEST_CASE("the file gets as short as its content, and rows written meanwhile do 
     f.put(40'001 + 10 * batches, 10);
     ++batches;
   }
-  CHECK(batches > 10);  // tens of slices, a batch in between
+  CHECK(batches > 10);  // tens of slices, with a batch between them
   CHECK_FALSE(f.file.is_defragmenting());
   CHECK(f.bytes_on_disk() < 4 * kMegabyte + batches * 20'000);
   CHECK(f.size.allocated_bytes == f.bytes_on_disk());

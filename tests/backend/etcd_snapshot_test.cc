@@ -1,4 +1,4 @@
-// What a snapshot of the table holds, read back as etcd would read it.
+// The contents of a snapshot of the backend, read back as etcd would read them.
 #include <fstream>
 #include <optional>
 
@@ -54,7 +54,7 @@ struct ImageFixture {
     wait_for([&] { return chunk.has_value(); });
     return *chunk;
   }
-  // Image and trailer; checks how they are cut.
+  // Returns the snapshot with its trailer. Records each chunk's size and remaining bytes.
   std::string read_all(SnapshotStream& stream) {
     std::string all;
     for (;;) {
@@ -182,7 +182,7 @@ TEST_CASE("pieces say what is left, and the sum comes last") {
 TEST_CASE("a snapshot is of one moment, and the log of changes is free while a slow client reads") {
   const TempDir dir;
   ImageFixture f{dir};
-  f.write(1, 3000, 1, std::string(5000, 'a'));  // more than waits in memory
+  f.write(1, 3000, 1, std::string(5000, 'a'));  // more than the stream keeps in memory
   f.file.tick();
   f.wait_for([&] { return std::filesystem::exists(dir.file("reserve")); });
   const std::size_t files = files_in(dir);
@@ -192,7 +192,7 @@ TEST_CASE("a snapshot is of one moment, and the log of changes is free while a s
   bool are_dropped = false;
   f.file.drop(set_of(1, 3000), [&](const replica::BackendWritten&) { are_dropped = true; });
   f.wait_for([&] { return are_dropped; });
-  // Nothing holds the file's past any more: its write-ahead file can go.
+  // The snapshot no longer holds a read transaction, so the write-ahead file can be truncated.
   f.wait_for([&] {
     f.file.tick();
     return std::filesystem::file_size(dir.file("table.db-wal")) == 0;

@@ -1,4 +1,5 @@
-// Files that are not ours, or no longer whole: one sentence that names the file, or the truth.
+// Foreign and damaged files: the backend either refuses them with a message that names the file, or
+// reads them correctly.
 #include <fstream>
 #include <sstream>
 
@@ -27,7 +28,7 @@ void put_content(const std::string& path, const std::string& bytes) {
   std::ofstream{path, std::ios::binary} << bytes;
 }
 
-// What a start says of the file; empty when it takes it.
+// The error with which a start refuses the file; empty if the start accepts it.
 std::string refusal_of(const std::string& path) {
   try {
     BackendWriter writer{options_for(path)};
@@ -144,7 +145,7 @@ TEST_CASE("a flipped byte anywhere is refused by name, or changes no row's place
   for (const auto seed : test_seeds(300)) {
     CAPTURE(seed);
     Rng rng{seed};
-    // Half of them where they hurt: in the header and at the heads of pages.
+    // Most flips hit the sensitive places: the file's header and the headers of pages.
     const std::size_t at = rng.chance(1, 2) ? rng.below(100)
                            : rng.chance(1, 2)
                                ? rng.below(sound.size() / 4096) * 4096 + rng.below(12)

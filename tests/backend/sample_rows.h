@@ -1,4 +1,4 @@
-// Rows and batches for tests of the table's file.
+// Rows and batches for tests of the backend.
 #pragma once
 
 #include <string>
@@ -15,16 +15,16 @@ namespace quorate::backend::testing {
 [[nodiscard]] mvcc::RowPtr put_row(std::int64_t number, std::string_view key,
                                    std::string_view value);
 [[nodiscard]] mvcc::RowPtr tombstone_row(std::int64_t number, std::string_view key);
-// Everything a row says, to be compared and printed.
+// All fields of a row as text, for comparing and printing.
 [[nodiscard]] std::string text_of(const mvcc::Row& row);
 
-// What was applied up to an entry. Requires: the rows outlive the batch.
+// A batch with these rows and this applied index. Requires: the rows outlive the batch.
 [[nodiscard]] replica::BackendBatch batch_of(const std::vector<mvcc::RowPtr>& rows,
                                              std::uint64_t applied);
 
 [[nodiscard]] Options options_for(const std::string& path);
 
-// Puts rows numbered `first` and on, `count` of them, in one batch at this applied index.
+// Writes `count` rows, numbered from `first`, in one batch with this applied index.
 void write_rows(BackendWriter& writer, std::int64_t first, std::int64_t count,
                 std::uint64_t applied, std::string_view value = "value");
 

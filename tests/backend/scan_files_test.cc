@@ -25,13 +25,13 @@ TEST_CASE("a scan sees one moment, and the next one sees what was written meanwh
   for (int n = 1; n < 10; n += 2) {
     CAPTURE(n);
     writer.execute("UPDATE t SET n = n + 1");
-    REQUIRE(writer.checkpoint());  // now the file itself has it
+    REQUIRE(writer.checkpoint());  // the database file now has the change
     Transaction moment{scan};
-    // The last scan ended here: no page could be out of date sooner.
+    // The previous scan ended with this row, so its page is the most likely to be stale.
     CHECK(scan.number("SELECT n FROM t WHERE rowid = 1") == n);
     CHECK(scan.number("SELECT sum(n) FROM t") == n * kRows);
     writer.execute("UPDATE t SET n = n + 1");
-    (void)writer.checkpoint();  // what the scan does not need
+    (void)writer.checkpoint();  // copies only what the scan does not depend on
     CHECK(scan.number("SELECT sum(n) FROM t") == n * kRows);
     CHECK(scan.number("SELECT n FROM t WHERE rowid = 1") == n);
   }

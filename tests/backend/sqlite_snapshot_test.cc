@@ -1,4 +1,4 @@
-// The table's file on its way to another member.
+// The backend's file as a snapshot for another member.
 #include "server/backend/snapshot/sqlite_snapshot.h"
 
 #include <fstream>
@@ -17,7 +17,8 @@ using namespace quorate::backend::testing;
 
 namespace {
 
-// As finish_table of server/datadir does it.
+// Drops the checksum and moves the file's head to the front, as
+// server/datadir/snapshot/finish_backend.cc does.
 std::string put_in_order(const std::string& image) {
   const std::size_t size = image.size() - kBackendChecksumBytes;
   const std::size_t head = std::min(size, kBackendHeadBytes);
@@ -61,7 +62,7 @@ TEST_CASE("what is sent of a table is all of it, as it was at the first moment")
   }
   const std::vector<std::string> before = all_rows(writer);
   SqliteSnapshot image{dir.file("table.db")};
-  // Others write, drop and checkpoint in the meantime.
+  // The writer adds rows, drops rows and checkpoints between the chunks.
   const std::string bytes = read_all(image, [&] {
     write_rows(writer, ++rows, 1, 3, std::string(100'000, 'c'));
     (void)writer.drop(numbers_of(1, 10));

@@ -1,4 +1,4 @@
-// The keyspace of version 2 in the table's file: what a start finds is what there was.
+// The v2 store in the backend: a start loads exactly what was stored.
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
@@ -17,14 +17,14 @@ namespace {
 using v2store::Operation;
 using v2store::Store;
 
-// All of it, its history and statistics too.
+// The whole v2 store as text, including its history and statistics.
 std::string text_of(const Store& v2_store) {
   std::string text;
   save_document(v2_store, [&](std::string_view chunk) { text += chunk; });
   return text;
 }
 
-// Few keys, so that requests meet.
+// Uses few keys, so that commands affect each other.
 v2store::Command random_command(Rng& rng) {
   static const char* const kKeys[] = {"/1/a", "/1/a/b", "/1/a/b/c", "/1/a-b", "/1/d", "/1/d/_e"};
   v2store::Command command;

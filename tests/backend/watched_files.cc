@@ -9,9 +9,9 @@
 namespace quorate::backend::testing {
 namespace {
 
-// SQLite calls plain functions: what they need is here. https://sqlite.org/vfs.html
+// SQLite calls plain functions, so their state is global. https://sqlite.org/vfs.html
 struct Methods {
-  sqlite3_io_methods watched;  // first: a file points to it
+  sqlite3_io_methods watched;  // must be first: original_of() casts a pointer to it
   const sqlite3_io_methods* original;
 };
 struct Hooks {
@@ -30,7 +30,7 @@ int write(sqlite3_file* file, const void* data, int size, sqlite3_int64 offset) 
   if (!hooks->watcher(FileChange::write)) return SQLITE_IOERR_WRITE;
   return original_of(file).xWrite(file, data, size, offset);
 }
-// Nobody cuts the power here: what was written is there, and no test waits for a disk.
+// Skips the real sync: these tests simulate no power cut, and should not wait for a disk.
 int sync(sqlite3_file* /*file*/, int /*flags*/) {
   return hooks->watcher(FileChange::sync) ? SQLITE_OK : SQLITE_IOERR_FSYNC;
 }

@@ -1,4 +1,4 @@
-// SQLite's files seen from below: every change of them can be looked at and made to fail.
+// An SQLite VFS that lets a test see every change of a file and make the change fail.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,11 @@ namespace quorate::backend::testing {
 
 enum class FileChange : std::uint8_t { write, sync, truncate };
 
-// Databases opened while this lives go through it. One at a time; for one thread.
+// Watches the databases that are opened during its lifetime. Only one instance at a time, on one
+// thread.
 class WatchedFiles {
  public:
-  // Called before each change, which fails when the answer is false.
+  // Called before each change. The change fails if the watcher returns false.
   using Watcher = std::function<bool(FileChange)>;
   explicit WatchedFiles(Watcher watcher);
   ~WatchedFiles();

@@ -32,7 +32,7 @@ bool has_etcd() {
   return false;
 }
 
-// etcdctl against one server, or (for snapshot files) none.
+// Runs etcdctl against one server. Commands on snapshot files need no server.
 struct Ctl {
   std::string endpoint = "127.0.0.1:1";
 
@@ -53,7 +53,7 @@ struct Ctl {
     }
     (*this)({"txn"}, script + "\n\n");
   }
-  // Everything there is, without what differs between servers.
+  // All key-value pairs, without the response header, which differs between servers.
   [[nodiscard]] std::string all_pairs() const {
     return nlohmann::json::parse((*this)({"get", "", "--from-key", "-w=json"}))["kvs"].dump();
   }
@@ -63,7 +63,7 @@ struct Ctl {
   }
 };
 
-// Some of everything that etcd keeps in its file.
+// Stores some of each kind of data that etcd keeps in its file.
 void fill(const Ctl& ctl) {
   for (int n = 0; n < 30; ++n) ctl.put_hundred("key/", n * 100, std::string(180, 'v'));
   ctl({"del", "key/1", "key/2"});
@@ -117,7 +117,7 @@ void check_trailer(const std::string& path) {
   CHECK(trailer->stored == trailer->computed);
 }
 
-// The file `from`, as we write it, with a trailer.
+// Copies the file `from` to `to` with our writer, and appends a trailer.
 void rewrite(const std::string& from, const std::string& to) {
   const auto file = File::open(from);
   REQUIRE(file.has_value());
@@ -170,7 +170,7 @@ TEST_CASE("a snapshot of a running etcd is read completely, and so is the file i
   CHECK((*users)->find("alice")->has_value());
   CHECK(!(*users)->find("bob")->has_value());
 
-  // In a live file pages are free, metas alternate, and nothing is behind the pages.
+  // Unlike a snapshot, a live file has free pages, alternating meta pages and no trailer.
   etcd.kill();
   const auto live = File::open(data + "/member/snap/db");
   REQUIRE(live.has_value());

@@ -18,15 +18,15 @@ std::string number(int n) {
   return std::to_string(1000 + n);
 }
 
-// Pages: 2 to 5 the leaves of "b", each with one pair, 6 their branch, 7 the root with "a" (inline)
-// and "b".
+// Pages 2 to 5 are the leaves of "b", with one pair each. Page 6 is their branch. Page 7 is the
+// root, with "a" (inline) and "b".
 std::string sample() {
   Pairs pairs;
   for (int n = 0; n < 4; ++n) pairs.emplace_back(number(n), std::string(3000, 'v'));
   return write_snapshot({{"a", {{"x", "1"}}}, {"b", pairs}});
 }
 
-// Makes both metas say this.
+// Writes `meta` to both meta pages.
 void set_meta(std::string& image, const Meta& meta) {
   image.replace(0, kPage, make_meta_page(0, meta));
   image.replace(kPage, kPage, make_meta_page(1, meta));
@@ -36,7 +36,7 @@ std::size_t leaf_element(PageId page, int i) {
   return page * kPage + 16 + static_cast<std::size_t>(i) * 16;
 }
 
-// What a full check says; also what a walk says, which must not be more lenient.
+// The error of a full check; empty if there is none. If digest() fails, the check must fail too.
 std::string refusal(const std::string& image) {
   const Opener opener;
   const auto file = opener.open(image);
@@ -143,7 +143,7 @@ TEST_CASE("pages with overflow stay in the file and apart") {
 }
 
 TEST_CASE("children stay within the bounds their parent sets") {
-  // The keys of the leaves lie behind their only element.
+  // Each leaf has one element, and its key follows that element.
   std::string image = sample();
   image.replace(3 * kPage + 32, 4, "1000");
   CHECK(refusal(image) == "a page begins before its parent says");
@@ -173,7 +173,7 @@ TEST_CASE("a page that is its own and only child ends a search, not only a walk"
 }
 
 TEST_CASE("the root holds buckets, buckets hold pairs") {
-  // Value of "a" in the root: its key lies behind both elements.
+  // The offset of the value of "a" in the root page: after both elements and the key.
   const std::size_t a_value = 7 * kPage + 16 + 2 * 16 + 1;
   CHECK(refusal(with(leaf_element(7, 0), std::uint32_t{0})) == "a pair beside the buckets");
   CHECK(refusal(with(leaf_element(2, 0), std::uint32_t{1})) == "a bucket in a bucket");

@@ -13,7 +13,7 @@ using namespace quorate::boltfile;
 
 namespace {
 
-// What a writer says about one bucket of these pairs.
+// The writer's error for one bucket with these pairs; empty if there is none.
 std::string writer_refusal(const Pairs& pairs) {
   PairList list;
   for (const auto& [key, value] : pairs) list.add(key, value);
@@ -23,7 +23,7 @@ std::string writer_refusal(const Pairs& pairs) {
   return written ? "" : written.error().message;
 }
 
-// Says one thing when measured and another when written.
+// Gives different pairs when it is measured and when it is written.
 class Fickle final : public PairSource {
  public:
   Fickle(Pairs measured, Pairs written)
@@ -88,7 +88,7 @@ TEST_CASE("what is written is read again, whatever its sizes") {
       const std::size_t key_max = 1 + rng.below(rng.chance(1, 4) ? 3000 : 30);
       const std::size_t value_max = rng.below(rng.chance(1, 4) ? 50'000 : 300);
       const std::size_t count = rng.below(rng.chance(1, 2) ? 2000 : 8);
-      // Names so long that their own tree has several pages.
+      // The names are so long that the root bucket needs several pages.
       const std::string name = std::to_string(10 - n) + std::string(rng.below(500), 'n');
       buckets.emplace_back(
           name,
@@ -131,7 +131,7 @@ TEST_CASE("both metas say the same but for the transaction") {
 }
 
 TEST_CASE("a bucket is inline up to a quarter of a page (bbolt's Bucket.inlineable)") {
-  // 16 of head, 16 + 6 + 986 of pair: 1024
+  // The page head has 16 bytes and the pair 16 + 6 + 986: 1024 in all.
   CHECK(write_snapshot({{"b", numbered(1, 986)}}).size() == 3 * 4096);
   CHECK(write_snapshot({{"b", numbered(1, 987)}}).size() == 4 * 4096);
   CHECK(write_snapshot({{"a", {}}, {"b", {}}}).size() == 3 * 4096);

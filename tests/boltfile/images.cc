@@ -55,7 +55,7 @@ Pairs random_pairs(Rng& rng, std::size_t count, std::size_t key_bytes_max,
     for (std::uint64_t n = 1 + rng.below(key_bytes_max); n > 0; --n) {
       key.push_back(static_cast<char>(rng.next()));
     }
-    // Most are small.
+    // Most values are small.
     const std::size_t size = rng.below(1 + rng.below(1 + rng.below(value_bytes_max + 1)));
     pairs[key] = std::string(size, static_cast<char>(rng.next()));
   }

@@ -1,4 +1,4 @@
-// Files for tests: whole images in memory, to be bent before they are read.
+// bbolt files in memory, which tests can damage before reading them.
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ using Buckets = std::vector<std::pair<std::string, Pairs>>;  // ascending by nam
 [[nodiscard]] std::string write_snapshot(const Buckets& buckets,
                                          const FileWriter::Options& options = {});
 
-// All pairs of a bucket. Requires: it is sound.
+// All pairs of a bucket. Requires: the bucket is not damaged.
 [[nodiscard]] Pairs read_pairs(const Bucket& bucket);
 [[nodiscard]] Buckets read_buckets(const File& file);
 
@@ -37,7 +37,7 @@ class Opener {
   TempDir dir_;
 };
 
-// Replaces a number in an image.
+// Overwrites a number in a file's bytes.
 template <class T>
 void poke(std::string& image, std::size_t at, T value) {
   std::string bytes;

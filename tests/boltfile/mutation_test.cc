@@ -1,4 +1,5 @@
-// Damaged files: never a crash, a hang or much memory. To be run under the sanitizers too.
+// A damaged file must never cause a crash, a hang or a large allocation. Run these tests under the
+// sanitizers too.
 #include <string>
 
 #include <doctest/doctest.h>
@@ -24,7 +25,7 @@ std::string good_image(Rng& rng) {
   return write_snapshot(buckets, {kMutatedPage, 2});
 }
 
-// Where numbers are: heads, elements, metas; and anywhere.
+// A random offset, mostly where numbers are stored: page heads, elements and meta pages.
 std::size_t likely_place(Rng& rng, const std::string& image) {
   const std::size_t page = rng.below(image.size() / kMutatedPage) * kMutatedPage;
   switch (rng.below(3)) {
@@ -53,7 +54,7 @@ void damage(Rng& rng, std::string& image) {
       case 3:  // a small number, as page ids and counts are
         image[at] = static_cast<char>(rng.below(image.size() / kMutatedPage));
         break;
-      default: {  // one page's bytes over another's
+      default: {  // copies bytes from another place
         const std::size_t from = likely_place(rng, image);
         const std::size_t size = 1 + rng.below(kMutatedPage);
         image.replace(at, std::min(size, image.size() - at), image.substr(from, size));
@@ -63,7 +64,7 @@ void damage(Rng& rng, std::string& image) {
   }
 }
 
-// Damage to metas is seen by their checksums; to get further, it must be right.
+// Changes a field of a meta page and recomputes the checksum, so that the damage gets past it.
 void sum_again(Rng& rng, std::string& image) {
   const std::size_t at = rng.below(2) * kMutatedPage;
   auto meta = parse_meta(std::string_view{image}.substr(at));
@@ -90,19 +91,19 @@ std::uint64_t count_pairs(const Bucket& bucket) {
   for (;;) {
     const auto pair = cursor.next();
     if (!pair || !pair->has_value()) return pairs;
-    // Every byte is looked at, for the sanitizers.
+    // Read every byte, so that the sanitizers check it.
     (void)std::hash<std::string_view>{}((*pair)->key);
     (void)std::hash<std::string_view>{}((*pair)->value);
     ++pairs;
   }
 }
 
-// All that a reader can do. Returns how much of it went well.
+// Runs every kind of read. Returns the number of reads that succeeded.
 int read_all(const File& file, std::uint64_t file_bytes) {
   int good = 0;
   good += file.check() ? 1 : 0;
   if (const auto digest = file.digest()) {
-    // 16 bytes of element each, so there cannot be more.
+    // Each pair needs an element of 16 bytes, which limits the number of pairs.
     CHECK(digest->pairs <= file_bytes / 16);
     ++good;
   }
@@ -141,7 +142,7 @@ TEST_CASE("damaged files are read or refused, and that is all") {
     ++opened;
     good += read_all(*file, image.size());
   }
-  // The damage is such that it gets past the first checks.
+  // Most damaged files must get past the first checks, or the test proves little.
   if (std::getenv("QUORATE_SEED") == nullptr) {
     CHECK(opened > 2000);
     CHECK(good > 2000);

@@ -58,7 +58,7 @@ TEST_CASE("an inline page that etcd wrote is understood, and ours is the same to
 }
 
 TEST_CASE("positions in a leaf count from their own element, as in the root page of an etcd") {
-  // Two of its ten elements, at their places.
+  // The first two of that page's ten elements, at their original offsets.
   std::string page = "\x04\0\0\0\0\0\0\0\x02\0\x02\0\0\0\0\0"s +
                      "\x01\0\0\0\xa0\0\0\0\x05\0\0\0\x20\0\0\0"s +
                      "\x01\0\0\0\xb5\0\0\0\x04\0\0\0\x44\0\0\0"s;

@@ -48,9 +48,9 @@ std::vector<Size> same(std::size_t count, std::size_t key, std::size_t value) {
   return std::vector<Size>(count, Size{key, value});
 }
 
-// Follows the pages as a reader would; fails on what bbolt would not bear.
+// Follows the pages as a reader would, and fails on a shape that bbolt would not accept.
 void check(const std::vector<Size>& pairs, const std::vector<ClosedPage>& pages) {
-  std::vector<std::deque<std::size_t>> open(1);  // sizes of elements by level, without a page yet
+  std::vector<std::deque<std::size_t>> open(1);  // by level: key sizes that have no page yet
   for (const Size& pair : pairs) open[0].push_back(pair.key);
   std::size_t next_value = 0;
   for (const ClosedPage& page : pages) {
@@ -70,7 +70,7 @@ void check(const std::vector<Size>& pairs, const std::vector<ClosedPage>& pages)
     if (open.size() == page.level + 1) open.emplace_back();
     open[page.level + 1].push_back(first);
   }
-  // All elements are in pages but the root, which is the last one.
+  // Every element is in a page, except the one that stands for the root. The root comes last.
   for (std::size_t level = 0; level + 1 < open.size(); ++level) REQUIRE(open[level].empty());
   REQUIRE(open.back().size() == 1);
   REQUIRE(pages.back().level + 2 == open.size());
@@ -85,7 +85,7 @@ TEST_CASE("a tree without pairs is an empty leaf, a small one a leaf") {
 }
 
 TEST_CASE("a page is filled to its last byte and not beyond") {
-  // 16 of head and 8 times 126
+  // The page head has 16 bytes, and each of the 8 pairs has 126.
   CHECK(text(shape_of(same(8, 10, 100))) == "leaf*8");
   auto pairs = same(8, 10, 100);
   pairs.back().value = 101;
@@ -99,8 +99,8 @@ TEST_CASE("a pair larger than a page gets pages of its own") {
 }
 
 TEST_CASE("a branch follows its children as soon as it is full") {
-  // A leaf each; 8 elements of 16 + 110 fill a branch. The second branch needs two children
-  // before the first is let go.
+  // Each pair needs its own leaf, and 8 elements of 16 + 110 bytes fill a branch. The first branch
+  // is closed only when the second has two children.
   CHECK(text(shape_of(same(8, 110, 800))) ==
         "leaf*1 leaf*1 leaf*1 leaf*1 leaf*1 leaf*1 leaf*1 leaf*1 branch1*8");
   const std::string full = text(shape_of(same(40, 110, 800)));
@@ -111,7 +111,7 @@ TEST_CASE("a branch follows its children as soon as it is full") {
 TEST_CASE("no branch is left with an only child: it takes one from its neighbour") {
   const std::string pages = text(shape_of(same(9, 110, 800)));
   CHECK(pages.substr(pages.find('b')) == "branch1*7 branch1*2 branch2*2");
-  // Two keys fill a branch: three must share one.
+  // Two keys fill a branch, but a third cannot be an only child: all three share one branch.
   CHECK(text(shape_of(same(3, 600, 300))) == "leaf*1 leaf*1 leaf*1 branch1*3+1");
   CHECK(text(shape_of(same(4, 600, 300))) ==
         "leaf*1 leaf*1 leaf*1 leaf*1 branch1*2+1 branch1*2+1 branch2*2+1");

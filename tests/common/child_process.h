@@ -1,5 +1,5 @@
-// A program a test runs beside itself: its output, its end. The program is killed when the object
-// goes, and by an alarm if the test forgets.
+// Runs a program for a test and collects its output and exit status. The destructor kills the
+// program, and so does an alarm after a minute.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ class ChildProcess {
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
-  // Reads until the output holds `text`; false if it ends before.
+  // Reads until the output contains `text`. False if the output ends first.
   bool read_until(std::string_view text);
   // Reads to the end and waits. The exit status, or -1 if a signal ended it.
   int wait();
@@ -31,8 +31,8 @@ class ChildProcess {
   std::string output_;
 };
 
-// The etcd in the directory QUORATE_PEERS names (usr/bin/etcd or bin/etcd in it); empty if that is
-// not set. Tests that need one say so and end.
+// The path of usr/bin/etcd or bin/etcd in the directory that QUORATE_PEERS names; empty if there is
+// none. Tests that need etcd then print a message and return.
 std::string peer_etcd();
 
 }  // namespace quorate

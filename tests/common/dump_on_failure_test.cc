@@ -11,7 +11,7 @@
 
 namespace {
 
-// Whether a process in which `fail` breaks an invariant gets to its dump.
+// True if a child process runs its dump after `fail` breaks an invariant.
 bool is_dumped_after(void (*fail)()) {
   constexpr int kDumped = 42;
   const pid_t child = ::fork();

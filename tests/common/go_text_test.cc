@@ -7,7 +7,7 @@
 using namespace quorate;
 using namespace std::chrono_literals;
 
-// What etcd printed for --auto-compaction-retention, and said of what it refused.
+// The values and errors are those that etcd printed for --auto-compaction-retention.
 TEST_CASE("durations are read and printed as Go does") {
   const auto round = [](std::string_view text) {
     return go_duration(parse_go_duration(text).value());
@@ -52,7 +52,8 @@ TEST_CASE("a duration that cannot be read is refused with Go's text") {
   CHECK(error("99999999999999999999s") == "time: invalid duration \"99999999999999999999s\"");
 }
 
-// What etcd took and refused for --quota-backend-bytes (signed) and --snapshot-count (unsigned).
+// etcd accepted or refused these values for --quota-backend-bytes (signed) and --snapshot-count
+// (unsigned).
 TEST_CASE("integers are read with Go's prefixes and underscores") {
   CHECK(parse_go_int("0x10").value() == 16);
   CHECK(parse_go_int("0X1F").value() == 31);

@@ -15,7 +15,7 @@ using namespace std::string_literals;
 
 namespace {
 
-// The end of the journal's socket at which journald reads.
+// Stands in for journald: binds the journal's socket and reads from it.
 class Journal {
  public:
   explicit Journal(const std::string& path) : socket_{::socket(AF_UNIX, SOCK_DGRAM, 0)} {

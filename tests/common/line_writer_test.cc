@@ -40,7 +40,7 @@ TEST_CASE("a line that a full disk cut off does not run into the next") {
   const TempDir dir;
   const int file = ::open(dir.file("log").c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
   REQUIRE(file >= 0);
-  // A limit of the file's size acts as the end of the disk does: part of the line fits.
+  // A file size limit acts like a full disk: only a part of the line fits.
   rlimit before{};
   REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
   const auto old_handler = std::signal(SIGXFSZ, SIG_IGN);

@@ -10,8 +10,8 @@ using namespace quorate;
 
 namespace {
 
-// What an output was given, and whether it takes anything now. Outlives the queue's thread, like a
-// pipe: shared with the output.
+// Records the lines that an output receives, and decides whether a write blocks or fails. The test
+// shares it with the output, because the queue's thread may outlive the test's queue.
 class Place {
  public:
   enum class State { open, blocked, full };
@@ -21,7 +21,7 @@ class Place {
     state_ = state;
     changed_.notify_all();
   }
-  // Waits for it.
+  // Waits until the line with this number has been written.
   std::string line(std::size_t number) {
     std::unique_lock lock{mutex_};
     changed_.wait(lock, [&] { return lines_.size() > number; });
@@ -44,7 +44,7 @@ class Place {
   }
 
  private:
-  std::mutex mutex_;  // guards the rest: the test's thread and the queue's meet here
+  std::mutex mutex_;  // guards the other members; the test's thread and the queue's use them
   std::condition_variable changed_;
   State state_ = State::open;
   int asked_ = 0;

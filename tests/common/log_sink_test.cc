@@ -115,7 +115,7 @@ TEST_CASE("a message said too often is sampled, unless that is off") {
     {
       const Log log = log_to({file}, clock, is_sampled);
       for (int i = 0; i < 1000; ++i) log.warn("again");
-    }  // writes what waits
+    }  // the destructor writes the queued lines
     return lines(file).size();
   };
   CHECK(said(dir.file("sampled"), true) == 109);

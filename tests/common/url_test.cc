@@ -13,7 +13,7 @@ std::string text_of(std::string_view text) {
 }
 }  // namespace
 
-// The texts are those etcd answers --listen-client-urls with.
+// The texts are etcd's errors for --listen-client-urls.
 TEST_CASE("a URL etcd refuses is refused with its text") {
   CHECK(error_of("127.0.0.1:2379") ==
         "parse \"127.0.0.1:2379\": first path segment in URL cannot contain colon");

@@ -16,7 +16,8 @@ std::atomic<std::uint64_t> left = 0;
 std::mutex mutex;
 std::set<std::filesystem::path> synced;  // guarded by the mutex: the log has a thread of its own
 
-// What the C library has under this name, which the functions below take.
+// Returns the C library's function of this name, which one of the functions below replaces. Kills
+// the process first if this is the call that kill_before_change() chose.
 template <class Function>
 Function* original(const char* name) {
   if (left > 0 && --left == 0) ::raise(SIGKILL);
@@ -43,7 +44,7 @@ std::set<std::filesystem::path> take_synced() {
 
 }  // namespace quorate::testing
 
-// A definition in the program goes before that of any library (ld.so(8)).
+// A definition in the program takes precedence over that of any library (ld.so(8)).
 extern "C" {
 
 using quorate::testing::original;

@@ -1,5 +1,5 @@
-// The system calls by which this program changes files, its libraries' included. The process can be
-// killed before any of them.
+// Intercepts the system calls with which this program and its libraries change files, so that a
+// test can kill the process before any of these calls.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,10 @@
 
 namespace quorate::testing {
 
-// Before the nth one from now on; 0 = never.
+// Kills the process before the nth such call from now on; 0 = never.
 void kill_before_change(std::uint64_t nth);
 
-// What fsync was called for since the last time.
+// The paths that fsync was called for since the previous call of this function.
 std::set<std::filesystem::path> take_synced();
 
 }  // namespace quorate::testing

@@ -1,4 +1,4 @@
-// --force-new-cluster on logs that a test with processes cannot make at will.
+// --force-new-cluster on logs that a test with real processes cannot produce reliably.
 #include <doctest/doctest.h>
 
 #include "proto/raft.pb.h"
@@ -51,7 +51,7 @@ class Joined : public Directory {
     return data;
   }
 
-  // Forces twice, and then starts as usual. Returns the id under which the member is alone.
+  // Forces twice, and then starts as usual. Returns the id of the member, now the only one.
   MemberId force_and_check() {
     write();
     const MemberId id = force().identity.member;

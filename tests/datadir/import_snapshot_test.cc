@@ -1,4 +1,4 @@
-// A snapshot becomes a data directory, and the server opens that.
+// Imports a snapshot into a data directory, and opens the directory as the server does.
 #include "server/datadir/snapshot/import_snapshot.h"
 
 #include <algorithm>
@@ -100,7 +100,7 @@ TEST_CASE("the new directory has the snapshot's state and begins a new cluster")
         "{\"id\":10276657743932975437,\"peerURLs\":[\"http://localhost:2380\"],"
         "\"name\":\"default\"}");
   CHECK(data.raft.applied == Index{1});
-  // A member that joins later must get the whole state, not this log from its beginning.
+  // A member that joins later must get a snapshot, not this log from its beginning.
   CHECK(data.raft.start_index == Index{1});
   CHECK(data.raft.entries.empty());
   CHECK(data.raft.conf.voters == std::vector{data.identity.member});

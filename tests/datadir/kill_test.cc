@@ -1,4 +1,4 @@
-// A restore that is killed, at every one of its steps.
+// Kills a restore at each of its steps.
 #include <filesystem>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -44,7 +44,8 @@ void check_whole(const Layout& place, std::size_t rows) {
   CHECK(data.raft.applied == Index{1});
 }
 
-// Kills it before its first step, its second, and so on. Returns how many there were.
+// Kills a restore before its first step, the next one before its second step, and so on. Returns
+// the number of runs.
 std::uint64_t kill_everywhere(const char* wal_dir, bool is_there) {
   for (std::uint64_t nth = 1;; ++nth) {
     CAPTURE(nth);
@@ -57,7 +58,7 @@ std::uint64_t kill_everywhere(const char* wal_dir, bool is_there) {
     if (is_there) fs::create_directory(import.place.root);
     if (is_there && *wal_dir != '\0') fs::create_directory(import.place.wal);
     const bool is_done = import_unless_killed(import, nth);
-    // It is whole, or it is not there and nothing is in the way of the next one.
+    // Either the directory is complete, or it is missing and a second restore succeeds.
     if (!fs::exists(import.place.member)) {
       CHECK_FALSE(is_done);
       const Status repeated = import_snapshot(import, SystemClock{}, Log{});

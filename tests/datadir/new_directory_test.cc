@@ -81,7 +81,7 @@ TEST_CASE("a log elsewhere follows its directory, at the next start at the lates
   CHECK(refusal({dir.path() / "other", dir.path() / "log"}) ==
         "wal-dir \"" + dir.file("log") + "\" exists");
 
-  // As after a crash between the two.
+  // Simulate a crash after the data directory was put in place and before the log was.
   fs::path part = dir.path() / "log.quorate.part";
   SUBCASE("beside its place") {}
   SUBCASE("left by an earlier release") {

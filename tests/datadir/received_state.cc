@@ -22,7 +22,7 @@ std::string sqlite_snapshot(const raft::SnapshotMeta& place, int more_keys) {
   replica::BackendBatch batch;
   batch.applied = place.index;
   batch.term = place.term;
-  std::vector<mvcc::RowPtr> rows;  // with numbers
+  std::vector<mvcc::RowPtr> rows;  // the sample's rows, with row numbers
   for (const auto& row : sample.rows) {
     mvcc::Row::Fields fields = row->fields();
     fields.number = RowNumber{static_cast<std::int64_t>(rows.size()) + 1};

@@ -1,4 +1,4 @@
-// A member's directory into which the leader's state comes.
+// A member's directory that receives a snapshot from the leader.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,8 @@ namespace quorate::datadir::testing {
 
 inline const raft::SnapshotMeta kPlace{Index{50}, Term{3}, {.voters = {MemberId{1}, MemberId{2}}}};
 
-// A table of that place, as another member sends it: the keys a, a, a, b, b, or many more.
+// A backend snapshot at `place`, as another member sends it. Its rows have the keys a, a, a, b, b,
+// and `more_keys` others.
 [[nodiscard]] std::string sqlite_snapshot(const raft::SnapshotMeta& place = kPlace,
                                           int more_keys = 0);
 
@@ -33,7 +34,7 @@ class Directory {
     return open_data_dir(settings, loop, clock_, Log{});
   }
   void append(DataDir& data, raft::Persist batch);
-  // The log begins behind the state: from now on only that counts.
+  // Appends the snapshot's record to the log. From then on, a start must restore the snapshot.
   void begin_behind_state(DataDir& data);
   Status receive(std::string_view image, replica::SnapshotFormat form,
                  const std::string& document = {});

@@ -15,7 +15,7 @@ namespace quorate::datadir::testing {
                                std::string_view key, std::string_view value);
 
 struct SampleSnapshot {
-  // By bucket, then by key. "key" is made of the rows.
+  // By bucket, then by key. image() adds `rows` to the bucket "key".
   std::map<std::string, std::map<std::string, std::string>> buckets;
   std::vector<mvcc::RowPtr> rows;
 
@@ -26,7 +26,7 @@ struct SampleSnapshot {
   [[nodiscard]] std::string with_hash() const;  // as `snapshot save` leaves it
 };
 
-// What `quoratectl snapshot restore` would ask for: one member, DIR/new.
+// The import that `quoratectl snapshot restore` would request: one member, in DIR/new.
 [[nodiscard]] SnapshotImport import_into(const TempDir& dir, const std::string& snapshot);
 
 void write_file(const std::string& path, const std::string& bytes);

@@ -1,4 +1,4 @@
-// A state that the leader sends becomes the member's own, whatever a crash leaves of the way.
+// A member receives and restores the leader's snapshot, even if it crashes on the way.
 #include "server/datadir/snapshot/snapshot_receiver.h"
 
 #include <doctest/doctest.h>
@@ -151,7 +151,7 @@ TEST_CASE("a joining member that is restarted before it has heard anything forms
   }
   SUBCASE("its log has not begun") {
     (void)directory.open(join);
-    DataDir data = directory.open(join);  // asks again
+    DataDir data = directory.open(join);  // calls `join` again
     REQUIRE(data.bootstrap.has_value());
     directory.append(data, *data.bootstrap);
   }

@@ -1,4 +1,4 @@
-// A member that is killed while it makes a received state its own, at every one of the steps.
+// Kills a member at each step of restoring a received snapshot.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,8 +15,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// In a process of its own, which is killed before the nth change of its files behind `prepare`.
-// True if it got to the end.
+// Runs `prepare` and `work` in a child process, and kills the child before the nth file change of
+// `work`. True if the child got to the end.
 bool run_unless_killed(std::uint64_t nth, const std::function<void()>& prepare,
                        const std::function<void()>& work) {
   const pid_t child = ::fork();

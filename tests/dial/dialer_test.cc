@@ -16,7 +16,7 @@ namespace {
 
 using Response = std::optional<Result<Dialer::Connected>>;
 
-// The port at the other end of the connection, and its address.
+// Returns the IP address at the other end of the connection, and closes the socket.
 std::string peer_of(int socket) {
   sockaddr_in in{};
   socklen_t size = sizeof in;

@@ -48,8 +48,8 @@ class Listener {
   std::uint16_t port_ = 0;
 };
 
-// Answers nobody, as an address behind a firewall that drops packets: its queue of connections is
-// full, and the kernel drops what comes then.
+// Never responds, like an address behind a firewall that drops packets. Its accept queue is full,
+// so the kernel drops further connection attempts.
 class SilentListener {
  public:
   explicit SilentListener(const std::string& address, std::uint16_t port = 0)
@@ -57,7 +57,7 @@ class SilentListener {
     const auto to = loopback_address(address, listener_.port());
     for (int& socket : fillers_) {
       socket = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-      // Goes on in the background.
+      // The connect continues in the background.
       static_cast<void>(::connect(socket, reinterpret_cast<const sockaddr*>(&to.bytes), to.size));
     }
   }

@@ -12,7 +12,7 @@ using namespace quorate::test;
 
 namespace {
 
-// What a stream has told, one letter an event, and what it has received.
+// Records a stream's events, one letter each, and the bytes that it received.
 struct Heard {
   std::string events;
   std::string received;

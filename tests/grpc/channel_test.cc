@@ -21,7 +21,7 @@ namespace {
 
 constexpr const char* kMethod = "/p.S/M";
 
-// Long enough never to matter on a slow machine; a test that works never waits for it.
+// The deadline is long enough for a slow machine. A passing test never waits for it.
 CallOptions patient() {
   return {.deadline = std::chrono::steady_clock::now() + 60s, .metadata = {}};
 }
@@ -34,12 +34,12 @@ ChannelOptions to(std::vector<std::string> endpoints) {
   return options;
 }
 
-// Where nobody listens.
+// An endpoint without a listener.
 std::string unused_endpoint() {
   return "127.0.0.1:" + std::to_string(test::free_port());
 }
 
-// Answers every call with its own body.
+// Responds to every call with the call's own message.
 void echo(ScriptedPeer& peer) {
   peer.on_connect = [](Session& session) {
     session.h2().on_end = [&session](std::int32_t stream) {
@@ -48,7 +48,7 @@ void echo(ScriptedPeer& peer) {
   };
 }
 
-// Everything a call was told.
+// Records the events of a call.
 struct Told {
   std::vector<std::string> messages;
   std::optional<grpc::Finished> finished;
@@ -471,7 +471,7 @@ TEST_CASE("a channel may be destroyed from within what it tells") {
     is_told = true;
   });
   Call other = start_unary(*channel, kMethod, "y", {}, [&](Result<std::string>) {
-    CHECK(false);  // given up with the channel
+    CHECK(false);  // dropped with the channel
   });
   space.wait([&] { return is_told; });
   space.loop.post([&] { is_told = false; });

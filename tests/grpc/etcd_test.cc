@@ -1,4 +1,4 @@
-// The client half against a real etcd.
+// Our gRPC client against a real etcd.
 #include <doctest/doctest.h>
 
 #include "common/grpc/channel.h"
@@ -59,7 +59,7 @@ struct Client {
   Channel channel;
 };
 
-// A watch stream and what it was told.
+// A watch stream and the responses that it received.
 struct Watch {
   explicit Watch(Client& client)
       : call{client.channel.start(
@@ -235,7 +235,7 @@ TEST_CASE("TLS with an authority, a client certificate and a name") {
     client.wait([&] {
       const auto troubles = client.channel.troubles();
       if (!troubles.empty()) trouble = troubles[0].error.message;
-      // The server may still be starting, or say its objection after the handshake.
+      // The server may still be starting, or may reject the client only after the handshake.
       const auto says = [&](const char* text) { return trouble.find(text) != std::string::npos; };
       return !trouble.empty() && !says("refused") && !says("no answer so far");
     });

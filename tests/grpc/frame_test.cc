@@ -18,7 +18,7 @@ struct Split {
   Status status;
 };
 
-// Feeds `bytes` in pieces of `piece` bytes.
+// Feeds `bytes` to the splitter, `chunk` bytes at a time.
 Split split(FrameSplitter& splitter, std::string_view bytes, std::size_t chunk) {
   Split result;
   const auto take = [&](const Frame& frame) { result.messages.emplace_back(frame.message); };

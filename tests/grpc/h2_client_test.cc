@@ -19,7 +19,7 @@ const Metadata kCall{{":method", "POST"},
                      {":authority", "a"},
                      {"te", "trailers"}};
 
-// Client and server in one room: what one says the other hears, until both are silent.
+// A client and a server without sockets. talk() passes bytes both ways until both are silent.
 struct Pair {
   explicit Pair(const H2Options& options = {}, const H2Server::Settings& settings = {})
       : client{options}, server{settings} {}

@@ -33,7 +33,7 @@ std::string text_of(const std::uint8_t* bytes, std::size_t size) {
 struct H2Server::State {
   explicit State(H2Server& o) : owner{o} {}
 
-  // What waits to leave on one stream.
+  // The unsent output of one stream.
   struct Outgoing {
     std::string data;
     bool has_started = false;

@@ -1,5 +1,5 @@
-// The other half of an HTTP/2 connection for tests, without I/O: notes what the client sends, says
-// what the test tells it to.
+// The server side of an HTTP/2 connection for tests, without I/O. It records the client's requests
+// and sends what the test tells it to.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@ class H2Server {
   void receive(std::string_view bytes);
   [[nodiscard]] std::string take_output();
 
-  // Asked when the headers of a request have come, and when its last byte has.
+  // Called when a request's headers, its end, or a chunk of its body have arrived.
   std::function<void(std::int32_t stream)> on_headers;
   std::function<void(std::int32_t stream)> on_end;
   std::function<void(std::int32_t stream)> on_data;
@@ -44,7 +44,7 @@ class H2Server {
   [[nodiscard]] bool is_broken() const;  // the client broke the protocol
   [[nodiscard]] int pings() const;
 
-  // ---- Answers. Headers get ":status 200" and the content type of gRPC.
+  // ---- Responses. Headers get ":status 200" and the content type of gRPC.
 
   void send_headers(std::int32_t stream, const grpc::Metadata& more = {});
   void send_data(std::int32_t stream, std::string_view bytes);
@@ -52,7 +52,7 @@ class H2Server {
   void send_trailers(std::int32_t stream, const grpc::Metadata& trailers);
   void send_only(std::int32_t stream, const grpc::Metadata& fields);  // one block, nothing added
   void end_data(std::int32_t stream);                                 // END_STREAM without trailers
-  void respond(std::int32_t stream, std::string_view message);        // all of it, status 0
+  void respond(std::int32_t stream, std::string_view message);        // a whole response, status 0
   void reset(std::int32_t stream, std::uint32_t http2_error);
   void go_away(std::int32_t last_stream, std::uint32_t http2_error, std::string_view text);
 

@@ -14,17 +14,17 @@ namespace quorate::test {
 
 class ScriptedPeer {
  public:
-  // One client's connection. Lives until the peer does.
+  // One client's connection. It lives as long as the peer.
   class Session {
    public:
     virtual ~Session() = default;
     [[nodiscard]] virtual H2Server& h2() = 0;
-    virtual void flush() = 0;                           // after h2() was told something
-    virtual void send_raw(std::string_view bytes) = 0;  // past HTTP/2
+    virtual void flush() = 0;                           // sends the output of h2()
+    virtual void send_raw(std::string_view bytes) = 0;  // bypasses HTTP/2
     virtual void close() = 0;
   };
 
-  // Whether the peer speaks HTTP/2 by itself, or only listens and says what it is told.
+  // http2: the peer speaks HTTP/2 by itself. silent: it sends only what send_raw() is given.
   enum class Voice : std::uint8_t { http2, silent };
 
   explicit ScriptedPeer(EventLoop& loop, Voice voice = Voice::http2);

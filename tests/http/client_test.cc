@@ -17,7 +17,7 @@ using namespace quorate::test;
 
 namespace {
 
-// Answers with what it was asked; /many in pieces, /never not at all.
+// Echoes the request. Responds to /many in chunks, and never to /never.
 class Echo final : public net::Application {
  public:
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override {
@@ -63,7 +63,7 @@ std::string fetched(LocalLoop& loop, Client& client, Request request,
   return *reply;
 }
 
-// A server of few words: answers what the script says, then closes; one connection after the other.
+// Serves one connection after the other: sends the script's responses for it, then closes it.
 void serve_script(const Listener& listener, const std::vector<std::vector<std::string>>& script) {
   for (const auto& connection : script) {
     const int socket = listener.accept();

@@ -1,4 +1,4 @@
-// A port on this machine and those who connect to it, on one loop in this thread.
+// A loopback port and its clients, on one event loop in the test's thread.
 #pragma once
 
 #include <chrono>
@@ -24,7 +24,7 @@ class LocalLoop {
     });
   }
 
-  // False when that does not come about within some time.
+  // Runs the loop until `done` returns true. False if the timeout passes first.
   [[nodiscard]] bool run_until(std::function<bool()> done,
                                std::chrono::seconds timeout = std::chrono::seconds{60}) {
     const auto end = std::chrono::steady_clock::now() + timeout;
@@ -42,7 +42,7 @@ class LocalLoop {
   [[nodiscard]] net::Loop& net() { return loop_; }
   [[nodiscard]] EventLoop& events() { return events_; }
   [[nodiscard]] net::TimerWheel& timers() { return timers_; }
-  // Until the loop's end.
+  // Keeps `parts` alive until the loop is destroyed.
   void keep(std::shared_ptr<void> parts) { kept_.push_back(std::move(parts)); }
 
  private:
@@ -63,7 +63,8 @@ class LocalPort {
     parts_->port.open(application);
     parts_->port.flush_at_turn_end();
   }
-  // Requires: the loop does not run. It still looks at the port at the end of each turn.
+  // Requires: the loop is not running. The loop keeps the port's parts, because it still flushes
+  // the port at the end of each turn.
   ~LocalPort() {
     parts_->port.drain();
     parts_->port.close();
@@ -86,7 +87,7 @@ class LocalPort {
   };
 
   LocalLoop& loop_;
-  std::shared_ptr<Parts> parts_;  // shared with the loop, once this is gone
+  std::shared_ptr<Parts> parts_;  // the destructor hands them to the loop
   std::uint16_t number_ = 0;
 };
 

@@ -13,7 +13,7 @@ using Share = ResponseBudget::Share;
 
 namespace {
 
-// One answer after another, named by number.
+// Asks the budget for one response after another. The responses are numbered from 0.
 struct BudgetWorld {
   explicit BudgetWorld(std::size_t bytes_max = 800) : budget{bytes_max, 60s, timers} {}
 
@@ -51,7 +51,7 @@ TEST_CASE("answers begin at once while there is room, then in turn") {
   CHECK(world.begun == Numbers{0, 1});
   world.shares[1] = {};
   world.wait();
-  CHECK(world.begun == Numbers{0, 1});  // the next one needs more; nobody overtakes it
+  CHECK(world.begun == Numbers{0, 1});  // response 2 does not fit; none overtakes it
   world.shares[0] = {};
   world.wait();
   CHECK(world.begun == Numbers{0, 1, 2, 3, 4});
@@ -78,7 +78,7 @@ TEST_CASE("a share grows while there is room, and is given back whole") {
   CHECK(world.shares[0].grow_to(500));
   CHECK_FALSE(world.shares[1].grow_to(301));
   CHECK(world.shares[1].grow_to(300));
-  CHECK(world.shares[0].grow_to(100));  // never less
+  CHECK(world.shares[0].grow_to(100));  // a share never shrinks
   CHECK(world.budget.free_bytes() == 0);
   world.shares[1] = {};
   CHECK(world.budget.free_bytes() == 300);
@@ -144,7 +144,7 @@ TEST_CASE("only some megabytes of answers begin at a time, however much room the
   constexpr std::size_t kMegabyte = 1 << 20;
   BudgetWorld world{1000 * kMegabyte};
   for (int i = 0; i < 5; ++i) world.ask(10 * kMegabyte);
-  world.ask(0);  // a read need not wait for them
+  world.ask(0);  // a response of size 0 need not wait for the large ones
   CHECK(world.begun == Numbers{0, 1, 5});
   world.wait();
   CHECK(world.begun == Numbers{0, 1, 5, 2, 3});

@@ -7,7 +7,7 @@ using namespace quorate::http;
 
 namespace {
 
-// What was found, as text: "200 a=1; body| end".
+// The parser's events as text: "200 a=1; body| end".
 struct Found final : ResponseEvents {
   std::string text;
 

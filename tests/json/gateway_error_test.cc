@@ -36,7 +36,7 @@ TEST_CASE("an error's body is as etcd 3.4 sends it") {
   CHECK(quorate::gateway_error_body({Code::invalid_argument, "etcdserver: key is not provided"}) ==
         R"({"error":"etcdserver: key is not provided",)"
         R"("message":"etcdserver: key is not provided","code":3})");
-  // The recorded answer to {"sort_order":"<\u2028>"}.
+  // The recorded response to {"sort_order":"<\u2028>"}.
   const quorate::Error quoted{
       Code::invalid_argument,
       R"(unknown value "<\\u2028>" for enum etcdserverpb.RangeRequest_SortOrder)"};

@@ -12,7 +12,7 @@ using Request = etcdserverpb::LeaseKeepAliveRequest;
 
 namespace {
 
-// The ids of the requests that can be taken now, then how the stream goes on.
+// The ids of the complete requests in the stream, followed by "more", "end" or an error.
 std::string drained(JsonStream& stream) {
   std::string said;
   for (;;) {
@@ -34,7 +34,7 @@ std::string whole(std::string_view text) {
 
 }  // namespace
 
-// As a real etcd 3.4 takes such keepalive bodies.
+// A real etcd 3.4 parses such keepalive bodies in the same way.
 TEST_CASE("a stream is JSON values back to back") {
   CHECK(whole(R"({"ID":"5"}{"ID":"6"})") == "5 6 end");
   CHECK(whole(" {\"ID\":5}\n{\"ID\":\"6\"}\r\n ") == "5 6 end");

@@ -72,7 +72,7 @@ TEST_CASE("fields go by their proto name or lowerCamelCase, unknown ones are ign
        {R"({"rangeEnd":"YQ=="})", R"(range_end: "a")"},
        {R"({"RangeEnd":"YQ==","KEY":"YQ==","":1,"other":{"key":[1,{}]}})", ""},
        {R"({"k\u0065y":"YQ=="})", R"(key: "a")"},
-       // Of equal names the last one counts, and the others may be anything.
+       // If a name is repeated, the last value counts. Earlier values are not checked.
        {R"({"key":"!","key":"YQ=="})", R"(key: "a")"},
        {R"({"key":"YQ==","key":null})", ""},
        // lowerCamelCase wins, wherever it stands.

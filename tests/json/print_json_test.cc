@@ -24,7 +24,7 @@ std::string reprinted(const std::string& text) {
 
 }  // namespace
 
-// Bodies recorded from a real etcd: what it printed, we read and print as the same text.
+// The bodies were recorded from a real etcd. We must parse each and print the same text.
 TEST_CASE("answers are printed as etcd prints them") {
   const std::string header =
       R"("header":{"cluster_id":"9997334228749593067","member_id":"8046893457242032341",)"
@@ -92,7 +92,7 @@ TEST_CASE("an enum number without a name is printed as the number") {
   CHECK(printed(alarm) == R"({"alarm":9})");
 }
 
-// The recorded list of users with such names.
+// The expected text was recorded from etcd, for users with these names.
 TEST_CASE("strings are escaped as Go does") {
   etcdserverpb::AuthUserListResponse users;
   users.add_users("\"\\/\b\f\n\r\t\x01\x7f");

@@ -13,7 +13,7 @@ using State = Scanner::State;
 
 namespace {
 
-// What the scanner says of a text, and that it says the same when the text comes byte by byte.
+// The scanner's result for a text. Also checks that the result is the same byte by byte.
 std::string verdict(std::string_view text) {
   Scanner whole;
   const State state = whole.finish(text);

@@ -1,6 +1,7 @@
-// The page beside a real etcd's. etcd-3.4.23.txt holds one scrape, reduced to what has to agree:
-// names, help, types, labels, buckets and their order. With QUORATE_PEERS (child_process.h) it is
-// compared with a fresh scrape; QUORATE_REWRITE=1 then writes it anew.
+// Compares our /metrics with a real etcd's. etcd-3.4.23.txt holds one scrape, reduced to what has
+// to agree: names, help, types, labels, buckets and their order. With QUORATE_PEERS
+// (tests/common/child_process.h) the file is compared with a fresh scrape; QUORATE_REWRITE=1 then
+// rewrites the file.
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
@@ -35,7 +36,7 @@ Lines lines_of(std::istream& in) {
   return lines;
 }
 
-// Labels whose values are part of the interface; of the others only the name is.
+// True if the label's values are part of the interface. For other labels, only the name is.
 bool has_fixed_values(const std::string& label) {
   static const std::set<std::string> kFixed{"le",           "quantile",    "code",     "grpc_code",
                                             "grpc_service", "grpc_method", "grpc_type"};
@@ -59,7 +60,8 @@ std::string reduced(const std::string& sample) {
   return out + '}';
 }
 
-// Of the gRPC families one method of each kind is enough, and one line for each other.
+// True for a redundant line. The gRPC families are kept in full only for Range and Watch; every
+// other method keeps its line in grpc_server_started_total.
 bool is_told_by_others(const std::string& line) {
   return line.starts_with("grpc_server_") && !line.starts_with("grpc_server_started_total") &&
          line.find("grpc_method=\"Range\"") == std::string::npos &&
@@ -76,7 +78,7 @@ Lines reduced_page(std::istream& page) {
   return lines;
 }
 
-// The body of an HTTP/1.0 answer from this machine.
+// The body of the response to an HTTP/1.0 GET on a loopback port.
 std::string get(int port, const std::string& path) {
   const int connection = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
@@ -119,7 +121,7 @@ bool has(const Lines& lines, const std::string& line) {
   return std::find(lines.begin(), lines.end(), line) != lines.end();
 }
 
-// A page of ours with the same things on it.
+// Our reduced scrape, with a cell in each family that has one in etcd's.
 Lines our_page() {
   Metrics metrics{Detail::extensive};
   metrics.server.version.with({"x"}).set(1);

@@ -52,7 +52,7 @@ TEST_CASE("the page tells of this process, with believable values") {
   CHECK(value("process_max_fds") > value("process_open_fds"));
   CHECK(value("process_start_time_seconds") > 1.6e9);
   CHECK(value("go_goroutines") >= 1);
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they allocate themselves
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they replace malloc
   CHECK(value("go_memstats_heap_inuse_bytes") > 0);
 #endif
   CHECK(value("go_memstats_sys_bytes") >= value("go_memstats_heap_inuse_bytes"));

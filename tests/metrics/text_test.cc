@@ -7,7 +7,7 @@
 
 using namespace quorate::metrics;
 
-// As etcd's page has them.
+// The expected texts are those of etcd's /metrics.
 TEST_CASE("numbers have the shortest digits, with an exponent where Go has one") {
   CHECK(go_number(0) == "0");
   CHECK(go_number(-0.0) == "0");

@@ -24,8 +24,8 @@ TEST_CASE("only rows that are still wanted are filled in") {
   CurrentRows rows{kPlenty};
   rows.begin();
   for (const int number : {1, 2, 70}) rows.want(RowNumber{number});
-  rows.remove(RowNumber{2});  // its key was deleted, or
-  rows.add(row(100));         // put again
+  rows.remove(RowNumber{2});  // as when a key is deleted or overwritten
+  rows.add(row(100));         // as when a key is put
   for (int number = 1; number < 100; ++number) rows.fill(row(number));
   rows.complete();
   CHECK(rows.is_whole());
@@ -47,7 +47,7 @@ TEST_CASE("rows are found together or not at all") {
   REQUIRE(found->size() == numbers.size());
   for (std::size_t i = 0; i < numbers.size(); ++i) CHECK((*found)[i]->number() == numbers[i]);
   CHECK(!rows.find(numbers, numbers.size() * row(1)->footprint() - 1));
-  for (const int missing : {101, 1000}) {  // in a block with others, and in none
+  for (const int missing : {101, 1000}) {  // 101 is in a block that exists; 1000 is not
     numbers.back() = RowNumber{missing};
     CHECK(!rows.find(numbers, kPlenty));
   }

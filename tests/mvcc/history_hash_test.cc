@@ -1,4 +1,4 @@
-// The checksums are those of etcd 3.4.23's HashKV after the same commands.
+// The hashes are those of etcd 3.4.23's HashKV after the same commands.
 #include "server/mvcc/history_hash.h"
 
 #include <doctest/doctest.h>
@@ -21,7 +21,7 @@ class NoLeases final : public LeaseLookup {
 struct HashFixture {
   NoLeases leases;
   Store store{{.cache_bytes_max = std::size_t{1} << 20}, leases};
-  std::vector<const Row*> rows;  // all that ever were
+  std::vector<const Row*> rows;  // every row ever written
 
   void put(std::string_view key, std::string_view value) {
     PutOp op;

@@ -1,5 +1,5 @@
-// What a key index means, said as plainly as possible: every revision of every key in a map, and
-// each question answered by looking at all of them.
+// The simplest model of a key index: a map holds every revision of every key, and each query scans
+// all of them.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +31,7 @@ class IndexModel {
   [[nodiscard]] std::vector<Put> visit(const KeyRange& range, std::int64_t at) const;
   [[nodiscard]] std::int64_t live_keys() const;
 
-  // Forgets what a compaction at `at` forgets; returns the rows, ascending.
+  // Compacts at `at`. Returns the dropped rows, ascending.
   std::vector<std::int64_t> compact(std::int64_t at);
   [[nodiscard]] bool is_kept_at(const std::string& key, std::int64_t row, std::int64_t at) const;
   [[nodiscard]] bool keeps_any_at(std::int64_t at) const;

@@ -1,4 +1,4 @@
-// The key index against its model: random operations, all questions at random revisions.
+// The key index against its model: random operations, and every query at random revisions.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -25,7 +25,7 @@ namespace {
 
 using Puts = std::vector<IndexModel::Put>;
 
-// Keys that share much, little or nothing; with zero bytes, 0xff, and some longer than a node.
+// Keys with long, short or no common prefixes; with zero bytes, 0xff, and some longer than a node.
 class KeySource {
  public:
   KeySource(Rng rng, std::size_t size_max) : rng_{rng} {
@@ -58,7 +58,7 @@ class KeySource {
   std::vector<std::string> keys_;
 };
 
-// A range with bounds of its own to keep: KeyRange only borrows.
+// A range that owns its bounds; KeyRange only borrows them.
 struct Range {
   std::string begin;
   std::string end;
@@ -96,7 +96,7 @@ Puts visited_back(const KeyIndex& index, const KeyRange& range, std::int64_t at,
   return puts;
 }
 
-// One index and its model, the same done to both.
+// Applies the same operations to an index and to its model, and compares them.
 class Duel {
  public:
   Duel(std::uint64_t seed, std::size_t key_size_max, const KeyIndex::NodeLimits& limits)
@@ -117,7 +117,7 @@ class Duel {
   }
 
  private:
-  // A few changes with one revision; only then may a key be deleted and put again at once.
+  // A few changes at one revision, so that a key can be deleted and put again in the same revision.
   void transaction(bool grows) {
     bool has_changed = false;
     for (std::uint64_t changes = 1 + rng_.below(3); changes > 0; --changes) {
@@ -166,7 +166,7 @@ class Duel {
   void ask() {
     const std::string key = rng_.chance(3, 4) ? keys_.any() : keys_.bound();
     REQUIRE(index_.find(key) == model_.find(key));
-    // 0 and anything from the newest on mean the newest.
+    // Revision 0, and any revision from the newest on, mean the newest.
     const std::int64_t at =
         rng_.chance(1, 4) ? 0 : rng_.between(std::max<std::int64_t>(compacted_, 1), main_ + 2);
     const auto found = index_.find_at(key, Revision{at});
@@ -236,8 +236,8 @@ class Duel {
   std::int64_t compacted_ = 0;
   bool is_compacting_ = false;
   std::string next_;                    // where the next slice begins
-  RowSet dropped_;                      // by the slices so far
-  std::vector<std::int64_t> expected_;  // by all of them
+  RowSet dropped_;                      // the rows that the slices have dropped so far
+  std::vector<std::int64_t> expected_;  // the rows that the whole compaction must drop
 };
 
 }  // namespace

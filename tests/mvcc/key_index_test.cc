@@ -23,7 +23,7 @@ namespace {
 using namespace std::string_literals;
 using Rows = std::vector<std::int64_t>;
 
-// An index in which row numbers count up by themselves.
+// An index that gives each change the next row number.
 struct IndexFixture {
   KeyIndex index;
   std::int64_t row = 0;
@@ -59,7 +59,7 @@ struct IndexFixture {
     });
     return keys;
   }
-  // The rows to delete, ascending.
+  // Compacts at `at`. Returns the rows to delete, ascending.
   Rows compact(std::int64_t at) {
     RowSet dropped;
     CHECK(!index.compact_slice("", Revision{at}, 1'000'000, dropped));
@@ -257,7 +257,7 @@ TEST_CASE("slices go on where the last one ended, whatever has changed in betwee
     next = index.compact_slice(*next, Revision{4}, 5, dropped);
     index.check_invariants();
     ++slices;
-    // Behind and ahead of the compaction alike.
+    // Change keys that the compaction has passed, and keys that it has not reached.
     ++main;
     index.put(key(n % 100) + "new", Revision{main}, RowNumber{++row});
     index.put(key((n * 37) % 100), Revision{main}, RowNumber{++row});

@@ -33,7 +33,7 @@ TEST_CASE("rows that are not flushed are never dropped, whatever the limit") {
 
 TEST_CASE("the newest rows stay for as long as they fit") {
   const std::size_t each = cached_row(1)->footprint();
-  RowCache cache{each * 8};  // half of it for the newest
+  RowCache cache{each * 8};  // half of the capacity is for the newest rows
   for (int i = 1; i <= 10; ++i) cache.add_newest(cached_row(i));
   cache.flushed(RowNumber{10});
   CHECK(cache.find(RowNumber{6}) == nullptr);
@@ -62,7 +62,7 @@ TEST_CASE("rows of a list are kept when they come again soon") {
   list(100, 110);
   CHECK(cache.bytes() == cached_row(1)->footprint());
   CHECK(cache.find(RowNumber{100}) != nullptr);
-  // After very many others it counts as new.
+  // After very many other rows, the cache has forgotten that it saw row 50.
   list(1000, 100'000);
   list(50, 50);
   CHECK(cache.find(RowNumber{50}) == nullptr);

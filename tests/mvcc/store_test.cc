@@ -30,7 +30,7 @@ class FakeLeases final : public LeaseLookup {
   }
 };
 
-// A table with everything in memory, and short ways to say what is done to it.
+// A store that keeps everything in memory, with shorthands for its operations.
 struct StoreFixture {
   FakeLeases leases;
   Store store{{std::size_t{1} << 20, std::size_t{1} << 20}, leases};
@@ -134,7 +134,7 @@ TEST_CASE("all but the value of a key's newest row is in memory") {
     return KeyIndex::Visit::go_on;
   });
   CHECK(keys == 3);
-  // Of older rows it is not.
+  // The fields of older rows are not in the index.
   const auto old = f.store.index().find_at("twice", Revision{3});
   REQUIRE(old);
   CHECK_FALSE(f.store.row_without_value(*old));

@@ -82,7 +82,7 @@ TEST_CASE("a history keeps every change while it grows, in parts when it is long
     REQUIRE(history.changes() == changes);
     REQUIRE(history->newest() == changes.back());
     REQUIRE(blocks.cost() == history->cost());
-    // Heads and what is kept free take less than half of it, but for the shortest.
+    // Except in short histories, headers and spare capacity add less than half to the changes.
     if (i >= 16) REQUIRE(blocks.cost() < changes.size() * sizeof(Change) * 3 / 2);
   }
 }
@@ -90,7 +90,7 @@ TEST_CASE("a history keeps every change while it grows, in parts when it is long
 TEST_CASE("a long history is read and cut as a short one") {
   std::vector<Change> changes;
   for (std::int64_t i = 1; i <= 500; ++i) {
-    // Every seventh is a tombstone; every tenth is put in the revision of the one before.
+    // Every seventh change is a tombstone; every tenth has the same revision as the one before.
     const std::int64_t main = i * 2 - (i % 10 == 0 ? 2 : 0);
     changes.push_back(i % 7 == 0 ? tombstone(main, i) : put(main, i));
   }

@@ -19,7 +19,7 @@ using Strings = std::vector<std::string>;
 
 const std::string kLong(kPackedKeyMax + 100, 'k');
 
-// A cell that says which key it belongs to.
+// A cell that identifies its key.
 Cell cell_of(std::string_view key) {
   return {std::hash<std::string_view>{}(key), key.size()};
 }
@@ -33,7 +33,7 @@ struct MakerBench {
     for (const auto& key : keys) items.push_back({key, nullptr, cell_of(key)});
     return maker.make(kind, items);
   }
-  // Checks what a node holds, and frees it. The first key of an inner node is not stored.
+  // Checks a node's keys and cells, and frees it. The first key of an inner node is not stored.
   void take_apart(NodeKind kind, Node* node, const Strings& keys) {
     REQUIRE(node->count() == keys.size());
     std::string buffer;

@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::string_literals;
 
-// A maker, and the nodes a test has made with it.
+// A node maker and the blocks that it allocates from.
 struct NodeBench {
   Blocks blocks;
   NodeMaker maker{blocks};
@@ -62,7 +62,8 @@ TEST_CASE("a leaf gives back its keys and cells, and stores what they share once
   CHECK(cells_of(*node) == Numbers{0, 1, 2, 3, 4});
   CHECK(node->prefix() == "/a/");
   CHECK(node->rest(3) == "bc");
-  // count and prefix size, then head, end and cell of each, the prefix and five bytes of tails
+  // 4 bytes for count and prefix size, 20 for each key's head, end and cell, 3 for the prefix and 5
+  // for the tails.
   CHECK(node->block_bytes() == 4 + 5 * 20 + 3 + 5);
   bench.maker.destroy(node);
   CHECK(bench.blocks.cost() == 0);
@@ -129,7 +130,7 @@ TEST_CASE("long keys lie outside the node and behave like any other") {
 
 TEST_CASE("an inner node sends a key to the child whose range it is in") {
   NodeBench bench;
-  // Key 1 is what all keys share, which is also what key 0 reads as.
+  // Key 1 equals the common prefix. Key 0 is not stored, so it reads as the prefix too.
   Node* node = bench.make(NodeKind::inner, {"ignored", "ab", "abc", "abcd"});
   CHECK(node->prefix() == "ab");
   CHECK(node->child_for("") == 0);

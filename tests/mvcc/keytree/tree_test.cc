@@ -23,7 +23,7 @@ using quorate::mvcc::keytree::Tree;
 
 namespace {
 
-// Nodes of a few keys: a few hundred keys make a deep tree.
+// Each node holds only a few keys, so a few hundred keys make a deep tree.
 constexpr Tree::Limits kTiny{96, 96};
 
 struct Trees {
@@ -180,7 +180,7 @@ TEST_CASE("a tree of which all keys are erased is empty and holds no memory") {
         f.check();
         CHECK(f.keys() == keys);
       }
-      // Sparse neighbours become one: a tenth of the keys does not need half of the nodes.
+      // Sparse neighbours merge: a tenth of the keys needs less than half of the nodes.
       if (keys.size() == 1) CHECK(f.tree.levels() == 1);
       if (keys.size() == 40) CHECK(f.tree.node_count() < nodes / 2);
     }
@@ -194,7 +194,7 @@ TEST_CASE("keys and separators of any length and content find their places") {
     INFO("again: QUORATE_SEED=", seed, " mvcc_test -tc='keys and separators of any length*'");
     Rng rng{seed};
     Trees f{{64 + rng.below(1000), 64 + rng.below(1000)}};
-    std::map<std::string, bool> model;  // is it live
+    std::map<std::string, bool> model;  // true if the key is live
     for (int step = 0; step < 400; ++step) {
       std::string key;
       for (std::uint64_t parts = rng.below(4); parts > 0; --parts) {

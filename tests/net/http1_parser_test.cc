@@ -6,7 +6,7 @@ using namespace quorate::net;
 
 namespace {
 
-// Everything the parser says, as text.
+// Records the parser's events as text.
 struct Listener final : Http1Events {
   void on_head() override {
     said += parser.method();
@@ -70,7 +70,7 @@ TEST_CASE("one request after another") {
   CHECK(listener.parser.headers().size() == 0);
 }
 
-// RFC 9112 §6.3 and §11.2: what two readers could take apart in different ways is no request.
+// RFC 9112 §6.3 and §11.2: a request must be refused if two parsers could disagree on its end.
 TEST_CASE("a body whose end can be read in two ways is malformed") {
   for (const std::string_view framing : {
            "Content-Length: 3\r\nContent-Length: 4",

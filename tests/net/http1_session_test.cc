@@ -185,7 +185,7 @@ TEST_CASE("a client that is slow to take is sent the rest when it can, and the w
   f.flush();
   CHECK(f.transport.sent.size() == 1000);
   CHECK(exchange->unsent_bytes() >= Exchange::kBacklogBytes - 1000);
-  CHECK(f.echo.writable == 1);  // below the mark with what was taken
+  CHECK(f.echo.writable == 1);  // the 1000 bytes brought the backlog below its limit
   f.transport.capacity = std::string::npos;
   f.session->on_writable();
   f.flush();

@@ -20,7 +20,7 @@ std::string_view text_of(const std::uint8_t* bytes, std::size_t size) {
 
 enum class Pings : std::uint8_t { responded, ignored };
 
-// nghttp2 on the other side.
+// An HTTP/2 client made with nghttp2.
 class Client {
  public:
   struct Response {
@@ -124,7 +124,7 @@ struct Http2World {
     talk();
   }
 
-  // Until nobody has anything to say.
+  // Passes bytes both ways until both sides are silent.
   void talk() {
     while (true) {
       while (owner.dirty != nullptr) std::exchange(owner.dirty, nullptr)->flush();
@@ -242,7 +242,8 @@ TEST_CASE("a long answer comes whole, however little the socket takes at a time"
 TEST_CASE("a head that is too long fails its own request, and none beside it") {
   Http2World world;
   const auto other = world.client.ask("GET", "/later");
-  for (const char letter : {'x', '~'}) {  // the second takes less room outside of Huffman's code
+  // '~' is sent without Huffman coding, which would be longer.
+  for (const char letter : {'x', '~'}) {
     for (const std::size_t bytes : {70'000, 100'000, 500'000}) {
       for (const std::size_t bytes_at_once : {1, 1000, 1'000'000}) {
         world.bytes_at_once = bytes_at_once;
@@ -277,7 +278,7 @@ TEST_CASE("a head that does not come to its end is not waited for") {
   CHECK(world.is_closed());
 }
 
-// RFC 7541 §4.4: a field longer than the table empties it and is not added.
+// RFC 7541 §4.4: a field longer than the dynamic table empties the table and is not added.
 TEST_CASE("a field that is cut leaves the table of recent fields as the client expects it") {
   const auto frame = [](std::uint8_t type, std::uint8_t flags, char stream, std::string_view text) {
     std::string out{static_cast<char>(text.size() >> 16), static_cast<char>(text.size() >> 8),
@@ -285,7 +286,7 @@ TEST_CASE("a field that is cut leaves the table of recent fields as the client e
     out.append({static_cast<char>(type), static_cast<char>(flags), 0, 0, 0, stream});
     return out.append(text);
   };
-  // GET, http, "/", "host: h"; then "x-old: 1", a long field and "x-new: 2", all to be remembered.
+  // GET, http, "/", "host: h"; then "x-old: 1", a long field and "x-new: 2", all three indexed.
   std::string block = "\x82\x86\x84\x0f\x17\x01h\x40\x05x-old\x01";
   block += "1\x40\x06x-long\x7f\xa1\x8c\x06" + std::string(100'000, 'x');
   block += "\x40\x05x-new\x01";
@@ -303,11 +304,11 @@ TEST_CASE("a field that is cut leaves the table of recent fields as the client e
   Http2World world;
   world.session->on_bytes(bytes);
   CHECK(world.echo.requests.empty());
-  // The newest field has number 62.
+  // The newest field in the dynamic table has index 62.
   constexpr std::uint8_t kWhole = NGHTTP2_FLAG_END_STREAM | NGHTTP2_FLAG_END_HEADERS;
   world.session->on_bytes(frame(NGHTTP2_HEADERS, kWhole, 3, "\x82\x86\x84\x0f\x17\x01h\xbe"));
   CHECK(world.echo.requests.size() == 1);
-  // There is no older one: who asks for it is cut off.
+  // The table has no older field, so a reference to index 63 ends the connection.
   world.session->on_bytes(frame(NGHTTP2_HEADERS, kWhole, 5, "\x82\x86\x84\x0f\x17\x01h\xbf"));
   CHECK(world.echo.requests.size() == 1);
 }

@@ -36,7 +36,7 @@ struct PolledPair final : PolledSocket::User {
 };
 
 struct PollerWorld {
-  // Serves what one look finds. False if the loop would sleep.
+  // Polls once and serves the ready sockets. False if the loop would sleep.
   bool look() {
     if (context.poll_one() == 0) return false;
     while (poller.serve_one()) continue;

@@ -1,4 +1,4 @@
-// Two loops in one thread: the test says whose turn it is.
+// Two loops in one thread: the test decides which one runs.
 #include <map>
 #include <sstream>
 
@@ -15,7 +15,7 @@ using namespace quorate::net;
 
 namespace {
 
-// What a session would send.
+// Stands in for a session's exchange, and records the output as text.
 struct Socket final : Exchange {
   void respond(int status, const HeaderLines& headers, std::string body) override {
     begin(status, headers);
@@ -54,7 +54,7 @@ struct Socket final : Exchange {
 };
 using SocketPtr = boost::intrusive_ptr<Socket>;
 
-// Answers when the test says so.
+// Records the request. The test responds through `exchange`.
 struct Responding final : Responder {
   Responding(const RequestHead& head, ExchangePtr x) : exchange{std::move(x)} {
     heard.append(head.method).append(" ").append(head.authority).append(head.path);
@@ -84,7 +84,7 @@ struct Desk final : Application {
 };
 
 struct Relayed {
-  ~Relayed() { back.cancel_all(); }  // an open request and its answerer hold each other
+  ~Relayed() { back.cancel_all(); }  // an open request and its responder own each other
 
   ResponderPtr open(const std::string& path, const SocketPtr& socket) {
     Headers headers;
@@ -98,7 +98,7 @@ struct Relayed {
     head.peer = &peer;
     return front.open(head, socket);
   }
-  // What the connections have said reaches the application.
+  // Delivers the connections' messages to the application.
   void let_application_hear() {
     to_application.flush();
     executor.context().poll();
@@ -188,7 +188,7 @@ TEST_CASE("a writer sees that a client reads on, though the backlog is still the
 
 namespace {
 
-// Bodies say whose they are.
+// Each body is the path of its request. Checks that the responder got no other request's body.
 void check_heard(const Responding& answerer, const std::string& path) {
   std::istringstream words{answerer.heard};
   for (std::string word; words >> word;) {

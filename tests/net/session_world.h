@@ -1,5 +1,5 @@
-// A session's surroundings: a socket that takes as much as the test says, an owner, an application
-// that answers with what was asked.
+// A session's dependencies: a transport that takes as many bytes as the test allows, an owner, and
+// an application that echoes requests.
 #pragma once
 
 #include <deque>
@@ -37,7 +37,7 @@ struct FakeOwner final : net::SessionOwner {
   bool is_finished = false;
 };
 
-// Requests for "/later" and "/who-knows-when" are answered when the test says so.
+// Echoes requests. For "/later" and "/who-knows-when" it waits until the test calls respond().
 struct Echo final : net::Application {
   struct Request final : net::Responder {
     Request(Echo& e, const net::RequestHead& head, net::ExchangePtr x)

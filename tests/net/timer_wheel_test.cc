@@ -98,7 +98,7 @@ TEST_CASE("any sequence of arming, disarming and time: as a sorted list would do
     std::map<std::size_t, std::uint64_t> due;  // timer -> tick
     std::uint64_t now = 0;
     const auto arm = [&](std::size_t which) {
-      // Several times round the wheel, now and then.
+      // Some delays go round the wheel several times.
       const std::uint64_t ticks = rng.below(rng.chance(1, 4) ? 5000 : 50);
       wheel.arm(timers[which], ticks * TimerWheel::kTick, [&, which] {
         const auto found = due.find(which);

@@ -44,7 +44,7 @@ struct FreeTls {
   void operator()(SSL* tls) const { SSL_free(tls); }
 };
 
-// The library as a client, whose bytes go where the test takes them.
+// An OpenSSL client without a socket. The test carries its bytes.
 class TlsClient {
  public:
   explicit TlsClient(const CertificateFiles& files) {
@@ -58,7 +58,7 @@ class TlsClient {
   void hear(std::string_view bytes) {
     BIO_write(SSL_get_rbio(tls_.get()), bytes.data(), static_cast<int>(bytes.size()));
   }
-  // What it has to say after what it has heard; what it understood is added to `text`.
+  // Processes the input so far and returns the client's output. Adds decrypted data to `text`.
   std::string talk() {
     SSL_do_handshake(tls_.get());
     std::array<char, 16384> chunk;
@@ -87,7 +87,7 @@ class TlsClient {
   std::unique_ptr<SSL, FreeTls> tls_;
 };
 
-// A server's wire and a client with a socket between them that holds little.
+// A server's wire and a client, connected by a socket with a small buffer.
 struct Line {
   Line(const TlsServerSettings& settings, const CertificateFiles& files)
       : context{make_server_tls(settings)}, client{files} {
@@ -107,7 +107,7 @@ struct Line {
       if (got > 0) client.hear({chunk.data(), static_cast<std::size_t>(got)});
     }
   }
-  // Byte by byte, the server trying after each.
+  // Runs the handshake. Sends the client's bytes one by one, and calls the server after each.
   Wire::Outcome open() {
     Wire::Outcome found = wire->open();
     while (found.stop == Stop::no_input || found.stop == Stop::no_capacity) {

@@ -29,7 +29,7 @@ class Recorder final : public WebsocketEvents {
   std::string message_;
 };
 
-// As a client sends it, with a mask that changes every byte.
+// A frame as a client sends it, with a mask that changes every byte.
 std::string masked(unsigned first, std::string_view payload) {
   constexpr std::string_view kMask = "\x37\xfa\x21\x3d";
   std::string out{static_cast<char>(first)};
@@ -107,12 +107,12 @@ TEST_CASE("what the RFC forbids is seen before its payload comes") {
   for (const std::string& bytes : {
            "\x81\x05"s,                            // no mask
            "\xc1\x80"s,                            // a reserved bit
-           "\x83\x80"s, "\x8b\x80"s,               // unknown kinds
-           "\x09\x80"s,                            // a ping in pieces
-           "\x89\xfe"s,                            // a long one
-           "\x80\x80"s,                            // the end of no message
-           unfinished + "\x81\x80",                // one within another
-           "\x81\xff\x80\0\0\0\0\0\0\0\0\0\0\0"s,  // longer than there is
+           "\x83\x80"s, "\x8b\x80"s,               // unknown opcodes
+           "\x09\x80"s,                            // a fragmented ping
+           "\x89\xfe"s,                            // a ping that is too long
+           "\x80\x80"s,                            // a continuation without a message
+           unfinished + "\x81\x80",                // a new message inside another
+           "\x81\xff\x80\0\0\0\0\0\0\0\0\0\0\0"s,  // a length with the top bit set
        }) {
     for (const std::size_t chunk : {1, 100}) {
       const Seen seen = seen_of(bytes, chunk);

@@ -1,4 +1,4 @@
-// On the peer port etcd and this server answer the same to what they do not like.
+// On the peer port, etcd and this server give the same responses to bad requests.
 #include <doctest/doctest.h>
 
 #include "common/http/client.h"

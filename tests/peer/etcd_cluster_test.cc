@@ -1,5 +1,5 @@
-// Three members of etcd and one of ours are a cluster: what they really send is understood, and
-// what ours sends is accepted.
+// A cluster of three etcd members and one of ours: we understand their real messages, and they
+// accept ours.
 #include <atomic>
 #include <thread>
 
@@ -52,7 +52,7 @@ class Mixed {
     member.emplace(loop, town_, us_, "3.4.23");
   }
 
-  // What etcdctl prints, while our member goes on.
+  // Runs etcdctl on another thread, so that our member keeps running meanwhile.
   CommandResult etcdctl(std::vector<std::string> words, const std::vector<std::size_t>& through,
                         std::string_view input = {}) {
     std::string endpoints;
@@ -79,7 +79,8 @@ class Mixed {
   std::vector<EtcdProcess> etcds;
   std::optional<RaftMember> member;
   [[nodiscard]] MemberId us() const { return us_; }
-  // One of etcd's: what was sent to a leader that dies is lost, and its client waits in vain.
+  // The index of an etcd member that is not the leader. Killing the leader would lose the requests
+  // sent to it, and their clients would wait in vain.
   [[nodiscard]] std::size_t follower() const { return member->node().leader() == ids_[0] ? 1 : 0; }
 
  private:
@@ -100,7 +101,7 @@ TEST_CASE("a member takes part among members of etcd, as follower and as leader"
   CHECK(cluster.etcdctl({"put", "first", "1"}, {0, 1, 2}).out == "OK\n");
   REQUIRE(cluster.loop.run_until([&] { return cluster.member->has_applied("first"); }));
 
-  // Three of four are a majority: without ours, nothing would be written any more.
+  // A majority is three of four. With one etcd killed, every write needs our member.
   const std::size_t away = cluster.follower();
   const std::size_t one = 1 - away;
   const std::size_t other = 2;
@@ -114,19 +115,19 @@ TEST_CASE("a member takes part among members of etcd, as follower and as leader"
   }
   REQUIRE(
       cluster.loop.run_until([&] { return cluster.member->node().role() == raft::Role::leader; }));
-  // Taken by etcd, forwarded to us, written in our term, and read with our word for it.
+  // etcd forwards the put to our member, which commits it in its term and confirms the read index.
   const std::string large(1'000'000, 'x');
   CHECK(cluster.etcdctl({"put", "third"}, {one}, large).out == "OK\n");
   CHECK(cluster.etcdctl({"get", "third", "--print-value-only"}, {other}).out == large + "\n");
 
-  // The client asks a follower, which asks us.
+  // The client sends the keep-alive to a follower, which forwards it to our member.
   const std::string granted = cluster.etcdctl({"lease", "grant", "600"}, {one}).out;
   const std::string lease = granted.substr(6, granted.find(' ', 6) - 6);
   CHECK(cluster.etcdctl({"lease", "keep-alive", "--once", lease}, {other}).out ==
         "lease " + lease + " keepalived with TTL(77)\n");
   CHECK(cluster.member->host().renewed.value() == std::stoll(lease, nullptr, 16));
 
-  // The one that was away catches up from us.
+  // The killed member restarts and catches up from our member.
   cluster.etcds[away].start();
   CHECK(cluster.etcdctl({"put", "fourth", "4"}, {away}).out == "OK\n");
   CHECK(cluster.etcdctl({"get", "fourth", "--print-value-only"}, {away}).out == "4\n");

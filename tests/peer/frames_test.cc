@@ -50,7 +50,7 @@ TEST_CASE("entries that follow the last ones are sent without what the reader kn
         from_hex("01 0000000000000001 000000000000000c 0800 1002 1805 2204 64617461"
                  "0000000000000004"));
   CHECK(writer.write(append(2, 2, 5, 0, 5)) == from_hex("01 0000000000000000 0000000000000005"));
-  CHECK(writer.write(append(2, 2, 3, 2))[0] == 2);  // once more from earlier on
+  CHECK(writer.write(append(2, 2, 3, 2))[0] == 2);  // a resend from an earlier index
   CHECK(writer.write(append(2, 2, 5, 0))[0] == 1);
   CHECK(writer.write(append(3, 2, 5, 1))[0] == 2);  // a new term
   CHECK(sign_of_life(StreamKind::append) == std::string(1, '\0'));

@@ -1,4 +1,4 @@
-// Bytes as people write them.
+// Bytes from hexadecimal text.
 #pragma once
 
 #include <string>

@@ -10,7 +10,7 @@ using namespace quorate::peer;
 using namespace quorate::test;
 
 TEST_CASE("the bodies are those of etcd's members") {
-  // Seen of etcd 3.5.30, for a lease of 300 seconds.
+  // Recorded from etcd 3.5.30, for a lease of 300 seconds.
   CHECK(renewed_response(LeaseId{5}, 300) == from_hex("100518ac02"));
   CHECK(parse_renewed(from_hex("100518ac02")).value() == 300);
   CHECK(lease_question(LeaseId{5}) == from_hex("0a020805"));
@@ -37,7 +37,7 @@ TEST_CASE("a follower's questions are answered by the member that leads") {
   const replica::LeaseView found = look_up(7);
   CHECK(found.remaining == 42);
   CHECK(found.granted == 77);
-  CHECK(found.keys.empty());  // every member knows them
+  CHECK(found.keys.empty());  // the follower has the keys in its own store
   CHECK_FALSE(look_up(0).remaining.has_value());
 
   const auto promote = [&](std::uint64_t id) {

@@ -1,4 +1,4 @@
-// The pages of the peer port that are the server's, for a member without one.
+// Stand-ins for the server's handlers on the peer port, for a test member without a server.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@
 
 namespace quorate::test {
 
-// What the server answers on the peer port beside Raft's pages.
+// Serves /raft/probing, /version and /members.
 class MemberHandlers final : public net::Application {
  public:
   MemberHandlers(const membership::Members& members, const peer::Identity& me)

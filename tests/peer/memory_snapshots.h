@@ -1,4 +1,4 @@
-// Snapshots without a disk: what is sent, and what has come.
+// A snapshot store in memory: one snapshot to send, and the last one received.
 #pragma once
 
 #include <deque>
@@ -16,12 +16,12 @@ class MemorySnapshots final : public peer::SnapshotStore {
  public:
   explicit MemorySnapshots(Executor& loop) : loop_{loop} {}
 
-  // Given out, if there is one.
+  // The snapshot to send. Without `place` there is none.
   std::optional<raft::SnapshotMeta> place;
   std::string document;
   std::string image;
-  std::optional<replica::SnapshotFormat> form;  // in which it was asked for
-  // Taken in. `is_held`: the disk takes nothing until release().
+  std::optional<replica::SnapshotFormat> form;  // the format that open() was asked for
+  // The received snapshot. With `is_held`, writes wait until release().
   raft::SnapshotMeta received_place;
   replica::SnapshotFormat received_form = replica::SnapshotFormat::etcd;
   std::string received_document;
@@ -29,7 +29,7 @@ class MemorySnapshots final : public peer::SnapshotStore {
   bool is_held = false;
   bool is_full = false;  // writes fail
   std::size_t unwritten = 0;
-  std::size_t dropped = 0;  // before they were complete
+  std::size_t dropped = 0;  // snapshots that were dropped before they were complete
 
   void open(replica::SnapshotFormat asked, Opened done) override {
     form = asked;

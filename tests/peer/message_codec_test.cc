@@ -120,7 +120,7 @@ TEST_CASE("a message reads back as it was written, by others too") {
     CHECK(*parsed->message == message);
     CHECK(parsed->document == document);
 
-    // The library writes fields in order, and leaves none out that was set.
+    // Protobuf writes the fields in order and omits none that was set, so the bytes must be equal.
     raftpb::Message library;
     REQUIRE(library.ParseFromString(bytes));
     CHECK(library.from() == message.from.value());
@@ -162,10 +162,10 @@ TEST_CASE("malformed messages are refused") {
   }
   CHECK(refused > static_cast<int>(whole.size()) / 2);  // the others end between two fields
 
-  CHECK(!parse_raft_message(from_hex("0802 1801 2201 00")));         // a term of bytes
+  CHECK(!parse_raft_message(from_hex("0802 1801 2201 00")));         // a term encoded as bytes
   CHECK(!parse_raft_message(from_hex("0803 1801 3807")));            // an entry that is a number
-  CHECK(!parse_raft_message(from_hex("0803 1801 3a02 0803")));       // an entry of a fourth type
-  CHECK(!parse_raft_message(from_hex("0807 1801 4a04 1202 0a07")));  // a cut configuration
+  CHECK(!parse_raft_message(from_hex("0803 1801 3a02 0803")));       // an unknown entry type
+  CHECK(!parse_raft_message(from_hex("0807 1801 4a04 1202 0a07")));  // a truncated configuration
 }
 
 TEST_CASE("no bytes whatever do harm") {

@@ -52,7 +52,7 @@ TEST_CASE("members of other clusters and of versions too far away are turned awa
   CHECK(refusal("three", "3.0.0", "123") == "incompatible version");
   CHECK(refusal("3.5", "3.0.0", "123") == "incompatible version");
   CHECK(refusal("3.5.30", "3.0.0", "124") == "cluster ID mismatch");
-  CHECK(refusal("2.3.8", "2.0.0", "124") == "incompatible version");  // it comes first
+  CHECK(refusal("2.3.8", "2.0.0", "124") == "incompatible version");  // checked first
 }
 
 TEST_CASE("addresses that cannot be used are not taken over") {

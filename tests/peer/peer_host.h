@@ -18,7 +18,7 @@
 
 namespace quorate::test {
 
-// Whom the members of a test are, before any of them runs.
+// The members of a test's cluster and their ports, chosen before any member runs.
 struct Town {
   membership::Members members;
   std::map<MemberId, std::string> ports;
@@ -85,7 +85,7 @@ class PeerHost final : public replica::PeerListener {
     messages.push_back(std::move(message));
     transport.send(std::move(messages));
   }
-  // Both of its streams with all the others are there, as far as they run.
+  // True if at least `others` peers are active.
   [[nodiscard]] bool has_streams(std::size_t others) const {
     std::size_t active = 0;
     for (const auto& peer : transport.peers()) active += peer.active_since ? 1 : 0;

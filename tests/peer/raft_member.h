@@ -1,5 +1,5 @@
-// A member that has nothing but consensus: its log is in memory, and its state is the list of what
-// was committed. Enough to take part in a cluster of etcd.
+// A member that only runs Raft: its log is in memory, and its state is the list of committed
+// entries. That is enough to take part in an etcd cluster.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@ class RaftMember {
 
   [[nodiscard]] const raft::Node& node() const { return node_; }
   [[nodiscard]] PeerHost& host() { return host_; }
-  // True when something with these bytes in it was committed.
+  // True if a committed entry contains these bytes.
   [[nodiscard]] bool has_applied(std::string_view bytes) const {
     return std::ranges::any_of(applied_, [&](const raft::Entry& entry) {
       return entry.data.view().find(bytes) != std::string_view::npos;
@@ -36,7 +36,7 @@ class RaftMember {
 
   void step(raft::Event event) {
     events_.push_back(std::move(event));
-    if (events_.size() > 1) return;  // the outermost call goes through them
+    if (events_.size() > 1) return;  // the outermost call handles the queued events
     while (!events_.empty()) {
       carry_out(node_.step(events_.front()));
       events_.pop_front();
@@ -44,7 +44,7 @@ class RaftMember {
   }
 
  private:
-  // As every member of etcd writes it: an entry for each member, all committed.
+  // The log that every etcd member starts with: one entry for each member, all committed.
   static raft::Restored bootstrap(const Town& town) {
     raft::Restored out;
     for (const auto& member : town.members.list()) {
@@ -66,7 +66,7 @@ class RaftMember {
     host_.transport.send(std::move(actions.send));
     if (actions.persist) events_.push_back(raft::Persisted{actions.persist->id});
     for (raft::Entry& entry : actions.apply) {
-      // Nobody changes the members here.
+      // These tests never change the membership.
       if (entry.type == raft::EntryType::normal) {
         events_.push_back(raft::Applied{entry.index});
       } else {

@@ -36,7 +36,7 @@ TEST_CASE("heartbeats overtake what is large, and each kind keeps its order") {
 
 TEST_CASE("what waits for a slow member is bounded, and urgent messages have their own room") {
   SendQueue queue{{.messages = 3, .bytes = 1000}};
-  CHECK(queue.push(numbered(MessageType::append, 1, 5000)));  // one of any size
+  CHECK(queue.push(numbered(MessageType::append, 1, 5000)));  // the first may have any size
   CHECK_FALSE(queue.push(numbered(MessageType::append, 2)));
   CHECK(queue.push(numbered(MessageType::heartbeat, 3)));
   CHECK(queue.pop()->index == Index{3});
@@ -49,7 +49,7 @@ TEST_CASE("what waits for a slow member is bounded, and urgent messages have the
   CHECK_FALSE(queue.push(numbered(MessageType::heartbeat, 14)));
   CHECK(queue.size() == 6);
   CHECK(drained(queue) == std::vector<std::uint64_t>{11, 12, 13, 1, 2, 3});
-  CHECK(queue.push(numbered(MessageType::append, 5, 500)));  // room again
+  CHECK(queue.push(numbered(MessageType::append, 5, 500)));  // there is space again
   queue.clear();
   CHECK(queue.push(numbered(MessageType::append, 6, 900)));
 }

@@ -37,7 +37,7 @@ TEST_CASE("rates are those of appends within the last second") {
   CHECK(rate.total() == 0);
   rate.count(append_of(1000), begin);
   CHECK(rate.total() == 1);
-  CHECK(rate.per_second(begin).messages == 0);  // over no time at all
+  CHECK(rate.per_second(begin).messages == 0);  // no time has passed yet
   for (int i = 1; i <= 10; ++i) rate.count(append_of(1000), begin + milliseconds{100} * i);
   const auto end = begin + milliseconds{1000};
   CHECK(rate.per_second(end).messages == doctest::Approx{11});

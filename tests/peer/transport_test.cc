@@ -37,7 +37,7 @@ raft::Message append(MemberId to, std::uint64_t index, std::size_t bytes = 10) {
           .entries = {{Term{2}, Index{index}, {}, SharedBytes{std::string(bytes, 'x')}}}};
 }
 
-// Impatient, for tests that wait until somebody is given up.
+// Short timeouts, for tests that wait until a peer is given up.
 peer::Options quick() {
   peer::Options options;
   options.dial_timeout = 500ms;
@@ -48,7 +48,7 @@ peer::Options quick() {
   return options;
 }
 
-// Sends heartbeats until one arrives: the first ones may have no way yet.
+// Sends heartbeats until one arrives: the first ones may be lost before a connection exists.
 void connect(LocalLoop& loop, PeerHost& from, PeerHost& to, MemberId to_id) {
   to.received.clear();
   Timer timer{loop.events()};
@@ -154,9 +154,9 @@ TEST_CASE("who takes nothing costs the others nothing, and its heartbeats go on"
   a.send(heartbeat(kB, 4711));
   REQUIRE(loop.run_until([&] { return heard.size() > 40 && c.received.size() >= 200; }));
   CHECK(a.losses[kC] == 0);
-  REQUIRE(loop.run_until([&] { return a.losses[kB] > 0; }));  // more than its room is lost
+  REQUIRE(loop.run_until([&] { return a.losses[kB] > 0; }));  // B's send queue overflows
   a.losses.clear();
-  REQUIRE(loop.run_until([&] { return a.losses[kB] > 0; }));  // it is given up
+  REQUIRE(loop.run_until([&] { return a.losses[kB] > 0; }));  // A gives up on B's stream
   ::close(deaf);
 }
 #endif
@@ -214,7 +214,7 @@ TEST_CASE("the whole state reaches a member, at the pace of its disk") {
                                .snapshot = raft::SnapshotMeta{Index{80}, Term{2}, {}}};
   a.send(snapshot);
   REQUIRE(loop.run_until([&] { return b.snapshots.unwritten > 4'000'000; }));
-  connect(loop, a, b, kB);  // other things go on
+  connect(loop, a, b, kB);  // heartbeats still arrive
   CHECK(b.snapshots.unwritten < 6'000'000);
   b.received.clear();
   b.snapshots.release();
@@ -222,7 +222,7 @@ TEST_CASE("the whole state reaches a member, at the pace of its disk") {
   CHECK(a.reported.front() == std::pair{kB, true});
   CHECK(b.snapshots.received == a.snapshots.image);
   CHECK(b.snapshots.received_document == a.snapshots.document);
-  // The image's own place in the log counts, not the one that was asked for.
+  // The receiver gets the index of the snapshot that was sent, not the index that Raft asked for.
   CHECK(b.snapshots.received_place == *a.snapshots.place);
   const auto told = std::ranges::find(b.received, MessageType::snapshot, &raft::Message::type);
   REQUIRE(told != b.received.end());
@@ -245,7 +245,7 @@ TEST_CASE("members whose tables have the same format send them, all others etcd'
     return b.snapshots.received_form;
   };
   CHECK(form_between("3", "3") == replica::SnapshotFormat::sqlite);
-  CHECK(form_between("3", "") == replica::SnapshotFormat::etcd);  // older, or a member of etcd
+  CHECK(form_between("3", "") == replica::SnapshotFormat::etcd);  // an older version, or etcd
   CHECK(form_between("", "3") == replica::SnapshotFormat::etcd);
   CHECK(form_between("4", "3") == replica::SnapshotFormat::etcd);
 }
@@ -261,17 +261,17 @@ TEST_CASE("a snapshot that does not arrive is reported, and nothing is left of i
     REQUIRE(loop.run_until([&] { return !a.reported.empty(); }));
     CHECK(a.reported.front() == std::pair{kB, false});
   };
-  fails();  // there is none
+  fails();  // A has no snapshot
   a.snapshots.place = raft::SnapshotMeta{Index{90}, Term{2}, {{kA, kB}, {}}};
   a.snapshots.image = std::string(20'000'000, 'x');
-  fails();  // nobody is there
+  fails();  // B is not running
   PeerHost b{loop, town, kB, quick()};
   b.snapshots.is_full = true;
   fails();
   CHECK(b.snapshots.dropped == 1);
   b.snapshots.is_full = false;
   b.snapshots.is_held = true;
-  fails();  // the disk stands still
+  fails();  // B's disk stalls
   REQUIRE(loop.run_until([&] { return b.snapshots.dropped == 2; }));
   b.snapshots.release();
   CHECK(std::ranges::count(b.received, MessageType::snapshot, &raft::Message::type) == 0);

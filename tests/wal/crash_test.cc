@@ -1,5 +1,5 @@
-// Power cuts and ended processes at every operation, by chance: everything acknowledged is there
-// afterwards, of the rest each batch wholly or not at all, and in order.
+// Power cuts and process crashes at random operations. Afterwards the log has every acknowledged
+// batch. Each other batch is there completely or not at all, and in order.
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -69,8 +69,8 @@ class Life {
     return true;
   }
 
-  // Which of the steps asked for have happened? All up to some one not before the last that was
-  // acknowledged.
+  // Finds out which steps survived the crash. They must be a prefix of the requested steps that
+  // includes the last acknowledged one.
   void settle(const Contents& contents) {
     std::string differences;
     for (std::size_t done = acknowledged_; done <= histories_.size(); ++done) {
@@ -97,7 +97,7 @@ class Life {
     const auto steps = 1 + rng_.below(60);
     for (std::uint64_t i = 0; i < steps && host_.stopped.empty(); ++i) {
       do_step();
-      // The log's thread and the state's run at their own pace.
+      // The log's thread and the main thread run at their own pace.
       while (rng_.chance(2, 3) && !host_.worker.is_idle()) host_.worker.run_one();
       while (rng_.chance(2, 3) && !host_.executor.is_idle()) host_.executor.run_one();
     }
@@ -136,7 +136,7 @@ class Life {
   Workload workload_;
   Workload settled_ = workload_;     // as of the last start
   std::vector<Workload> histories_;  // after each step since then
-  std::size_t acknowledged_ = 0;     // of these steps
+  std::size_t acknowledged_ = 0;     // how many of these steps were acknowledged
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Bytes that no crash leaves: refused, with file and offset.
+// The log refuses damage that no crash can cause, and names the file and the offset.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -33,7 +33,7 @@ Image small_log(LogHost& host) {
   return host.image();
 }
 
-// Where the groups of a segment are.
+// The groups of a segment, with their offsets.
 std::vector<Group> groups(LogHost& host, std::uint32_t sequence) {
   std::vector<Group> all;
   auto reader = SegmentReader::open(host.disk, kDir, sequence);
@@ -51,7 +51,7 @@ std::uint64_t used_bytes(LogHost& host, std::uint32_t sequence) {
   return all.back().offset + all.back().bytes;
 }
 
-// The sentence with which the log is refused; nothing when it opens.
+// The error message if the log is refused; nothing if it opens.
 std::optional<std::string> refusal(LogHost& host, const Image& files) {
   host.load(files);
   const auto opened = Wal::open(host.around(), host.options);
@@ -155,7 +155,7 @@ TEST_CASE("a group that turned to zeros with others behind it is a hole, not the
     const auto name = segment_name(sequence);
     host.load(files);
     auto all = groups(host, sequence);
-    if (sequence == 3) all.pop_back();  // the very last one: what a crash may leave
+    if (sequence == 3) all.pop_back();  // a crash may lose the very last group
     for (const auto& group : all) {
       CAPTURE(name);
       CAPTURE(group.offset);
@@ -227,7 +227,7 @@ TEST_CASE("a segment of another log, good in itself, does not continue this one"
   LogHost other;
   auto other_files = small_log(other);
   const auto end = used_bytes(host, 2);
-  // The same history but for one byte, so that only the chain tells.
+  // The other log has the same history and then goes on, so its fourth segment does not fit.
   other.load(other_files);
   auto opened = other.open();
   other.append(*opened.wal, state(3, 3, 20));
@@ -253,7 +253,8 @@ TEST_CASE("files that are no segments under a segment's name are refused") {
 
 namespace {
 
-// A segment with this head and, if any are given, one group of records; checksums and stamps right.
+// craft() makes a segment with this head and, if there are records, one group of them. Its
+// checksums and stamps are valid.
 struct Crafted {
   std::string bytes;
   std::uint32_t chain = 0;
@@ -312,7 +313,7 @@ TEST_CASE("a length that is not the group's is refused, though the checksum says
     const auto crc = crc32c(crc32c(head_crc, {group, 4}), {group + 8, kContentBytes - 8});
     put_little_endian(crc, group + 4);
     const auto sentence = refusal(host, {{segment_name(1), crafted.bytes}});
-    // As long as it fits the one sector, the group is what its checksum says: here, empty.
+    // A length of 0 fits in the sector, so the group is valid and empty.
     REQUIRE(sentence.has_value() == (length != 0));
     if (length != 0) CHECK(sentence->find("the group's length is wrong") != std::string::npos);
   }

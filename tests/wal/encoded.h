@@ -1,4 +1,4 @@
-// Records as text, to be put together and broken.
+// Encodes records into a string, so that tests can join and damage them.
 #pragma once
 
 #include <string>

@@ -118,7 +118,7 @@ TEST_CASE("while opening any operation may fail, and the next start finds the sa
     script.host.disk.fail_at(n, FakeDisk::Failing::once);
     const bool failed = Wal::open(script.host.around(), script.host.options).has_error();
     script.host.disk.stop_failing();
-    if (!failed && n > 1) break;  // the first is the look whether there is a log
+    if (!failed && n > 1) break;  // operation 1 only checks whether there is a log
     script.host.cut_power();
     CHECK(same_log(script.host.open().contents, expected));
   }
@@ -136,7 +136,7 @@ TEST_CASE("on a full disk the log waits, and goes on when there is room") {
     host.run();
     if (i == 6) CHECK(!host.disk.has(kDir + "/spare-0"));  // begun, failed, and removed
   }
-  CHECK(acknowledged == 9);  // as many as fit into the first
+  CHECK(acknowledged == 9);  // as many as fit into the first segment
   CHECK(host.stopped.empty());
   wal->tick();
   host.run();

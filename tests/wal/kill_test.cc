@@ -19,7 +19,8 @@ using namespace quorate::wal;
 namespace {
 
 constexpr Identity kWhose{ClusterId{7}, MemberId{8}};
-// Appended and not yet acknowledged: as many steps the parent has to try.
+// The most batches that may be appended and not yet acknowledged. This limits how many steps the
+// parent has to try.
 constexpr std::uint64_t kOutstandingMax = 40;
 
 Options options_in(const TempDir& temp) {
@@ -42,7 +43,7 @@ class Pipe {
   }
   [[nodiscard]] int reading() const { return ends_[0]; }
   [[nodiscard]] int writing() const { return ends_[1]; }
-  // False at the end.
+  // False at the end of the pipe.
   bool read(std::uint64_t& number) const {
     return ::read(ends_[0], &number, sizeof number) == sizeof number;
   }
@@ -54,7 +55,8 @@ class Pipe {
   int ends_[2];
 };
 
-// In the child: works on the log until it is killed, and tells each step acknowledged, by number.
+// Runs in the child: writes to the log until it is killed, and reports the number of each
+// acknowledged step.
 [[noreturn]] void work(const Options& options, Workload workload, const Pipe& acknowledged) {
   std::signal(SIGABRT, SIG_DFL);  // doctest's own handler would report a failure of its own
   PosixDisk disk;
@@ -68,7 +70,7 @@ class Pipe {
   for (std::uint64_t number = 1; tickets.read(ticket); ++number) {
     auto step = workload.next();
     if (!step.batch) {
-      // Everything before has to be durable.
+      // Wait until all earlier batches are durable.
       for (std::uint64_t i = 1; i < kOutstandingMax; ++i) tickets.read(ticket);
       opened->wal->release(step.release);
       for (std::uint64_t i = 0; i < kOutstandingMax; ++i) tickets.write(0);
@@ -85,8 +87,8 @@ class Pipe {
   ::_exit(4);
 }
 
-// Lets a child work until it has acknowledged `count` steps, kills it there and then, and returns
-// the last it acknowledged.
+// Lets a child work until it has acknowledged `count` steps, and kills it at once. Returns the
+// number of the last acknowledged step.
 std::uint64_t work_and_kill(const Options& options, const Workload& workload, std::uint64_t count) {
   Pipe acknowledged;
   const auto child = ::fork();
@@ -105,7 +107,7 @@ std::uint64_t work_and_kill(const Options& options, const Workload& workload, st
   while (acknowledged.read(more)) last = more;
   int status = 0;
   REQUIRE(::waitpid(child, &status, 0) == child);
-  REQUIRE(WIFSIGNALED(status));  // not one of its own exits
+  REQUIRE(WIFSIGNALED(status));  // the child did not exit by itself
   REQUIRE(WTERMSIG(status) == SIGKILL);
   return last;
 }

@@ -1,5 +1,5 @@
-// What a log under test stands on: a fake disk, executors that run when told, and a stop that is
-// noted instead of ending the process.
+// The dependencies of a log under test: a fake disk, executors that the test runs by hand, and a
+// stop function that records its message instead of ending the process.
 #pragma once
 
 #include <map>
@@ -72,7 +72,7 @@ struct LogHost {
     return std::move(directory->segments);
   }
 
-  // The files of the log as they are, and a disk with just these.
+  // image() copies the log's files; load() replaces them with such a copy.
   Image image() {
     Image files;
     const auto items = disk.list(kDir);
@@ -142,7 +142,7 @@ inline std::vector<std::uint64_t> indexes(const Contents& contents) {
   return all;
 }
 
-// The same but for what a start says about the crash before it.
+// Compares two logs, ignoring what open() reports on the side, such as torn bytes.
 inline bool same_log(const Contents& a, const Contents& b) {
   return a.identity == b.identity && a.hard_state == b.hard_state && a.snapshot == b.snapshot &&
          a.start_index == b.start_index && a.start_term == b.start_term && a.entries == b.entries;

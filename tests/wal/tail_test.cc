@@ -1,4 +1,4 @@
-// What a crash can leave of the last group, and what a start makes of it.
+// What a crash can leave of the last group, and how the next start handles it.
 #include <string>
 
 #include "server/wal/format.h"
@@ -9,8 +9,8 @@ using namespace quorate::wal;
 
 namespace {
 
-// A log whose last group, of several sectors, begins at `begin` of segment `name`; with the bytes
-// of before and after it was written.
+// A log whose last group has several sectors and begins at offset `begin` of segment `name`.
+// `before` and `after` are the log's files before and after that group was written.
 struct LastGroup {
   std::string name;
   std::size_t begin = 0;
@@ -49,7 +49,7 @@ LastGroup in_new_segment(LogHost& host) {
   return write_last_group(host, *wal, 3);
 }
 
-// In a recycled one, over the remains of what it held.
+// In a recycled segment, over the remains of its old contents.
 LastGroup in_recycled_segment(LogHost& host) {
   host.options.segment_bytes_max = 8 * 1024;
   auto wal = host.create();
@@ -60,7 +60,7 @@ LastGroup in_recycled_segment(LogHost& host) {
     wal->release(Index{index - 1});
     host.run();
   }
-  // Up to the last sector of a page: behind it, what the segment held before still stands.
+  // Fill up to the last sector of a page. The later pages still have the segment's old contents.
   ++index;
   host.append(*wal, entries({entry(2, index, std::string(1100, 'r'))}));
   auto group = write_last_group(host, *wal, index + 1);
@@ -72,8 +72,8 @@ LastGroup in_recycled_segment(LogHost& host) {
   return group;
 }
 
-// The log opens with everything before the group, goes on, and nothing of the group comes back,
-// whatever a power cut then does.
+// Checks that the log opens with everything before the group and accepts new entries, and that no
+// part of the group comes back after a power cut.
 void check_cut(LogHost& host, const LastGroup& group, const Image& torn) {
   host.load(torn);
   auto opened = host.open();
@@ -211,7 +211,7 @@ TEST_CASE("what was read is durable, though the sync of whoever wrote it had fai
         "the log could not be written, what the disk holds is unknown: sync "
         "/data/wal/00000001.wal: Input/output error");
 
-  const auto contents = host.reopen();  // from the kernel's memory
+  const auto contents = host.reopen();  // read from the page cache
   REQUIRE(indexes(contents) == std::vector<std::uint64_t>{1, 2});
   host.cut_power();
   CHECK(indexes(host.open().contents) == std::vector<std::uint64_t>{1, 2});

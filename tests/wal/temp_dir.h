@@ -1,4 +1,4 @@
-// A directory of the test's own, gone with it.
+// A temporary directory for one test. The destructor removes it.
 #pragma once
 
 #include <cstdlib>

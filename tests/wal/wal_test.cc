@@ -17,7 +17,7 @@ std::string big(char c) {
   return std::string(3000, c);
 }
 
-// Each look at it takes a step.
+// Each call of now() advances the time by `step`.
 struct SteppingClock final : Clock {
   [[nodiscard]] Steady now() const override { return time += step; }
   [[nodiscard]] Wall wall() const override { return {}; }
@@ -109,7 +109,7 @@ TEST_CASE("all that waits is one write and one sync, completed in order by one p
   REQUIRE(order.size() == 100);
   for (int i = 0; i < 100; ++i) CHECK(order[static_cast<std::size_t>(i)] == i);
   CHECK(stats[0].appends == 100);
-  CHECK(stats[0].bytes == 7 * 512);  // 100 x (25 + 5 + 4) bytes and 8, in 504 each
+  CHECK(stats[0].bytes == 7 * 512);  // 100 x (25 + 5 + 4) + 8 bytes, at 504 a sector
   CHECK(stats[99].appends == 0);
   CHECK(stats[99].bytes == 0);
 }
@@ -126,7 +126,7 @@ TEST_CASE("a batch on its own is durable when append() returns, if its caller wr
   const auto operations = host.disk.operations();
   append(1, "one", WrittenBy::caller);
   CHECK(host.disk.operations() == operations + 2);
-  CHECK(order.empty());  // told later, as ever
+  CHECK(order.empty());  // the callback still runs later
 
   SUBCASE("not while another is under way") {
     append(2, "two", WrittenBy::log);
@@ -272,9 +272,9 @@ TEST_CASE("the next segment is prepared ahead of need, a slice at a time between
   auto wal = host.create();
   const std::string half(600'000, 'h');
   wal->append(entries({entry(1, 1, half)}), [](const auto&) {});
-  host.worker.run_one();  // taken
-  host.worker.run_one();  // written
-  host.worker.run_one();  // a first slice of the spare
+  host.worker.run_one();  // takes the batch
+  host.worker.run_one();  // writes it
+  host.worker.run_one();  // writes the first slice of the spare
   CHECK(!host.worker.is_idle());
   CHECK(host.disk.bytes(kDir + "/spare-0").size() == 256 * 1024);
   host.run();
@@ -348,7 +348,7 @@ TEST_CASE("a log that was removed leaves spares that do not confuse the next one
   wal = host.create();
   CHECK(!host.disk.has(kDir + "/spare-0"));
   CHECK(!host.disk.has(kDir + "/spare-1"));
-  // Head and seven groups fill a page; what follows is as the file was before.
+  // The head and seven groups fill a page. The rest of the file keeps its earlier contents.
   for (std::uint64_t i = 1; i <= 7; ++i) host.append(*wal, entries({entry(1, i)}));
   CHECK(host.reopen().entries.size() == 7);
 }

@@ -1,4 +1,4 @@
-// What a member does to its log, by chance, and what the log must then say.
+// Random operations on a log, and a model of what the log must contain afterwards.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace quorate::wal {
 
-// What all the batches so far add up to; worked out without any of the log's code.
+// The log that results from all batches so far, computed without any code of the real log.
 class ModelLog {
  public:
   void append(const raft::Persist& batch);
@@ -22,15 +22,15 @@ class ModelLog {
   [[nodiscard]] Index last_index() const { return Index{base_.value() + log_.size()}; }
   [[nodiscard]] Index released() const { return released_; }
 
-  // Empty if `contents` is this log (of which it may leave out what was released), else what is
-  // different.
+  // Describes how `contents` differs from this log; empty if they match. `contents` may omit
+  // released entries.
   [[nodiscard]] std::string difference(const Contents& contents) const;
 
  private:
   raft::HardState hard_state_;
   raft::SnapshotMeta snapshot_;
   Index released_;
-  Index base_;  // before the first one of log_: nothing, or the newest snapshot
+  Index base_;  // the index before log_'s first entry: 0, or that of the newest snapshot
   std::vector<raft::Entry> log_;
 };
 
@@ -46,7 +46,7 @@ class Workload {
  public:
   explicit Workload(Rng rng) : rng_{rng} {}
 
-  // Releases nothing behind `durable`, or if that is not given the commit index.
+  // Never releases beyond `durable`, which defaults to the commit index.
   Step next(std::optional<Index> durable = {});
   [[nodiscard]] const ModelLog& model() const { return model_; }
   void release(Index index) { model_.release(index); }

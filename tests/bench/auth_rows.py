@@ -1,4 +1,4 @@
-"""Passwords and permissions: what they cost each put, and how often one can log in."""
+"""The cost of authentication for each put, and the rate of logins."""
 
 import subprocess
 

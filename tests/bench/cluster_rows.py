@@ -1,5 +1,5 @@
-"""Three members on this machine: how fast they write and read, how soon they write again once their
-leader is dead, and how fast a new member gets a large store."""
+"""A local cluster of three members: write and read rates, the time until writes resume after the
+leader is killed, and the speed at which a new member receives a large store."""
 
 import contextlib
 import http.client
@@ -14,7 +14,7 @@ VALUE_BYTES = 10_000
 
 
 class Member(Server):
-    """One of several, with a directory inside of that of `server`."""
+    """One member of a cluster. Its data directory lies inside that of `server`."""
 
     def __init__(self, server, name):
         super().__init__(server.name, server.binary, server.client, server.data)
@@ -32,7 +32,7 @@ class Member(Server):
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def ask(self, path, request, patience=10):
-        """The answer; None when there is none."""
+        """Returns the decoded response, or None if the request fails."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=patience)
         with contextlib.closing(connection), contextlib.suppress(OSError,
                                                                  http.client.HTTPException):
@@ -43,7 +43,7 @@ class Member(Server):
         return None
 
     def await_ready(self):
-        """It reads what all others have written by now."""
+        """Waits until the member serves a linearizable read."""
         while self.ask("kv/range", {"key": "YQ=="}) is None:
             time.sleep(0.005)
 
@@ -118,12 +118,12 @@ def measure_kills(members, options, figures):
 
 
 def measure_new_member(members, options, figures):
-    """From its first start until it answers."""
+    """Times a new member from its first start until it serves a read."""
     rows = 10_000 if options.quick else 100_000
     leader = leader_of(members)
     load(leader, options.load, "fill", f"--keys={rows}", f"--value-bytes={VALUE_BYTES}",
          "--streams=10")
-    time.sleep(5)  # what writing so much leaves to be done in the background
+    time.sleep(5)  # let the background work after these writes finish
     fourth = Member(leader, "d")
     fourth.data = leader.data.parent / "d"
     leader.ask("cluster/member/add", {"peerURLs": [fourth.peer]})
@@ -149,7 +149,7 @@ GROUPS = [
 
 
 def measure(server, options, figures):
-    """`server` says of which kind the members are; it does not run itself."""
+    """`server` names the program that the members run. It is not started itself."""
     for words, group in GROUPS:
         if not is_wanted(options, words):
             continue

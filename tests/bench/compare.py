@@ -25,7 +25,7 @@ import v2_rows
 import watch_rows
 from harness import Figures, Server, is_wanted, seconds, table_of
 
-# Each begins with an empty server. The words are what --only finds it by.
+# Each group starts with an empty server. --only matches the group's name.
 GROUPS = [
     ("many keys", key_rows.measure_many_keys),
     ("watch events", watch_rows.measure_events),
@@ -43,7 +43,7 @@ GROUPS = [
 
 
 def measure_idle(servers, options, figures):
-    """Both at once, for as long."""
+    """Measures the CPU use of both idle servers over the same period."""
     length = seconds(options, 30)
     begun = [server.run_seconds() for server in servers]
     time.sleep(length)
@@ -58,7 +58,7 @@ def measure_first(servers, options, figures):
         server.wipe()
         start = server.start()
         if is_wanted(options, "empty"):
-            time.sleep(1)  # what start-up leaves to be done in the background
+            time.sleep(1)  # let the background work after the start finish
             figures.add("start, empty", server, start, "s", "down")
             figures.add("idle memory", server, server.memory() / 1e6, "MB", "down")
             figures.add("empty data directory", server, server.disk() / 1e6, "MB", "down")
@@ -125,7 +125,7 @@ def main():
         for server in servers:
             if server.process and server.process.poll() is None:
                 server.process.kill()
-        # Also when a later measurement failed: the run took half an hour.
+        # Print even if a later measurement failed: a run takes half an hour.
         print(table_of(figures), end="")
     if options.write:
         figures_pages.write(table_of(figures), is_whole=not options.only)

@@ -39,7 +39,7 @@ def name_of(row):
 
 
 def renewed(table, rows):
-    """The table with these rows in place of those with the same names; new ones come last."""
+    """Replaces the table's rows that have the same names as `rows`, and appends the others."""
     lines = {name_of(line): line for line in table.splitlines(keepends=True)}
     lines.update((name_of(row), row) for row in rows.splitlines(keepends=True))
     return "".join(lines.values())

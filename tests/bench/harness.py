@@ -1,4 +1,4 @@
-"""What the measurements share: the server under test, the load generators, the table of figures."""
+"""Shared by all measurements: the server under test, the load generators, the table of figures."""
 
 import os
 import re
@@ -62,7 +62,7 @@ class Server:
         return (int(fields[11]) + int(fields[12])) / TICKS
 
     def run_seconds(self):
-        """Finer than cpu_seconds(), which counts in hundredths, but only of threads that live."""
+        """CPU time of the live threads only. Finer than cpu_seconds(), which counts hundredths."""
         threads = Path(f"/proc/{self.process.pid}/task").iterdir()
         return sum(int((t / "schedstat").read_text().split()[0]) for t in threads) / 1e9
 
@@ -78,7 +78,7 @@ class Server:
 
 
 def medians(measure, runs=3):
-    """Of each figure that `measure` returns, because the machine's host disturbs now and then."""
+    """Returns the median of each figure from `measure`, since the host disturbs some runs."""
     return [statistics.median(each) for each in zip(*(measure() for _ in range(runs)))]
 
 
@@ -101,7 +101,7 @@ def h2load(server, body, path, connections, streams, requests, bodies, http1=Fal
 
 
 def load(server, tool, *arguments):
-    """What quorate-load prints, as numbers, and the CPU seconds the server took."""
+    """Returns the numbers that quorate-load prints, and the server's CPU seconds as "cpu"."""
     before = server.cpu_seconds()
     output = subprocess.check_output(
         [tool, "--endpoint", f"127.0.0.1:{server.port}", *arguments], text=True)

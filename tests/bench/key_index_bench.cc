@@ -72,7 +72,7 @@ double resident_mb() {
   return static_cast<double>(resident) * static_cast<double>(sysconf(_SC_PAGESIZE)) / 1e6;
 }
 
-// Counts this thread's processor time: what else the machine does costs less then.
+// Counts this thread's CPU time, so that other processes disturb the figures less.
 class Stopwatch {
  public:
   // Prints the time since the last call, per operation.
@@ -193,7 +193,7 @@ struct Run {
   }
 };
 
-// What one cache miss costs here and now: a walk over 64 MB where each step says the next.
+// Measures one cache miss: a walk over 64 MB in which each element holds the index of the next.
 void random_access() {
   constexpr std::size_t kPlaces = std::size_t{1} << 20;
   struct alignas(64) Place {

@@ -19,8 +19,8 @@ def grpc(message):
 
 PUT = field(1, KEY) + field(2, VALUE)
 RANGE = field(1, KEY)
-# The first keys that quorate-load fills in. With a limit instead of an end, etcd would count all
-# keys behind them for each page.
+# The first keys that quorate-load writes. The requests give a range end: with a limit instead, etcd
+# would count all later keys for each page.
 FIRST_500 = field(1, b"%064d" % 0) + field(2, b"%064d" % 500)
 FIRST_1000 = field(1, b"%064d" % 0) + field(2, b"%064d" % 1000)
 # If the key's version is above 0 put it, else put it too: both sides of a compare-and-put write.
@@ -102,7 +102,7 @@ def measure_pages(server, options, figures):
 
 
 def measure_every_page(server, options, figures, keys):
-    """Each page once: no server keeps the values of so many keys in memory of its own."""
+    """Reads each page once, so that neither server can serve the values from its own cache."""
     for limit in (500, 1000):
         name = f"every key in pages of {limit:,}"
         read = load(server, options.load, "pages", f"--limit={limit}", f"--keys={keys}")

@@ -1,4 +1,4 @@
-// Time and memory of the version 2 keyspace with a million files, and the memory that a running
+// Time and memory of the v2 store with a million files, and the memory that a running
 // etcd takes for the same. Run by hand:
 //   QUORATE_PEERS=build/peers keyspace_bench [files]
 // Files are spread over directories of a thousand each. Memory is what the process has grown by.
@@ -102,10 +102,10 @@ void measure_ours(std::size_t files) {
   const auto each_file = [&](const char* what, Operation operation) {
     watch.restart();
     for (std::size_t n = 0; n < files; ++n) {
-      // All of them, in no order that memory knows.
+      // Visit every file, in a scattered order that defeats the CPU's caches.
       const auto response = v2_store.apply(command(operation, key_of(n * 7919 % files)));
       if (!response) std::abort();
-      // A store takes the changes all the time.
+      // Drain the changes regularly, as the server does.
       if (n % 1000 == 0) (void)v2_store.take_changes();
     }
     watch.lap(what, files);

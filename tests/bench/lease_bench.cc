@@ -49,7 +49,7 @@ class Bench {
   }
 
  private:
-  // Ids as unused_id() gives them, the same at every call.
+  // The id of lease number n. It is random like those of unused_id(), but repeatable.
   static LeaseId id_of(std::uint64_t n) {
     return LeaseId{static_cast<std::int64_t>(Rng{n}.next() >> 1)};
   }
@@ -96,7 +96,7 @@ class Bench {
     for (std::size_t i = key_.size(); i > 36; n /= 10) key_[--i] = static_cast<char>('0' + n % 10);
     return key_;
   }
-  // What is in all the times below.
+  // Measures the overhead that all later times include.
   void make_ids_and_keys_only() {
     std::uint64_t sum = 0;
     measure("(making an id)", leases_, [&](std::uint64_t n) {

@@ -1,4 +1,4 @@
-"""Leases: renewals a second, and what happens when very many end at once."""
+"""Leases: renewals per second, and the effect of very many leases that expire at once."""
 
 from harness import load, seconds
 

@@ -1,4 +1,4 @@
-"""Reading all of a large store: how fast, and what the server needs for it."""
+"""Reading all of a large store: the speed, and the server's extra memory."""
 
 from harness import load
 

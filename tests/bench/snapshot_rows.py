@@ -1,4 +1,4 @@
-"""Backups of a large store: saving one, what clients notice of it, and restoring it."""
+"""Snapshots of a large store: saving, the effect of a save on clients, and restoring."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from harness import load, seconds
 
 
 def timed(command):
-    """Seconds until a program has ended well, and the most memory it had."""
+    """Runs a command, which must succeed. Returns its seconds and its peak memory in bytes."""
     begun = time.monotonic()
     process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     _, status, used = os.wait4(process.pid, 0)
@@ -23,7 +23,7 @@ def timed(command):
 
 
 def ask(server, method, **request):
-    """The revision in the answer to a request of the KV service."""
+    """Sends a request to the KV service and returns the revision in the response."""
     url = f"http://127.0.0.1:{server.port}/v3/kv/{method}"
     with urllib.request.urlopen(url, json.dumps(request).encode()) as answer:
         return int(json.load(answer)["header"]["revision"])
@@ -38,7 +38,7 @@ def snapshot_of(server):
 
 
 def save(server):
-    """Seconds."""
+    """Saves a snapshot and returns the seconds that it took."""
     return timed([server.client, f"--endpoints=127.0.0.1:{server.port}", "snapshot", "save",
                   snapshot_of(server)])[0]
 
@@ -58,18 +58,19 @@ def put_rate(server, during):
 
 
 def puts_meanwhile(server, options):
-    """The rate of puts over a whole save in percent of the rate before, and the save's MB/s."""
+    """Returns the put rate during a save as a percentage of the rate before, and the save's
+    MB/s."""
     took = []
     command = [options.load, f"--endpoint=127.0.0.1:{server.port}", "put", "--seconds=600"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL) as puts:
         try:
-            time.sleep(2)  # until the table's writer has its usual work
+            time.sleep(2)  # until the backend's writer is under steady load
             alone = put_rate(server, lambda: time.sleep(seconds(options, 10)))
             meanwhile = put_rate(server, lambda: took.append(save(server)))
         finally:
             puts.terminate()
     speed = snapshot_of(server).stat().st_size / 1e6 / took[0]
-    # The next snapshot shall be as large as this one.
+    # Compact, so that the next snapshot is as large as this one.
     ask(server, "compaction", revision=revision(server), physical=True)
     remove(snapshot_of(server))
     return meanwhile / alone * 100, speed
@@ -79,7 +80,7 @@ def measure_speeds(server, options, figures, keys, value_bytes):
     keys //= 10 if options.quick else 1
     load(server, options.load, "fill", f"--keys={keys}", f"--value-bytes={value_bytes}",
          "--streams=10")
-    time.sleep(5)  # what writing so much leaves to be done in the background
+    time.sleep(5)  # let the background work after these writes finish
     file, restored = snapshot_of(server), server.data.with_suffix(".restored")
     saves, restores = [], []
     for _ in range(3):
@@ -101,7 +102,7 @@ def measure_speeds(server, options, figures, keys, value_bytes):
 
 def measure_long_values(server, options, figures):
     measure_speeds(server, options, figures, keys=100_000, value_bytes=10_000)
-    rounds, end = [], time.monotonic() + 120  # etcd takes minutes for one
+    rounds, end = [], time.monotonic() + 120  # etcd takes minutes for one round
     while len(rounds) < 3 and time.monotonic() < end:
         rounds.append(puts_meanwhile(server, options))
     share, speed = map(statistics.median, zip(*rounds))

@@ -1,4 +1,4 @@
-"""Version 2 over HTTP/1.1 with keep-alive: rates, who waits for a key, memory of many nodes."""
+"""Version 2 over HTTP/1.1 with keep-alive: rates, waking watchers, memory of many nodes."""
 
 import re
 import resource
@@ -15,13 +15,13 @@ DIRECTORIES = 1000
 
 
 def clients_cpu_seconds():
-    """Of all child processes that have ended."""
+    """CPU seconds of all child processes that have ended."""
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
 
 
 def h2load(server, path, requests, method="GET", form=None, directory=None):
-    """Requests a second, the server's CPU microseconds for each, and the same of h2load."""
+    """Returns requests per second, and CPU microseconds per request of the server and of h2load."""
     command = ["h2load", "--h1", "-n", str(requests), "-c", str(CONNECTIONS)]
     if form is not None:
         body = directory / "v2-form"
@@ -59,7 +59,7 @@ def measure_rates(servers, options, figures):
 
 
 def open_watchers(server):
-    """Long polls of one key, each on a connection of its own, whose heads have come."""
+    """Opens long polls of one key, one per connection, and waits for their response headers."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     request = b"GET /v2/keys/leader?wait=true HTTP/1.1\r\nHost: a\r\n\r\n"
@@ -75,7 +75,7 @@ def open_watchers(server):
 
 
 def measure_wake(server, options, figures):
-    """From the set until the last of them has heard of it, by one process that hears them all."""
+    """Measures the time from a set until the last watcher has its event. One process reads all."""
     times = []
     for _ in range(3):
         watchers = open_watchers(server)

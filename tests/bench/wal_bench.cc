@@ -26,7 +26,7 @@ namespace {
 constexpr std::size_t kEntryBytes = 150;  // a put of a small key and value
 constexpr int kGroups = 1500;
 
-// The caller's loop: runs what is posted, on the thread that asks.
+// The caller's event loop. Runs posted work on the thread that calls run_one().
 class Loop final : public Executor {
  public:
   void post(Callback<void()> work) override {
@@ -88,7 +88,7 @@ raft::Persist batch_of(std::uint64_t first, std::uint64_t count, const SharedByt
   return batch;
 }
 
-// The same bytes, written as the log writes them, by the plainest of loops.
+// The baseline: a plain loop that writes and syncs the same bytes as the log does.
 void measure_bare(const std::filesystem::path& dir, std::uint64_t count, const SharedBytes& data) {
   PosixDisk disk;
   auto file = disk.open(dir / "bare", Disk::Access::create);

@@ -22,7 +22,7 @@ double now_ns() {
   return static_cast<double>(now.tv_sec) * 1e9 + static_cast<double>(now.tv_nsec);
 }
 
-// Nothing of the past is asked for here.
+// This benchmark never reads past revisions.
 class NoHistory final : public History {
  public:
   [[nodiscard]] Revision compacted() const override { return Revision{-1}; }
@@ -70,7 +70,7 @@ class Run {
         watches == 0 ? 0 : static_cast<double>(idle - opened) / static_cast<double>(watches));
   }
 
-  // `batch` writes a turn.
+  // Applies `writes` writes, `batch` of them per turn.
   void write(std::size_t writes, std::size_t batch) {
     const std::uint64_t before = hub_->stats().events_sent;
     const double begin = now_ns();

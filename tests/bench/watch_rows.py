@@ -1,4 +1,4 @@
-"""Watching: events a second, how late they are, what watches cost while nothing happens."""
+"""Watches: events per second, their lag, and the memory of idle watches."""
 
 import subprocess
 
@@ -22,7 +22,7 @@ def measure_events(server, options, figures):
 
 
 def measure_lag(server, options, figures):
-    """At half of the rate that etcd can put, the same for both; and each at half of its own."""
+    """Measures lag at two put rates: half of etcd's maximum, and half of the server's own."""
     title = "put 10x100 while nobody watches"
     own = load(server, options.load, "put", f"--seconds={seconds(options, 4)}")["per_second"]
     figures.add(title, server, own, "/s", "up")
@@ -47,7 +47,7 @@ def held(server, options, *arguments):
 
 
 def measure_memory(server, options, figures):
-    held(server, options, "--watches=1000", "--keys=1000")  # what the first ones bring along
+    held(server, options, "--watches=1000", "--keys=1000")  # warm up: one-time allocations
     watches, streams = (10_000, 1000) if options.quick else (100_000, 10_000)
     grown = held(server, options, f"--watches={watches}", f"--keys={watches}", "--streams=1",
                  "--connections=1")

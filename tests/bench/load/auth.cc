@@ -1,5 +1,5 @@
-// auth-on: makes a user who may do everything, demands passwords, prints the user's token.
-// login: how often a second one user gets in with a password.
+// auth-on: adds a user with all permissions, enables authentication and prints the user's token.
+// login: measures how many password logins of that user succeed per second.
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -36,7 +36,7 @@ class Admin {
  public:
   explicit Admin(const std::string& endpoint) : channel_{loop_, options(endpoint), Rng{1}} {}
 
-  // Nothing when the server has no such service.
+  // Returns nothing if the server does not implement the method.
   template <class Response, class Request>
   std::optional<Response> ask(std::string_view method, const Request& request) {
     const auto response = grpc::call_unary<Response>(

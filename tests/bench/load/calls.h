@@ -1,4 +1,4 @@
-// Keeps unary calls under way on connections of its own.
+// Keeps unary calls in flight on connections of its own.
 #pragma once
 
 #include <cstddef>
@@ -18,14 +18,14 @@ struct CallLoad {
   std::function<std::string(std::uint64_t)> request;
   std::string token{};
   std::size_t connections = 10;
-  std::size_t streams = 100;  // calls of each connection at a time
+  std::size_t streams = 100;  // concurrent calls per connection
 };
 
 class Calls final : public Listener {
  public:
   Calls(Loop& loop, const std::string& endpoint, CallLoad load);
 
-  // No more than so many are begun in all; 0 at first.
+  // Limits the total number of calls started. The limit is 0 at first.
   void set_limit(std::uint64_t limit);
   void go() { set_limit(std::numeric_limits<std::uint64_t>::max()); }
   void stop() { set_limit(begun_); }
@@ -40,7 +40,7 @@ class Calls final : public Listener {
   void begin(Pipe& pipe);
 
   CallLoad load_;
-  std::vector<Pipe*> idle_;  // one entry for each call that could be under way
+  std::vector<Pipe*> idle_;  // one entry for each call that could start now
   std::uint64_t limit_ = 0;
   std::uint64_t begun_ = 0;
   std::uint64_t done_ = 0;

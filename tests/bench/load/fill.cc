@@ -1,4 +1,4 @@
-// fill: puts keys as quickly as they are answered. range, count: reads all of them at once.
+// fill: puts keys as fast as the server responds. range, count: read all keys in one call.
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -99,8 +99,7 @@ class Fill {
   std::uint64_t done_ = 0;
 };
 
-// One range over every key; the answer is taken as bytes, so that the client's parsing does not
-// count.
+// Reads every key in one range. The response is not parsed, so that parsing is not measured.
 void range_all(const Options& options, bool is_count_only) {
   EventLoop loop;
   grpc::Channel channel{loop, channel_options(options), Rng{1}};

@@ -7,7 +7,7 @@
 namespace quorate::bench {
 namespace {
 
-constexpr std::size_t kFirstPlace = 62;  // behind the static table
+constexpr std::size_t kFirstPlace = 62;  // the first index after HPACK's static table
 constexpr std::size_t kPlacesMax = 126 - kFirstPlace;
 
 void append_short(std::string_view text, std::string& out) {
@@ -38,7 +38,7 @@ void Heads::add(std::string_view name, std::string_view value, std::string& out)
   }
   if (sent_.size() == kPlacesMax) give_up("a connection has too many kinds of requests");
   sent_.push_back(field);
-  out.push_back('\x40');  // §6.2.1, with a name of its own
+  out.push_back('\x40');  // §6.2.1, with a literal name
   append_short(name, out);
   append_short(value, out);
 }

@@ -1,5 +1,5 @@
-// The heads of a connection's requests in HPACK (RFC 7541). As gRPC's clients do, it names what was
-// sent before by its place in the table.
+// Encodes the request headers of one connection in HPACK (RFC 7541). Like gRPC's clients, it refers
+// to a field that it has sent before by its index in the dynamic table.
 #pragma once
 
 #include <string>

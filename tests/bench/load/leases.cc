@@ -1,5 +1,6 @@
-// expire: leases that end together, each with a key; how long after the last was due its key is
-// gone, and what puts do before and meanwhile. keep-alive: renewals in a second.
+// expire: lets many leases, each with one key, expire together. Measures the time from the last
+// expiry until all keys are gone, and the rate of puts before and during the expiry.
+// keep-alive: measures renewals per second.
 #include <algorithm>
 #include <cstdio>
 #include <functional>
@@ -24,7 +25,7 @@ using std::chrono::seconds;
 constexpr std::string_view kGrantMethod = "/etcdserverpb.Lease/LeaseGrant";
 constexpr std::string_view kKeepAliveMethod = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr std::size_t kKeysOfTxn = 100;
-// Puts are measured for so long before anything ends.
+// Puts are measured for this long before the first lease expires.
 constexpr seconds kBefore{4};
 
 struct Options {
@@ -35,7 +36,7 @@ struct Options {
   double seconds = 3;
 };
 
-// Ids that no server would give out by itself in our time.
+// Small ids, which do not collide with the ids that a server generates.
 std::int64_t lease_id(std::uint64_t number) {
   return static_cast<std::int64_t>(number) + 1;
 }
@@ -84,14 +85,14 @@ class Expiry {
   }
 
  private:
-  // Each for what is left until the moment when all are due, in whole seconds.
+  // Gives each lease the TTL, in whole seconds, that makes it expire at `due`.
   void grant() {
     const auto due = Steady::now() + seconds{options_.due};
     Calls grants{loop_, endpoint_, {std::string{kGrantMethod}, [&](std::uint64_t number) {
                                       const auto now = Steady::now();
                                       const auto ttl = std::chrono::round<seconds>(due - now);
                                       first_end_ = std::min(first_end_, now + ttl);
-                                      // It begins when it is granted, a moment later.
+                                      // The TTL really starts a moment later, at the grant.
                                       last_end_ = std::max(last_end_, now + ttl);
                                       return grant_request(number, ttl.count());
                                     }}};
@@ -126,7 +127,7 @@ class Expiry {
   Steady::time_point last_end_ = Steady::time_point::min();
 };
 
-// Each stream renews its leases in turn, some ahead of the answers.
+// Renews the leases round-robin. Each stream keeps `ahead` renewals in flight.
 class KeepAlives final : public Listener {
  public:
   KeepAlives(const std::string& endpoint, const Options& options)

@@ -1,5 +1,5 @@
-// What the load generator can do. Each adds subcommands with options of their own; the one that
-// was asked for becomes the job.
+// The loads that the generator offers. Each function adds subcommands with their options. The
+// subcommand on the command line sets Run::job.
 #pragma once
 
 #include <functional>

@@ -8,7 +8,7 @@
 namespace quorate::bench {
 
 Loop::Loop() {
-  // Waits end when they are to: the kernel would round them by 50 us.
+  // Make timeouts exact: by default the kernel may delay them by 50 us.
   ::prctl(PR_SET_TIMERSLACK, 1UL);
 }
 

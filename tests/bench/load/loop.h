@@ -20,7 +20,7 @@ class Loop {
 
   Pipe& connect(const std::string& endpoint, Listener& listener);
 
-  // Until `done`, which is asked before each round of reads, or until `deadline`.
+  // Runs until `done` returns true or `deadline` passes. Calls `done` before each round of reads.
   void run_until(const std::function<bool()>& done,
                  std::optional<Steady::time_point> deadline = {});
   void run_for(Steady::duration time) {

@@ -233,7 +233,7 @@ void Pipe::take_data(std::uint8_t flags, StreamNumber number, std::string_view p
   if ((flags & kEndStream) != 0) end(number);
 }
 
-// Messages that lie in one frame as a whole are not copied.
+// Does not copy a message that lies wholly within one frame.
 void Pipe::take_messages(StreamNumber number, std::string_view bytes) {
   std::string joined;
   std::string& partial = streams_.find(number)->second.partial;
@@ -249,7 +249,7 @@ void Pipe::take_messages(StreamNumber number, std::string_view bytes) {
     bytes.remove_prefix(grpc::kFramePrefixBytes + size);
   }
   if (bytes.empty()) return;
-  // Looked for again: the listener may have opened others.
+  // Look the stream up again: the listener may have opened streams, which rehashes the map.
   if (const auto found = streams_.find(number); found != streams_.end()) {
     found->second.partial.assign(bytes);
   }

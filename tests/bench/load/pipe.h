@@ -1,6 +1,6 @@
-// The load generator's connection: HTTP/2 and gRPC with as little work for each message as can be,
-// so that what is measured is the server. Header blocks of answers are not decoded; what breaks a
-// measurement ends the process.
+// The load generator's connection. It speaks HTTP/2 and gRPC with as little work per message as
+// possible, so that the server is the bottleneck. It does not decode response headers. Any error
+// that would spoil a measurement ends the process.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ using StreamNumber = std::uint32_t;
 
 class Pipe;
 
-// What the server sends. May open and send on the pipe.
+// Receives the server's messages. The callbacks may open streams and send on the pipe.
 class Listener {
  public:
   virtual ~Listener() = default;
@@ -35,7 +35,7 @@ class Pipe {
  public:
   enum class End : bool { no, yes };
 
-  // Connects, waiting for it; `endpoint` is host:port, in numbers.
+  // Blocks until connected. `endpoint` is a numeric host:port.
   Pipe(const std::string& endpoint, Listener& listener);
   ~Pipe();
   Pipe(const Pipe&) = delete;
@@ -49,16 +49,16 @@ class Pipe {
 
   [[nodiscard]] int descriptor() const { return socket_; }
   [[nodiscard]] bool wants_to_write() const { return sent_ < output_.size(); }
-  void flush();    // as much as the socket takes
+  void flush();    // sends as much as the socket takes
   void receive();  // one read
 
  private:
   struct Stream {
-    std::string partial;  // of a message that has begun to arrive
+    std::string partial;  // the start of an incomplete message
     std::string unsent;   // waits for the server's window
     std::int64_t window = 0;
-    std::uint32_t taken = 0;  // received since the window was opened
-    bool ends = false;        // after what is unsent
+    std::uint32_t taken = 0;  // bytes received since our last WINDOW_UPDATE
+    bool ends = false;        // end the stream once `unsent` is sent
   };
 
   void write_frame(std::uint8_t kind, std::uint8_t flags, StreamNumber stream,
@@ -82,7 +82,7 @@ class Pipe {
   std::vector<char> input_;
   std::size_t filled_ = 0;
   boost::unordered_flat_map<StreamNumber, Stream> streams_;
-  std::vector<StreamNumber> blocked_;  // those with something unsent
+  std::vector<StreamNumber> blocked_;  // streams with unsent bytes
   StreamNumber next_ = 1;
   std::int64_t window_ = 65'535;  // for all streams together
   std::int64_t stream_window_ = 65'535;

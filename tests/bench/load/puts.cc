@@ -1,5 +1,6 @@
-// put: as many as are answered. lag: puts at a fixed rate, and how long after the moment each was
-// due its event reached a watcher. Who is late makes the next ones late: that counts.
+// put: puts as fast as the server responds.
+// lag: puts at a fixed rate, and measures the time from when each put was due until a watcher gets
+// its event. If a slow put delays later puts, that delay counts too.
 #include <algorithm>
 #include <cstdio>
 #include <memory>
@@ -74,7 +75,7 @@ void lag(const std::string& endpoint, const Options& options) {
   loop.run_until([&] { return watches.created() == 1; });
   Calls puts{
       loop, endpoint, {std::string{kPutMethod}, put_of, {}, options.connections, options.streams}};
-  loop.run_for(std::chrono::milliseconds{50});  // connections are made
+  loop.run_for(std::chrono::milliseconds{50});  // let the connections open
 
   const auto count = static_cast<std::uint64_t>(options.rate * options.seconds);
   const auto begin = Steady::now();

@@ -1,4 +1,4 @@
-// pages: reads every key, so many at a time. stream: reads them as one RangeStream.
+// pages: reads every key, one page at a time. stream: reads every key in one RangeStream.
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -19,7 +19,7 @@ struct Options {
   std::int64_t keys = 0;
 };
 
-// What a RangeResponse holds, looked at without a copy.
+// A summary of a RangeResponse, read without copying.
 struct Page {
   std::uint64_t rows = 0;
   std::string_view last_key;
@@ -99,7 +99,7 @@ class Read final : public Listener {
 
   std::int64_t limit_;      // 0: a stream
   std::int64_t keys_;       // 0: pages with a limit instead of an end
-  std::int64_t begun_ = 0;  // of them
+  std::int64_t begun_ = 0;  // keys requested so far
   Loop loop_;
   Pipe& pipe_;
   std::string next_;

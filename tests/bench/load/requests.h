@@ -13,7 +13,7 @@ inline constexpr std::string_view kPutMethod = "/etcdserverpb.KV/Put";
 inline constexpr std::string_view kTxnMethod = "/etcdserverpb.KV/Txn";
 inline constexpr std::string_view kWatchMethod = "/etcdserverpb.Watch/Watch";
 
-// The same keys for the same numbers: digits padded to the length asked for.
+// Returns the number in decimal, padded with leading zeros to `bytes`.
 [[nodiscard]] std::string padded(std::uint64_t number, std::size_t bytes);
 
 [[nodiscard]] std::string put_request(std::string_view key, std::string_view value,

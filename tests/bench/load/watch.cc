@@ -1,5 +1,5 @@
-// watch: events delivered in a second. So many requests are ahead of what their watchers have been
-// told, so that events come as quickly as the server delivers them and never pile up without end.
+// watch: measures events delivered per second. Writes run at most `ahead` requests ahead of their
+// events, so that the server stays busy but events never pile up without bound.
 // idle: opens watches and holds them until stdin ends.
 #include <cstdio>
 #include <memory>
@@ -33,7 +33,7 @@ std::string key_of(std::size_t number) {
   return padded(number, kKeyBytes);
 }
 
-// Waits between some requests, so that none of the parties has to hold much.
+// Creates the watches in batches, so that neither client nor server buffers many requests.
 void open_all(Loop& loop, Watches& watches, const Options& options) {
   constexpr std::size_t kAtOnce = 1000;
   for (std::size_t i = 0; i < options.watches; ++i) {

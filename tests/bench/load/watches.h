@@ -14,12 +14,12 @@ namespace quorate::bench {
 
 class Watches final : public Listener {
  public:
-  // Opens the streams, dealt out over the connections.
+  // Opens the streams and spreads them over the connections.
   Watches(Loop& loop, const std::string& endpoint, std::size_t connections, std::size_t streams);
 
-  // On the next stream in turn. An empty `range_end`: the key alone.
+  // Creates a watch on the next stream, round-robin. An empty `range_end` watches one key.
   void create(std::string_view key, std::string_view range_end = {});
-  // Called with each event as it is encoded.
+  // Sets a callback that receives each event in encoded form.
   void on_event(std::function<void(std::string_view)> take) { take_ = std::move(take); }
 
   [[nodiscard]] std::uint64_t created() const { return created_; }

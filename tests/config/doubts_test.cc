@@ -1,4 +1,4 @@
-// Values that their writer cannot have meant as they stand.
+// Settings whose values are probably mistakes.
 #include <filesystem>
 #include <fstream>
 

@@ -1,5 +1,5 @@
-// Nothing is accepted and then ignored: each setting has a test of its effect (effects.txt), or
-// stands in the table of settings without effect and gets a warning.
+// No setting is silently ignored. Each either has a test of its effect (effects.txt), or is listed
+// among the settings without effect and causes a warning.
 #include <fstream>
 #include <map>
 #include <set>
@@ -33,7 +33,8 @@ Names words_in(std::string_view text) {
   return words;
 }
 
-// Every setting with the texts by which a test can give it. An old flag of a gate is a spelling.
+// Maps every setting to the spellings that a test may use for it. A feature gate's old flag counts
+// as a spelling of the gate.
 std::map<std::string, Names> all_spellings() {
   Config config;
   const FlagSet flags{config};
@@ -81,7 +82,8 @@ std::vector<EffectTest> effect_tests() {
   return tests;
 }
 
-// From the name of a doctest case or a Python function up to the next one. Empty if there is none.
+// Returns the source text from the test's name up to the next doctest case or Python test. Empty if
+// the test does not exist.
 std::string source_of(const EffectTest& test) {
   const std::string text = project_file("tests/" + test.file);
   if (test.name.empty()) return text;

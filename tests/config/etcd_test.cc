@@ -1,5 +1,5 @@
-// What a real etcd says to the same input: QUORATE_PEERS names a directory with usr/bin/etcd or
-// bin/etcd of release 3.4 in it.
+// Gives the same input to a real etcd. QUORATE_PEERS names a directory that holds usr/bin/etcd or
+// bin/etcd of release 3.4.
 #include <map>
 #include <sstream>
 
@@ -18,7 +18,7 @@ using namespace quorate::config;
 
 namespace {
 
-// As it is, or as a JSON string inside a log line.
+// True if `output` contains `text`, either verbatim or escaped as a JSON string in a log line.
 bool says(const std::string& output, const std::string& text) {
   const std::string quoted = go_quoted(text);
   return output.find(text) != std::string::npos ||

@@ -213,7 +213,7 @@ TEST_CASE("durations are numbers of nanoseconds, or texts") {
   }
 }
 
-// As Go's JSON decoder does it, with the sorted keys that it gets.
+// etcd behaves so because Go's JSON decoder receives the keys in sorted order.
 TEST_CASE("keys are found in any letter case, and the last of several counts") {
   CHECK_FALSE(from_file("Pre-Vote: false\n").raft.pre_vote);
   CHECK(from_file("Client-Transport-Security:\n  CERT-file: x\n").client_tls.cert_file == "x");

@@ -52,7 +52,7 @@ TEST_CASE("the manual page has every flag, and its default") {
 }
 
 TEST_CASE("the version has etcd's four lines and our own") {
-  // After the syntax, before the meaning is looked at.
+  // --version takes effect after the flags are parsed, but before their values are checked.
   const Tried tried = try_load({"--version", "--heartbeat-interval=0"}, {"ETCD_NAME=x"});
   REQUIRE(tried.error.has_value());
   CHECK(tried.error->exit_code == 0);

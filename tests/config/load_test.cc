@@ -71,7 +71,7 @@ TEST_CASE("flags are read as Go's flag package reads them") {
   CHECK(c.storage.quota_backend_bytes == -1);
 }
 
-// Templates that keep numbers as floating point put them into variables and flags, too.
+// Templates that store numbers as floating point write exponents into variables and flags too.
 TEST_CASE("flags and variables take whole numbers with an exponent") {
   CHECK(loaded({"--quota-backend-bytes=8.589934592e+09"}).storage.quota_backend_bytes ==
         8'589'934'592);
@@ -268,7 +268,7 @@ TEST_CASE("a member with data starts whatever --initial-cluster and discovery sa
   }
 }
 
-// The end-to-end tests of etcd look for these.
+// etcd's end-to-end tests look for these log lines.
 TEST_CASE("the log has all settings in one line") {
   const Tried tried =
       try_load({"--snapshot-catchup-entries=1000", "--bootstrap-defrag-threshold-megabytes=5",

@@ -45,14 +45,14 @@ def listed_flags(page):
 
 @functools.cache
 def page_of(*command):
-    """The flags and the commands below one command of the command line."""
+    """Returns the flags and the subcommands in one command's help page."""
     page = output(*command, "--help")
     lists = re.findall(r"^\S[^\n]*commands:?\n((?: +[^\n]+\n)+)", page, re.M | re.I)
     return listed_flags(page), {line.split()[0] for block in lists for line in block.splitlines()}
 
 
 def defined_in_ctl():
-    """The sources say it faster than a hundred help pages do."""
+    """Returns all flags of quoratectl. Reading the sources is faster than a hundred help pages."""
     sources = "".join(path.read_text() for path in (ROOT / "ctl").rglob("*.cc"))
     declared = r'\.add\(\s*"([\w-]+)[",]|\{\s*"([\w-]+)(?:, \w+)?",\s*(?:Flag::)?Kind::'
     return {"v2", *(v3 or v2 for v3, v2 in re.findall(declared, sources))}

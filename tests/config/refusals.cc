@@ -268,7 +268,7 @@ Refusals logging() {
   };
 }
 
-// Found when ports are about to be opened.
+// Errors that are found just before the ports are opened.
 Refusals start() {
   const Refusals found{
       {{"--cipher-suites=FOO"}, {}, 1, "unexpected TLS cipher suite \"FOO\""},
@@ -326,7 +326,7 @@ Refusals start() {
        1,
        "error parsing CompactionRetention: time: invalid duration \"x\""},
   };
-  // On ports that are free for sure.
+  // Listen on port 0, which is always free.
   Refusals all;
   for (Refusal refusal : found) {
     std::vector<std::string> args{"--listen-peer-urls=http://127.0.0.1:0",
@@ -339,7 +339,7 @@ Refusals start() {
   return all;
 }
 
-// What a first start needs to know about the cluster.
+// Errors in the cluster settings that a first start needs.
 Refusals first_start() {
   const std::string peer = "--initial-advertise-peer-urls=http://127.0.0.1:2380";
   const std::string client = "--listen-client-urls=http://127.0.0.1:0";

@@ -1,4 +1,4 @@
-// What must not start, and what is said about it: tried on this server and on etcd alike.
+// Command lines that must be refused, with their messages. Tests try them on Quorate and on etcd.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 namespace quorate::config {
 
 struct Refusal {
-  std::vector<std::string> args;  // behind the program's name
+  std::vector<std::string> args;  // without the program's name
   std::vector<std::string> environment;
   int exit_code;
-  std::string text;  // part of what is said
-  // False where etcd 3.4 differs from 3.7, which is followed: other words, or no such check.
+  std::string text;  // part of the error message
+  // Quorate follows etcd 3.7. False if etcd 3.4 has another message or lacks the check.
   bool is_in_34 = true;
 };
 
-// The first part is refused while flags are read, the rest when they are checked.
+// The first entries are refused while the flags are parsed, the others when they are checked.
 std::vector<Refusal> refusals();
 
 }  // namespace quorate::config

@@ -14,7 +14,7 @@ namespace {
 
 using Records = std::map<std::string, std::vector<ServiceHost>>;
 
-// db1 is 10.0.0.1 and so on; nobody knows other names.
+// Resolves db1 to 10.0.0.1, and so on. Other names fail.
 Result<Url> resolve(const Url& url) {
   const std::string_view name = url.host_name();
   if (name.starts_with("10.")) return url;

@@ -1,4 +1,4 @@
-// load() as a test wants it: nothing of the machine's, nothing on standard error.
+// Calls load() with a fake host and captures standard error.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@ namespace quorate::config {
 
 struct Tried {
   std::optional<Config> config;
-  std::optional<ConfigError> error;  // one of the two
+  std::optional<ConfigError> error;  // set if `config` is not
   std::vector<std::string> log;      // what went to standard error
 };
 
@@ -24,7 +24,7 @@ Tried try_load(const std::vector<std::string>& args,
 // True if a warning of the log has this text.
 bool warns(const Tried& tried, const std::string& text);
 
-// The Config of a command line that is right.
+// Returns the Config of a valid command line. Throws if the command line is refused.
 Config loaded(const std::vector<std::string>& args,
               const std::vector<std::string>& environment = {});
 

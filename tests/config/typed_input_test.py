@@ -89,7 +89,8 @@ class CommandLine(CtlCase):
 
 class Repeating(CtlCase):
     def endpoint(self, status):
-        """A server that reads each request, and answers with `status` or, for None, hangs up."""
+        """Starts a server that responds to each request with `status`, or hangs up if that is
+        None."""
         requests = []
 
         class Handler(http.server.BaseHTTPRequestHandler):

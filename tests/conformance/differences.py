@@ -1,4 +1,4 @@
-"""Where quorate answers differently from etcd 3.4.23 on purpose, and why.
+"""Where quorate responds differently from etcd 3.4.23 on purpose, and why.
 
 A difference that is not listed fails the run; one that is listed and no longer seen is reported,
 and fails the run too when all themes ran, unless it is one that comes and goes. Patterns: * and ?
@@ -9,7 +9,7 @@ from harness.compare import ABSENT, Accepted
 
 
 def cases(prefix, names, path, reason, **options):
-    """The same for several cases."""
+    """Accepts the same difference for several cases."""
     return [Accepted(prefix + name, path, reason, **options) for name in names]
 
 
@@ -23,7 +23,7 @@ VERSIONS = [
     Accepted("*", "*body.etcdcluster", VERSION, etcd="3.4.0", quorate="3.5.0"),
 ]
 
-# ---- What 3.5 answers otherwise than 3.4
+# ---- Where 3.5 responds differently from 3.4
 
 NO_AUTH = "a token is not looked at while authentication is off, since 3.5"
 SINCE_3_5 = [
@@ -132,7 +132,7 @@ QUEUES = [
     ),
 ]
 
-# ---- What authentication asks of callers
+# ---- Permissions that callers need
 
 REFUSED_CALL = {"grpc-message": "etcdserver: *"}
 AUTH = [
@@ -207,7 +207,7 @@ AUTH = [
     ),
 ]
 
-# ---- What newer versions of Go's gRPC, as in 3.5 and later, answer otherwise
+# ---- Where the newer Go gRPC of etcd 3.5 and later responds differently
 
 LATER_GRPC = [
     Accepted(
@@ -248,7 +248,7 @@ LATER_GRPC = [
     ),
 ]
 
-# ---- gRPC and protobuf by their specifications, where etcd's libraries have ways of their own
+# ---- gRPC and protobuf by their specifications, where etcd's libraries deviate
 
 GRPC = [
     Accepted(

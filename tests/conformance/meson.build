@@ -1,4 +1,4 @@
-# Asks a real etcd and ours the same; skipped without etcd (QUORATE_PEERS) or the Python packages.
+# Compares Quorate with a real etcd. Skipped without etcd (QUORATE_PEERS) or the Python packages.
 test(
   'conformance',
   find_program('/usr/bin/python3'),

@@ -20,7 +20,7 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True  # the source tree stays clean
-JOBS = 4  # themes at a time: most of one is waiting
+JOBS = 4  # concurrent themes; a theme spends most of its time waiting
 SKIPPED = 77  # the test runner's status for a test that could not run
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -67,7 +67,7 @@ THEMES = [
 
 
 class ThemeRun:
-    """One theme's requests, counts and what there is to say."""
+    """Runs one theme and collects its counts and report lines."""
 
     def __init__(self, accepted, verbose):
         self.accepted, self.verbose = accepted, verbose

@@ -16,13 +16,13 @@ def alarm_by_http(action, kind, member):
 
 
 def everything():
-    """What clients ask, and what the alarm does to it."""
+    """Typical client requests, to show which of them an alarm blocks."""
     yield put(b"a", b"1")
     yield get(b"a")
     yield txn(success=[op_get(b"a")], name="reads")
     yield txn(success=[op_put(b"a", b"2")], name="puts")
     yield txn(success=[op_get(b"a")], failure=[op_put(b"a", b"2")], name="puts in the other branch")
-    # In the branch that is not taken: the state stays the same when one server refuses it.
+    # The put is in the branch not taken, so both states stay equal if only one server refuses it.
     yield txn(success=[op_txn(failure=[op_put(b"a", b"2")])], name="puts within")
     yield txn(success=[op_delete(b"none")], name="deletes")
     yield delete(b"none")
@@ -66,7 +66,7 @@ STEPS = [
     post("/maintenance/alarm", "{}"),
     *everything(),
     alarm("DEACTIVATE", "CORRUPT", 8),
-    # A member of no number.
+    # An alarm for member id 0.
     alarm("ACTIVATE", "NOSPACE", 0),
     Grpc("Maintenance/Status"),
     alarm("DEACTIVATE", "NOSPACE", 0),

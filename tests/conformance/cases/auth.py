@@ -185,7 +185,7 @@ def of_transactions():
         yield txn(failure=[op_put(key, b"v")], name=f"would put {what}")
         yield txn(success=[op_delete(key + b"2")], name=f"deletes {what}2")
         for depth in (1, 2, 5):
-            # Never run: 3.4 lets everybody put what is nested.
+            # The put never runs, because etcd 3.4 would let any user run a nested put.
             yield txn([cmp("VERSION", b"mine", version=99)], success=nested_put(key, depth),
                       name=f"would put {what}, nested {depth}")
         yield txn(success=[op_txn([cmp("VERSION", key, version=99)])],
@@ -219,12 +219,12 @@ def of_leases():
     yield Grpc("Lease/LeaseLeases")
     yield Grpc("Lease/LeaseRevoke", {"ID": 2})
     yield Grpc("Lease/LeaseRevoke", {"ID": 9})
-    # Granted to nobody: 3.4 would grant it to anybody.
+    # The TTL is too large on purpose: etcd 3.4 would grant a valid lease to any caller.
     yield Grpc("Lease/LeaseGrant", {"TTL": 10_000_000_000})
 
 
 def of_operators():
-    # Of a revision that there is not: 3.4 would let anybody compact.
+    # A future revision, on purpose: etcd 3.4 would let any caller compact.
     yield compact(100_000)
     yield Grpc("Maintenance/Status")
     yield Grpc("Maintenance/Hash", loose={"messages[0].hash": ANYTHING})
@@ -258,7 +258,7 @@ def everything():
 
 
 def strangers():
-    """Callers without a token, with a bad one, with the token of a user who may not."""
+    """Callers without a token, with a bad token, and with the token of a user who lacks rights."""
     for step in (*everything(), *of_users()):
         yield step
         yield As("nobody", step)
@@ -287,7 +287,7 @@ def root():
 
 
 def late_refusals():
-    """A right that is taken away while somebody waits for what it was good for."""
+    """A permission is revoked while a lock call and an observer that need it are waiting."""
 
     def talk(calls):
         def ask(step):
@@ -312,7 +312,7 @@ def late_refusals():
 
 
 def changes():
-    """What tokens and permissions are worth afterwards."""
+    """How changes to users and roles affect existing tokens and permissions."""
     yield As("root", auth("RoleRevokePermission", role="u", key=b"mine", range_end=b"minf"))
     yield As("u", get(b"mine"))
     yield As("root", role_grant("u", READ, b"mine"))

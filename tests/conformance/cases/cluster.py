@@ -12,8 +12,8 @@ SETTLE = put(b"settled", b"")
 
 
 def settled(calls, step):
-    """etcd drops a change of the members, and never answers, when it comes before Raft has finished
-    the one before. Raft has finished that once it answers a write."""
+    """Runs the step, then a write. etcd drops a membership change without responding if Raft has
+    not finished the previous change. The response to the write proves that Raft has."""
     answer = calls.ask(step)
     calls.ask(SETTLE)
     return answer
@@ -40,7 +40,7 @@ def member_list(**options):
 
 
 def without_ids(messages, known):
-    """Ids follow from the time: those of `known` get its names; members come in their order."""
+    """Replaces the ids in `known`, which depend on the time, by names, and sorts the members."""
     for message in messages:
         members = message.get("members", []) + [message.get("member", {})]
         for member in members:
@@ -51,7 +51,7 @@ def without_ids(messages, known):
 
 
 def urls():
-    """What is no list of peer URLs."""
+    """Invalid lists of peer URLs."""
     yield add()
     for url in (
         "", "x", "127.0.0.1:1", "http://", "http://127.0.0.1", "http://127.0.0.1:", ":1",
@@ -79,7 +79,7 @@ def own(server):
 
 
 def itself():
-    """The only member: it cannot be removed, is no learner, and has its URLs to itself."""
+    """The only member cannot be removed or promoted, and no other member may take its URLs."""
 
     def talk(calls):
         member = calls.server.member_id
@@ -93,7 +93,7 @@ def itself():
 
 
 def learner(url, second):
-    """A learner comes, is told of, changes its address, is not promoted, and goes."""
+    """A learner is added, listed, refused promotion, given a new address and removed."""
 
     def talk(calls):
         added = settled(calls, add(url, second, learner=True))

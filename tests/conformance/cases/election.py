@@ -5,7 +5,7 @@ from harness.requests import compact, delete, get, put
 from harness.steps import Grpc, post
 from harness.streams import Talk
 
-FIRST = 7  # the revision at which the first one wins
+FIRST = 7  # the revision at which the first candidate wins
 CAMPAIGN, OBSERVE = "Election/Campaign", "Election/Observe"
 
 
@@ -90,7 +90,7 @@ def turns():
 
 
 def lost():
-    """A candidate whose key goes while it waits."""
+    """A candidate whose key is deleted while it waits."""
 
     def talk(calls):
         answers = [calls.ask(campaign(b"lost", 0x10, b"first"))]
@@ -174,7 +174,8 @@ def gateway():
 
 
 def leases_of_its_own():
-    """The keys are random, and so forgotten at the end."""
+    """Campaigns without a lease. The keys are then random, so they are compacted away at the
+    end."""
 
     def talk(calls):
         won = calls.ask(campaign(b"own", 0, b"v"))["messages"][0]

@@ -5,7 +5,7 @@ import json
 from harness.steps import post
 from harness.users import As, Login
 
-# What says who calls; TOKEN is the user's.
+# Headers that identify the caller. TOKEN stands for the user's token.
 PLAIN = "Authorization: TOKEN"
 BEARER = "Authorization: Bearer TOKEN"
 GRPC = "Grpc-Metadata-Token: TOKEN"
@@ -84,7 +84,7 @@ def on():
     yield post("/maintenance/snapshot", "{}")
     yield post("/maintenance/snapshot", "nonsense")
     yield As("u", post("/maintenance/snapshot", "{}", PLAIN))
-    # A token in a header of this name is none.
+    # The gateway ignores a header named "token".
     yield As("root", post("/kv/range", '{"key":"dQ=="}', "token: TOKEN"))
     yield As("root", post("/kv/range", '{"key":"dQ=="}', BEARER))
     yield As("root", auth("user/delete", PLAIN, name="root"))

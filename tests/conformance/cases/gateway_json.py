@@ -132,7 +132,7 @@ def messages():
         # etcd drops the connection.
         '{"compare":[null]}',
         '{"success":[null]}',
-        # A oneof's own name, which is no field's.
+        # The name of a oneof, which is not a field name.
         '{"success":[{"request":{}}]}',
     ):
         yield post("/kv/txn", body)
@@ -141,7 +141,7 @@ def messages():
 
 
 def streams():
-    """Bodies of several objects: refused objects end what was begun."""
+    """Bodies of several JSON objects. An invalid object ends the stream."""
     for body in (
         "",
         "{}",
@@ -180,7 +180,7 @@ PIECES = (
 
 
 def mutations():
-    """Random damage; QUORATE_SEED chooses another one."""
+    """Randomly damaged bodies. QUORATE_SEED changes the seed."""
     rng = random.Random(SEED)
     for i in range(MUTATIONS):
         body = bytearray(rng.choice(SEEDS))

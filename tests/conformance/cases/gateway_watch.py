@@ -6,7 +6,7 @@ from harness.streams import Talk
 
 
 def watch(name, body, steps=(), count=1):
-    """Takes so many answers, then one after each step."""
+    """Reads `count` responses, then one more after each step."""
 
     def talk(calls):
         call = calls.gateway("/watch", body)

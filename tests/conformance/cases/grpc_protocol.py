@@ -5,7 +5,7 @@ from harness.steps import Grpc, GrpcRaw, grpc_frame
 
 KEY_A = b"\x0a\x01a"  # RangeRequest{key: "a"}
 RANGE_A = grpc_frame(KEY_A)
-# max-request-bytes, and what the server reads at most.
+# max-request-bytes, and the largest message that the server reads.
 ENTRY_BYTES_MAX = 1572864
 MESSAGE_BYTES_MAX = ENTRY_BYTES_MAX + 512 * 1024
 
@@ -160,7 +160,7 @@ def deadlines():
             f"grpc-timeout {timeout!r}",
             body=RANGE_A,
             extra=(("grpc-timeout", timeout),),
-            # Of a deadline that has passed, etcd says now this, now that.
+            # For an expired deadline, etcd returns either of these codes.
             loose={"grpc-status": ("2", "4")},
         )
 
@@ -187,7 +187,7 @@ def metadata():
         "metadata twice", body=RANGE_A, extra=(("hasleader", "false"), ("hasleader", "true"))
     )
     yield GrpcRaw("metadata of 7 kB", body=RANGE_A, extra=(("x-long", "x" * 7000),))
-    # Without users and passwords a token means nothing, but 3.4 refuses one it does not know.
+    # With authentication off a token means nothing, but etcd 3.4 refuses an unknown one.
     yield GrpcRaw("a token without authentication", body=RANGE_A, extra=(("token", "abc.1"),))
     yield GrpcRaw("authorization", body=RANGE_A, extra=(("authorization", "Bearer abc.1"),))
 

@@ -15,8 +15,8 @@ def open_range(connection, server, **options):
 
 
 def verdict(connection):
-    """How a connection ends on which something forbidden was sent. What a GOAWAY says is not
-    compared: it may be lost when the connection is torn down with it."""
+    """Returns how the connection ends after a protocol violation. The GOAWAY frame is not compared,
+    because it may be lost when the connection closes."""
     connection.wait_until_disconnected()
     return {"end": connection.end}
 
@@ -28,7 +28,7 @@ def still_serves(connection, server):
 
 
 def after(data):
-    """Sends the bytes, then an ordinary call: the connection is gone or the call is answered."""
+    """Sends the bytes, then an ordinary call. The server either disconnects or responds."""
 
     def talk(connection, server):
         connection.send(data)
@@ -112,7 +112,7 @@ def data_after_end(connection, server):
 
 
 def small_window(connection, server):
-    """A client whose window opens in steps: the answer comes in parts."""
+    """The client opens its window in small steps, so the response arrives in parts."""
     number = open_range(connection, server)
     connection.send_data(number, RANGE_A, end_stream=True)
     for _ in range(60):
@@ -128,7 +128,7 @@ def goaway_from_client(connection, server):
 
 
 def limits(connection, server):
-    """Of what the server announces only what it allows counts for a client."""
+    """Checks only that the server's settings allow a client at least the protocol's defaults."""
     connection.wait_for(lambda: connection.settings)
     still_serves(connection, server)
     default = http2.WINDOW_DEFAULT

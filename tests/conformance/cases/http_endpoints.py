@@ -37,7 +37,7 @@ PATHS = (
 
 
 def metric_names(body):
-    """Names with their types; the values are the server's own."""
+    """Returns the metrics' names and types. The values differ between the servers."""
     return {
         name: kind
         for name, kind in re.findall(r"^# TYPE (\S+) (\S+)$", body.decode(), re.MULTILINE)

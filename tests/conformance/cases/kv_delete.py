@@ -25,7 +25,7 @@ STEPS = [
     get_all(),
     get_all(revision=7),
     delete(b"\0", b"\0", prev_kv=True),
-    # A key that comes back starts anew.
+    # A key that is put again after its deletion starts at version 1.
     put(b"a", b"again", prev_kv=True),
     get(b"a"),
     put(b"a", b"and again", prev_kv=True),

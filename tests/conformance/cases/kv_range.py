@@ -7,8 +7,8 @@ SORT_TARGETS = ["KEY", "VERSION", "CREATE", "MOD", "VALUE"]
 
 
 def fill():
-    """Revisions 2 to 14. No two keys agree in version, create or mod revision or value, since the
-    order of equal ones is not defined."""
+    """Fills the store. No two keys have the same version, create revision, mod revision or value,
+    because the sort order of equal ones is undefined."""
     yield put(b"c", b"v5")
     yield put(b"a", b"v1")
     yield put(b"e", b"v3")

@@ -35,7 +35,7 @@ def fill():
 
 
 def test(*compare, name=""):
-    """What a comparison says, without changing anything."""
+    """A read-only transaction that shows the result of the comparisons."""
     return txn(compare, [op_get(b"k", keys_only=True)], [op_get(b"none")], name=name)
 
 

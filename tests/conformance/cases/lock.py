@@ -7,7 +7,7 @@ from harness.steps import Grpc, get as http_get, post
 from harness.streams import Talk
 
 LOCK, UNLOCK = "Lock/Lock", "Lock/Unlock"
-# Of a deadline that has passed, etcd says now this, now that.
+# For an expired deadline, etcd returns either of these codes.
 DEADLINE = {"grpc-status": ("2", "4"), "[3].grpc-status": ("2", "4")}
 
 
@@ -28,7 +28,7 @@ def revoke(lease):
 
 
 def await_key(calls, key):
-    """Until a contender has its key."""
+    """Waits until a contender's key exists."""
     return calls.await_answer(get(key), lambda answer: answer["messages"][0].get("kvs"))
 
 
@@ -52,7 +52,7 @@ def simple():
 
 
 def turns():
-    """Three in a row, each let in by the one before."""
+    """Three clients queue. Each gets the lock when the one before it unlocks."""
 
     def talk(calls):
         answers = [calls.ask(lock(b"row", 0x10))]
@@ -70,7 +70,7 @@ def turns():
 
 
 def gives_up(how):
-    """The one in the middle leaves: its key goes, and the last is not let in for it."""
+    """The second of three clients gives up. Its key is deleted, and the third keeps waiting."""
 
     def talk(calls):
         answers = [calls.ask(lock(b"leave", 0x10))]
@@ -96,7 +96,7 @@ def gives_up(how):
 
 
 def foreign_keys():
-    """Whatever lies under the name is waited for, whoever put it there."""
+    """A lock call waits for every older key under the lock's name, even one from a plain put."""
 
     def talk(calls):
         answers = [calls.ask(put(b"mixed/deep/er", b"1")), calls.ask(put(b"mixed", b"1"))]
@@ -113,7 +113,7 @@ def foreign_keys():
 
 
 def lease_ends():
-    """The holder's lease ends: the next is let in."""
+    """The holder's lease is revoked, and the next client gets the lock."""
 
     def talk(calls):
         answers = [calls.ask(grant(0x20)), calls.ask(lock(b"lease", 0x20))]
@@ -126,7 +126,7 @@ def lease_ends():
 
 
 def own_lease_ends():
-    """Who waits loses its own lease, and later would be let in."""
+    """A waiting client loses its lease before the holder unlocks."""
 
     def talk(calls):
         answers = [calls.ask(grant(0x21)), calls.ask(lock(b"lost", 0x10))]
@@ -169,7 +169,7 @@ def gateway():
 
 
 def gateway_gives_up():
-    """Who hangs up while it waits over the gateway leaves as well."""
+    """A gateway client that hangs up while it waits also leaves the queue."""
 
     def talk(calls):
         answers = [calls.ask(lock(b"hang", 0x10))]
@@ -185,7 +185,7 @@ def gateway_gives_up():
 
 
 def leases_of_its_own():
-    """The keys are random, and so forgotten at the end."""
+    """Locks without a lease. The keys are then random, so they are compacted away at the end."""
     yield lock(b"own", 0, loose={"messages[0].key": ANYTHING})
     yield post("/lock/lock", "", loose={"body.key": ANYTHING, "text": ANYTHING}, name="nothing")
     yield get(b"/", b"z", keys_only=True, count_only=True)

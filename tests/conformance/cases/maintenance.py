@@ -16,7 +16,7 @@ STEPS = [
     Grpc("Maintenance/Status"),
     Grpc("Maintenance/HashKV"),
     Grpc("Maintenance/HashKV", {"revision": 2}),
-    # Over the bytes of the database file.
+    # This hash covers the database file, which differs between the servers.
     Grpc("Maintenance/Hash", loose={"messages[0].hash": ANYTHING}),
     Grpc("Maintenance/Alarm"),
     Grpc("Maintenance/Alarm", {"alarm": "NOSPACE"}),

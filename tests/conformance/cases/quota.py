@@ -7,7 +7,7 @@ FLAGS = ["--quota-backend-bytes=1"]
 
 STEPS = [
     Grpc("Maintenance/Alarm"),
-    # What costs nothing raises no alarm.
+    # Requests that need no space raise no alarm.
     get(b"a"),
     delete(b"a"),
     txn(success=[op_get(b"a")]),

@@ -12,7 +12,7 @@ PIECE = 32 * 1024
 
 
 def described(pieces):
-    """Of (bytes left, bytes) in their order; the content itself is each server's own."""
+    """Summarises the stream's (remaining bytes, blob) pairs. The blobs differ between servers."""
     *image, (last_left, digest) = pieces
     total = sum(len(blob) for _, blob in image)
     left, is_consistent = total, True

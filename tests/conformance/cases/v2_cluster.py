@@ -46,7 +46,7 @@ def statistics():
     yield put("/a", "value=1&prevExist=false")
     yield put("/a/b", "value=1&prevExist=false")
     yield get("/nope")
-    # What a server reads for itself counts, too.
+    # The counters include the server's internal reads.
     yield page("GET", "/stats/store", loose={
         "body.getsFail": ANYTHING, "body.getsSuccess": ANYTHING, "text": ANYTHING})
     for path in ("/stats", "/stats/", "/stats/nothing", "/stats/self/"):

@@ -26,7 +26,7 @@ TYPES = (
 def parameters():
     for name in ("prevIndex", "waitIndex", "ttl"):
         for value in NUMBERS:
-            # Keys that end at once would count in all indices that follow, sooner or later.
+            # A key that expires at once would shift all later indexes, at an unpredictable moment.
             if name != "ttl" or value not in ENDS_AT_ONCE:
                 yield put("/n", f"value=1&{name}={value}")
     for name in ("recursive", "dir", "prevExist", "refresh", "noValueOnSuccess", "stream"):

@@ -20,8 +20,8 @@ PROGRESS = {"progress_request": {}}
 
 
 def watch(name, requests, steps=(), counts=None):
-    """Sends the requests and takes one answer for each, or so many; then each step and, from
-    each, the number of messages given with it."""
+    """Sends the requests and reads one response for each, or `counts` responses if given. Then runs
+    each (step, count) pair: performs the step and reads `count` messages."""
 
     def talk(calls):
         stream = calls.grpc(WATCH, *requests)
@@ -29,7 +29,7 @@ def watch(name, requests, steps=(), counts=None):
         for step, count in steps:
             answers.append(calls.ask(step))
             told = stream.take(count) if count else stream.is_silent()
-            # Which of several watches is told first is not said.
+            # The order of responses to different watches is unspecified.
             answers.append(sorted(told, key=str) if count > 1 else told)
         if counts == 0:
             answers.append(stream.is_silent())

@@ -1,1 +1,1 @@
-"""Asks two servers the same and compares what they answer."""
+"""Sends the same requests to two servers and compares the responses."""

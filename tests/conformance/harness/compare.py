@@ -1,4 +1,4 @@
-"""The differences of two answers, as paths."""
+"""The differences between two responses, as paths."""
 
 import fnmatch
 import re
@@ -21,14 +21,14 @@ def differences(etcd, quorate, loose):
         values = theirs.get(path, ABSENT), ours.get(path, ABSENT)
         if values[0] != values[1] and not _is_as_good(values, loose.get(path, ())):
             found.append((path, *values))
-    # Texts repeat what the values say: they only count when the values are the same.
+    # The raw text repeats the parsed body, so it is compared only if the bodies are equal.
     if any(_is_body(path) for path, _, _ in found):
         found = [difference for difference in found if not _is_text(difference[0])]
     return found
 
 
 def _in_order(path):
-    """What was asked first comes first, for the rest often follows from it: [9] before [10]."""
+    """Sorts [9] before [10]. Earlier steps come first, since they often cause later differences."""
     return [(0, int(part), "") if part.isdigit() else (1, 0, part)
             for part in re.split(r"(\d+)", path)]
 
@@ -61,9 +61,9 @@ def _flat(value, path=""):
 class Accepted:
     """One accepted difference; all arguments but the reason are shell patterns.
 
-    `when_etcd` and `when_quorate` name other parts of the two answers that must match, such as
+    `when_etcd` and `when_quorate` name other parts of the two responses that must match, such as
     {"body.error": "illegal base64*"}: so that a whole case can be accepted for one outcome only.
-    Those that are seen in some runs only, because etcd races with itself, are not `always`.
+    Set `always=False` for a difference that a race within etcd shows in some runs only.
     """
 
     def __init__(
@@ -95,5 +95,5 @@ def _is_like(value, pattern):
 
 
 def _literal_brackets(pattern):
-    """Paths and bodies are full of brackets: in our patterns only * and ? mean something."""
+    """Escapes brackets, which are common in paths and bodies. Only * and ? are wildcards."""
     return pattern.replace("[", "[[]")

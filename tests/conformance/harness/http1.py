@@ -1,4 +1,4 @@
-"""HTTP/1.1 over a bare socket: requests are written byte by byte, answers read as they are."""
+"""HTTP/1.1 over a bare socket: sends requests as raw bytes and reads responses unchanged."""
 
 import dataclasses
 import socket
@@ -7,7 +7,7 @@ import time
 
 @dataclasses.dataclass
 class Answer:
-    """One answer. `framing` says how its end was marked: length, chunked, until closed, none."""
+    """One response. `framing` says how its end was marked: length, chunked, until closed, none."""
 
     status_line: str
     headers: list
@@ -17,7 +17,7 @@ class Answer:
 
 
 class Connection:
-    """One TCP connection. Nothing here raises for what the server does: it is recorded."""
+    """One TCP connection. It records a disconnect or a timeout instead of raising."""
 
     def __init__(self, port, seconds):
         self._socket = socket.create_connection(("127.0.0.1", port), timeout=seconds)
@@ -32,7 +32,7 @@ class Connection:
         try:
             self._socket.sendall(data)
         except OSError:
-            pass  # what the server said before it hung up can still be read
+            pass  # data that the server sent before it hung up can still be read
 
     def finish_sending(self):
         try:
@@ -41,7 +41,7 @@ class Connection:
             pass
 
     def read_answer(self, to_head=False):
-        """The next answer, or None when there is no whole one."""
+        """Returns the next response, or None if no complete head arrives."""
         head = self.read_head()
         if head is None:
             return None
@@ -64,7 +64,7 @@ class Connection:
         return answer
 
     def read_head(self):
-        """Status line and headers of an answer that goes on, or None."""
+        """Returns the status line and headers of a response, or None. Leaves the body unread."""
         head = self._read_until(b"\r\n\r\n")
         if head is None:
             return None
@@ -72,7 +72,8 @@ class Connection:
         return lines[0], [tuple(line.split(": ", 1)) for line in lines[1:]]
 
     def read_line_of_chunks(self):
-        """The next chunk as text, which a stream's answers fill one each; empty at the end."""
+        """Returns the next chunk as text, or "" at the end. A stream sends one response per
+        chunk."""
         line = self._read_until(b"\r\n")
         size = int(line.split(b";")[0], 16) if line else 0
         data = self._read(size)

@@ -35,17 +35,17 @@ def error_name(code):
 
 
 class Stream:
-    """What came back for one request."""
+    """The response to one request."""
 
     def __init__(self, window):
-        self.header_blocks = []  # the answer's headers, then its trailers
+        self.header_blocks = []  # the response's headers, then its trailers
         self.data = b""
-        self.end = None  # None while open; then "closed" or what cut it
+        self.end = None  # None while open; then "closed", or the reason why the stream was cut
         self.send_window = window
 
 
 class Connection:
-    """One TCP connection. Nothing here raises for what the server does: it is recorded."""
+    """One TCP connection. It records a disconnect or a timeout instead of raising."""
 
     def __init__(self, port, seconds, preface=None):
         self._socket = socket.create_connection(("127.0.0.1", port), timeout=seconds)
@@ -125,7 +125,7 @@ class Connection:
         self.wait_for(lambda: False)
 
     def listen(self, seconds):
-        """Reads what comes within so long."""
+        """Reads all frames that arrive within `seconds`."""
         end = time.monotonic() + seconds
         while self.end is None:
             left = max(end - time.monotonic(), 0)
@@ -171,7 +171,7 @@ class Connection:
 
     def _handle_stream(self, stream, kind, flags, payload):
         if kind == RST_STREAM:
-            # After the end of the answer a reset only says: send no more.
+            # A reset after a complete response only tells the client to stop sending.
             if stream.end is None:
                 stream.end = "reset " + error_name(struct.unpack(">I", payload)[0])
             return

@@ -1,4 +1,4 @@
-"""After a theme: everything both servers hold, at every revision that can still be read."""
+"""Compares all keys of both servers after a theme, at every revision that is still readable."""
 
 from harness.steps import Grpc
 
@@ -11,7 +11,7 @@ def current_revision(server):
 
 
 def steps(revision_max):
-    """Compacted revisions answer with an error, which is compared as well."""
+    """A read of a compacted revision fails, and that error is compared as well."""
     for revision in range(1, revision_max + 1):
         yield Grpc(
             "KV/Range",

@@ -37,7 +37,7 @@ def generate(directory):
 
 
 def full_method(name):
-    """ "KV/Range" -> "/etcdserverpb.KV/Range"; what begins with a slash stays as it is."""
+    """Turns "KV/Range" into "/etcdserverpb.KV/Range". A name with a leading slash is unchanged."""
     if name.startswith("/"):
         return name
     service = name.split("/")[0]
@@ -61,7 +61,7 @@ def encode_request(method, fields):
 
 
 def decode_response(method, data):
-    """As nested dicts of the fields that are set; what is no such message in hexadecimal."""
+    """Returns the set fields as nested dicts, or the bytes in hexadecimal if decoding fails."""
     response = _methods.get("/" + method.lstrip("/"))
     if response is None:
         return {"of unknown type": data.hex()}

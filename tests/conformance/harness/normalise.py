@@ -1,12 +1,12 @@
-"""What must differ between two servers, and nothing else, is replaced before comparing.
+"""Before the comparison, replaces exactly those values that must differ between two servers.
 
 own ids        they follow from the peer URLs, whose ports differ; only a server's own member and
                cluster id are replaced, so a wrong id still shows
 own ports      in URLs and in messages that repeat the Host header
-raft term      how many elections a start takes is the server's affair
+raft term      the number of elections at a start may vary
 raft indexes   they count entries, also those a server writes for itself
 sizes          of the database: the stores are not the same
-ends           of keys with a TTL: the second server is asked a moment later; what is left of a TTL
+expirations    of keys with a TTL: the second server is asked a moment later; what is left of a TTL
                is compared to ten seconds
 """
 

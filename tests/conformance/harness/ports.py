@@ -17,10 +17,9 @@ def _bound_socket(kind, port):
 
 
 def free_port():
-    """A free port of the loopback interface that no other test running at the same time is given,
-    nor this one again: the UDP port of the same number is held as a sign until the process ends.
-    tests/peers/port.cc does the same.
-    """
+    """Returns a free loopback port that neither this test nor a concurrent one gets again. To
+    reserve the number, the process holds the same UDP port until it exits. tests/peers/port.cc does
+    the same."""
     while True:
         # Below the range from which the system takes ports for outgoing connections, so that no
         # client gets it in the meantime.

@@ -35,8 +35,8 @@ class Server:
         self.client_port, self.peer_port = free_port(), free_port()
         client_url = f"{'https' if tls else 'http'}://127.0.0.1:{self.client_port}"
         peer_url = f"http://127.0.0.1:{self.peer_port}"
-        # Ids follow from the peer URLs and the token, so they differ between the two servers, and
-        # each must have exactly its own.
+        # The ids derive from the peer URLs and the token, so they differ between the two servers.
+        # Computing them here checks that each server reports the right ones.
         self.member_id = _first_8_bytes((peer_url + CLUSTER_TOKEN).encode())
         self.cluster_id = _first_8_bytes(self.member_id.to_bytes(8, "big"))
         os.makedirs(directory)
@@ -56,7 +56,7 @@ class Server:
             *flags,
         ]
         if role == "quorate":
-            command.append("--client-threads=1")  # whatever the machine has
+            command.append("--client-threads=1")  # regardless of the number of CPUs
         # No ETCD_* variables from outside: they would be flags.
         environment = {k: v for k, v in os.environ.items() if not k.startswith("ETCD_")}
         environment["NOTIFY_SOCKET"] = notify_path
@@ -70,7 +70,7 @@ class Server:
         return self._process.pid
 
     def wait_until_ready(self):
-        """Waits for the datagram by which a service tells systemd that it serves."""
+        """Waits for the READY=1 datagram that a service sends to systemd."""
         self._notify.settimeout(0.5)
         for _ in range(2 * READY_SECONDS):
             try:
@@ -81,11 +81,11 @@ class Server:
         raise ServerFailed(f"{self.role} was not ready within {READY_SECONDS} s; {self.log_tail()}")
 
     def _wait_for_cluster_version(self):
-        """The last thing a new cluster agrees on, moments after it is ready."""
+        """A new cluster decides its version shortly after it becomes ready."""
         deadline = time.monotonic() + READY_SECONDS
         while time.monotonic() < deadline:
-            # Stays open: quorate serves its only connection in another way than all others, which
-            # are to be compared.
+            # Keep this connection open. Quorate serves a lone connection on a special path, and the
+            # comparison should cover the usual path.
             self._first = self._connect()
             self._first.request("GET", "/version")
             if b"not_decided" not in self._first.getresponse().read():

@@ -1,6 +1,6 @@
-"""What a case file is made of: one step is one thing asked of both servers.
+"""The steps that case files consist of. Each step is performed on both servers.
 
-perform(server) returns the answer as nested dicts and lists, already normalised.
+perform(server) returns the response as nested dicts and lists, already normalised.
 """
 
 import dataclasses
@@ -11,13 +11,13 @@ from typing import Any, Callable
 from harness import http1, http2, messages
 from harness.normalise import normalise
 
-# For one step; a server that says nothing for so long is recorded as "timeout". On a busy machine
-# the end of a lease, or of a member, may take a while.
+# The timeout of one step; a server that exceeds it is recorded as "timeout". It is long because a
+# lease's expiry or a member's removal may be slow on a busy machine.
 SECONDS = 60
 
 
 def short(data, length=100):
-    """For names of cases and for the eye."""
+    """Shortens a value for case names and reports."""
     text = str(data)
     return text if len(text) <= length else f"{text[: length // 2]}... ({len(text)} characters)"
 
@@ -49,7 +49,7 @@ def grpc_answer(stream, method, server):
     answer = {"end": stream.end}
     blocks = [dict(_as_text(block)) for block in stream.header_blocks]
     if blocks:
-        # An error may come as trailers alone; where the status stands is part of the answer.
+        # An error may come as trailers alone. The position of the status is compared too.
         answer["form"] = ["headers", "headers, trailers"][min(len(blocks), 2) - 1]
         answer["headers"] = blocks[0]
         answer["trailers"] = blocks[-1] if len(blocks) > 1 else {}
@@ -81,7 +81,7 @@ def split_grpc_frames(data):
 
 @dataclasses.dataclass
 class Grpc:
-    """A call with one request message. With `take`, the call is cancelled after so many answers."""
+    """A call with one request message. With `take`, it is cancelled after that many responses."""
 
     method: str
     fields: dict = dataclasses.field(default_factory=dict)
@@ -99,7 +99,7 @@ class Grpc:
         return grpc_answer(self.call(server), messages.full_method(self.method), server)
 
     def call(self, server):
-        """The stream, ended."""
+        """Makes the call and returns its finished stream."""
         method = messages.full_method(self.method)
         data = grpc_frame(messages.encode_request(method, self.fields))
         connection = http2.Connection(server.client_port, SECONDS)
@@ -144,7 +144,7 @@ class GrpcRaw:
 
 @dataclasses.dataclass
 class Http2:
-    """A script on one connection: talk(connection, server) returns the answer."""
+    """A script on one connection: talk(connection, server) returns the result to compare."""
 
     name: str
     talk: Callable[[http2.Connection, Any], Any]
@@ -165,7 +165,7 @@ def http_answer(answer, server):
     for header in answer.headers:
         name = header[0].lower()
         headers[name] = ", ".join(filter(None, [headers.get(name), header[-1]]))
-    # The date is the time, the length follows from the body, of which ids are a part.
+    # The date varies. So does the length, because the body contains ids.
     for name in ("date", "content-length"):
         if name in headers:
             headers[name] = "<present>"
@@ -182,7 +182,7 @@ def http_answer(answer, server):
         result["body"] = text
     else:
         result["body"] = values[0] if len(values) == 1 else values
-        result["text"] = text  # looked at when the values are equal: order, spaces, escapes
+        result["text"] = text  # compared if the values are equal: order, spaces, escapes
     return normalise(result, server)
 
 
@@ -202,7 +202,7 @@ def _json_values(text):
 
 @dataclasses.dataclass
 class Http:
-    """Bytes over one connection and the answers to them.
+    """Sends bytes over one connection and reads the responses.
 
     `answers` is how many are awaited; with `then_closed` it is also recorded whether the server
     hangs up after them.
@@ -256,7 +256,7 @@ def get(path, *headers, **options):
 
 
 def post(path, body="", *headers, **options):
-    """To the JSON gateway; `path` without /v3."""
+    """A POST to the JSON gateway. `path` may omit /v3."""
     data = body if isinstance(body, bytes) else body.encode()
     path = path if path.startswith("/v3") else "/v3" + path
     return request("POST", path, data, headers, **options)

@@ -1,4 +1,4 @@
-"""Calls that last: streams both ways, and answers that only come once something else happened.
+"""Long-running calls: bidirectional streams, and responses that wait for another event.
 
 A script is a function of the calls it opens: talk(calls) opens some, does other things meanwhile,
 and returns what is to be compared.
@@ -12,7 +12,7 @@ from harness import http1, http2, messages
 from harness.normalise import normalise
 from harness.steps import SECONDS, grpc_answer, grpc_frame, grpc_headers, split_grpc_frames
 
-QUIET_SECONDS = 0.3  # a server that has nothing to say is listened to for so long
+QUIET_SECONDS = 0.3  # a server that sends nothing for this long counts as silent
 
 
 class GrpcCall:
@@ -35,7 +35,7 @@ class GrpcCall:
         self._connection.send_data(self._number, b"", True)
 
     def take(self, count=1):
-        """The next messages; fewer when the call ends before."""
+        """Returns the next `count` messages, or fewer if the call ends first."""
         wanted = self._taken + count
         self._connection.wait_for(
             lambda: self._stream.end is not None or len(self._frames()) >= wanted
@@ -50,13 +50,13 @@ class GrpcCall:
         return split_grpc_frames(self._stream.data)
 
     def end(self):
-        """The whole answer, once the call has ended."""
+        """Waits for the end of the call and returns the whole response."""
         self._connection.wait_for_end(self._number)
         self._connection.close()
         return grpc_answer(self._stream, self._method, self._server)
 
     def is_silent(self):
-        """Whether nothing new comes in a moment."""
+        """True if nothing new arrives within QUIET_SECONDS."""
         seen = len(self._stream.data), self._stream.end
         self._connection.listen(QUIET_SECONDS)
         return seen == (len(self._stream.data), self._stream.end)
@@ -70,7 +70,7 @@ class GrpcCall:
 
 
 class GatewayCall:
-    """One POST to the gateway, of which every line is an answer. `path` without /v3."""
+    """One POST to the gateway, which streams one response per line. `path` omits /v3."""
 
     def __init__(self, server, path, body):
         self._server = server
@@ -82,7 +82,7 @@ class GatewayCall:
         self._connection.send(head.encode() + body.encode())
 
     def head(self):
-        """Status line and headers; only once, and first."""
+        """Returns the status line and headers. Call it once, before any other read."""
         status, headers = self._connection.read_head() or ("none", [])
         names = {name.lower(): value for name, value in headers}
         if "date" in names:
@@ -94,7 +94,7 @@ class GatewayCall:
         return normalise([json.loads(line) if line else line for line in lines], self._server)
 
     def rest(self):
-        """What still comes, with its chunks, as text."""
+        """Returns all remaining bytes as text, including the chunk framing."""
         return self._connection.read_rest().decode("utf-8", "backslashreplace")
 
     def close(self):
@@ -102,7 +102,7 @@ class GatewayCall:
 
 
 class Calls:
-    """What a script talks to: one server."""
+    """Opens a script's calls to one server."""
 
     def __init__(self, server):
         self.server = server
@@ -119,7 +119,7 @@ class Calls:
         return call
 
     def unary(self, method, fields, metadata=()):
-        """Opens a call with one request, whose answer may be long in coming."""
+        """Opens a call with one request and does not wait for the response."""
         return self.grpc(method, fields, metadata=metadata, last=True)
 
     def gateway(self, path, body):
@@ -128,11 +128,11 @@ class Calls:
         return call
 
     def ask(self, step):
-        """Another step meanwhile."""
+        """Performs a step while the open calls go on."""
         return step.perform(self.server)
 
     def await_answer(self, step, is_met):
-        """Asks until the answer is right."""
+        """Repeats the step until is_met(response), at most 1000 times."""
         for _ in range(1000):
             answer = step.perform(self.server)
             if is_met(answer):
@@ -146,7 +146,7 @@ class Calls:
 
 @dataclasses.dataclass
 class Talk:
-    """A script of calls that last."""
+    """A step that runs a script of long-running calls."""
 
     name: str
     talk: Callable[[Calls], Any]

@@ -11,7 +11,7 @@ TOKEN = re.compile(r"[a-zA-Z]{16}\.[0-9]+")
 
 @dataclasses.dataclass
 class Login:
-    """Remembers the token for As; the answer shows its form only."""
+    """Logs in and stores the token for As. Only the token's format is compared."""
 
     user: str
     password: str

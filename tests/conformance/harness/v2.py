@@ -12,7 +12,7 @@ JSON = "Content-Type: application/json"
 
 
 def form(method, key, body="", query="", *headers, **options):
-    """To /v2/keys, with a body as curl's -d sends it."""
+    """A request to /v2/keys, with a body as curl's -d sends it."""
     path = f"/v2/keys{key}" + (f"?{query}" if query else "")
     data = body if isinstance(body, bytes) else body.encode()
     return request(method, path, data, [*headers, *([FORM] if data else [])], **options)
@@ -36,7 +36,7 @@ def get(key, query="", *headers, **options):
 
 @dataclasses.dataclass
 class LongPoll:
-    """A watch whose head comes at once, and whose event comes of the requests made meanwhile."""
+    """A watch whose headers arrive at once. The requests in `meanwhile` cause its event."""
 
     watch: Http
     meanwhile: list
@@ -57,10 +57,10 @@ class LongPoll:
 
 
 def login(name, password):
-    """What curl's -u sends."""
+    """Returns the header that curl's -u sends."""
     return "Authorization: Basic " + base64.b64encode(f"{name}:{password}".encode()).decode()
 
 
 def page(method, path, body="", *headers, **options):
-    """To another page than /v2/keys."""
+    """A request to a /v2 path other than /v2/keys."""
     return request(method, f"/v2{path}", body.encode(), headers, **options)

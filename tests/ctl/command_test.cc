@@ -55,7 +55,7 @@ TEST_CASE("names may be cut short as long as they fit one command") {
 TEST_CASE("a word that names no command is an error in a group too") {
   Tree tree;
   const auto found = find_command(*tree.root, {"snapshot", "sav", "backup.db"});
-  CHECK(found.has_value());  // cut short
+  CHECK(found.has_value());  // an abbreviation of "save"
   const auto mistyped = find_command(*tree.root, {"snapshot", "svae", "backup.db"});
   REQUIRE(mistyped.has_error());
   CHECK(mistyped.error().status == 1);
@@ -81,7 +81,7 @@ TEST_CASE("every command has a summary, and its help names its flags") {
     INFO(command.path());
     CHECK(!command.about().summary.empty());
     const std::string page = help_page(command);
-    CHECK(page.find("quoratectl") == std::string::npos);  // it goes by another name here
+    CHECK(page.find("quoratectl") == std::string::npos);  // the program is named etcdctl here
     for (const auto& [name, flag] : command.flags().all()) {
       CHECK(!flag.help.empty());
       CHECK(page.find("--" + name) != std::string::npos);

@@ -29,7 +29,7 @@ A file of cases, line by line:
       capture NAME REGEX           remember what the first group matched in its stdout; its
                                    hexadecimal and decimal forms are masked from then on
       mask REGEX                   what it matches is not compared, in either output
-      drop REGEX                   what it matches is left out of either output: what 3.4 has not
+      drop REGEX                   matches are removed from both outputs: for text that 3.4 lacks
       sort                         compare the lines in sorted order
       accept WHAT REASON...        stdout, stderr or status differ, and why that is right. It is
                                    an error if they do not.
@@ -350,7 +350,7 @@ class Interaction:
 
 
 def without_noise(stderr):
-    """What of stderr is compared."""
+    """Returns the part of stderr that is compared."""
     lines = []
     in_usage = False
     for line in stderr.split(b"\n"):
@@ -374,7 +374,7 @@ def shown(value):
 def normalise(outcome, case, player, other_names):
     def mask(text):
         for value in player.masks:
-            if len(value) < 16:  # an id with a leading zero, in as many columns as another
+            if len(value) < 16:  # an id that lost a leading zero is padded to 16 columns
                 text = text.replace(b" " + value.rjust(16), b" <captured>")
             text = text.replace(value, b"<captured>")
         for regex in case.masks:
@@ -407,7 +407,7 @@ def play_all(program, etcd, script, ports, certs):
 
 
 def compare(case, theirs, ours):
-    """The lines that say what is wrong."""
+    """Returns the report lines for a case; none if both programs agree."""
     problems = []
     if theirs.status == STUCK:
         problems.append("  etcdctl is stuck: the case waits for what does not come")
@@ -450,7 +450,7 @@ def main():
         print("SKIPPED: QUORATE_PEERS names no directory with an etcd and etcdctl in it")
         return SKIPPED
     work = tempfile.mkdtemp(prefix="quorate-compare-")
-    # Called by the same name, both say the same name.
+    # Run quoratectl under the name etcdctl, so that both programs print the same name.
     ours = os.path.join(work, "etcdctl")
     os.symlink(os.path.abspath(args.quoratectl), ours)
     failed = total = accepted = 0

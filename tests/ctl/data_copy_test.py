@@ -48,7 +48,7 @@ class DataCopyTest(unittest.TestCase):
 
     @contextlib.contextmanager
     def serve(self, copy, server):
-        """Starts a server on the copy, at the address of the one that has ended."""
+        """Starts a server on the copy, at the address of the stopped original."""
         with open(self.path("log"), "wb") as out:
             process = subprocess.Popen(
                 [options.server, "--name=conformance", "--data-dir=" + self.path(copy),
@@ -76,7 +76,7 @@ class DataCopyTest(unittest.TestCase):
             self.assertEqual(answer.stdout, "colour\nblue\n", answer.stderr)
 
     def test_a_running_server_is_copied_between_two_writes(self):
-        """The copy has every write acknowledged before, and none without those before it."""
+        """The copy has every write acknowledged before the backup, and its writes have no gaps."""
         server, endpoint = self.start()
         written, is_done = [0], threading.Event()
 

@@ -69,7 +69,7 @@ foreach cases : [
   )
 endforeach
 
-# On demand also against our own server, which both programs must find the same.
+# On demand, run both programs against Quorate too. Their output must agree there as well.
 foreach cases : [
   'auth', 'concurrency', 'kv', 'learners', 'lease', 'maintenance', 'quota', 'txn', 'watch',
 ]

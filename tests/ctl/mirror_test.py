@@ -22,11 +22,11 @@ from harness.servers import Server  # noqa: E402
 PATIENCE = 60  # seconds
 GO_ON = re.compile(r"to go on, add --rev=(\d+)")
 
-# What is asked for, and the name that a key `PREFIX` + "x" has in the mirror.
+# The flags, and the name that the key "app/x" gets in the mirror.
 COMBINATIONS = [
     (["--prefix=app/"], "app/x"),
     (["--prefix=app/", "--dest-prefix=copy/"], "copy/x"),
-    (["--prefix=app/", "--dest-prefix="], "app/x"),  # as with etcdctl: empty is not given
+    (["--prefix=app/", "--dest-prefix="], "app/x"),  # as in etcdctl, empty means unset
     (["--prefix=app/", "--no-dest-prefix"], "x"),
     ([], "app/x"),
     (["--dest-prefix=all/"], "all/app/x"),
@@ -100,7 +100,7 @@ class MirrorTest(unittest.TestCase):
                 self.source("del", "", "--from-key")
                 self.destination("del", "", "--from-key")
                 self.source("put", "app/x", "first")
-                # None of these may change: they are somebody else's.
+                # The mirror must not change these unrelated keys.
                 foreign = {key: "foreign" for key in ("x", "app/x", "copy/x", "all/app/x", "z")
                            if key != name}
                 for key, value in foreign.items():
@@ -112,7 +112,7 @@ class MirrorTest(unittest.TestCase):
                 went_on = GO_ON.search(mirror.stop())
                 self.assertEqual(mirror.process.returncode, -signal.SIGINT)
                 self.assertIsNotNone(went_on)
-                # The last change may be repeated, if its answer was still under way.
+                # The last change may be repeated, if its response was still in flight.
                 self.assertIn(int(went_on[1]) - self.source.revision(), (0, 1))
 
                 self.source("put", "app/x", "third")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A password is not shown while it is typed, and who interrupts gets his terminal back as it was.
+"""A password is not echoed while it is typed, and an interrupt restores the terminal.
 
     password_prompt_test.py PROGRAM
 """
@@ -16,7 +16,7 @@ def shows_input(terminal):
 
 
 def interrupted_by(program, interrupt, ignored=()):
-    """Asks for a password, interrupts; how the process ended."""
+    """Interrupts the program at its password prompt and returns how the process ended."""
     process, terminal = pty.fork()
     if process == 0:
         for number in (signal.SIGINT, signal.SIGQUIT, signal.SIGTERM):
@@ -25,7 +25,7 @@ def interrupted_by(program, interrupt, ignored=()):
     prompt = b""
     while b":" not in prompt:
         prompt += os.read(terminal, 100)
-    while shows_input(terminal):  # it asks first
+    while shows_input(terminal):  # the program prints the prompt before it turns echo off
         pass
     interrupt(process, terminal)
     _, status = os.waitpid(process, 0)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Writes the expectations of printer_golden_test: what a real etcdctl prints for given answers.
+"""Writes the expectations of printer_golden_test: what a real etcdctl prints for given responses.
 
     QUORATE_PEERS=DIR tests/ctl/record_golden.py > tests/golden/ctl/etcdctl.golden
 
 The commands are played once for every form of output, each time on a fresh server with the same
-name and ports, so that the answers are the same. The protobuf form is the answer itself.
+name and ports, so that the responses are the same. The protobuf form is the response itself.
 """
 
 import os
@@ -15,7 +15,7 @@ import sys
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import compare  # noqa: E402
 
-# The type of the answer, and the command; an empty type is not recorded.
+# The response type and the command. A command with an empty type is not recorded.
 COMMANDS = [
     ("PutResponse", "put foo bar"),
     ("PutResponse", "put foo bar2 --prev-kv"),

@@ -48,5 +48,6 @@ TEST_CASE("keys are written in parts that a server takes") {
   CHECK(Writer::batch_size(keys, 250) == 0);
   keys[1].value.assign(2'000'000, 'x');
   CHECK(Writer::batch_size(keys, 0) == 1);
-  CHECK(Writer::batch_size(keys, 1) == 1);  // alone: the server says whether it is too large
+  // A large key goes alone; the server decides if it is too large.
+  CHECK(Writer::batch_size(keys, 1) == 1);
 }

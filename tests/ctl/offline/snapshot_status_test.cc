@@ -27,7 +27,7 @@ std::string record(const std::string& key, const std::string& value = {}) {
   return kv.SerializeAsString();
 }
 
-// The changes of its keys, in the order of their revisions.
+// The snapshot's key changes, in revision order.
 const std::vector<std::pair<std::string, std::string>> kChanges{
     {revision_key(2), record("app/a", "1")}, {revision_key(3), record("app/b", "2")},
     {revision_key(5), record("app/a", "3")}, {revision_key(7), record("c", "4")},

@@ -12,7 +12,8 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-// The lines of an input; "+" stands behind one that has its end, "!" is one that is no text.
+// Cuts the input into lines. A trailing "+" marks a line with a line end; "!" is a line that is not
+// valid text.
 Lines cut(std::string_view bytes) {
   LineCutter cutter;
   Lines lines;
@@ -40,7 +41,7 @@ TEST_CASE("a byte-order mark at the start is no part of the text") {
   CHECK(cut("\xef\xbb\xbfonly") == Lines{"only"});
 }
 
-// U+010A and U+0A00 hold the byte of a line's end without being one.
+// U+010A and U+0A00 contain the byte 0x0A, but are not line ends.
 TEST_CASE("UTF-16 with a mark is read in either byte order") {
   CHECK(cut("\xff\xfe"
             "a\0\n\0\x0a\x01\x00\x0a\n\0b\0"sv) == Lines{"a+", "\u010a\u0a00+", "b"});

@@ -16,8 +16,8 @@ namespace {
 
 constexpr const char* kOld = "etcdserver: revision of auth store is old";
 
-// Refuses the first call as a server does that looks at a certificate while users are changed, and
-// answers the others.
+// Refuses the first call, as a server does that authenticates by certificate while its users are
+// being changed. Later calls succeed.
 struct ChangingServer {
   using Session = test::ScriptedPeer::Session;
 

@@ -1,4 +1,4 @@
-// What the printers make of an answer must be what a real etcdctl printed for it.
+// For each recorded response, the printers must print what a real etcdctl printed.
 #include <fstream>
 #include <functional>
 #include <map>
@@ -55,7 +55,7 @@ Message parse(const Record& record) {
   return message;
 }
 
-// The last words of the command are what the answer is about.
+// Returns one word of the command, such as the name of the user or role.
 std::string word(const Record& record, std::size_t index) {
   std::istringstream words{record.command};
   std::string text;
@@ -125,8 +125,8 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
-// Where etcdctl 3.4, which made the recording, differs from 3.5 and later, which we follow: the
-// names of a transaction's answers in JSON, and the revision of answers that have none.
+// The recording comes from etcdctl 3.4, but we follow 3.5 and later. Two things differ: the JSON
+// names of a transaction's responses, and 3.4 prints a revision of 0 for responses that have none.
 std::string as_in_later_versions(std::string text) {
   text = replaced(std::move(text), "\"ResponsePut\":", "\"response_put\":");
   text = replaced(std::move(text), "\"ResponseRange\":", "\"response_range\":");

@@ -1,4 +1,4 @@
-// Forms of answers that no recording has: their ids or times differ from run to run.
+// Tests the output for responses that cannot be recorded, since their ids or times vary.
 #include "ctl/v3/output/printer.h"
 
 #include <functional>

@@ -1,4 +1,4 @@
-// What get, put, del and transactions ask the server for.
+// Tests the requests that get, put, del and txn build.
 #include <sstream>
 
 #include <doctest/doctest.h>

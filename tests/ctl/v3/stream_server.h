@@ -1,5 +1,5 @@
-// A server of one stream method, for tests: calls the test with each request message, says what it
-// is told to.
+// A test server with one streaming method. It passes each request message to the test, and sends
+// the responses that the test gives it.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,7 @@ class StreamServer {
     };
   }
 
-  // `is_first`: of its stream.
+  // `is_first` is true for the first request of a stream.
   struct Asked {
     Session& session;
     std::int32_t stream;
@@ -40,7 +40,7 @@ class StreamServer {
     if (asked.is_first) asked.session.h2().send_headers(asked.stream);
     send(asked, message);
   }
-  // A further answer to the same request.
+  // Sends a further response to the same request.
   template <class Response>
   static void send(const Asked& asked, const Response& message) {
     asked.session.h2().send_message(asked.stream, message.SerializeAsString());
@@ -55,7 +55,7 @@ class StreamServer {
  private:
   static constexpr std::size_t kFrameHeadBytes = 5;
 
-  // Requires: each request comes in a piece of its own, as the client sends it.
+  // Requires: each request arrives in a chunk of its own, as the client sends it.
   void take(Session& session, std::int32_t stream) {
     const std::string& body = session.h2().requests().at(stream).body;
     std::size_t& seen = seen_[{&session, stream}];

@@ -91,7 +91,7 @@ TEST_CASE("a long history wraps around and keeps its order") {
   CHECK(loaded.history().size() == 1000);
   const bool is_same = saved(loaded) == document;
   CHECK(is_same);
-  // etcd's ring begins anywhere: the last event first.
+  // etcd's ring of events may start at any position. Move the last event to the front.
   const std::size_t last = document.rfind(R"(,{"action")");
   const std::size_t end = document.find("],\"Size\"");
   const std::string event = document.substr(last + 1, end - last - 1);

@@ -15,7 +15,7 @@ test::EtcdProcess::Options with_v2(const std::vector<std::string>& more_flags) {
   return options;
 }
 
-// The time at which the node of an answer ends, if it does.
+// Returns the expiration time of the response's node, or zero if it has none.
 Clock::Wall expiration_in(std::string_view response) {
   static constexpr std::string_view kName = R"("expiration":")";
   const std::string_view node = response.substr(0, response.find(R"("prevNode")"));
@@ -78,7 +78,8 @@ void EtcdPair::wait_until_ready() {
 EtcdPair::EtcdPair(const std::vector<std::string>& more_flags)
     : etcd_{with_v2(more_flags)}, client_{etcd_.endpoint()} {
   wait_until_ready();
-  // A new member looks for others in vain, then writes down who it is and the cluster's version.
+  // Repeat etcd's internal reads, so that the statistics match. A new etcd member makes one failed
+  // lookup of a member, then writes its own attributes and the cluster version.
   (void)ours_.get("/0/members/2");
   for (std::string index; index != "3";) {
     index = client_.ask("GET", "/v2/keys").etcd_index;
@@ -106,7 +107,7 @@ std::string EtcdPair::respond(const ClientRequest& request, const std::string& t
   command.previous_value = request.find("prevValue").value_or("");
   command.previous_index = EventIndex{std::stoull(request.find("prevIndex").value_or("0"))};
   if (request.find("ttl")) command.expires = expiration_in(theirs);
-  // Each request asks first whether users are known.
+  // Before each request, etcd reads whether authentication is enabled. That read counts too.
   (void)ours_.get("/2/enabled");
   const auto applied = ours_.apply(command);
   std::string out;

@@ -1,4 +1,4 @@
-// A running etcd 3.4 and a keyspace of ours that are asked the same.
+// A running etcd 3.4 and our v2 store, which receive the same requests.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace quorate::v2store {
 
-// False, and said so, where tests have no etcd to ask.
+// Returns false, and reports the test as skipped, if no etcd is available.
 [[nodiscard]] bool has_etcd();
 
 // A request as a client writes it: PUT /a value=1&prevExist=true
@@ -31,8 +31,8 @@ class EtcdPair {
  public:
   explicit EtcdPair(const std::vector<std::string>& more_flags = {});
 
-  // The answers of both, which must be the same but for what depends on the time. etcd's clock
-  // counts: what ends at a certain moment there ends at the same one here.
+  // The responses of both sides, without their TTLs. They must be equal. Our store takes each
+  // node's expiration time from etcd's response.
   struct Responses {
     std::string theirs{};
     std::string ours{};
@@ -53,7 +53,7 @@ class EtcdPair {
   StartedV2Store ours_{};
 };
 
-// Without "ttl":99, which depends on the moment of the answer.
+// Removes fields such as "ttl":99, which depend on the time of the response.
 [[nodiscard]] std::string without_ttl(std::string text);
 
 }  // namespace quorate::v2store

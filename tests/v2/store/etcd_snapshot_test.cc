@@ -1,4 +1,4 @@
-// Snapshots of a running etcd 3.4 are read, and etcd starts from what we make of them.
+// We read the snapshots of a running etcd 3.4, and etcd starts from the snapshots that we write.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -28,7 +28,7 @@ struct SnapshotFile {
   fs::path path;
   raftpb::Snapshot content{};
 
-  // The newest there is.
+  // Reads the newest snapshot file in the directory.
   explicit SnapshotFile(const fs::path& directory) {
     for (const auto& entry : fs::directory_iterator{directory}) {
       if (entry.path().extension() == ".snap") path = std::max(path, entry.path());
@@ -57,14 +57,14 @@ std::string document_of(const Store& store) {
   return out;
 }
 
-// What clients see of it.
+// The part of the store that clients can see.
 std::string nodes_of(const Store& store) {
   const std::string document = document_of(store);
   const std::size_t begin = document.find(R"("1":{"Path":"/1",)");
   return document.substr(begin, document.find(R"("WatcherHub")") - begin);
 }
 
-// etcd forgets bytes that are not UTF-8 when it starts again.
+// etcd loses bytes that are not UTF-8 when it restarts.
 bool has_text_alone(const ClientRequest& request) {
   return std::ranges::none_of(request.parameters, [](const auto& parameter) {
     return parameter.second.find('\xff') != std::string::npos;
@@ -97,7 +97,8 @@ TEST_CASE("a snapshot of etcd's is read, and etcd starts from ours") {
   const bool is_same = nodes_of(loaded) == nodes[loaded.index()];
   CHECK(is_same);
 
-  // It applies what its log has behind the snapshot, and remembers what happened before.
+  // Restart etcd from our snapshot. It must replay the later log entries, and keep the events from
+  // before the snapshot in its history.
   file.content.set_data(document_of(loaded));
   file.write();
   pair.etcd().start();

@@ -1,4 +1,4 @@
-// The same random requests to a running etcd 3.4 and to a keyspace of ours.
+// Sends the same random requests to a running etcd 3.4 and to our v2 store.
 #include <map>
 #include <string>
 

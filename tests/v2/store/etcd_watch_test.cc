@@ -1,4 +1,4 @@
-// Random watches at a running etcd 3.4 and at a keyspace of ours, while the same things happen.
+// Opens random watches on a running etcd 3.4 and on our v2 store, while both get the same writes.
 #include <algorithm>
 #include <memory>
 #include <set>
@@ -17,7 +17,7 @@ using namespace quorate::v2store;
 
 namespace {
 
-// One client with the same watch at both.
+// The same watch, opened on both sides.
 class TwoWatches final : public WatchPort {
  public:
   TwoWatches(EtcdPair& pair, const WatchRequest& request)
@@ -53,7 +53,7 @@ class TwoWatches final : public WatchPort {
     std::string last;
     for (const std::string& ours : told_) {
       std::string theirs = without_ttl(theirs_.next_line());
-      // Some events it sends twice.
+      // etcd sends some events twice.
       if (theirs == last) theirs = without_ttl(theirs_.next_line());
       REQUIRE(theirs == ours);
       last = theirs;
@@ -103,12 +103,12 @@ class RandomWatches {
     keys_.insert(request.key);
     watches_.push_back(std::make_unique<TwoWatches>(pair_, request));
   }
-  // Something happens to every key that is watched, so that each watch ends with an event.
+  // Changes every watched key, so that each watch ends with an event.
   void finish() {
     for (const char* top : {"/a", "/b", "/_h", "/a-b", "/a b", "/\xc3\xbc<&"}) {
       ask({.method = "DELETE", .key = top, .parameters = {{"recursive", "true"}}});
     }
-    // What lies deeper has the greater key.
+    // Reverse order creates children before their parents.
     for (auto key = keys_.rbegin(); key != keys_.rend(); ++key) {
       if (key->empty()) continue;
       ask({.method = "PUT", .key = *key, .parameters = {{"prevExist", "false"}}});
@@ -152,7 +152,7 @@ TEST_CASE("nodes that end are told in the same order by etcd and by us") {
     watches.push_back(std::make_unique<TwoWatches>(
         pair, WatchRequest{.key = key, .is_recursive = true, .is_stream = true}));
   }
-  // By the clock of the last to end, all others have.
+  // Expire at the time of the last node, when all other short TTLs have passed too.
   const Node* last = pair.ours().tree().find("/1/late");
   REQUIRE(last != nullptr);
   Request expire = request(Operation::expire, "");

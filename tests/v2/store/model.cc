@@ -45,7 +45,7 @@ std::string described(const std::string& action, const std::string& key, std::ui
          text_of(after);
 }
 
-// Empty, or why the path does not lead to a node.
+// Returns the error if the path does not lead to a node, else an empty string.
 std::string Model::way_to(const std::string& key) const {
   std::string last = "/";
   for (const std::string& each : prefixes(key)) {

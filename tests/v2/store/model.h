@@ -1,5 +1,5 @@
-// A keyspace that is plain and slow: one map from path to node, one list of all events, and rules
-// that look at everything. What etcd's documentation and its answers say, written down once more.
+// A simple, slow model of the v2 store: one map from path to node, one list of all events, and
+// rules that scan everything. It restates etcd's documented and observed behaviour.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +42,8 @@ class Model {
   [[nodiscard]] const std::map<std::string, Node>& nodes() const { return nodes_; }
   [[nodiscard]] std::uint64_t index() const { return events_.size(); }
   [[nodiscard]] const Happened& event(std::uint64_t index) const { return events_[index - 1]; }
-  // Whether somebody who waited when it happened, or who asked for it later, is told.
+  // True if the event goes to a watch that was open when it happened (is_told), or to a watch that
+  // finds it in the history (is_told_late).
   [[nodiscard]] bool is_told(std::uint64_t index, const WatchRequest& request) const;
   [[nodiscard]] bool is_told_late(std::uint64_t index, const WatchRequest& request) const;
 
@@ -59,7 +60,7 @@ class Model {
   std::vector<Happened> events_;
 };
 
-// As Model::apply words it.
+// Describes an event in the format of Model::apply.
 [[nodiscard]] std::string described(const std::string& action, const std::string& key,
                                     std::uint64_t index, const Model::Node& before,
                                     const Model::Node& after);

@@ -1,5 +1,5 @@
-// A keyspace, a second member that applies the same entries, and their model: random commands,
-// watches, slow clients and restarts.
+// Checks a v2 store, and a second one that applies the same entries, against the model. Uses random
+// commands, watches, slow clients and restarts.
 #include "tests/v2/store/model.h"
 
 #include <algorithm>
@@ -48,7 +48,7 @@ std::string described(const Response<Applied>& response, const std::string& key,
                    model_node(event.node));
 }
 
-// A client that reads now quickly, now slowly, and what it should be told.
+// A client that is sometimes slow, with the events that it got and those that it should get.
 struct Client final : WatchPort {
   WatchRequest request{};
   std::vector<std::uint64_t> told{};

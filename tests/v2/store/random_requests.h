@@ -1,4 +1,4 @@
-// Requests of clients that have something to do with each other.
+// Random client requests that depend on each other.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace quorate::v2store {
 
-// Few keys, so that requests meet. Comparisons often ask for what is there.
+// Uses few keys, so that requests collide. Comparisons often match the current node.
 class RandomRequests {
  public:
   RandomRequests(Rng rng, const Store& store) : rng_{rng}, store_{store} {}

@@ -1,4 +1,4 @@
-// Requests to a keyspace and their answers, short enough to read a test as a story.
+// Short forms of v2 store requests and responses, so that tests are easy to read.
 #pragma once
 
 #include <chrono>
@@ -18,7 +18,7 @@ inline Clock::Wall at(int seconds) {
   return kNewYear + std::chrono::seconds{seconds};
 }
 
-// A command with more to say: set("/a", "2").ttl(5).if_index(4)
+// A command with chainable options: set("/a", "2").ttl(5).if_index(4)
 struct Request : Command {
   Request&& directory() && { return also(is_directory, true); }
   Request&& recursive() && { return also(is_recursive, true); }
@@ -86,7 +86,7 @@ inline std::string text_of(const Event& event) {
   return out;
 }
 
-// A keyspace with index 3, as a single member has it when it has started.
+// A v2 store at index 3, like that of a single member after its start.
 struct StartedV2Store : Store {
   StartedV2Store() {
     Request first = request(Operation::create, "");
@@ -98,7 +98,7 @@ struct StartedV2Store : Store {
       ENSURE(apply(next).has_value());
     }
   }
-  // What a client is answered: the event in JSON, or the failure. Nothing for expire().
+  // Applies the command. Returns the event in JSON or the failure; empty for expire().
   std::string operator()(const Command& command) {
     const auto applied = apply(command);
     if (!applied) return text_of(applied.error());

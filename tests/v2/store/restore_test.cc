@@ -1,4 +1,4 @@
-// A keyspace that starts again from what a store was given.
+// A v2 store restarts from the changes that it gave to its backend.
 #include <map>
 #include <string>
 

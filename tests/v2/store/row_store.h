@@ -1,4 +1,4 @@
-// The simplest store of a keyspace: maps instead of tables.
+// The simplest backend for a v2 store: it keeps the rows in maps.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ struct RowStore {
         continue;
       }
       nodes.erase(change.key);
-      // '0' is the character behind '/'.
+      // '0' is the character after '/'.
       nodes.erase(nodes.lower_bound(change.key + '/'), nodes.lower_bound(change.key + '0'));
     }
     for (const EventPtr& event : changes.events) events[event->index()] = event;

@@ -1,4 +1,4 @@
-// What requests do and answer. The texts are those of etcd 3.4.23, recorded from a running one.
+// The effects of requests, and their responses. The texts were recorded from etcd 3.4.23.
 #include "server/v2/store/store.h"
 
 #include <sstream>

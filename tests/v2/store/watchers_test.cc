@@ -14,7 +14,7 @@ using namespace quorate::v2store;
 
 namespace {
 
-// A client that waits. It takes every event, or only so many at a time.
+// A watching client. It accepts `space` more events, then pauses.
 struct Listener final : WatchPort {
   std::vector<std::string> told{};  // "set /a 4"
   std::size_t space = SIZE_MAX;
@@ -101,7 +101,7 @@ TEST_CASE("the removal of a directory is told to those who watch nodes that were
   Listener& hidden = world.open({.key = "/d/_h/y"});
   Listener& missing = world.open({.key = "/d/z"});
   world.store(erase("/d").recursive());
-  // etcd tells the first one twice.
+  // etcd sends this event twice to the directory's watcher.
   CHECK(directory.told == Told{"delete /d 6"});
   CHECK(file.told == Told{"delete /d 6"});
   CHECK(hidden.told == Told{"delete /d 6"});
@@ -136,7 +136,7 @@ TEST_CASE("an index in the past is answered from the history, by etcd's wider ru
   world.store(set("/d/_h"));
   world.store(erase("/d").recursive());
   world.store(set("/d/x"));
-  // Hidden nodes are not left out, and all that begins with "/d" hears of its removal.
+  // The history includes hidden nodes, and every key that begins with "/d" sees its removal.
   CHECK(world.open({.key = "", .is_recursive = true, .since = EventIndex{4}}).told ==
         Told{"set /d/_h 4"});
   CHECK(world.open({.key = "/dog", .since = EventIndex{4}}).told == Told{"delete /d 5"});
@@ -201,7 +201,7 @@ TEST_CASE("a client may hang up while it is told something") {
 }
 
 TEST_CASE("watches are found on the way to a node, whoever else watches near it") {
-  // Each on its own, with each other one, and all together.
+  // Try every subset of these watches.
   const std::vector<std::string> keys{"",       "/a",   "/a/b", "/a/b/a",  "/a/b/c", "/a/b/c/d",
                                       "/a/b-c", "/a-b", "/ab",  "/a/b/c-", "/a/a/z"};
   for (std::uint32_t chosen = 1; chosen < 1U << keys.size(); ++chosen) {

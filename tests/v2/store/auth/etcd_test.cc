@@ -91,7 +91,7 @@ class AuthDuel {
   void put(const std::string& path, const std::string& body) {
     if (path.starts_with("/users")) {
       const auto request = parse_user(body).value();
-      // Each hash is another one, as bcrypt's are.
+      // Every hash differs, as bcrypt's salted hashes do.
       const std::string hash =
           request.user.password.empty() ? "" : "hash " + std::to_string(++hashes_);
       carry_out("PUT", path, body, administration_.put_user(request, hash));

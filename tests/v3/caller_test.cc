@@ -97,7 +97,8 @@ TEST_CASE("a token or a certificate says who calls") {
   CHECK(world.who(call_with({})).empty());
   CHECK(world.who(call_with(token)) == "u");
   CHECK(world.who(call_with("nonsense")) == auth::invalid_token().message);
-  // Only where certificates name users, and never over the gateway (CVE-2018-16886).
+  // A certificate names the user only if that is enabled, and never over the gateway
+  // (CVE-2018-16886).
   CHECK(world.who(call_with({}, "root")).empty());
   world.services.has_certificate_users = true;
   CHECK(world.who(call_with({}, "root")) == "root");

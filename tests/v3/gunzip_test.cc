@@ -34,7 +34,7 @@ TEST_CASE("what was compressed comes back, up to the limit and no further") {
     REQUIRE(found.has_value());
     CHECK(*found == text);
   }
-  // A thousandth of a megabyte that becomes more than is allowed.
+  // About a kilobyte of input that expands beyond the limit.
   const auto bomb = gunzip(gzip(std::string(1'000'000, 'x')), 999'999);
   REQUIRE_FALSE(bomb.has_value());
   CHECK(bomb.error().code == Code::resource_exhausted);

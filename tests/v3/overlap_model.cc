@@ -22,8 +22,8 @@ std::set<std::string> keys_of(const etcdserverpb::DeleteRangeRequest& range) {
   return keys;
 }
 
-// The order is etcd's: what a list deletes counts from its beginning, nested transactions come one
-// after the other, the list's own puts last.
+// Returns false on an overlap. Checks in etcd's order: first the list's deletes, then its nested
+// transactions one by one, and its own puts last.
 bool touch(const Ops& ops, Touched& out) {
   for (const auto& op : ops) {
     if (op.has_request_delete_range()) out.deleted.merge(keys_of(op.request_delete_range()));

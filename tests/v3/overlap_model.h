@@ -1,4 +1,5 @@
-// What counts as changing a key twice, over the few keys there are: sets instead of intervals.
+// A model of the check that a transaction changes no key twice. It uses sets of a few known keys
+// instead of intervals.
 #pragma once
 
 #include <string>

@@ -41,7 +41,7 @@ void fill(const mvcc::Row& row, mvccpb::KeyValue& out) {
   out.set_lease(row.lease().value());
 }
 
-// A random transaction: what was asked, what came of it, and the answer as protobuf has it.
+// A random transaction: its request, its outcome, and the expected protobuf response.
 class Sample {
  public:
   explicit Sample(std::uint64_t seed) : rng_{seed} { fill_txn(2, request, outcome, response); }
@@ -49,7 +49,7 @@ class Sample {
   etcdserverpb::TxnRequest request;
   mvcc::TxnOutcome outcome;
   etcdserverpb::TxnResponse response;
-  std::vector<mvcc::RowPtr> rows;  // in the order of the answer
+  std::vector<mvcc::RowPtr> rows;  // in the order of the response
 
  private:
   void fill_txn(int depth, etcdserverpb::TxnRequest& asked, mvcc::TxnOutcome& came,

@@ -27,7 +27,7 @@ std::string random_end(Rng& rng, const std::string& key) {
     case 2:
       return rng.chance(1, 2) ? "d" : std::string(1, '\0');
     default:
-      return random_key(rng);  // before the key, now and then
+      return random_key(rng);  // sometimes less than the key
   }
 }
 

@@ -1,4 +1,4 @@
-// A hub on a store in memory, with everything around it in the test's hands.
+// A hub on an in-memory store. The test controls the store and the clock.
 #pragma once
 
 #include <memory>
@@ -33,12 +33,12 @@ struct Desk {
   Hub hub;
 };
 
-// One client of it.
+// One client of the hub.
 struct Client {
   explicit Client(Desk& at) : desk{at}, stream{at.hub.open(port)} {}
 
   void create(CreateRequest request) { stream->create(request, {}); }
-  // What arrived since the last call, once the turn has ended.
+  // Ends the turn and returns the responses that arrived since the last call.
   std::vector<std::string> told() {
     desk.flush();
     return texts_of(port.take());

@@ -1,4 +1,4 @@
-// One script, told to a real etcd and to the hub: both must answer each line of it.
+// Runs each script against a real etcd and against the hub. Both must give the expected responses.
 #include <functional>
 #include <memory>
 
@@ -30,7 +30,7 @@ class Subject {
   virtual void apply(const std::vector<Change>& changes) = 0;
   virtual void compact(std::int64_t at) = 0;
   virtual void ask(const pb::WatchRequest& request) = 0;
-  virtual std::vector<Response> next(std::size_t count) = 0;  // awaits them
+  virtual std::vector<Response> next(std::size_t count) = 0;  // waits for `count` responses
 };
 
 class HubSubject final : public Subject {
@@ -58,7 +58,7 @@ class HubSubject final : public Subject {
   }
 
  private:
-  // As etcd, which bounds a catch-up by revisions only.
+  // Like etcd, limit a catch-up by revisions only.
   static Config config() {
     Config config;
     config.slice.bytes_max = std::size_t{16} << 20;
@@ -108,8 +108,8 @@ class EtcdSubject final : public Subject {
   }
   void ask(const pb::WatchRequest& request) override {
     grpc::send(call_, request);
-    // A unary call that is answered afterwards does not say that the stream's message was taken;
-    // what follows must be separated by next().
+    // The response to a later unary call does not prove that etcd has processed this message. A
+    // script must call next() before any step that depends on it.
   }
   std::vector<Response> next(std::size_t count) override {
     const auto until = std::chrono::steady_clock::now() + 30s;
@@ -212,7 +212,7 @@ TEST_CASE("ids: chosen by the client or the next free one, refused when taken") 
                "reason=mvcc: duplicate watch ID provided on the WatchStream"});
     s.ask(cancel(0));
     expect(s, {"id=0 rev=1 canceled"});
-    s.ask(create("a"));  // goes on counting
+    s.ask(create("a"));  // does not reuse id 0
     expect(s, {"id=4 rev=1 created"});
   });
 }
@@ -351,7 +351,7 @@ TEST_CASE("filters: what is filtered is not even an empty response") {
     s.ask(cancel(1));
     expect(s, {"id=1 rev=4 canceled"});
     s.ask(create("a", [](auto& r) {
-      r.add_filters(static_cast<pb::WatchCreateRequest::FilterType>(9));  // unknown: none
+      r.add_filters(static_cast<pb::WatchCreateRequest::FilterType>(9));  // unknown: ignored
     }));
     expect(s, {"id=2 rev=4 created"});
     s.apply({put("a", "3")});

@@ -73,7 +73,7 @@ void FakeHistory::respond_to_one(std::size_t place) {
 
 void FakeHistory::fetch(std::vector<RowNumber> rows, Rows done) {
   rows_fetched += rows.size();
-  // A fetch holds its rows: compaction waits for it.
+  // Take the rows now: a fetch pins its rows against compaction.
   std::vector<mvcc::RowPtr> found;
   for (const RowNumber number : rows) found.push_back(stored_.at(number));
   soon([this, found = std::move(found), done = std::move(done)]() mutable {

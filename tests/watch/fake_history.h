@@ -1,5 +1,5 @@
-// A store in memory: makes revisions as mvcc::Store does and answers the hub's questions, at once
-// or when the test says so.
+// An in-memory store. It assigns revisions as mvcc::Store does, and completes the hub's reads
+// either at once or when the test says so.
 #pragma once
 
 #include <deque>
@@ -27,19 +27,19 @@ inline Change del(std::string key) {
 
 class FakeHistory final : public History {
  public:
-  // One transaction. Deletions of what does not exist are left out; nothing at all makes no
-  // revision. Returns its rows.
+  // Applies one transaction and returns its rows. Skips deletions of missing keys. A transaction
+  // without rows makes no revision.
   std::vector<mvcc::RowPtr> apply(const std::vector<Change>& changes);
-  void compact(Revision at);  // forgets at once what etcd forgets
+  void compact(Revision at);  // at once drops the rows that etcd would drop
 
   [[nodiscard]] Revision revision() const { return revision_; }
   [[nodiscard]] const std::vector<mvcc::RowPtr>& all_rows() const { return all_; }
   // The row a read at revision `at` finds, compacted or not.
   [[nodiscard]] const mvcc::Row* row_at(std::string_view key, Revision at) const;
 
-  // ---- How it answers
-  bool is_slow = false;          // answers wait for respond_to_one()
-  std::optional<Error> failure;  // what reads end with
+  // ---- How reads complete
+  bool is_slow = false;          // reads wait for respond_to_one()
+  std::optional<Error> failure;  // if set, reads fail with this error
   Term current_term{3};
   std::size_t reads = 0;
   std::size_t rows_fetched = 0;

@@ -71,7 +71,7 @@ TEST_CASE("a slow reader keeps a cursor, and gets all of it when it reads again"
   }
   CHECK(slow.told().empty());
   CHECK(desk.hub.stats().slow_watchers == 1);
-  CHECK(desk.hub.stats().pending_events == 0);  // they wait in the history, not for the client
+  CHECK(desk.hub.stats().pending_events == 0);  // the events stay in the history, unqueued
   slow.reads_again();
   CHECK(slow.told() == Lines{"id=0 rev=5 put(a=2@2) put(a=3@3 v2) put(a=4@4 v3) put(a=5@5 v4)"});
   CHECK(desk.hub.stats().slow_watchers == 0);
@@ -161,7 +161,7 @@ TEST_CASE("a previous row that is not in memory delays only those who want it") 
   CHECK(plain.told() == Lines{"id=0 rev=3 put(a=2@3 v2)", "id=0 rev=4 put(a=3@4 v3)"});
   CHECK(full.told() == Lines{"id=1 rev=4 put(b=new@4)"});
   desk.store.respond_to_one(1);
-  CHECK(full.told().empty());  // not before what came before
+  CHECK(full.told().empty());  // revision 4 must wait for revision 3
   desk.store.respond_to_one();
   CHECK(full.told() == Lines{"id=0 rev=4 put(a=2@3 v2 was 1@2) put(a=3@4 v3 was 2@3)"});
   CHECK(desk.store.rows_fetched == 2);
@@ -346,7 +346,7 @@ TEST_CASE("streams may go while the turn's frames are being sent") {
     second.stream.reset();
   };
   desk.apply_and_flush({put("a", "1")});
-  CHECK(first.port.sends == 1);  // it was to be second
+  CHECK(first.port.sends == 1);  // it was destroyed before its second send
   CHECK(desk.hub.stats().streams == 0);
   CHECK(desk.hub.stats().watchers == 0);
   desk.apply_and_flush({put("a", "2")});
@@ -363,7 +363,7 @@ TEST_CASE("watches cancelled while they are read for leave nothing behind") {
   client.create({.key = "a", .start = Revision{8}});
   client.create({.key = "b", .range_end = "z", .start = Revision{3}});
   desk.flush();
-  client.create({.key = "z", .start = Revision{2}});  // behind the one scan: waits
+  client.create({.key = "z", .start = Revision{2}});  // starts before the only scan, so it waits
   desk.flush();
   CHECK(desk.store.waiting() == 1);
   client.stream->cancel(0);

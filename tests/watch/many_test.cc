@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kWatches = 100'000;
 
-// Reads as it goes.
+// Creates the watches, and reads the responses as they come.
 void create_all(Client& client, const std::string& prefix, std::size_t keys) {
   for (std::size_t i = 0; i < kWatches; ++i) {
     client.create({.key = prefix + std::to_string(i % keys)});
@@ -44,7 +44,7 @@ TEST_CASE("events for more watches than a client can be sent at once wait, and n
   create_all(client, "key", 1);
   client.port.is_stalled = true;
   client.port.bytes = 0;
-  // More than could be matched at once.
+  // More events than the hub can match in one turn.
   for (int i = 0; i < 8; ++i) desk.apply_and_flush({put("key0", std::to_string(i))});
   CHECK(client.port.bytes == 0);
   CHECK(desk.hub.stats().slow_watchers == kWatches);
@@ -55,7 +55,7 @@ TEST_CASE("events for more watches than a client can be sent at once wait, and n
   std::size_t turns = 0;
   while (desk.hub.flush()) {
     ++turns;
-    // A stream's bound, and what one slice brings for the watch that reached it.
+    // The stream's limit, plus one slice for the watch that reached the limit.
     CHECK(client.port.bytes <= 2 * config.stream_bytes_max);
     client.port.bytes = 0;
     for (const Response& response : client.port.take()) {

@@ -17,12 +17,12 @@ using namespace quorate::watch;
 
 namespace {
 
-// What one watch was told, checked against the store as it comes.
+// Checks each response of one watch against the store.
 class WatchModel {
  public:
   WatchModel(CreateRequest request, Revision begin) : request_{std::move(request)}, next_{begin} {}
 
-  // Empty, or what is wrong.
+  // Returns a description of the fault, or an empty string.
   std::string take(const Response& response, const FakeHistory& store) {
     if (is_ended_) return "a response after the end";
     if (response.header().revision() > store.revision().value()) return "a header of the future";
@@ -45,7 +45,7 @@ class WatchModel {
     return {};
   }
 
-  // Everything there is was told.
+  // Names what the watch has not received yet; empty if it has everything.
   [[nodiscard]] std::string missing(const FakeHistory& store) const {
     if (is_ended_) return {};
     if (is_cut_) return "a last fragment";
@@ -119,14 +119,14 @@ class WatchModel {
 
   std::string take_end(const Response& response, const FakeHistory& store) {
     is_ended_ = true;
-    if (response.compact_revision() == 0) return {};  // asked for
+    if (response.compact_revision() == 0) return {};  // cancelled by the client
     if (response.compact_revision() > store.compacted().value()) return "ended too early";
     return next_ < Revision{response.compact_revision()} ? "" : "ended though it was not behind";
   }
 
   CreateRequest request_;
-  Revision next_;                 // events before were told
-  std::size_t rows_of_next_ = 0;  // of revision next_
+  Revision next_;                 // all earlier events were received
+  std::size_t rows_of_next_ = 0;  // events of revision next_ received so far
   std::size_t events_ = 0;
   bool is_ended_ = false;
   bool is_cut_ = false;
@@ -213,7 +213,7 @@ class Run {
                                        [&](const Change& c) { return c.key == change.key; });
       if (is_new) changes.push_back(std::move(change));
     }
-    const bool is_missed = rng_.chance(1, 60);  // a snapshot brings it
+    const bool is_missed = rng_.chance(1, 60);  // the change arrives in a snapshot
     if (is_missed) {
       desk_.store.apply(changes);
       desk_.hub.on_restored(desk_.store.revision());
@@ -306,7 +306,7 @@ class Run {
       CAPTURE(text_of(response));
       if (response.watch_id() == -1) {
         for (auto& [id, watch] : owner.watches) {
-          // One that was asked for later is not meant.
+          // The progress response does not cover watches that were created after it.
           if (watch.is_created && !watch.is_ended()) {
             REQUIRE(watch.take(response, desk_.store) == "");
           }
@@ -331,7 +331,7 @@ class Run {
     }
   }
 
-  // Everybody reads and is answered: then nothing may be missing.
+  // Lets all clients read and all store reads complete. After that, no event may be missing.
   void settle() {
     desk_.store.is_slow = false;
     for (const auto& owner : clients_) {

@@ -15,7 +15,7 @@ using mvcc::KeyRange;
 
 namespace {
 
-// A range with keys of its own.
+// A range that owns its keys.
 struct Bounds {
   std::string key;
   std::string range_end;

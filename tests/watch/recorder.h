@@ -1,4 +1,4 @@
-// A client's end of a stream: decodes what it was sent, and reads slowly when told to.
+// The client's end of a stream. It decodes the responses, and can be made to stall.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// What goes out, read back by protobuf: events, responses, fragments; and the ring that keeps them.
+// Tests events, responses and fragments by parsing them with protobuf, and tests the event ring.
 #include "server/watch/response.h"
 
 #include <string>
@@ -77,7 +77,7 @@ TEST_CASE("a deletion's event is its key and revision") {
   fields.kind = mvcc::RowKind::tombstone;
   Event deletion{mvcc::RowPtr::make(fields, "k", "")};
   deletion.set_previous(nullptr);
-  // Nothing to add: the bytes are shared.
+  // Without a previous row, both forms share their bytes.
   CHECK(deletion.bytes_with_previous().view().data() == deletion.bytes().view().data());
   const mvccpb::Event read = parsed(deletion.bytes());
   CHECK(read.type() == mvccpb::Event::DELETE);
@@ -154,7 +154,7 @@ TEST_CASE("fragments: the cut is where the size with its mark reaches the limit"
   };
   CHECK(counts(all + 1) == std::vector{5});
   CHECK(counts(all) == std::vector{4, 1});
-  // Two events and the mark.
+  // The size of two events plus the fragment flag.
   const std::size_t two = response_size(field, 3, std::span{parts}.first(2)) + 2;
   CHECK(counts(two + 1) == std::vector{2, 2, 1});
   CHECK(counts(two) == std::vector{1, 1, 1, 1, 1});
@@ -171,7 +171,7 @@ TEST_CASE("the ring forgets whole revisions, oldest first, and knows what it sti
   CHECK(ring.oldest() == Revision{3});
   CHECK(ring.bytes() == 4 * each);
   ring.add(event(5));
-  ring.trim();  // one row of revision 3 is too much, so all of it goes
+  ring.trim();  // one row too many, so all of revision 3 goes
   CHECK(ring.oldest() == Revision{4});
   CHECK(ring.bytes() == 2 * each);
   ring.add(event(6, 5 * each));

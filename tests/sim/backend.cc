@@ -10,7 +10,7 @@ using replica::BackendWritten;
 
 void Backend::begin_process(Index log_start, Term its_term) {
   storage_->open(log_start, its_term);
-  // As the server does, so that it may cut the log.
+  // The server also checkpoints at start, so that it may cut the log.
   storage_->checkpoint();
   durable_ = image().applied;
 }
@@ -82,7 +82,7 @@ void Backend::load(const raft::SnapshotMeta& snapshot,
   });
 }
 
-// ---- Reads: what is there when they end
+// ---- Reads: each sees the storage as it is when the read ends
 
 template <class Response>
 void Backend::begin_read(std::function<Response()> read, Callback<void(Result<Response>)> done) {

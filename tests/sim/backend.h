@@ -1,5 +1,4 @@
-// The table's file of a simulated member: writes take their time, and what is written is safe only
-// after a checkpoint.
+// The backend of a simulated member. Writes take time, and are durable only after a checkpoint.
 #pragma once
 
 #include <deque>
@@ -14,7 +13,7 @@ namespace quorate::sim {
 
 class Backend final : public replica::BackendPort, public replica::SnapshotPort {
  public:
-  // Runs the work after so long, in a turn of the member, unless that has ended by then.
+  // Runs the work after the delay, in a turn of the member, unless its process has ended by then.
   using Later = std::function<void(Time, std::function<void()>)>;
   using Checkpointed = std::function<void(const replica::BackendWritten&)>;
 
@@ -28,11 +27,11 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
   [[nodiscard]] const Image& image() const { return storage_->image(); }
   [[nodiscard]] Storage& storage() { return *storage_; }
 
-  // The process starts, and its log begins behind this entry.
+  // The process starts. Its log begins after this entry.
   void begin_process(Index log_start, Term its_term);
-  // The process ends; nobody hears any more of what was under way.
+  // The process ends. Pending callbacks are never called.
   void end_process();
-  // The machine as well: what came after the last checkpoint is gone.
+  // The power fails: all writes since the last checkpoint are lost.
   void cut_power();
 
   // ---- SnapshotPort

@@ -23,7 +23,7 @@ bool ClientChecker::hears(const Reply& reply) {
     return true;
   }
   if (open.kind == Kind::read) {
-    // Linearizable: it sees all that anybody knew of when it was asked.
+    // Linearizable: the read sees everything that any client knew when the read began.
     claim(reply.index >= open.seen, "a read sees what was acknowledged before it");
   } else {
     const auto where = happened_.find(reply.request);

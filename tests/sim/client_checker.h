@@ -1,5 +1,5 @@
-// What clients were promised: a write that was acknowledged is there for ever and seen by every
-// read that begins after it; one that was dropped never happens; none happens twice.
+// Checks the promises made to clients. An acknowledged write lasts, and every read that begins
+// after it sees it. A dropped write never happens. No write happens twice.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@ namespace quorate::sim {
 // Numbers the requests of all clients, from 1.
 using Number = Id<struct NumberTag>;
 
-// What a client hears. Silence means: nobody knows.
+// A response to a client. Without one, the outcome of the request is unknown.
 struct Reply {
   Number request;
   bool is_done = false;          // false: it was dropped and will never happen
-  Index index{};                 // where it was written, or up to where the read saw everything
+  Index index{};                 // the write's index, or the applied index that the read saw
   std::uint64_t state_hash = 0;  // reads: of the state that was seen
 };
 
@@ -26,20 +26,20 @@ class ClientChecker {
  public:
   enum class Kind : std::uint8_t { write, read };
 
-  // A client asks. Everything acknowledged so far happened before it.
+  // A client sends a request. Everything acknowledged so far happened before that request.
   [[nodiscard]] Number asks(Kind kind);
-  // A client hears. Late and repeated replies are ignored. True when this one counts.
+  // A client gets a reply. Returns false for a repeated reply, which is ignored.
   bool hears(const Reply& reply);
-  // A write was seen by a state machine; by the first one to come this far.
+  // A state machine has applied this write at this index.
   void happened(Number request, Index index);
 
-  // Where an acknowledged write is, or that it is not acknowledged (0).
+  // True until the request gets its reply.
   [[nodiscard]] bool is_open(Number request) const { return open_.contains(request); }
 
  private:
   struct Open {
     Kind kind;
-    Index seen;  // what anybody had been told when it was asked
+    Index seen;  // `seen_` when the request was sent
   };
 
   Number newest_;

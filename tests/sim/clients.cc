@@ -8,7 +8,7 @@
 namespace quorate::sim {
 namespace {
 
-// The request may have happened, or may yet.
+// True if, despite this error, the request may have taken effect or may still do so.
 bool leaves_open(const Error& error) {
   return error.message == "etcdserver: request timed out" ||
          error.message == "etcdserver: server stopped";
@@ -47,7 +47,7 @@ void Clients::put(ReplicaMember& member, const std::string& key, std::int64_t le
   propose(member, view, wire, std::move(done));
 }
 
-// Compare and swap: with the value as some member knows it.
+// Compare and swap, against the newest committed value or revision.
 void Clients::replace(ReplicaMember& member) {
   const auto state = model_.state_at(model_.revision());
   if (state.empty()) return put(member, some_key());
@@ -99,7 +99,7 @@ void Clients::propose(ReplicaMember& member, replica::Request request, const std
           if (done) done(result.has_value());
         });
     if (!rng_.chance(1, 10)) return;
-    // This client has little patience.
+    // This client has a short timeout.
     member.later(
         Time{rng_.between(0, 1'000'000)},
         [&member, id = member.replica().last_proposed()] { member.replica().withdraw(id); });

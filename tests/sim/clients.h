@@ -1,7 +1,7 @@
-// Clients of a simulated cluster: they put, delete, compare, read and compact at any member, and
-// judge each answer by what the log means. Together with the order in which they heard it, that
-// proves their history linearizable: everything they were told has one place in the log, and none
-// of it lies before what anybody knew when it was asked for.
+// Clients of a simulated cluster. They put, delete, compare, read and compact at any member, and
+// check each response against the model. With the order of the responses, this proves their history
+// linearizable: each response has one place in the log, and that place is not before anything that
+// a client knew when the request was sent.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace quorate::sim {
 
-// How far anybody has been told of the history.
+// The newest index and revision that any client was told of.
 struct Known {
   Index index;
   std::int64_t revision = 1;
@@ -33,13 +33,13 @@ class Clients {
   Clients(Rng rng, const Model& model, Count count)
       : rng_{rng}, model_{model}, count_{std::move(count)} {}
 
-  // One of them does something at this member.
+  // Sends one random request to this member.
   void ask(ReplicaMember& member);
-  // A put that must be answered; and whether it was.
+  // Sends a put that must succeed. is_served() is true once one has.
   void demand(ReplicaMember& member);
   [[nodiscard]] bool is_served() const { return is_served_; }
 
-  // Has the log carry out this request, and judges the answer. `done` hears whether it was done.
+  // Proposes this request and checks the response. `done` is told whether the request succeeded.
   using Done = std::function<void(bool)>;
   template <class Message>
   void write(ReplicaMember& member, const Message& request, Done done = {}) {
@@ -47,7 +47,7 @@ class Clients {
   }
   void put(ReplicaMember& member, const std::string& key, std::int64_t lease = 0, Done done = {});
 
-  // The log has this request now.
+  // Call when this request is committed.
   void happened(RequestId id) const;
 
  private:

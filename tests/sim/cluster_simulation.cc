@@ -25,7 +25,7 @@ ReplicaMember& replica_member(Member& member) {
   return static_cast<ReplicaMember&>(member);
 }
 
-// How far compactions have come each member says for itself.
+// Leaves out the progress of compaction, which differs from member to member.
 std::size_t hash_of_buckets(const Image& backend) {
   std::size_t hash = 0;
   for (const auto& [place, value] : backend.buckets) {
@@ -58,7 +58,8 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.quota_bytes = -1;
   config_.hash_check_ticks = 20;
   config_.checks_history_at_start = true;
-  config_.unflushed_bytes_max = rng.chance(1, 2) ? 40'000 : 256 << 20;  // and the log is short
+  // the low limit also keeps the log short
+  config_.unflushed_bytes_max = rng.chance(1, 2) ? 40'000 : 256 << 20;
   constexpr std::array<std::size_t, 3> kCaches{0, 2'000, 1 << 20};
   config_.cache_bytes_max = kCaches[rng.below(kCaches.size())];
   config_.current_bytes_max = kCaches[rng.below(kCaches.size())];
@@ -67,7 +68,8 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.watch_progress_interval = std::chrono::seconds{2};
 
   config_.strict_reconfig_check = rng.chance(1, 2);
-  config_.catchup_entries = rng.chance(1, 2) ? 0 : 5'000;  // soon a snapshot is needed, or late
+  // with 0, a lagging member soon needs a snapshot
+  config_.catchup_entries = rng.chance(1, 2) ? 0 : 5'000;
 
   add_fault(3, [this] { move_leader(); });
   add_fault(6, [this] { change_members(); });
@@ -86,7 +88,7 @@ std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
   return std::make_unique<ReplicaMember>(world(), host(), raft(), *this, std::move(options));
 }
 
-// ---- What members do
+// ---- Observing the members
 
 void ClusterSimulation::writes(const raft::Persist& persist) {
   if (persist.snapshot) count("snapshots received");
@@ -119,7 +121,7 @@ void ClusterSimulation::learn_request(const etcdserverpb::InternalRaftRequest& r
   }
 }
 
-// Somebody starts a machine for every member that is added, sooner or later.
+// Starts a machine for every added member, after a random delay.
 void ClusterSimulation::learn_change(const raft::Entry& entry) {
   raftpb::ConfChange change;
   const auto data = entry.data.view();
@@ -131,13 +133,13 @@ void ClusterSimulation::learn_change(const raft::Entry& entry) {
   after(millis(world().rng.between(0, 2'000)), [this, id] { add_member(id, {}); });
 }
 
-// Every row that reaches a file is the log's, and the small tables are the same wherever the same
-// part of the log is in.
+// Checks that every row in the backend matches the log, and that members with the same applied
+// index have the same buckets.
 void ClusterSimulation::check_backend(const ReplicaMember& member) {
   const Image& backend = member.store();
   Seen& seen = seen_[member.id()];
   if (backend.applied == seen.applied) return;
-  // It may have lost power, or taken over a state in which rows have other numbers.
+  // The member may have lost power, or restored a snapshot whose rows have other numbers.
   const auto last = backend.rows.find(seen.last_row);
   if (last == backend.rows.end() || last->second->revision() != seen.last) seen.last_row = {};
   for (auto row = backend.rows.upper_bound(seen.last_row); row != backend.rows.end(); ++row) {
@@ -168,7 +170,7 @@ void ClusterSimulation::ask(Member& at) {
 }
 
 void ClusterSimulation::back_up(ReplicaMember& member) {
-  if (member.replica().members().size() == 0) return;  // it has yet to hear of its cluster
+  if (member.replica().members().size() == 0) return;  // the member does not know its cluster yet
   if (member.replica().is_installing_snapshot()) count("backups during an installation");
   member.turn([&] {
     member.replica().when_written([this, &member, asked = member.replica().applied()] {
@@ -206,7 +208,7 @@ bool ClusterSimulation::is_served() const {
          std::ranges::all_of(watchers_, [](const auto& each) { return each->is_up_to_date(); });
 }
 
-// ---- Trouble of their own
+// ---- Faults specific to this simulation
 
 void ClusterSimulation::move_leader() {
   Member* leads = leader();

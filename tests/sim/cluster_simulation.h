@@ -54,15 +54,15 @@ class ClusterSimulation final : public Simulation, public Observer {
   LeaseClients leases_;
   Operators operators_;
   std::vector<std::unique_ptr<WatchClient>> watchers_;
-  // What the small tables are made of once the log was applied up to here: the same everywhere.
+  // The hash of the buckets at each applied index. It must be the same on all members.
   std::map<Index, std::size_t> buckets_;
   struct Seen {
     Index applied;
     RowNumber last_row;
-    mvcc::RevisionPair last;  // what that row was
+    mvcc::RevisionPair last;  // the revision of that row
   };
-  std::map<MemberId, Seen> seen_;  // of each member's table
-  std::set<MemberId> machines_;    // that were started once
+  std::map<MemberId, Seen> seen_;  // how far each member's backend was checked
+  std::set<MemberId> machines_;    // members that were started at least once
 };
 
 }  // namespace quorate::sim

@@ -17,7 +17,7 @@ struct DiskSpeed {
   Time sync_max{3'000};
 };
 
-// Image: what the disk holds, as the one who writes sees it.
+// Image: the type of the disk's contents.
 template <class Image>
 class Disk {
  public:
@@ -28,19 +28,19 @@ class Disk {
       : scheduler_{scheduler}, rng_{rng}, image_{std::move(image)} {}
 
   void set_speed(const DiskSpeed& speed) { speed_ = speed; }
-  // What would be found after losing power now, at the worst.
+  // The contents that are sure to survive a power cut now.
   [[nodiscard]] const Image& durable() const { return image_; }
   [[nodiscard]] std::size_t under_way() const { return writes_.size(); }
 
-  // As one unit. `done` runs when it is durable; in the order of the writes.
+  // Applies the change atomically. `done` runs when the change is durable, in the order of writes.
   void write(Change change, Done done) {
     writes_.push_back({std::move(change), std::move(done)});
     if (!is_syncing_) sync();
   }
-  // Deletes what nobody needs any more; whether that survives a crash makes no difference.
+  // Deletes obsolete data at once. It does not matter whether the deletion survives a crash.
   void discard(const Change& change) { change(image_); }
 
-  // Nobody hears any more of what was under way.
+  // The callbacks of pending writes are never called.
   void crash() {
     for (std::uint64_t kept = rng_.below(writes_.size() + 1); kept > 0; --kept) {
       writes_.front().change(image_);
@@ -57,7 +57,7 @@ class Disk {
     Done done;
   };
 
-  // One sync for everything that waits.
+  // One sync covers all waiting writes.
   void sync() {
     is_syncing_ = true;
     const Time takes{rng_.between(speed_.sync_min.count(), speed_.sync_max.count())};

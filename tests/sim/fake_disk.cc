@@ -133,7 +133,7 @@ Status FakeDisk::rename(const std::filesystem::path& from, const std::filesystem
   const auto target = to.string();
   if (auto begun = begin("rename " + source + " " + target); !begun) return begun;
   if (!entries_.contains(source)) return Error{Code::not_found, source};
-  // It is this file that moves, whatever happened of the changes before.
+  // Capture the inode: the same file moves, even if a power cut loses earlier changes.
   change(from, [source, target, inode = entries_.at(source)](Entries& entries) {
     entries.erase(source);
     entries[target] = inode;
@@ -222,7 +222,7 @@ Status FakeDisk::sync(Inode& inode) {
   return {};
 }
 
-// Sometimes all or nothing, so that these are not as rare as a coin for each sector makes them.
+// Sometimes keeps all sectors or none. A coin toss for each sector would make these cases rare.
 void FakeDisk::lose_unsynced(Inode& inode) {
   const auto mood = rng_.below(4);
   for (const auto sector : inode.dirty) {
@@ -244,7 +244,7 @@ void FakeDisk::cut_power() {
     lose_unsynced(*inode);
     inode->now = inode->durable;
   }
-  // What is in a directory that was lost is lost.
+  // A lost directory takes its files with it.
   std::erase_if(entries_, [&](const auto& entry) {
     return entry.first != "/" &&
            !entries_.contains(std::filesystem::path{entry.first}.parent_path().string());

@@ -16,7 +16,7 @@
 
 namespace quorate::sim {
 
-// Thread: one thread at a time. Paths are absolute; "/" exists. Outlives its files.
+// Thread: one thread at a time. Paths are absolute; "/" exists. The disk must outlive its files.
 class FakeDisk final : public wal::Disk {
  public:
   explicit FakeDisk(Rng rng) : rng_{rng} {}
@@ -33,21 +33,20 @@ class FakeDisk final : public wal::Disk {
   // ---- Faults
 
   enum class Failing : std::uint8_t { once, from_then_on };
-  // The n-th operation from now on fails (1 = the next one). A write that fails has happened in
-  // part; a sync that fails has made some sectors durable and forgets that the others were not, as
-  // Linux does.
+  // The n-th operation from now on fails (1 = the next one). A failed write is partly done. A
+  // failed sync makes some sectors durable and marks the others clean, as Linux does.
   void fail_at(std::uint64_t n, Failing failing);
   void stop_failing() { fail_at_ = 0; }
   void set_capacity(std::uint64_t bytes) { capacity_ = bytes; }
   [[nodiscard]] std::uint64_t used() const;
 
-  // The power fails and comes back: of what was not synced, any part is there. Open files and locks
-  // are dead.
+  // The power fails and comes back. Any part of the unsynced data may survive. Open files and locks
+  // become invalid.
   void cut_power();
-  // The process ends and another one begins: nothing is forgotten; open files and locks are dead.
+  // The process restarts. No data is lost, but open files and locks become invalid.
   void end_process();
 
-  // ---- Looking and meddling, past all faults
+  // ---- Direct access for tests; faults do not apply
 
   [[nodiscard]] std::uint64_t operations() const { return operations_; }  // asked for so far
   [[nodiscard]] std::uint64_t syncs() const { return syncs_; }  // of files and directories
@@ -55,15 +54,15 @@ class FakeDisk final : public wal::Disk {
   [[nodiscard]] std::string bytes(const std::string& path) const;
   // Creates the file or replaces what is in it, durably.
   void put(const std::string& path, std::string bytes);
-  // Removes it, durably.
+  // Removes the file, durably.
   void forget(const std::string& path);
-  // The operations asked for, one line each, if tracing: "sync /wal/00000001.wal".
+  // If set, called with one line for each operation: "sync /wal/00000001.wal".
   std::function<void(const std::string&)> trace;
 
  private:
   struct Inode {
     std::string now;      // what a reader sees
-    std::string durable;  // what a power cut leaves, but for the dirty sectors
+    std::string durable;  // survives a power cut; dirty sectors may or may not be added
     std::set<std::uint64_t> dirty;
   };
   using Entries = std::map<std::string, std::shared_ptr<Inode>>;  // null: a directory
@@ -89,7 +88,7 @@ class FakeDisk final : public wal::Disk {
   std::uint64_t fail_at_ = 0;  // 0 = never
   Failing failing_ = Failing::once;
   std::uint64_t capacity_ = ~std::uint64_t{0};
-  std::uint64_t epoch_ = 0;  // files and locks of an earlier one are dead
+  std::uint64_t epoch_ = 0;  // files and locks of an earlier epoch are invalid
   Entries entries_{{"/", nullptr}};
   Entries durable_entries_{{"/", nullptr}};
   std::vector<Change> changes_;

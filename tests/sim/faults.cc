@@ -1,4 +1,4 @@
-// What goes wrong in a run, and how often: each seed has a character of its own.
+// The faults of a run and their frequency. Each seed chooses its own mix.
 #include <algorithm>
 #include <array>
 
@@ -36,7 +36,7 @@ void Simulation::choose_character() {
   add_fault(3, [this] { slow_disk(); });
   add_fault(3, [this] { retire_removed(); });
   choose(rng);
-  // Some kinds of trouble are left out altogether, so that the others come in long rows.
+  // Leave out some kinds of fault altogether, so that the others come in long sequences.
   std::erase_if(faults_, [&](const Fault&) { return rng.chance(1, 4); });
   add_fault(1, [this] { end_partition(); });
 }
@@ -66,7 +66,7 @@ void Simulation::crash(MemberId id, Time down_for) {
   after(down_for, [this, id] { start(id); });
 }
 
-// As a process that does not get to run, or a machine that is moved.
+// Models a process that gets no CPU time, or a virtual machine that is migrated.
 void Simulation::pause_one() {
   const MemberId id = random_member();
   const Time pause = millis(world_.rng.between(100, 4'000));
@@ -98,7 +98,7 @@ void Simulation::end_partition() {
   world_.network.heal();
 }
 
-// Slow, nearly standing still, or as it should be.
+// Makes one member's disk slow, very slow or normal.
 void Simulation::slow_disk() {
   const MemberId id = random_member();
   world_.trace.note(id, "disk changes speed");
@@ -107,17 +107,17 @@ void Simulation::slow_disk() {
   places_.at(id).member->set_disk_speed(kSpeeds[world_.rng.below(kSpeeds.size())]);
 }
 
-// An operator switches off what was removed some time ago.
+// An operator switches off members that were removed some time ago.
 void Simulation::retire_removed() {
   const Member* leads = leader();
   if (leads == nullptr) return;
   const std::vector<MemberId> members = raft::all_members(leads->node()->conf_state());
-  // A leader that has removed itself is still needed, until another one knows that for good.
+  // A leader that has removed itself is still needed, until another leader has stored the change.
   if (!std::ranges::binary_search(members, leads->id()) || !raft_.keeps_conf(*leads)) return;
   for (auto& [id, place] : places_) {
     const raft::Node* node = place.member->node();
     if (node == nullptr || std::ranges::binary_search(members, id)) continue;
-    // It took part once, and knows that this is over.
+    // The member took part once, and knows that it was removed.
     const bool knows = node->commit_index() > Index{} &&
                        !std::ranges::binary_search(raft::all_members(node->conf_state()), id);
     if (!knows) continue;

@@ -25,7 +25,7 @@ BUILD = os.path.join(ROOT, "build", "faults", "build")
 class Fault:
     name: str
     file: str
-    right: str  # is there once
+    right: str  # the correct code; must occur once in the file
     wrong: str
 
 

@@ -7,7 +7,7 @@
 namespace quorate::sim {
 namespace {
 
-// Clients look after so many of the newest leases; the others end.
+// Clients use only this many of the newest leases; the others expire.
 constexpr std::size_t kHeld = 4;
 
 }  // namespace
@@ -54,7 +54,7 @@ void LeaseClients::give_back(ReplicaMember& member, std::size_t place) {
   clients_.write(member, request);
 }
 
-// The time runs from when it was asked for, as far as its holder can know.
+// The holder can count on the TTL only from the time at which it sent the request.
 void LeaseClients::kept(std::size_t place, Time asked, std::int64_t seconds) {
   Lease& lease = leases_[place];
   lease.kept_until = std::max(lease.kept_until, asked + std::chrono::seconds{seconds});

@@ -1,5 +1,5 @@
-// Clients that hold leases with keys, keep them alive for a while, and then let them end or give
-// them back. A lease never ends before its holder must expect it, and always some time after.
+// Clients that hold leases with keys, keep them alive for a while, and then revoke them or let them
+// expire. A lease never expires before the time promised to its holder, but always some time after.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,16 @@ class LeaseClients {
   LeaseClients(Rng rng, const Scheduler& scheduler, const Model& model, Clients& clients)
       : rng_{rng}, scheduler_{scheduler}, model_{model}, clients_{clients} {}
 
-  // One of them does something at this member.
+  // Sends one random request to this member.
   void ask(ReplicaMember& member);
-  // The log has ended this lease now.
+  // Call when the revocation of this lease is committed.
   void ended(std::int64_t id) const;
 
  private:
   struct Lease {
     std::int64_t id = 0;
     std::int64_t ttl = 0;        // seconds
-    Time kept_until{};           // its holder was told so
+    Time kept_until{};           // as promised to the holder
     bool is_given_back = false;  // a revoke was sent
   };
 

@@ -1,4 +1,4 @@
-// An executor that runs what was posted when it is told to, on the thread that tells it.
+// An executor that runs posted work only on request, on the caller's thread.
 #pragma once
 
 #include <deque>
@@ -18,7 +18,7 @@ class ManualExecutor final : public Executor {
     queue_.pop_front();
     work();
   }
-  // Until nothing is left, what is posted meanwhile included.
+  // Runs until the queue is empty, including work that is posted meanwhile.
   void run() {
     while (!is_idle()) run_one();
   }

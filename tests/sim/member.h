@@ -1,5 +1,5 @@
-// What a simulation and its members need of each other, whatever a member is made of: a bare raft
-// node with a state machine of a few numbers, or the whole replica.
+// The interfaces between a simulation and its members. A member is either a bare raft node with a
+// tiny state machine, or a whole replica.
 #pragma once
 
 #include <functional>
@@ -16,8 +16,8 @@ class Member;
 class Host {
  public:
   virtual ~Host() = default;
-  // `arrive` runs at the other member, once for each copy that gets there while it is up. False
-  // when it was lost at once.
+  // `arrive` runs at the other member, once for each copy that gets there while that member is up.
+  // Returns false if the message was lost at once.
   virtual bool send(MemberId from, MemberId to, Network::Copies copies,
                     std::function<void(Member&)> arrive) = 0;
 };
@@ -34,11 +34,11 @@ class Member {
   virtual void tick() = 0;  // requires: is_up()
   virtual void set_disk_speed(const DiskSpeed& speed) = 0;
 
-  // What checkers look at.
+  // For the checkers.
   [[nodiscard]] virtual const raft::Node* node() const = 0;  // null = down
   [[nodiscard]] virtual Index applied_index() const = 0;     // of the state machine; 0 when down
   [[nodiscard]] virtual raft::HardState durable_hard_state() const = 0;
-  // The entry, or a state that includes it, is on the disk.
+  // True if the entry, or a snapshot that includes it, is on the disk.
   [[nodiscard]] virtual bool holds_durably(Index index, Term term) const = 0;
 };
 

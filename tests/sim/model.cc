@@ -8,7 +8,7 @@
 namespace quorate::sim {
 namespace {
 
-constexpr std::int64_t kShortestTtl = 2;  // as the members are told
+constexpr std::int64_t kShortestTtl = 2;  // seconds; the members have the same minimum
 
 constexpr const char* kNoLease = "etcdserver: requested lease not found";
 
@@ -25,7 +25,7 @@ std::optional<etcdserverpb::InternalRaftRequest> request_in(const raft::Entry& e
   const auto data = entry.data.view();
   const bool is_one =
       request.ParseFromArray(data.data(), static_cast<int>(data.size())) && request.has_header();
-  if (!is_one) return {};  // of version 2
+  if (!is_one) return {};  // a v2 request
   return request;
 }
 
@@ -160,7 +160,7 @@ void Model::revoke(std::int64_t lease, Outcome& outcome) {
   for (std::string& key : gone) add({.key = std::move(key)});
 }
 
-// ---- Questions
+// ---- Queries
 
 const Model::Outcome* Model::outcome(RequestId id) const {
   const auto found = outcomes_.find(id);

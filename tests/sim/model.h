@@ -1,5 +1,5 @@
-// What the log means, worked out a second time: its committed entries carried out on plain maps.
-// What clients are told and what members hold is compared with this.
+// A second implementation of the state machine, which applies the committed entries to plain maps.
+// The clients' responses and the members' data are compared with this model.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace quorate::sim {
 
-// A request of version 3; nothing for other entries.
+// The v3 request in the entry; nothing for other entries.
 [[nodiscard]] std::optional<etcdserverpb::InternalRaftRequest> request_in(const raft::Entry& entry);
 
 class Model {
@@ -29,7 +29,7 @@ class Model {
     std::int64_t version = 0;  // 0: a delete
     std::int64_t lease = 0;
   };
-  // What came of a request.
+  // The result of a request.
   struct Outcome {
     Index index;
     std::int64_t revision = 0;  // of the store after it
@@ -49,7 +49,7 @@ class Model {
   [[nodiscard]] const Outcome* outcome(RequestId id) const;
   // Null: there was no such change.
   [[nodiscard]] const Row* row(std::int64_t main, std::int64_t sub) const;
-  // What a read of all keys finds at this revision, in order.
+  // The result of a read of all keys at this revision, in key order.
   [[nodiscard]] std::vector<const Row*> state_at(std::int64_t revision) const;
   // The first entry after which the store had this revision.
   [[nodiscard]] Index index_of(std::int64_t revision) const;
@@ -70,11 +70,11 @@ class Model {
   Index applied_;
   std::int64_t revision_ = 1;
   std::int64_t compacted_ = -1;
-  std::int64_t changes_ = 0;  // of the entry under way
+  std::int64_t changes_ = 0;  // made by the entry that is being applied
   std::vector<Row> rows_;
   std::map<std::string, std::vector<std::size_t>> keys_;  // where in rows_
   std::map<std::int64_t, std::int64_t> leases_;           // id -> TTL
-  std::vector<Index> made_by_;                            // [n]: of revision n
+  std::vector<Index> made_by_;                            // [n]: the entry that made revision n
   std::unordered_map<RequestId, Outcome> outcomes_;
 };
 

@@ -24,19 +24,19 @@ struct Weather {
 
 class Network {
  public:
-  // May a message arrive twice? Not one whose second copy would be another request: streams of
-  // bytes lose their end, they do not repeat themselves.
+  // May a message arrive twice? Not if its second copy would count as another request: a TCP stream
+  // may lose its end, but never repeats bytes.
   enum class Copies : std::uint8_t { one, maybe_two };
 
   Network(Scheduler& scheduler, Rng rng) : scheduler_{scheduler}, rng_{rng} {}
 
   void set_weather(const Weather& weather) { weather_ = weather; }
-  // From now on nothing gets from one to the other; what is on its way is lost too.
+  // Cuts the link in one direction. Messages in flight are lost too.
   void cut(MemberId from, MemberId to) { cut_.insert({from, to}); }
   void heal() { cut_.clear(); }
   [[nodiscard]] bool is_cut(MemberId from, MemberId to) const { return cut_.contains({from, to}); }
 
-  // False when it is lost at once. `deliver` runs once for each copy that arrives.
+  // Returns false if the message is lost at once. `deliver` runs once for each copy that arrives.
   bool send(MemberId from, MemberId to, Copies copies, const std::function<void()>& deliver);
 
  private:

@@ -16,7 +16,7 @@ constexpr std::size_t kMembersMax = 7;
 
 void Operators::ask(ReplicaMember& member) {
   const auto known = member.replica().members().list();
-  if (known.empty()) return;  // it has yet to hear of anybody
+  if (known.empty()) return;  // the member does not know its cluster yet
   if (known.size() < kMembersMax && rng_.chance(1, 2)) return add(member);
   change(member, known[rng_.below(known.size())].id);
 }

@@ -1,5 +1,4 @@
-// The people who run a simulated cluster: they add members, promote, move and remove them, without
-// much care.
+// The people who run a simulated cluster. They add, promote, update and remove members at random.
 #pragma once
 
 #include <cstdint>
@@ -18,18 +17,18 @@ namespace quorate::sim {
 
 class Operators {
  public:
-  // `changed` is called when a change was answered.
+  // `changed` is called when a change is acknowledged.
   Operators(Rng rng, std::function<void()> changed) : rng_{rng}, changed_{std::move(changed)} {}
 
-  // One of them asks this member for a change of the members.
+  // Sends one random membership change to this member.
   void ask(ReplicaMember& member);
-  // The log has this change now.
+  // Call when this change is committed.
   void happened(const raftpb::ConfChange& change);
 
  private:
   void add(ReplicaMember& member);
   void change(ReplicaMember& member, MemberId id);
-  // Once it is done, the log has a change with this URL, if there is one.
+  // The callback checks that an acknowledged change with this URL is in the log. Empty: no check.
   [[nodiscard]] replica::MembersChanged expect(ReplicaMember& member, std::string url);
   [[nodiscard]] std::string fresh_url() { return "http://peer-" + std::to_string(++urls_) + ":1"; }
 

@@ -1,4 +1,4 @@
-// The parts of the simulation: a fake world that is not what it says would prove nothing.
+// Tests the parts of the simulation itself. With faulty fakes, a passing run would prove nothing.
 #include <algorithm>
 #include <set>
 #include <string>
@@ -156,7 +156,7 @@ TEST_CASE("writes that were dropped, happen twice, or only seem to have happened
   CHECK_THROWS_AS(clients.happened(dropped, Index{1}), Failure);
 
   const Number twice = written(clients, 2);
-  clients.happened(twice, Index{2});  // another state machine sees the same
+  clients.happened(twice, Index{2});  // another state machine applies the same entry
   CHECK_THROWS_AS(clients.happened(twice, Index{3}), Failure);
 
   const Number never = clients.asks(ClientChecker::Kind::write);

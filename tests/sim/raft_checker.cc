@@ -33,7 +33,7 @@ void RaftChecker::started(const Member& member) {
 void RaftChecker::stepped(const Member& member, const raft::Actions& actions) {
   if (actions.persist) writes(member, *actions.persist);
   for (const raft::Message& message : actions.send) sends(member, message);
-  exchange_conf(watched_.at(member.id()), *member.node());  // one step: nothing else counted
+  exchange_conf(watched_.at(member.id()), *member.node());  // one step: only the new conf counts
   stepped(member);
 }
 
@@ -48,7 +48,7 @@ void RaftChecker::stepped(const Member& member) {
   if (node.commit_index() > before) check_commit(node, before, conf_before);
 }
 
-// Returns the configuration until now.
+// Records the node's configuration and returns the previous one.
 raft::ConfState RaftChecker::exchange_conf(Watched& watched, const raft::Node& node) {
   if (watched.conf != node.conf_state()) watched.conf_at = node.commit_index();
   return std::exchange(watched.conf, node.conf_state());
@@ -68,7 +68,7 @@ void RaftChecker::writes(const Member& member, const raft::Persist& persist) {
   }
 }
 
-// Thesis §3.8: what is promised is durable.
+// Thesis §3.8: a vote or an acknowledgement is durable before it is sent.
 void RaftChecker::sends(const Member& member, const raft::Message& message) {
   if (message.reject) return;
   const raft::HardState durable = member.durable_hard_state();
@@ -88,7 +88,7 @@ void RaftChecker::sends(const Member& member, const raft::Message& message) {
     case raft::MessageType::append_response: {
       if (durable.term != message.term || message.index == Index{}) return;
       const std::optional<Term> term = member.node()->term_of(message.index);
-      // What a leader of this term sent was not replaced within it.
+      // After a change of term, a new leader may have replaced the acknowledged entry.
       if (member.node()->term() != message.term || !term) return;
       claim(member.holds_durably(message.index, *term), "what is acknowledged is durable");
       return;
@@ -107,7 +107,7 @@ void RaftChecker::check_leader(const raft::Node& node) {
     const Index index{i};
     const Committed& entry = committed_[i - 1];
     if (index < node.first_index()) break;
-    if (entry.known_in >= node.term()) continue;  // committed in a later term than this lead
+    if (entry.known_in >= node.term()) continue;  // not committed before this leader's term
     claim(node.term_of(index) == entry.term, "leader completeness");
   }
 }
@@ -134,8 +134,8 @@ bool RaftChecker::is_on_quorum(const raft::ConfState& conf, Index index, Term te
          (conf.voters_outgoing.empty() || is_majority(conf.voters_outgoing, has_it));
 }
 
-// A leader commits what a quorum holds on disk (thesis §3.8, §4.3). After several steps in one it
-// may be a quorum of the configuration before: what it committed then changed that.
+// A leader commits what a quorum holds on disk (thesis §3.8, §4.3). If several steps are checked at
+// once, the quorum may be of the previous configuration, which the committed entries changed.
 void RaftChecker::check_replicas(const raft::Node& node, const raft::ConfState& conf_before) {
   const Index index = node.commit_index();
   const Term term = *node.term_of(index);

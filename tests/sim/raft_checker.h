@@ -1,6 +1,6 @@
-// What Raft promises about the cluster as a whole (Raft figure 3), checked after every step: at
-// most one leader a term, logs that match, leaders with all that is committed, one history for
-// every state machine; and that promises are durable before they are made.
+// Checks Raft's guarantees (Raft figure 3) after every step: at most one leader a term, matching
+// logs, leaders that have every committed entry, and one history for all state machines. Also
+// checks that votes and acknowledgements are durable before they are sent.
 #pragma once
 
 #include <functional>
@@ -23,15 +23,15 @@ class RaftChecker {
 
   void started(const Member& member);
   void stepped(const Member& member, const raft::Actions& actions);
-  // The same in parts, for those who do not see the actions: what a member writes, what it sends,
-  // and how it is after one or more steps.
+  // The same checks one by one, for callers that do not see the actions: a member's writes, its
+  // messages, and its state after one or more steps.
   void writes(const Member& member, const raft::Persist& persist);
   void sends(const Member& member, const raft::Message& message);
   void stepped(const Member& member);
   void applied(const Member& member, const raft::Entry& entry, std::uint64_t state_hash);
   void loaded_state(const Member& member, Index index, std::uint64_t state_hash);
 
-  // The history all state machines share, as far as any has come.
+  // One entry of the history that all state machines share.
   struct Slot {
     Term term;
     std::uint64_t data_hash = 0;
@@ -42,14 +42,14 @@ class RaftChecker {
   [[nodiscard]] Term committed_term(Index index) const {
     return committed_[index.value() - 1].term;
   }
-  // It would still know its configuration after a loss of power.
+  // True if the member would still know its configuration after a power cut.
   [[nodiscard]] bool keeps_conf(const Member& member) const {
     return member.durable_hard_state().commit >= watched_.at(member.id()).conf_at;
   }
   [[nodiscard]] std::uint64_t leaders() const { return leaders_.size(); }
 
  private:
-  // An entry that is somewhere in a log: the same index and term, the same everything (§5.3).
+  // An entry seen in some log. Entries with the same index and term must be equal (§5.3).
   struct Known {
     std::uint64_t data_hash = 0;
     Term previous_term;
@@ -63,7 +63,7 @@ class RaftChecker {
     Index commit;
     raft::Role role = raft::Role::follower;
     raft::ConfState conf;
-    Index conf_at;  // committed when it took effect
+    Index conf_at;  // the commit index when `conf` took effect
   };
 
   static raft::ConfState exchange_conf(Watched& watched, const raft::Node& node);

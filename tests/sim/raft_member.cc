@@ -18,7 +18,7 @@ std::uint64_t mixed(std::uint64_t hash, std::string_view bytes) {
   return hash;
 }
 
-// A new cluster's log begins with its founders, as etcd's does: committed before it starts.
+// As in etcd, a new cluster's log begins with committed entries that add the founders.
 raft::testing::DurableLog log_of(const std::vector<MemberId>& founders) {
   raft::testing::DurableLog log;
   if (founders.empty()) return log;
@@ -64,7 +64,7 @@ RaftMember::RaftMember(World& world, Host& host, RaftChecker& checker, RaftUser&
       store_{world.scheduler, rng_.fork(), {}} {}
 
 void RaftMember::start() {
-  // A snapshot whose record reached the log is adopted now; its state was safe before that.
+  // Restore a snapshot whose record reached the log. Its data was durable before that record.
   const Index log_start = log_.durable().start_index;
   if (log_start > store_.durable().state.applied) {
     claim(store_.durable().received.contains(log_start), "a log starts where a state is");
@@ -119,12 +119,12 @@ void RaftMember::set_disk_speed(const DiskSpeed& speed) {
   store_.set_speed(speed);
 }
 
-// ---- What is asked of it
+// ---- Requests and messages
 
 void RaftMember::receive(const raft::Message& message, const std::optional<State>& state) {
   world_.trace.message("recv", message);
   if (!state) return step(raft::Received{message});
-  // The state first has to be safe; raft hears of it then.
+  // Raft gets the message only after the snapshot's data is durable.
   store_.write([state](StoreImage& image) { image.received[state->applied] = *state; },
                [this, state, message] {
                  life_->received[state->applied] = *state;
@@ -208,11 +208,11 @@ void RaftMember::report_snapshot(MemberId to, bool arrived) {
 }
 
 void RaftMember::persist(const raft::Persist& persist) {
-  // What waits to be applied is part of the snapshot.
+  // The snapshot includes the entries that wait to be applied.
   if (persist.snapshot) life_->to_apply.clear();
   log_.write([persist](raft::testing::DurableLog& image) { image.write(persist); },
              [this, id = persist.id, snapshot = persist.snapshot] {
-               // Several writes may be reported as one, by the last of them.
+               // Several writes may be reported together, with the id of the last one.
                const bool is_told_later = log_.under_way() > 0 && rng_.chance(1, 3);
                if (!is_told_later) step(raft::Persisted{id});
                if (snapshot) {
@@ -246,7 +246,7 @@ void RaftMember::apply_soon() {
 }
 
 void RaftMember::apply_all() {
-  // A step within may hand out more, or a snapshot that makes all of this unnecessary.
+  // Applying an entry may queue more entries, or bring a snapshot that clears the queue.
   while (!life_->to_apply.empty()) {
     const raft::Entry entry = std::move(life_->to_apply.front());
     life_->to_apply.pop_front();

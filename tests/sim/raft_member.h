@@ -1,6 +1,6 @@
-// A member made of a raft node, a log on a fake disk, and a state machine that is nothing but a
-// hash over all it was told. Its state is flushed now and then, as a store would do it; the log is
-// kept back to the last flush.
+// A member made of a raft node, a log on a fake disk, and a state machine that is only a hash of
+// all applied entries. The state is flushed now and then, as a backend would be. The log is kept
+// back to the last flush.
 #pragma once
 
 #include <deque>
@@ -17,7 +17,7 @@
 
 namespace quorate::sim {
 
-// The state machine: where it is, and what it has seen.
+// The state machine: its applied index, and the hash of the entries up to there.
 struct State {
   Index applied{};
   std::uint64_t hash = 0;
@@ -26,13 +26,13 @@ struct State {
 
 // The state after this entry.
 [[nodiscard]] std::uint64_t hash_after(std::uint64_t before, const raft::Entry& entry);
-// What a client's write says.
+// The entry data of a client's write.
 [[nodiscard]] SharedBytes command_of(Number request);
 [[nodiscard]] std::optional<Number> request_of(const raft::Entry& entry);
 
 class RaftMember;
 
-// Who asks something of raft members, and hears what they do.
+// Sends requests to raft members, and is told what they do.
 class RaftUser {
  public:
   virtual ~RaftUser() = default;
@@ -45,10 +45,10 @@ class RaftMember final : public Member {
  public:
   struct Options {
     raft::Config config;
-    std::vector<MemberId> founders;  // who begins; empty for one that joins
-    std::uint32_t flush_entries;     // the state is flushed after so many, on average
-    std::uint32_t log_entries_kept;  // behind a flush
-    bool applies_late = false;       // the state machine takes its time
+    std::vector<MemberId> founders;  // the initial members; empty for one that joins
+    std::uint32_t flush_entries;     // average number of entries between flushes
+    std::uint32_t log_entries_kept;  // at most, before the flushed index
+    bool applies_late = false;       // the state machine applies with a delay
   };
 
   RaftMember(World& world, Host& host, RaftChecker& checker, RaftUser& user,
@@ -64,7 +64,7 @@ class RaftMember final : public Member {
   void write(Number request);
   void read(Number request);
   void change(const raft::ConfChange& change);
-  // What network and operators may say at any time: Campaign, TransferAsked, Unreachable.
+  // For events that may come at any time: Campaign, TransferAsked, Unreachable.
   void report(const raft::Event& event) { step(event); }
 
   [[nodiscard]] const raft::Node* node() const override;
@@ -75,22 +75,22 @@ class RaftMember final : public Member {
  private:
   struct StoreImage {
     State state;
-    std::map<Index, State> received;  // snapshots, safe before raft hears of them
+    std::map<Index, State> received;  // snapshots; durable before raft hears of them
   };
 
-  // What a crash takes away.
+  // The state that a crash destroys.
   struct Life {
     raft::Node node;
     State state;
     std::deque<raft::Entry> to_apply;
     std::map<Index, State> received;
-    std::map<Number, bool> writes;       // asked here, not yet seen in the log
-    std::multimap<Index, Number> reads;  // wait until this is applied
+    std::map<Number, bool> writes;       // proposed here, not yet applied
+    std::multimap<Index, Number> reads;  // each waits until its index is applied
     std::uint64_t flushed = 0;           // entries since the last flush began
     bool is_applying = false;
   };
 
-  // A message, and the state beside a snapshot.
+  // `state` is the data of a snapshot message.
   void receive(const raft::Message& message, const std::optional<State>& state);
   bool post(const raft::Message& message, std::optional<State> state);
   void step(const raft::Event& event);

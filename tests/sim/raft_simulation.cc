@@ -59,7 +59,7 @@ void RaftSimulation::ask(Member& member) {
   }
 }
 
-// A write; another one if its leader is gone before it is done.
+// Sends one write, and another in each new term.
 void RaftSimulation::demand(Member& leader) {
   if (leader.node()->term() == demanded_in_) return;
   demanded_in_ = leader.node()->term();
@@ -109,7 +109,7 @@ void RaftSimulation::change_members() {
 raft::ConfChange RaftSimulation::random_change(const raft::ConfState& conf) {
   Rng& rng = world().rng;
   raft::ConfChange change;
-  if (raft::is_joint(conf)) return change;  // leave it
+  if (raft::is_joint(conf)) return change;  // an empty change leaves the joint configuration
   change.transition = static_cast<raft::ConfTransition>(rng.below(3));
   const std::uint64_t count = rng.chance(1, 3) ? 1 + rng.below(3) : 1;
   for (std::uint64_t i = 0; i < count; ++i) {
@@ -121,7 +121,7 @@ raft::ConfChange RaftSimulation::random_change(const raft::ConfState& conf) {
           newest_member().next()};
       add_member(single.member, {});
     } else {
-      // Ids are never used again: who is gone stays gone.
+      // Ids are never reused, so choose among the current members.
       const std::vector<MemberId> members = raft::all_members(conf);
       single = {static_cast<raft::ConfChangeType>(rng.below(4)),
                 members[rng.below(members.size())]};

@@ -1,5 +1,5 @@
-// Clusters of bare raft nodes: quick, and with every change of the members that raft knows, also
-// those that replicas never ask for.
+// Clusters of bare raft nodes. They run fast and try every kind of configuration change that raft
+// supports, even those that a replica never proposes.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// A client reads all keys at a member, and compares them with what the log says.
+// A client reads all keys at a member, and compares them with the model.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,7 @@ class RangeCall final : public Call,
                         public replica::RangeConsumer,
                         public std::enable_shared_from_this<RangeCall> {
  public:
-  // Told the revision that was read. Not called for a read that failed.
+  // Called with the revision that was read. Not called for a read that failed.
   using Done = std::function<void(std::int64_t revision)>;
 
   // `at`: 0 for the newest revision.

@@ -14,7 +14,7 @@ namespace {
 
 using replica::Bucket;
 
-// How long a member waits for another's answer.
+// How long a member waits for another member's response.
 constexpr Time kResponseTimeout{1'500'000};
 constexpr Time kSnapshotTimeout{5'000'000};
 
@@ -49,7 +49,7 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
   }
 }
 
-// ---- Its life
+// ---- Start and crash
 
 void ReplicaMember::start() {
   backend_.begin_process(log_.durable().start_index, log_.durable().start_term);
@@ -86,7 +86,7 @@ void ReplicaMember::crash() {
                         "; on disk last=" + std::to_string(log_.durable().last_index().value()));
 }
 
-// Whatever refers to the replica ends before it. What is asked for meanwhile is lost too.
+// Destroys the replica's users before the replica. Work that is scheduled meanwhile is lost too.
 void ReplicaMember::end_process() {
   if (!life_) return;
   life_->calls.clear();
@@ -134,7 +134,7 @@ void ReplicaMember::set_disk_speed(const DiskSpeed& speed) {
   backend_.set_speed(speed);
 }
 
-// ---- What checkers look at
+// ---- For the checkers
 
 const raft::Node* ReplicaMember::node() const {
   return life_ && life_->replica ? &life_->replica->node() : nullptr;
@@ -191,7 +191,7 @@ void ReplicaMember::send(const raft::Message& message) {
                                                                  : Network::Copies::maybe_two;
   const bool is_sent = host_.send(id(), message.to, copies, [this, message](Member& to) {
     ReplicaMember& other = as_replica(to);
-    // The server turns these away before consensus sees them.
+    // The server refuses messages from removed members before raft sees them.
     if (other.replica().members().is_removed(message.from)) return;
     world_.trace.message("recv", message);
     other.turn([&] { other.replica().receive(message); });
@@ -201,20 +201,20 @@ void ReplicaMember::send(const raft::Message& message) {
   }
 }
 
-// ---- The whole state on its way to another member
+// ---- Snapshot transfer
 
 SnapshotPtr ReplicaMember::make_snapshot() {
   return backend_.storage().make_snapshot(rng_.chance(1, 2) ? replica::SnapshotFormat::sqlite
                                                             : replica::SnapshotFormat::etcd);
 }
 
-// The snapshot is made now, and the message says for which place in the log it stands.
+// Makes the snapshot now, and puts its index and term into the message.
 void ReplicaMember::send_snapshot(raft::Message message) {
   later(Time{0}, [this, message = std::move(message)] {
     replica().when_written([this, message = raft::Message{message}]() mutable {
       const SnapshotPtr image = make_snapshot();
       message.snapshot = image->meta;
-      // Whoever comes first: the answer or the end of patience.
+      // Report the response or the timeout, whichever comes first.
       const auto is_told = std::make_shared<bool>(false);
       const auto tell = [this, life = lives_, is_told, to = message.to](bool has_arrived) {
         if (life != lives_ || std::exchange(*is_told, true)) return;
@@ -232,7 +232,7 @@ void ReplicaMember::send_snapshot(raft::Message message) {
   });
 }
 
-// Raft hears of it once it is safe on the disk.
+// Raft gets the message once the snapshot is durable.
 void ReplicaMember::receive_snapshot(const raft::Message& message, SnapshotPtr snapshot,
                                      std::function<void()> arrived) {
   later(Time{rng_.between(1'000, 300'000)},
@@ -248,7 +248,7 @@ template <class Response>
 void ReplicaMember::ask(MemberId member,
                         std::function<void(ReplicaMember&, CallResult<Response>)> question,
                         CallResult<Response> done) {
-  // Shared by whoever comes first: the answer or the end of patience.
+  // The response or the timeout takes the callback, whichever comes first.
   const auto waiting = std::make_shared<CallResult<Response>>(std::move(done));
   const auto hear = [this, life = lives_, waiting](const Result<Response>& response) {
     if (life != lives_ || !*waiting) return;
@@ -298,7 +298,7 @@ void ReplicaMember::probe(MemberId member, replica::Probed done) {
       std::move(done));
 }
 
-// No fault of this simulation gives a member a reason for that.
+// No simulated fault gives a member a reason to halt.
 void ReplicaMember::halt(const std::string& sentence) {
   throw Failure{"no member halts: " + sentence};
 }

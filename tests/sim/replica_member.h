@@ -16,7 +16,7 @@
 
 namespace quorate::sim {
 
-// A machine's clocks. The wall's can be set.
+// A machine's clocks. The wall clock can be set.
 class MachineClock final : public Clock {
  public:
   explicit MachineClock(const Scheduler& scheduler) : scheduler_{scheduler} {}
@@ -31,7 +31,7 @@ class MachineClock final : public Clock {
   Time offset_{};
 };
 
-// A client's request that is under way at a member, and ends with its process.
+// A client's request that is under way at a member. It ends with the member's process.
 class Call {
  public:
   virtual ~Call() = default;
@@ -40,12 +40,12 @@ class Call {
 
 class ReplicaMember;
 
-// Told of all that members do.
+// Is told of every write and step of the members.
 class Observer {
  public:
   virtual ~Observer() = default;
   virtual void writes(const raft::Persist& persist) = 0;
-  virtual void stepped(const ReplicaMember& member) = 0;  // once or more
+  virtual void stepped(const ReplicaMember& member) = 0;  // after one or more steps
 };
 
 class ReplicaMember final : public Member,
@@ -55,7 +55,7 @@ class ReplicaMember final : public Member,
  public:
   struct Options {
     replica::Config config;
-    std::vector<MemberId> founders;  // who begins; empty for one that joins
+    std::vector<MemberId> founders;  // the initial members; empty for one that joins
     bool uses_sqlite = false;
   };
 
@@ -75,26 +75,26 @@ class ReplicaMember final : public Member,
   [[nodiscard]] bool holds_durably(Index index, Term term) const override;
 
   // ---- Requires for all of these: is_up().
-  [[nodiscard]] bool is_serving() const { return life_->is_ready; }  // clients find it open
+  [[nodiscard]] bool is_serving() const { return life_->is_ready; }  // open to clients
   [[nodiscard]] replica::Replica& replica() { return *life_->replica; }
   [[nodiscard]] const replica::Replica& replica() const { return *life_->replica; }
-  // Does this in a turn of the member's loop: soon after, what came together is proposed and
-  // written.
+  // Runs `work` in a turn of the member's loop. Soon after, a flush proposes and writes everything
+  // that has accumulated.
   void turn(const std::function<void()>& work);
-  // The same after some time, if the process still lives then.
+  // Like turn(), after a delay, unless the process has ended by then.
   void later(Time delay, std::function<void()> work);
-  // Lets everybody check what it did so far. For those who are told of it within a turn.
+  // Runs the checkers on the member's present state. For callbacks that run within a turn.
   void show() const;
-  // Until it is done, or the process ends.
+  // Keeps the call alive until it is done or the process ends.
   void keep(std::shared_ptr<Call> call) { life_->calls.push_back(std::move(call)); }
 
   [[nodiscard]] const Image& store() const { return backend_.image(); }
-  // As a backup takes it.
+  // Makes a snapshot as a backup does.
   [[nodiscard]] SnapshotPtr make_snapshot();
   [[nodiscard]] MachineClock& clock() { return clock_; }
 
  private:
-  // What ends with the process.
+  // The state that ends with the process.
   struct Life {
     std::deque<Callback<void()>> log_writes;  // to be called in order
     std::deque<Callback<void()>> tasks;
@@ -120,7 +120,7 @@ class ReplicaMember final : public Member,
   void receive_snapshot(const raft::Message& message, SnapshotPtr snapshot,
                         std::function<void()> arrived);
 
-  // A request of its own to another member, and an answer; either may get lost.
+  // Sends a request to another member and waits for the response. Either may get lost.
   template <class Response>
   using CallResult = Callback<void(Result<Response>)>;
   template <class Response>

@@ -1,4 +1,4 @@
-// What a member or a client holds of the history, against what the log says.
+// Compares a row that a member or a client holds with the model's row.
 #pragma once
 
 #include "server/mvcc/row.h"

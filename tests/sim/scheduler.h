@@ -1,5 +1,5 @@
-// The fake clock, and what is to happen at which time. Same order every time: what is due at the
-// same moment happens in the order it was asked for.
+// The fake clock and its queue of actions. The order is deterministic: actions that are due at the
+// same moment run in the order in which they were scheduled.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Runs simulated clusters. The same seed does the same, always.
+// Runs simulated clusters. The same seed always gives the same run.
 //
 //   sim_test [--raft | --sqlite] [--seed N] [--seeds N] [--members N] [--steps N] [--trace]
 //            [--to-failure]
@@ -77,7 +77,7 @@ Flags flags_from(int argc, char** argv) {
   return flags;
 }
 
-// The run under way, for a broken invariant that ends the process. One at a time.
+// The current run, printed if a broken invariant ends the process. There is one at a time.
 struct UnderWay {
   const Simulation* simulation = nullptr;
   Flags flags;

@@ -10,7 +10,7 @@
 namespace quorate::sim {
 namespace {
 
-// After the faults: how long a cluster may take to be whole again, in ticks.
+// How many ticks a cluster may take to recover after the faults end.
 constexpr int kTicksToSettle = 600;
 
 }  // namespace
@@ -56,7 +56,7 @@ void Simulation::run_steps() {
   }
 }
 
-// Everybody comes back but who was removed; messages arrive, disks are fast.
+// Restarts all members except the retired ones. The network and the disks return to normal.
 void Simulation::heal() {
   is_healing_ = true;
   world_.trace.note({}, "heals");
@@ -81,11 +81,12 @@ void Simulation::demand_progress() {
   }
 }
 
-// Who is in no configuration any more is switched off, as an operator would: it may not have heard
-// of it and go on calling for elections.
+// Switches off members that are no longer in the configuration, as an operator would. They may not
+// know of their removal, and would keep starting elections.
 void Simulation::retire_strangers(const Member& leads) {
   const std::vector<MemberId> members = raft::all_members(leads.node()->conf_state());
-  if (!std::ranges::binary_search(members, leads.id())) return;  // it still has to hand over
+  // a removed leader must step down first
+  if (!std::ranges::binary_search(members, leads.id())) return;
   for (auto& [id, place] : places_) {
     if (place.is_retired || std::ranges::binary_search(members, id)) continue;
     place.is_retired = true;
@@ -93,7 +94,7 @@ void Simulation::retire_strangers(const Member& leads) {
   }
 }
 
-// All members of the newest configuration are equal, and nothing is under way.
+// True if all members of the newest configuration follow the leader and have applied its whole log.
 bool Simulation::is_settled() {
   const Member* leads = leader();
   if (leads == nullptr || leads->applied_index() != leads->node()->last_index()) return false;
@@ -120,7 +121,7 @@ void Simulation::start(MemberId id) {
   if (!place.is_retired && !place.member->is_up()) place.member->start();
 }
 
-// Clocks run a little differently everywhere.
+// Each member's clock runs at a slightly different speed.
 void Simulation::tick(MemberId id) {
   after(Time{world_.rng.between(kTick.count() * 9 / 10, kTick.count() * 11 / 10)}, [this, id] {
     Place& place = places_.at(id);

@@ -1,7 +1,6 @@
-// One run: a cluster, its clients, and all that can go wrong, from one seed. First faults; then
-// they end, and the cluster has to make progress within a bounded time. What the members are made
-// of and what clients ask of them is up to the kinds of simulation: RaftSimulation,
-// ClusterSimulation.
+// One run of a cluster, its clients and its faults, all from one seed. After the faults end, the
+// cluster must make progress within a bounded time. The subclasses, RaftSimulation and
+// ClusterSimulation, supply the members and the clients' requests.
 #pragma once
 
 #include <cstdint>
@@ -29,14 +28,14 @@ inline constexpr Time kTick{100'000};
 struct RunOptions {
   std::uint64_t seed = 1;
   std::uint64_t members = 0;     // 0 = the seed decides: 1, 3 or 5
-  std::uint64_t steps = 30'000;  // things that happen before the faults end
+  std::uint64_t steps = 30'000;  // scheduler actions before the faults end
   bool uses_sqlite = false;      // for the backends of whole members
 };
 
 struct RunResult {
   std::optional<std::string> failure;
   std::uint64_t trace_hash = 0;
-  // What happened in it, by name: "crashes".
+  // Counts of events by name, such as "crashes".
   std::map<std::string, std::uint64_t> counts;
 };
 
@@ -46,24 +45,24 @@ class Simulation : private Host {
   ~Simulation() override;
 
   RunResult run();
-  // The end of the trace and what the members know.
+  // Prints the end of the trace and each member's raft state.
   void print(std::ostream& out) const;
 
  protected:
-  // ---- What a kind of simulation says
+  // ---- Implemented by subclasses
 
-  // Its part of the seed's character; may add faults of its own.
+  // Draws the subclass's settings for this seed. May add faults.
   virtual void choose(Rng& rng) = 0;
   [[nodiscard]] virtual std::unique_ptr<Member> make_member(
       MemberId id, const std::vector<MemberId>& founders) = 0;
   virtual void ask(Member& member) = 0;  // a client does something
-  // After the faults, again and again: asks this leader for what nothing may hold up.
+  // Called repeatedly after the faults end. Sends this leader requests that must succeed.
   virtual void demand(Member& leader) = 0;
-  [[nodiscard]] virtual bool is_served() const = 0;  // all that was demanded is done
+  [[nodiscard]] virtual bool is_served() const = 0;  // all demanded requests are done
 
-  // ---- What it can use
+  // ---- For use by subclasses
 
-  // How often it comes, relative to other kinds of trouble.
+  // `weight`: the frequency of this fault relative to the others.
   void add_fault(std::uint32_t weight, std::function<void()> happen) {
     faults_.push_back({weight, std::move(happen)});
   }
@@ -72,7 +71,7 @@ class Simulation : private Host {
   void after(Time delay, std::function<void()> action) {
     world_.scheduler.after(delay, std::move(action));
   }
-  [[nodiscard]] Member* any_up();  // null = the one that was drawn does not answer
+  [[nodiscard]] Member* any_up();  // a random member; null if that one is down or paused
   [[nodiscard]] MemberId random_member();
   [[nodiscard]] Member* leader();  // of the newest term; null = none
   [[nodiscard]] bool is_healing() const { return is_healing_; }

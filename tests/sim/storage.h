@@ -1,5 +1,5 @@
-// What a simulated member's backend holds, and the snapshots that it has received. Every call ends
-// at once; Backend decides when calls are made.
+// The contents of a simulated member's backend, and the snapshots that the member has received.
+// Every call is synchronous; Backend decides when calls are made.
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@ namespace quorate::sim {
 
 using Image = replica::testing::SqliteSnapshot;
 
-// On its way from one member to another, which have the same kind of storage.
+// A snapshot in transit. Sender and receiver have the same kind of storage.
 struct Snapshot {
   raft::SnapshotMeta meta;
   replica::SnapshotFormat form = replica::SnapshotFormat::sqlite;
@@ -27,12 +27,12 @@ class Storage {
  public:
   virtual ~Storage() = default;
 
-  // ---- The process. `log_start`: the log on the disk begins behind this entry.
+  // ---- The process. `log_start`: the log on the disk begins after this entry.
   virtual void open(Index log_start, Term its_term) = 0;
   virtual void close() = 0;
   // Makes everything durable that was written so far.
   virtual void checkpoint() = 0;
-  // Goes back to the last checkpoint. Requires: it is closed.
+  // Goes back to the last checkpoint. Requires: the storage is closed.
   virtual void cut_power() = 0;
 
   [[nodiscard]] virtual const Image& image() const = 0;  // for the checkers
@@ -44,7 +44,7 @@ class Storage {
   [[nodiscard]] virtual std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) = 0;
   [[nodiscard]] virtual RowNumber locate(Revision main) = 0;
 
-  // In etcd's form, rows get new numbers on their way.
+  // In etcd's format, the rows get new numbers.
   [[nodiscard]] virtual SnapshotPtr make_snapshot(replica::SnapshotFormat form) = 0;
   virtual void receive(SnapshotPtr snapshot) = 0;
   // The received snapshot takes the backend's place, durably.

@@ -1,5 +1,5 @@
-// What happened: a hash over all of it, and the last part in words. Two runs with the same hash
-// did the same.
+// The record of a run: a hash of all events, and the last events as text. Two runs with the same
+// hash did the same.
 #pragma once
 
 #include <cstddef>
@@ -19,9 +19,9 @@ class Trace {
  public:
   explicit Trace(const Scheduler& clock) : clock_{&clock} {}
 
-  // One event in words that stand for all that matters of it.
+  // Records one event. The text must hold every detail that should affect the hash.
   void note(MemberId who, std::string text);
-  // A message at one end; put into words only when it is printed.
+  // Records that a message was sent or received. It is formatted only when printed.
   void message(std::string_view verb, const raft::Message& message);
 
   [[nodiscard]] std::uint64_t hash() const { return hash_; }

@@ -8,7 +8,7 @@ namespace quorate::sim {
 class WatchClient::WatchCall final : public Call {
  public:
   explicit WatchCall(ReplicaMember& at) : member{at} {}
-  // A stream may fail when its member takes another state over.
+  // A stream may fail when its member restores a snapshot.
   [[nodiscard]] bool is_done() const override { return is_over || port.failure; }
 
   ReplicaMember& member;

@@ -1,5 +1,4 @@
-// A client that watches, wherever it finds a member, and must hear everything that happened, once
-// and in order.
+// A client that watches at any available member. It must receive every event, once and in order.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +14,17 @@ namespace quorate::sim {
 
 class WatchClient {
  public:
-  // Of all keys, or of one.
+  // Watches one key, or all keys if `key` is empty.
   WatchClient(const Model& model, std::string key) : model_{model}, key_{std::move(key)} {}
 
   [[nodiscard]] bool is_watching() const;
-  // Goes on at this member from where it was. Requires: !is_watching().
+  // Resumes the watch at this member. Requires: !is_watching().
   void watch(ReplicaMember& member);
-  // It stops reading for a while, or goes on.
+  // Stops or resumes reading.
   void set_stalled(bool is_stalled);
-  // It leaves the member; what was under way to it is lost.
+  // Disconnects from the member. Responses in flight are lost.
   void leave();
-  // It has heard of everything.
+  // True if the client has received every event so far.
   [[nodiscard]] bool is_up_to_date() const;
   [[nodiscard]] std::uint64_t events() const { return events_; }
 
@@ -34,13 +33,13 @@ class WatchClient {
 
   void hear(const etcdserverpb::WatchResponse& response);
   void hear(const mvccpb::Event& event);
-  void move_on();  // to the next change that concerns it
+  void move_on();  // skips to the next change of a watched key
 
   const Model& model_;
   std::string key_;  // empty: all
   std::weak_ptr<WatchCall> call_;
-  std::int64_t next_ = 1;  // the revision to go on with
-  std::size_t place_ = 0;  // in the rows of the history: the next one to hear of
+  std::int64_t next_ = 1;  // the revision to resume at
+  std::size_t place_ = 0;  // the index in Model::rows() of the next expected event
   std::uint64_t events_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// Everything around the members, all of it fake and all of it from one seed: time, chance, network,
-// and the record of what happened.
+// The members' environment: time, randomness, network and trace. All are fake and come from one
+// seed.
 #pragma once
 
 #include <cstdint>

@@ -80,7 +80,7 @@ class SnapshotPorts final : public Ports, public replica::SnapshotPort {
     });
   }
 
-  std::optional<replica::Restored> uploaded;  // nothing: every snapshot is an empty state
+  std::optional<replica::Restored> uploaded;  // if unset, every snapshot is empty
 };
 
 }  // namespace

@@ -28,11 +28,11 @@ class ClusterMember {
   explicit ClusterMember(Scene scene);
   ~ClusterMember();
 
-  // As from a stream. The member then does all that follows from the message.
+  // Delivers a message as a stream would, and runs the member until it is idle.
   void receive(raft::Message message);
-  // One connection to the peer port brings these bytes in such pieces, and then closes.
+  // Sends these bytes in chunks over one connection to the peer port, and then closes it.
   void serve(Protocol protocol, Reading reading, std::string_view bytes, std::size_t chunk_bytes);
-  // Takes over a state, unless it is refused.
+  // Restores a snapshot, unless the replica refuses it.
   void restore_state(const replica::Restored& state);
   // Lets heartbeats and elections happen.
   void pass_time();
@@ -42,8 +42,8 @@ class ClusterMember {
   std::unique_ptr<Parts> parts_;
 };
 
-// False if `work` breaks an invariant. It may stop the process with a sentence, as a member does
-// whose leader contradicts its log; here that only ends `work`.
+// False if `work` breaks an invariant. Other fatal errors are allowed, such as that of a member
+// whose leader contradicts its log. Here they only end `work`, not the process.
 [[nodiscard]] bool keeps_invariants(FunctionRef<void()> work);
 
 }  // namespace quorate::fuzz

@@ -1,4 +1,4 @@
-// Everything that reads what clients send, fed with damaged inputs, for everyday runs.
+// Feeds damaged inputs to every parser of client data. Short enough for everyday runs.
 #include <doctest/doctest.h>
 
 #include "tests/fuzz/hostile_input.h"

@@ -9,15 +9,16 @@
 
 namespace quorate::fuzz {
 
-// One of the inputs with a few changes: bits, numbers at their limits, parts erased, doubled,
-// exchanged with parts of another.
+// Returns one of the inputs with a few changes: flipped bits, extreme numbers, and parts that are
+// erased, doubled or copied from another input.
 std::string damaged(const std::vector<std::string>& corpus, Rng& rng);
 
-// False when something does not hold that must hold whatever the bytes are.
+// Returns false if the input breaks a property that must hold for any bytes.
 using Feed = bool (*)(std::string_view bytes);
 
-// Feeds each of the corpus as it is, then so many damaged inputs. A failing input is written to
-// stderr with the command that makes it again. QUORATE_FUZZ_SEED and QUORATE_FUZZ_ROUNDS override.
+// Feeds each corpus input unchanged, then `rounds` damaged inputs. A failing input is written to
+// stderr in hex. QUORATE_FUZZ_SEED and QUORATE_FUZZ_ROUNDS override the seed and `rounds`; both are
+// printed, so that a run can be repeated.
 bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds);
 
 }  // namespace quorate::fuzz

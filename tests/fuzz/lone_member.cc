@@ -115,7 +115,7 @@ std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_vi
     bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
     settle();
   }
-  // Long enough for every deadline but those of silence.
+  // Long enough for every timeout except those for idle connections.
   p.timers.advance(p.limits.body_timeout / net::TimerWheel::kTick + 10);
   if (!owner.is_over) settle();
   if (!owner.is_over) session->on_input_end();

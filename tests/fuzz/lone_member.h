@@ -1,4 +1,4 @@
-// The api over a replica that needs no disk and no clock, and connections without sockets.
+// The client API over a replica that needs no disk and no clock, and connections without sockets.
 #pragma once
 
 #include <memory>
@@ -8,17 +8,17 @@
 namespace quorate::fuzz {
 
 enum class Protocol { http1, http2 };
-enum class Reading { on, off };  // whether the client takes what it is sent
+enum class Reading { on, off };  // whether the client reads the responses
 
 class LoneMember {
  public:
   LoneMember();
   ~LoneMember();
 
-  // All that the server sends to a client that sends these bytes in such pieces and then closes.
+  // Sends these bytes in chunks and closes the connection. Returns all that the server sent.
   std::string serve(Protocol protocol, Reading reading, std::string_view bytes,
                     std::size_t chunk_bytes);
-  // Whether nothing is held for clients.
+  // True if the server holds no streams, bytes or budget for clients.
   [[nodiscard]] bool is_quiet() const;
 
  private:

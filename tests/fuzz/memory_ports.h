@@ -14,7 +14,7 @@
 
 namespace quorate::fuzz {
 
-// Takes everything at once and keeps nothing but what memory holds anyway.
+// Accepts every write at once and stores nothing.
 class Ports : public replica::LogPort,
               public replica::BackendPort,
               public replica::PeerPort,
@@ -25,7 +25,7 @@ class Ports : public replica::LogPort,
 
   void append(raft::Persist, Callback<void()> durable) override { loop_.post(std::move(durable)); }
   void release(Index) override {}
-  // Never written: so all rows stay in memory, and no other is ever asked for.
+  // A write never completes, so all rows stay in memory and none is read from the backend.
   void write(replica::BackendBatch, Callback<void(const replica::BackendWritten&)>) override {}
   void drop(mvcc::RowSet, Callback<void(const replica::BackendWritten&)>) override {}
   void read(std::vector<RowNumber>, RowsRead done) override {

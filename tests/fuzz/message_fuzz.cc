@@ -97,7 +97,7 @@ bool feed_put(std::string_view bytes) {
   replica::PutView by_hand;
   const bool is_accepted = replica::parse_put(bytes, by_hand);
   if (!parse_message(bytes, by_library)) return true;
-  // Its own fields with other types, among them, are refused.
+  // Refusal is allowed only with unknown fields, which include known numbers of a wrong wire type.
   if (!is_accepted) return !by_library.GetReflection()->GetUnknownFields(by_library).empty();
   return by_hand.key == by_library.key() && by_hand.value == by_library.value() &&
          by_hand.lease.value() == by_library.lease() && by_hand.prev_kv == by_library.prev_kv() &&

@@ -1,4 +1,4 @@
-// What reads a message, whatever its bytes.
+// Fuzz targets for the message parsers.
 #pragma once
 
 #include <string>
@@ -7,13 +7,12 @@
 
 namespace quorate::fuzz {
 
-// gRPC's envelope. The first byte says in what pieces the rest arrives, which must make no
-// difference.
+// gRPC's framing. The first byte chooses the chunk size of the rest, which must make no difference.
 bool feed_frames(std::string_view bytes);
-// A request in JSON. The first byte says of which method; what is accepted means what its print
-// means.
+// A request in JSON. The first byte chooses the method. An accepted request must be the same after
+// it is printed and parsed again.
 bool feed_json(std::string_view bytes);
-// A put as it is parsed by hand: whatever protobuf accepts is accepted and means the same.
+// The hand-written put parser. It must agree with protobuf, but may refuse unknown fields.
 bool feed_put(std::string_view bytes);
 // An entry of the log: decoded, or refused with a reason.
 bool feed_command(std::string_view bytes);

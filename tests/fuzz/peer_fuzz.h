@@ -10,12 +10,12 @@ namespace quorate::fuzz {
 // The response that carries a stream: its head, its chunks, frames and messages, which go on into a
 // replica. The first byte chooses the scene, the kind of stream, and whether HTTP is left out.
 bool feed_stream(std::string_view bytes);
-// One connection to the peer port. The first byte chooses the scene and the size of the pieces.
+// One connection to the peer port. The first byte chooses the scene and the chunk size.
 bool feed_peer_port(std::string_view bytes);
 // The response to each request that a member makes of another one, over loopback.
 bool feed_peer_response(std::string_view bytes);
-// An uploaded state, from the disk into a replica. The first byte chooses its form. Each three
-// further bytes change one byte of a good image.
+// An uploaded snapshot, through the disk into a replica. The first byte chooses its format. Each
+// three further bytes change one byte of a valid snapshot.
 bool feed_peer_image(std::string_view bytes);
 
 std::vector<std::string> stream_corpus();

@@ -1,4 +1,4 @@
-// Everything that reads what other members send, fed with damaged inputs, for everyday runs.
+// Feeds damaged inputs to every parser of peer data. Short enough for everyday runs.
 #include "tests/fuzz/peer_fuzz.h"
 
 #include <doctest/doctest.h>

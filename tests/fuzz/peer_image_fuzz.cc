@@ -1,4 +1,4 @@
-// The image in a snapshot upload, on its way through the disk into a replica.
+// An uploaded snapshot, on its way through the disk into a replica.
 #include <atomic>
 #include <stdexcept>
 
@@ -61,7 +61,7 @@ struct GoodImages {
   std::string document;
 };
 
-// Most bytes of an image are unused zeros. The changes go to the others and to their neighbours.
+// Most bytes of a snapshot are unused zeros. Changes go to nonzero bytes and their neighbours.
 std::string patched(std::string image, std::string_view changes) {
   std::vector<std::size_t> places;
   for (std::size_t at = 1; at < image.size(); ++at) {
@@ -81,7 +81,7 @@ std::string with_checksum(std::string image) {
   return image;
 }
 
-// False if the image is refused.
+// False if the snapshot is refused.
 bool receive_and_restore(SnapshotFormat form, const std::string& image,
                          const std::string& document) {
   const TempDir dir;
@@ -101,7 +101,7 @@ bool receive_and_restore(SnapshotFormat form, const std::string& image,
     member.pass_time();
     return true;
   } catch (const std::runtime_error&) {
-    return false;  // the server stops with this sentence
+    return false;  // the server would stop with this error
   }
 }
 

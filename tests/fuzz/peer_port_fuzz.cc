@@ -30,7 +30,7 @@ std::size_t chunk_bytes_of(unsigned choice) {
   return (choice & kInChunks) != 0 ? 7 : 100'000;
 }
 
-// As peer::StreamReceiver joins the parser, the frames and the replica.
+// Connects the HTTP parser, the frame reader and the replica, as peer::StreamReceiver does.
 class StreamEnd final : http::ResponseEvents {
  public:
   StreamEnd(ClusterMember& member, StreamKind kind)

@@ -48,7 +48,7 @@ class Parrot {
   std::thread thread_;
 };
 
-// Nobody needs to hear what the askers find out.
+// Ignores everything that the peer clients report.
 struct Deaf final : replica::PeerListener, peer::Reports {
   void receive(raft::Message) override {}
   void unreachable(MemberId) override {}
@@ -103,7 +103,7 @@ void ask_as_joining_member(const std::string& url) {
   static_cast<void>(peer::ask_for_cluster_versions(question));
 }
 
-// The end of the connection ends the body, so that a damaged body keeps a sound head.
+// Closing the connection ends the body, so the head stays valid when the body is damaged.
 std::string peer_response(std::string_view status, std::string_view body) {
   return "HTTP/1.1 " + std::string{status} + "\r\nX-Etcd-Cluster-ID: c1\r\n\r\n" +
          std::string{body};

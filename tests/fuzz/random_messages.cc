@@ -73,7 +73,7 @@ std::string any_request(Rng& rng) {
   return request.SerializeAsString();
 }
 
-// An entry that cannot be decoded stops the member, and with it the input. So few are like that.
+// An entry that cannot be decoded stops the member and wastes the rest of the input: keep it rare.
 std::string some_request(Rng& rng) {
   while (true) {
     std::string request = any_request(rng);

@@ -10,11 +10,11 @@
 namespace quorate::fuzz {
 namespace {
 
-// Pieces of 1, 2, 13 and 14 bytes, and all at once; answers are taken, or not.
+// Chunks of 1, 2, 13 and 14 bytes, and all at once; the client reads the responses or does not.
 constexpr std::array<std::string_view, 6> kChoices{
     std::string_view{"\0", 1}, "\x01", "\x0c", "\x0d", "\xfe", "\xff"};
 
-// Data piles up with what damaged inputs write: a member is used for so many inputs.
+// Damaged inputs write data that piles up, so the member is replaced after this many inputs.
 constexpr int kInputsPerMember = 200;
 
 std::string post(std::string_view path, std::string_view json) {
@@ -129,7 +129,7 @@ bool feed_http2(std::string_view bytes) {
   return feed(Protocol::http2, bytes);
 }
 
-// A client's frame of WebSocket whose mask changes nothing (RFC 6455 §5.2).
+// A client's WebSocket frame with a mask of zeros (RFC 6455 §5.2).
 std::string message(char first, std::string_view payload) {
   std::string out{first, static_cast<char>(0x80 | payload.size())};
   return out.append(4, '\0').append(payload);
@@ -215,7 +215,7 @@ std::vector<std::string> http2_corpus() {
   const std::string streams = call(15, "/etcdserverpb.Watch/Watch", watch(), kOpen) +
                               call(17, "/etcdserverpb.Lease/LeaseKeepAlive", keep_alive(), kOpen);
   const std::string broken = frame(0, 0, 15, {"\1\0\0\0\1x", 6});  // a compressed message
-  const std::string shut = frame(4, 0, 0, {"\0\4\0\0\0\0", 6});    // windows of no bytes
+  const std::string shut = frame(4, 0, 0, {"\0\4\0\0\0\0", 6});    // an initial window size of 0
   std::vector<std::string> corpus;
   for (const std::string_view first : kChoices) {
     const std::string chunk{first};

@@ -1,4 +1,4 @@
-// A whole member behind a connection that exists in memory only: whatever bytes arrive on it.
+// Fuzz targets that send arbitrary bytes to a whole member, over an in-memory connection.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace quorate::fuzz {
 
-// What arrives on one connection, in pieces whose size the first byte chooses; the client takes the
-// answers, or none of them if that byte is odd. Once the connection is gone nothing is held for it,
-// and a client that behaves is answered.
+// The bytes of one connection. The first byte chooses the chunk size; if that byte is odd, the
+// client reads no responses. After the connection closes, the member must hold nothing for it and
+// must still serve a valid request.
 bool feed_http1(std::string_view bytes);
 bool feed_http2(std::string_view bytes);
 

@@ -39,7 +39,7 @@ std::string path_of(std::size_t sequence) {
   return kFuzzDir + name;
 }
 
-// One segment: a head, and each piece as a group's records.
+// One segment: a head, and each chunk as a group's records.
 std::string craft(const std::vector<std::string>& chunks) {
   GroupBuilder builder;
   builder.begin({});

@@ -1,4 +1,4 @@
-// Whatever bytes a log's files have, opening them ends in contents or in an error.
+// Opening a log must yield contents or an error, whatever bytes its files hold.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 
 namespace quorate::wal {
 
-// How the fuzzer's input says which files there are: raw bytes of segments 1, 2, ..., or groups
-// whose checksums and stamps are made right, so that what is in them is looked at.
+// How the fuzzer's input becomes files: as raw bytes of segments 1, 2, ..., or as groups with valid
+// checksums and stamps, so that their records get parsed.
 enum class FuzzInput : unsigned char { raw = 0, crafted = 1 };
 
-// The pieces: files if raw; if crafted, the records of one group after the other.
+// Each chunk is a file if `kind` is raw, or the records of one group if it is crafted.
 std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 
-// Aborts when a property does not hold: a log that opens does so again with the same contents, can
-// be dumped, and keeps what is appended; one that is refused is left as it was.
+// Aborts if a property does not hold. A log that opens must open again with the same contents, can
+// be dumped, and keeps what is appended. A log that is refused cannot be dumped either.
 void check_fuzz_input(std::string_view input);
 
 }  // namespace quorate::wal

@@ -17,7 +17,7 @@ using namespace quorate::wal;
 
 namespace {
 
-// The segments of a log that lived a little.
+// The segments of a log after a short random workload.
 std::vector<std::string> real_files(Rng rng) {
   LogHost host{rng.next()};
   auto wal = host.create();

@@ -1,5 +1,5 @@
-// Users and roles as part of the replicated state: what is asked when an entry is applied, in whose
-// name, and what a restart finds.
+// Users and roles as part of the replicated state: the permission checks when an entry is applied,
+// the identity that they use, and the state after a restart.
 #include "server/replica/apply/access.h"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace pb = etcdserverpb;
 
 namespace {
 
-// u may read and write "mine"; root's password is never asked for here.
+// User "u" may read and write the key "mine". These tests never need root's password.
 struct Guarded : HandMember {
   Guarded() {
     run();
@@ -46,7 +46,7 @@ struct Guarded : HandMember {
     return {name, replica->access().store().revision()};
   }
 
-  // "ok" or the error.
+  // Returns "ok" or the error's text.
   template <class Message>
   std::string ask(const auth::Identity& who, const Message& request) {
     const auto response = propose(who, request);
@@ -88,7 +88,7 @@ TEST_CASE("a write is permitted to the user in its header, as users are when it 
   CHECK(member.put(member.as("nobody at all"), "mine") == denied());
   CHECK(member.read_all() == "mine=v@2 theirs=v@3");
 
-  // Proposed while it was permitted, applied when it was not any more.
+  // The put is permitted when it is proposed, but no longer when it is applied.
   const auth::Identity u = member.as("u");
   pb::AuthRoleDeleteRequest removal;
   removal.set_role("u");
@@ -180,12 +180,12 @@ TEST_CASE("users, roles and whether they are asked for survive a restart") {
     CHECK(member.put(member.as("u"), "theirs") == denied());
     CHECK(member.put({}, "mine") == auth::user_empty().message);
   };
-  // Out of the table, in which everything is by now.
+  // Restart from the backend, which holds everything by now.
   REQUIRE(member.backend.applied == member.replica->applied());
   member.restart();
   member.run();
   check();
-  // Out of the log.
+  // Restart from the log alone.
   member.backend = HandBackend{};
   member.restart();
   member.run();

@@ -1,4 +1,4 @@
-// Alarms and the quota, on one member worked by hand.
+// Alarms and the quota, on one member that the test drives step by step.
 #include <doctest/doctest.h>
 
 #include "server/replica/apply/space.h"
@@ -92,7 +92,7 @@ TEST_CASE("without space only what adds to the store is held back") {
   CHECK(after->error() == "ok");
 }
 
-// What an old member of the cluster proposed is applied as the old member applies it.
+// An entry that an older member proposed must be applied as that member applies it.
 TEST_CASE("a put in an inner transaction is refused where it comes in, not where it is applied") {
   HandMember member;
   member.run();
@@ -131,7 +131,7 @@ TEST_CASE("what is over the quota is refused once everybody can see the alarm") 
   member.run();
   CHECK(member.put("fits", "1")->error() == "none yet");
   member.run();
-  member.replica->set_backend_size({5000, 700});  // what is in use counts, not the file's length
+  member.replica->set_backend_size({5000, 700});  // the used bytes count, not the file's size
   auto last = member.put("k", "v");               // 700 + 258
   member.replica->set_backend_size({5000, 800});
   auto first = member.put("k", "v");
@@ -142,7 +142,7 @@ TEST_CASE("what is over the quota is refused once everybody can see the alarm") 
   member.run();
   CHECK(last->error() == "ok");
   CHECK(first->error() == kNoSpace);
-  CHECK(second->error() == kNoSpace);  // the alarm is before it in the log
+  CHECK(second->error() == kNoSpace);  // the alarm precedes the grant in the log
   CHECK(txn->error() == kNoSpace);
   CHECK(remove->error() == "ok");
   CHECK(member.replica->machine().alarms().has({etcdserverpb::NOSPACE, MemberId{1}}));

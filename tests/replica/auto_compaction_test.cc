@@ -13,8 +13,8 @@ using Duty = AutoCompaction::Duty;
 
 namespace {
 
-// Goes through some time in small steps; the revision grows by `per_second`. Says what was asked
-// for: "10s:5 " is revision 5 after ten seconds.
+// pass() advances the time second by second, and the revision by `per_second`. It returns the
+// compactions that were requested: "10s:5 " is revision 5 after ten seconds.
 struct Run {
   FakeClock clock;
   std::int64_t seconds = 0;
@@ -58,7 +58,7 @@ TEST_CASE("nothing new is nothing to do; then the period counts from what was do
   Run run;
   PeriodicCompaction compaction{10s, run.clock};
   CHECK(run.pass(compaction, 45, 0) == "10s:1 ");
-  // Noted at 45 s as 1, at 46 s as 2: eleven steps later that is the oldest one.
+  // The samples are revision 1 at 45 s and 2 at 46 s. Eleven steps later, 2 is the oldest sample.
   CHECK(run.pass(compaction, 11, 1).empty());
   CHECK(run.pass(compaction, 10, 1) == "57s:2 ");
 }

@@ -66,7 +66,7 @@ TEST_CASE("every kind of command is, to the byte, what protobuf makes of the sam
     check_bytes(put_command(header, entry.put()), entry);
 
     entry = entry_of(header);
-    entry.mutable_put();  // an empty request is there all the same
+    entry.mutable_put();  // an empty request is still encoded
     check_bytes(put_command(header, entry.put()), entry);
 
     entry = entry_of(header);
@@ -180,9 +180,9 @@ TEST_CASE("bytes that are no entry are an error") {
   };
   CHECK(refused(sound.substr(0, sound.size() - 1)));
   CHECK(refused(sound + "\x0a"));
-  // A header that breaks off within itself.
+  // A truncated header.
   CHECK(refused(sound + "\xa2\x06\x02\x12\x05"));
-  // A put that does.
+  // A truncated put.
   CHECK(refused("\x22\x02\x0a\x05"));
 }
 
@@ -199,7 +199,7 @@ TEST_CASE("whatever happens to an entry's bytes, what is taken is what protobuf 
     (void)command_id(bytes);
     const auto decoded = decode_command(SharedBytes{bytes});
     InternalRaftRequest parsed;
-    // Protobuf also looks into requests of kinds that we pass over.
+    // Protobuf also parses the kinds of request that we skip, so it may refuse more.
     if (!decoded || !parsed.ParseFromString(bytes)) continue;
     ++taken;
     INFO("seed ", seed);

@@ -22,7 +22,7 @@ std::int64_t finished(const HandMember& member) {
   return found == member.backend.buckets.end() ? -1 : decode_revision(found->second)->value();
 }
 
-// What HashKV says of a revision.
+// The hash that HashKV returns for a revision.
 std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
   struct Hasher final : HistoryConsumer {
     explicit Hasher(const mvcc::Store& store, Revision at) : hash{store, at} {}
@@ -157,7 +157,7 @@ TEST_CASE("a compaction that a crash cut off goes on after the start") {
   (void)member.compact(8);
   member.flush();
   member.log.sync_one();
-  member.tick();  // that it was asked for gets into the file
+  member.tick();  // writes the scheduled compaction to the backend
   while (!member.backend.writes.empty()) member.backend.write_one();
   REQUIRE(member.backend.rows.size() == 10);
   REQUIRE(finished(member) == -1);
@@ -185,7 +185,7 @@ TEST_CASE("the hash of a revision stays what it was when that revision is compac
   REQUIRE(kept_hash(member, 4).has_value());
   CHECK(kept_hash(member, 4)->value == at_4);
   CHECK(kept_hash(member, 4)->before == Revision{-1});
-  CHECK(hash_at(member, 6) != at_6);  // of what the compaction left; it says which one
+  CHECK(hash_at(member, 6) != at_6);  // a hash covers only the rows that compaction left
 
   const std::uint32_t after = hash_at(member, 6);
   (void)member.compact(6);

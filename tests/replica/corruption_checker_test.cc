@@ -1,4 +1,4 @@
-// A leader asks the others for the checksums of their histories.
+// The corruption check: a leader asks the other members for the hashes of their histories.
 #include <doctest/doctest.h>
 
 #include "tests/replica/three_members.h"
@@ -9,7 +9,7 @@ using namespace quorate::replica::testing;
 
 namespace {
 
-// Leads two others, has compacted, and asks them.
+// A leader of three that has compacted and has asked both followers for their hashes.
 class Comparing {
  public:
   Comparing() : member{options()} {
@@ -30,7 +30,7 @@ class Comparing {
   void respond_with_hash(std::size_t place, std::uint32_t value, Revision compacted) {
     member.peers.hasher[place].done(KvHash{own.at, compacted, Revision{3}, value});
   }
-  // The others answer meanwhile, or this member would lose the lead.
+  // The followers respond meanwhile, or this member would lose its leadership.
   void pass(int ticks) {
     for (; ticks > 0; --ticks) {
       member.tick();

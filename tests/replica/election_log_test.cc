@@ -44,7 +44,7 @@ struct Member {
       : node{{.id = MemberId{id}}, Rng{id}, with_entries(entries)} {}
 
   Node node;
-  std::shared_ptr<Lines> said = std::make_shared<Lines>();  // with its log
+  std::shared_ptr<Lines> said = std::make_shared<Lines>();  // shared with `log`
   ElectionLog log{node, Log{said, LogLevel::info}};
 };
 

@@ -7,7 +7,7 @@
 
 namespace quorate::replica::testing {
 
-// As every founder has it on its disk before it starts.
+// The log that every founder has on its disk before it starts.
 [[nodiscard]] raft::Persist founding_log(const std::vector<MemberId>& founders);
 
 }  // namespace quorate::replica::testing

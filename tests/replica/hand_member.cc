@@ -54,7 +54,7 @@ void HandMember::start() {
   ENSURE(replica->restore_state(backend.state()));
   is_ready = false;
   replica->start([this] { is_ready = true; });
-  tick();  // hands out what is known as committed
+  tick();  // makes raft hand out the entries known to be committed
 }
 
 void HandMember::restart() {
@@ -69,7 +69,7 @@ void HandMember::restart() {
 void HandMember::run() {
   do {
     run_without_backend();
-    tick();  // rows are handed to the file by the tick
+    tick();  // the tick hands rows to the backend
     while (!backend.writes.empty()) backend.write_one();
     while (!backend.reads.empty()) backend.read_one();
     flush();

@@ -1,4 +1,4 @@
-// One member, its clients and its disk, worked by hand.
+// One member with its clients and its disk, which a test drives step by step.
 #pragma once
 
 #include <memory>
@@ -15,9 +15,9 @@
 
 namespace quorate::replica::testing {
 
-// What came of a command; shared with the callback the replica holds.
+// The result of a command; shared with the callback that the replica holds.
 struct Response {
-  int times = 0;  // answered so often
+  int times = 0;  // how often the callback ran
   std::optional<Result<Applied>> result;
 
   [[nodiscard]] bool is_there() const { return times == 1; }
@@ -28,7 +28,7 @@ using ResponsePtr = std::shared_ptr<Response>;
 
 struct ReadResponder {
   int times = 0;
-  std::string error = "none yet";  // "ok" once it may be read
+  std::string error = "none yet";  // "ok" once the read may go ahead
 };
 using ReadResponderPtr = std::shared_ptr<ReadResponder>;
 
@@ -39,7 +39,7 @@ class HandMember {
     std::set<std::uint64_t> voters{1};
   };
 
-  HandMember();  // its cluster's only one
+  HandMember();  // the only member of its cluster
   explicit HandMember(const Options& options);
 
   // Starts on what the disk holds.
@@ -48,7 +48,7 @@ class HandMember {
   void restart();
   // Runs until nothing is left to do.
   void run();
-  // The same, but the table's file stands still.
+  // Like run(), but the backend completes no reads or writes.
   void run_without_backend();
   void flush() { replica->flush(); }
   void tick(int times = 1);
@@ -89,7 +89,7 @@ class HandMember {
   std::uint64_t starts_ = 0;
 };
 
-// What a range read gives, in the order in which it comes.
+// Collects the results of a range read, in the order of arrival.
 class Consumer final : public RangeConsumer {
  public:
   void on_begin(Revision newest, Revision at) override;
@@ -98,7 +98,7 @@ class Consumer final : public RangeConsumer {
   void on_done(std::int64_t count, bool has_more) override;
   void on_failed(const Error& error) override;
 
-  bool is_greedy = true;  // false: one piece at a time
+  bool is_greedy = true;  // false: one chunk at a time
   std::string begun;      // "at/newest"
   std::vector<std::string> keys;
   std::vector<std::string> values;

@@ -1,4 +1,4 @@
-// The replica's ports on memory. Nothing happens before the test says so, one step at a time.
+// The replica's ports, in memory. Nothing happens until the test says so, one step at a time.
 #pragma once
 
 #include <deque>
@@ -41,18 +41,18 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Sqlite
   void read(std::vector<RowNumber> numbers, RowsRead done) override {
     reads.push_back({std::move(numbers), std::move(done)});
   }
-  // The history is there at once.
+  // scan() and locate() complete at once.
   void scan(const HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 
-  // The file is `received` at once; the test calls `loaded`.
+  // Replaces the contents with `received` at once. The test calls `loaded`.
   void load(const raft::SnapshotMeta& /*snapshot*/,
             Callback<void(Result<Restored>)> done) override {
     static_cast<SqliteSnapshot&>(*this) = received;
     loaded = std::move(done);
   }
-  void write_one();  // the oldest batch gets into the file
-  void read_one();   // the oldest read is answered
+  void write_one();  // completes the oldest write
+  void read_one();   // completes the oldest read
   void crash();
 
   struct Write {

@@ -1,4 +1,4 @@
-// Requests of version 2 on their way through the log, and the cluster's own entries among them.
+// v2 requests on their way through the log, and the cluster's own keys in the v2 store.
 #include <doctest/doctest.h>
 
 #include "server/replica/apply/cluster_keys.h"
@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// "set /1/a@4", or why not.
+// Returns the event, such as "set /1/a@4", the value of a get, or the error.
 std::string response_to(HandMember& member, v2store::Command command) {
   std::string response = "none yet";
   member.replica->propose(std::move(command), [&](const Result<V2Outcome>& result) {
@@ -59,7 +59,7 @@ TEST_CASE("the first key of a new cluster of one has index 4, as in etcd") {
 
 TEST_CASE("what has a TTL ends by a command in the log") {
   HandMember member;
-  member.clock.advance(std::chrono::years{40});  // the keyspace takes no end before 2000
+  member.clock.advance(std::chrono::years{40});  // the v2 store ignores an expiry before 2000
   member.run();
   const auto now = member.clock.wall();
   CHECK(response_to(member, set("/1/short", "x", now + 2s)) == "set /1/short@4");
@@ -69,7 +69,7 @@ TEST_CASE("what has a TTL ends by a command in the log") {
   CHECK(tree(member).find("/1/short") != nullptr);
   member.clock.advance(1s);
   member.tick();
-  CHECK(tree(member).find("/1/short") != nullptr);  // until the log has it
+  CHECK(tree(member).find("/1/short") != nullptr);  // until the expiry is committed
   member.run();
   CHECK(tree(member).find("/1/short") == nullptr);
   CHECK(tree(member).find("/1/long") != nullptr);
@@ -77,7 +77,7 @@ TEST_CASE("what has a TTL ends by a command in the log") {
   const Index applied = member.replica->applied();
   member.clock.advance(1s);
   member.run();
-  CHECK(member.replica->applied() == applied);  // nothing to end, nothing to say
+  CHECK(member.replica->applied() == applied);  // nothing expired, so nothing was proposed
 }
 
 TEST_CASE("after a crash every answered write is there, however far the file had got") {

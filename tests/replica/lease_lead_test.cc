@@ -27,7 +27,7 @@ TEST_CASE("a lease that is granted is renewed, though the leader has yet to appl
   respond(member);
   REQUIRE(member.replica->raft_status().commit > member.replica->applied());
 
-  // Its holder was told by another member.
+  // Another member has already acknowledged the grant to the client.
   const auto ttl = renew(member, 7);
   const auto unknown = renew(member, 8);
   member.tick();

@@ -1,4 +1,4 @@
-// Very many leases that end at once, on a disk that works and on one that stands still.
+// Very many leases that expire at once, on a disk that works and on one that stalls.
 #include <algorithm>
 #include <string>
 
@@ -83,7 +83,7 @@ TEST_CASE("while the disk stands still no more is asked for than may be under wa
   CHECK(storm.entries_unsynced() <= 2 * kInFlightMax);
   CHECK(storm.member.replica->proposals_pending() <= 2 * kInFlightMax);
 
-  // It goes on: nothing was lost, nothing happens twice.
+  // The disk resumes. No revoke is lost, and none happens twice.
   for (int round = 0; storm.leases() > 0 && round < 100; ++round) {
     storm.pass(1s);
     storm.member.run();

@@ -15,7 +15,7 @@ using namespace quorate::replica::testing;
 
 namespace {
 
-// What came of a change; shared with the callback the replica holds.
+// The result of a change; shared with the callback that the replica holds.
 struct ChangeResponder {
   int times = 0;
   std::string error = "none yet";
@@ -55,7 +55,7 @@ ChangeResponderPtr update(HandMember& member, MemberId id, std::vector<std::stri
   return response;
 }
 
-// The one that was added.
+// The id of the learner that was added.
 MemberId learner_of(const HandMember& member) {
   for (const auto& each : member.replica->members().list()) {
     if (each.is_learner) return each.id;
@@ -63,7 +63,7 @@ MemberId learner_of(const HandMember& member) {
   return {};
 }
 
-// This member says that it has started.
+// The proposal with which member `id` publishes that it has started.
 raft::Message publication_of(const HandMember& leader, MemberId id) {
   membership::Member member = *leader.replica->members().find(id);
   member.name = "started";

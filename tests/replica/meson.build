@@ -1,4 +1,4 @@
-# For members that are worked by hand and for simulated ones.
+# Shared by HandMember and the simulation.
 replica_testing_lib = static_library(
   'replica_testing',
   'founding.cc',

@@ -1,4 +1,4 @@
-// When a proposal leaves its member, and when it never does.
+// When a member forwards a proposal, and when it must never do so.
 #include <doctest/doctest.h>
 
 #include "tests/replica/three_members.h"
@@ -10,7 +10,7 @@ using raft::MessageType;
 
 namespace {
 
-// It has served, and knows no leader now.
+// Makes the member follow a leader and then lose it.
 void lose_leader(HandMember& member) {
   follow(member);
   member.tick(20);

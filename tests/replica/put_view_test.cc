@@ -60,7 +60,7 @@ void mutate(Rng& rng, std::string& wire) {
   }
 }
 
-// Its own fields with types of others, which protobuf passes over.
+// True if a known field has the wrong wire type. Protobuf skips such a field.
 bool has_wrong_types(const etcdserverpb::PutRequest& request) {
   const auto& unknown = request.GetReflection()->GetUnknownFields(request);
   for (int i = 0; i < unknown.field_count(); ++i) {
@@ -99,7 +99,7 @@ TEST_CASE("puts and what becomes of them when bytes change: as protobuf reads th
   CHECK(wrong_types > 10);
   CHECK(parsed > 1000);
   CHECK(refused > 1000);
-  // Unknown fields in groups, which proto3 does not have, are refused here and passed over there.
+  // Our parser refuses unknown fields in groups, which proto3 does not have. Protobuf skips them.
   CHECK(groups < 10);
 }
 

@@ -12,7 +12,7 @@ using namespace quorate::replica::testing;
 
 namespace {
 
-// A member with keys "000" and on in its file, none of them in memory.
+// A member with the keys "00000", "00001", ... in its backend, and no rows in memory.
 struct RangeFixture {
   explicit RangeFixture(int keys, const HandMember::Options& with = options()) : member{with} {
     member.run();
@@ -51,7 +51,7 @@ TEST_CASE("a long range comes in slices, one a turn, a few of them ahead") {
   const auto read = f.begin(everything(), consumer);
   CHECK(consumer.begun == "3501/3501");
   CHECK(f.member.backend.reads.size() == 1);
-  // Its rows may be of any size.
+  // The first slice is small, because the size of the rows is not known yet.
   CHECK(f.member.backend.reads[0].numbers.size() == 16);
   while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
   CHECK(f.member.backend.reads.size() == 1);
@@ -258,7 +258,7 @@ void warm(RangeFixture& f) {
   REQUIRE(f.member.replica->store().current().is_whole());
 }
 
-// Of all keys, as "key=value@revision".
+// Reads all keys without the backend. Returns "key=value@revision" for each.
 std::vector<std::string> read_without_file(RangeFixture& f) {
   Consumer consumer;
   const auto read = f.begin(everything(), consumer);
@@ -293,7 +293,7 @@ TEST_CASE("keys that change while all rows are brought into memory are not broug
   const mvcc::CurrentRows& current = f.member.replica->store().current();
   while (current.is_off())
     f.member.backend.reads.empty() ? f.member.tasks.run_one() : f.member.backend.read_one();
-  // Those in front were visited, those behind were not.
+  // The load has already visited keys 1 and 2, but not yet 2998 and 2999.
   for (const int key : {1, 2999}) (void)f.member.put(RangeFixture::key(key), "changed");
   for (const int key : {2, 2998}) (void)f.member.remove(RangeFixture::key(key));
   f.member.run();

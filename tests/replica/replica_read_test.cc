@@ -17,7 +17,7 @@ HandMember::Options with(std::set<std::uint64_t> voters, std::size_t cache_bytes
   return options;
 }
 
-// The questions sent since the last call, whether the leader still leads.
+// The contexts of the heartbeats sent since the last call to confirm the leadership.
 std::vector<SharedBytes> questions(HandMember& member) {
   std::vector<SharedBytes> asked;
   for (const auto& message : member.peers.sent) {
@@ -27,7 +27,7 @@ std::vector<SharedBytes> questions(HandMember& member) {
   return asked;
 }
 
-// What the other voter of two answers.
+// Delivers a message from member 2, the other voter.
 void hear(HandMember& member, raft::MessageType type, std::uint64_t term, Index index = {},
           SharedBytes context = {}) {
   raft::Message message;
@@ -40,7 +40,7 @@ void hear(HandMember& member, raft::MessageType type, std::uint64_t term, Index 
   member.replica->receive(std::move(message));
 }
 
-// Makes member 1 of {1, 2} leader, with everything of its log held by both.
+// Makes member 1 the leader of {1, 2}. Both members then hold its whole log.
 void lead(HandMember& member) {
   member.run();
   while (member.replica->raft_status().role == raft::Role::follower) member.tick();
@@ -106,7 +106,7 @@ TEST_CASE(
   const auto asked = questions(member);
   REQUIRE(asked.size() == 1);
 
-  const auto third = member.confirm_read();  // after the question: it needs one of its own
+  const auto third = member.confirm_read();  // too late for this round of heartbeats
   member.flush();
   CHECK(questions(member).empty());
   hear(member, raft::MessageType::heartbeat_response, term, {}, asked[0]);
@@ -169,7 +169,7 @@ TEST_CASE("a read that asked the old leader is confirmed by the new one") {
 TEST_CASE("a transaction compares more rows than memory may hold") {
   constexpr int kRows = 8;
   HandMember::Options options = HandMember{}.options;
-  options.config.cache_bytes_max = 10'000;  // half of it for rows that were read: four of these
+  options.config.cache_bytes_max = 10'000;  // half is for rows that were read: four rows
   HandMember member{options};
   member.run();
   const std::string value(1000, 'v');
@@ -183,7 +183,7 @@ TEST_CASE("a transaction compares more rows than memory may hold") {
     compare->set_value(value);
   }
   member.run();
-  // Some are in memory already, and would be pushed out by the others.
+  // Some rows are cached already, and reading the others would evict them.
   std::vector<RowNumber> first;
   for (int i = 1; i <= kRows / 2; ++i) first.emplace_back(i);
   member.replica->fetch_rows(first, [](const Result<std::vector<mvcc::RowPtr>>&) {});

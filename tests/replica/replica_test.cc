@@ -43,7 +43,7 @@ TEST_CASE("a lone member rests unless something waits for a time") {
 
   const auto put = member.put("k", "v");
   member.flush();
-  CHECK_FALSE(member.replica->is_at_rest());  // until the log has it, or its time is up
+  CHECK_FALSE(member.replica->is_at_rest());  // until the put is durable or times out
   member.run();
   REQUIRE(put->error() == "ok");
   CHECK(member.replica->is_at_rest());
@@ -52,7 +52,7 @@ TEST_CASE("a lone member rests unless something waits for a time") {
   member.flush();
   member.log.sync_one();
   REQUIRE(second->error() == "ok");
-  CHECK_FALSE(member.replica->is_at_rest());  // the file gets it with the next tick
+  CHECK_FALSE(member.replica->is_at_rest());  // the backend gets the row with the next tick
   member.tick();
   CHECK(member.replica->is_at_rest());
 
@@ -152,7 +152,7 @@ TEST_CASE("many writers are served in halves, and a smaller batch waits only for
   member.log.sync_one();
   CHECK(late->is_there());
 
-  // The crowd is forgotten.
+  // After many small batches, the threshold is back at 16.
   for (int i = 0; i < 64; ++i) {
     put(1);
     member.run();

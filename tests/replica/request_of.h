@@ -1,4 +1,4 @@
-// A message as the replica takes it.
+// Converts a protobuf message to the replica's Request.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// Members that end at any moment and start again on what their disk holds.
+// Members that crash at any moment and restart from their disk.
 #include <doctest/doctest.h>
 
 #include "common/rng.h"

@@ -5,7 +5,7 @@
 namespace quorate::replica::testing {
 namespace {
 
-// A row of the file's own, as a reader would make it.
+// A separate copy of the row, as a read from the backend would make.
 mvcc::RowPtr copy_of(const mvcc::Row& row) {
   return mvcc::RowPtr::make(row.fields(), row.key(), row.value());
 }

@@ -1,4 +1,4 @@
-// What a table's file holds, in maps.
+// The contents of a backend, in maps.
 #pragma once
 
 #include <map>
@@ -18,16 +18,16 @@ struct SqliteSnapshot {
   Index applied;
   Term term;
 
-  // Requires: its rows are not there yet, and it is not older than what is there.
+  // Requires: the batch's rows are new, and its applied index is not below `applied`.
   void write(BackendBatch batch);
-  // Requires: all are there, as for read().
+  // Requires: all these rows exist. The same holds for read().
   void drop(const std::vector<RowNumber>& numbers);
   [[nodiscard]] std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& numbers) const;
   [[nodiscard]] std::vector<mvcc::RowPtr> part_of(const HistoryPart& part) const;
   [[nodiscard]] RowNumber meta_of(Revision main) const;
   [[nodiscard]] RowNumber last_row() const;
-  [[nodiscard]] Restored state() const;  // valid as long as this
-  // As another member holds it: its rows count from 1, without gaps.
+  [[nodiscard]] Restored state() const;  // valid as long as this object
+  // A copy as another member would hold it: the rows count from 1, without gaps.
   [[nodiscard]] SqliteSnapshot renumbered() const;
 };
 

@@ -53,7 +53,7 @@ void follow(HandMember& member) {
   append.commit = Index{4};
   member.replica->receive(append);
   member.run();
-  send_entries(member, take_forwarded(member));  // its publication
+  send_entries(member, take_forwarded(member));  // the member's publication
 }
 
 void send_entries(HandMember& member, const std::vector<SharedBytes>& commands) {

@@ -1,4 +1,4 @@
-// Handing over the lead.
+// Leadership transfer.
 #include <algorithm>
 
 #include <doctest/doctest.h>
@@ -93,7 +93,7 @@ TEST_CASE("what a leader meant to end is not passed on to the next one") {
   REQUIRE(lease->error() == "ok");
   REQUIRE(put->error() == "ok");
 
-  // The lease ends while the table's file is behind: nothing is proposed until it has caught up.
+  // The lease expires while the backend lags. Nothing is proposed until the backend catches up.
   member.clock.advance(std::chrono::minutes{1});
   member.tick();
   member.run_without_backend();

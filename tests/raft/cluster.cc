@@ -56,7 +56,7 @@ void Cluster::restart(MemberId id, std::size_t surviving_writes) {
   for (std::size_t i = 0; i < kept; ++i) member.disk.write(member.writes[i]);
   const std::optional<SnapshotMeta>& snapshot = member.disk.snapshot;
   if (snapshot && snapshot->index > member.applied_index) {
-    // Its state was safe before the write: the start adopts it.
+    // The snapshot's data was durable before this write, so the restart restores it.
     member.conf = snapshot->conf;
     member.applied_index = snapshot->index;
   }
@@ -159,7 +159,7 @@ void Cluster::apply(MemberId id) {
   while (!member.to_apply.empty()) {
     const Entry entry = std::move(member.to_apply.front());
     member.to_apply.pop_front();
-    if (entry.index <= member.applied_index) continue;  // a snapshot overtook it
+    if (entry.index <= member.applied_index) continue;  // a snapshot includes this entry
     REQUIRE(entry.index == member.applied_index.next());
     member.applied.push_back(entry);
     member.applied_index = entry.index;

@@ -21,9 +21,9 @@ class Cluster {
   struct Options {
     ConfState conf;
     Disk disk = Disk::instant;
-    Config config;  // its id is filled in for each node
+    Config config;  // the id is filled in for each node
     std::uint64_t seed = 1;
-    // Where their logs begin, at term 1, as after a snapshot: new members then need one as well.
+    // The logs begin after this index, at term 1, as after a snapshot. New members then need one.
     Index start;
   };
 
@@ -34,44 +34,44 @@ class Cluster {
   // One more node, outside every configuration unless its disk says otherwise.
   void add(MemberId id, const DurableLog& disk = {}, const ConfState& conf = {});
 
-  // ---- What happens
+  // ---- Events
   Actions step(MemberId id, const Event& event);
   void tick(MemberId id, int times = 1);
   void campaign(MemberId id) { step(id, Campaign{}); }
   void propose(MemberId id, const std::vector<std::string>& values);
   void change(MemberId id, std::string_view conf_change);  // as in conf_change_text.h
   void read(MemberId id, const std::string& question);
-  // Up to so many writes complete, together as one report.
+  // Completes up to `count` writes, and reports them together.
   void write(MemberId id, std::size_t count = SIZE_MAX);
-  // The state machine takes what was handed out; by itself unless applying is held.
+  // Applies the entries that raft has handed out. Automatic unless hold_apply() was called.
   void apply(MemberId id);
   void hold_apply(MemberId id) { members_.at(id).holds_apply = true; }
   void compact(MemberId id, Index index) { step(id, Compacted{index}); }
-  // Starts again from its disk, on which so many of the writes under way survived.
+  // Restarts the node from its disk. The first `surviving_writes` pending writes survive.
   void restart(MemberId id, std::size_t surviving_writes = 0);
 
   // ---- The network: messages wait until they are delivered or dropped.
   using Choice = std::function<bool(const Message&)>;
   static Choice to(MemberId id);
   static Choice any();
-  void deliver(const Choice& choice);  // those waiting now, in order
+  void deliver(const Choice& choice);  // the messages waiting now, in order
   void drop(const Choice& choice);
   void inject(Message message) { network_.push_back(std::move(message)); }
   [[nodiscard]] const std::deque<Message>& network() const { return network_; }
-  std::vector<Message> take_network();  // as delivered to the test
-  // Cut off: what is sent to it or by it is lost.
+  std::vector<Message> take_network();  // removes the waiting messages and returns them
+  // All messages to or from an isolated member are lost.
   void isolate(MemberId id) { isolated_[id] = true; }
   void rejoin(MemberId id) { isolated_[id] = false; }
-  // Everything that can happen without time, among these members (all if empty).
+  // Completes writes and delivers messages, without ticks, for these members (all if empty).
   void stabilize(const std::vector<MemberId>& among = {});
-  // Campaigns and stabilizes. Requires: it wins.
+  // Campaigns and stabilizes. Requires: the member wins.
   void elect(MemberId id);
 
-  // ---- What can be seen
+  // ---- Inspection
   [[nodiscard]] const Node& node(MemberId id) const { return *members_.at(id).node; }
-  [[nodiscard]] MemberId leader() const;  // nobody unless exactly one leads in the newest term
+  [[nodiscard]] MemberId leader() const;  // of the newest term; 0 if there is none
   [[nodiscard]] std::vector<MemberId> ids() const;
-  [[nodiscard]] std::vector<std::string> applied(MemberId id) const;  // not empty ones
+  [[nodiscard]] std::vector<std::string> applied(MemberId id) const;  // skips empty entries
   [[nodiscard]] const std::vector<ReadReady>& reads(MemberId id) const;
   [[nodiscard]] const DurableLog& disk(MemberId id) const { return members_.at(id).disk; }
   [[nodiscard]] std::size_t writes_under_way(MemberId id) const;
@@ -107,7 +107,7 @@ class Cluster {
   std::vector<std::string> trace_;
 };
 
-// That many voters, of which the first leads; nothing is under way.
+// A cluster in which n1 leads and no message is under way.
 [[nodiscard]] Cluster elected(std::uint64_t voters = 3);
 
 }  // namespace quorate::raft::testing

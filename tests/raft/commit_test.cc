@@ -1,4 +1,4 @@
-// Raft §5.4.2: what commits entries of earlier terms. Figure 8.
+// Raft §5.4.2 and figure 8: how entries of earlier terms are committed.
 #include <doctest/doctest.h>
 
 #include "tests/raft/cluster.h"
@@ -21,8 +21,8 @@ Cluster five_with(const std::vector<std::vector<std::uint64_t>>& logs, std::uint
   return cluster;
 }
 
-// Steps (a) to (c) of figure 8: entry 2 of term 2 is on a majority, its leader of term 4 has it
-// from term 2 and cannot get its own entry of term 4 across.
+// Starts from step (c) of figure 8, and goes on to (e): n1 wins term 4 and replicates both entry 2
+// of term 2 and its own entry 3 to a majority.
 Cluster figure_8_c() {
   Cluster cluster = five_with({{1, 2}, {1, 2}, {1}, {1}, {1, 3}}, 3);
   cluster.isolate(n5);
@@ -82,7 +82,7 @@ TEST_CASE("once committed, an entry keeps others from being elected (figure 8 e)
   REQUIRE(cluster.node(n1).commit_index() == Index{3});
   for (const MemberId id : {n4, n5}) cluster.rejoin(id);
   cluster.isolate(n1);
-  // Long after: nobody remembers having heard a leader.
+  // Time passes until n2 and n3 forget their leader.
   for (int i = 0; i < 10; ++i) {
     cluster.tick(n2);
     cluster.tick(n3);
@@ -98,7 +98,7 @@ TEST_CASE("a new leader commits its predecessor's entries with its own first one
   cluster.elect(n1);
   cluster.propose(n1, {"x"});
   cluster.deliver(Cluster::to(n2));
-  cluster.drop(Cluster::any());  // n1 does not learn that n2 has it
+  cluster.drop(Cluster::any());  // n1 does not learn that n2 has the entry
   REQUIRE(cluster.node(n1).commit_index() == Index{1});
   cluster.isolate(n1);
   cluster.tick(n3, 10);  // forgets the leader

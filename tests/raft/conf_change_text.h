@@ -8,12 +8,12 @@
 
 namespace quorate::raft::testing {
 
-// Verbs: add, learner, remove, update; in front of them nothing (automatic), "joint" (left by
-// itself) or "explicit" (left when asked). Empty = leave the joint configuration.
+// Verbs: add, learner, remove, update. The prefix chooses the transition: none (automatic), "joint"
+// (left automatically) or "explicit" (left on request). Empty text leaves the joint configuration.
 [[nodiscard]] std::string to_text(const ConfChange& change);
-// Requires: written as above.
+// Requires: the text has the form that to_text() writes.
 [[nodiscard]] ConfChange conf_change_from(std::string_view text);
-// The entry type that etcd would use: the old one when it can say it.
+// Uses the entry type that etcd would: the old one if it can express the change.
 [[nodiscard]] Proposal proposal_of(const ConfChange& change);
 
 [[nodiscard]] MemberId member_from(std::string_view text);  // n2, hex as in describe.h

@@ -15,14 +15,14 @@ struct DurableLog {
   std::vector<Entry> entries;
   std::optional<SnapshotMeta> snapshot;  // the newest one received
 
-  // Requires: the write fits to what is here (no gaps, no entry older than the one before it).
+  // Requires: the write leaves no gap in the log and does not lower the term.
   void write(const Persist& persist);
-  // Forgets entries up to here. Requires: it is held, or already forgotten.
+  // Forgets entries up to `index`. Requires: index <= last_index().
   void release(Index index);
 
   [[nodiscard]] Index last_index() const { return Index{start_index.value() + entries.size()}; }
   [[nodiscard]] std::optional<Term> term_of(Index index) const;
-  // As it is found at a start, by a state machine that came this far.
+  // The state at a restart, with a state machine at `applied`.
   [[nodiscard]] Restored restored(Index applied, const ConfState& conf) const;
 };
 

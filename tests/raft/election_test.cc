@@ -12,7 +12,7 @@ using namespace quorate::raft::testing;
 
 namespace {
 
-// Elections in the paper's own way, without a vote before the vote.
+// Elections as in the paper: without pre-vote and check-quorum.
 Cluster::Options paper(std::vector<MemberId> voters) {
   Cluster::Options options;
   options.conf.voters = std::move(voters);
@@ -253,7 +253,7 @@ TEST_CASE("learners and strangers do not stand, but a learner that is asked vote
   cluster.tick(n4, 100);
   CHECK(cluster.node(n3).role() == Role::follower);
   CHECK(cluster.node(n4).role() == Role::follower);
-  // Who asks knows it as a voter: it was promoted and has not heard of it.
+  // The candidate takes n3 for a voter: n3 may have been promoted without knowing it yet.
   cluster.step(n3, Received{{.type = MessageType::vote, .to = n3, .from = n1, .term = Term{1}}});
   CHECK_FALSE(only(cluster.take_network(), MessageType::vote_response)->reject);
 }

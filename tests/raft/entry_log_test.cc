@@ -9,7 +9,7 @@ using namespace quorate::raft;
 
 namespace {
 
-// A log whose entries have these terms, after `start`.
+// Entries with these terms, after `start`.
 std::vector<Entry> entries(Index start, std::initializer_list<std::uint64_t> terms) {
   std::vector<Entry> all;
   for (const std::uint64_t term : terms) {
@@ -73,7 +73,7 @@ TEST_CASE("cutting drops an entry and what follows") {
   log.cut_from(Index{3});
   CHECK(log.last_index() == Index{2});
   CHECK(log.last_term() == Term{1});
-  log.cut_from(Index{3});  // there is nothing
+  log.cut_from(Index{3});  // nothing left to cut
   CHECK(log.last_index() == Index{2});
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("where logs could agree: no later than the given place, no newer than 
   CHECK(place(6, 4) == std::pair{std::uint64_t{4}, std::uint64_t{3}});
   CHECK(place(6, 2) == std::pair{std::uint64_t{1}, std::uint64_t{1}});
   CHECK(place(6, 0) == std::pair{std::uint64_t{0}, std::uint64_t{0}});
-  // Not held here: it could agree, nothing says otherwise.
+  // Index 9 is beyond the log, so a match there cannot be ruled out.
   CHECK(place(9, 1) == std::pair{std::uint64_t{9}, std::uint64_t{0}});
 }
 

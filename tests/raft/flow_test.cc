@@ -55,7 +55,7 @@ TEST_CASE("acknowledgements open the window, and what waited goes out together")
   cluster.take_network();
   cluster.step(n1, acknowledged(n2, 3));
   const std::vector<Message> appends = appends_to(cluster, n2);
-  // One with the news of the commit, which takes along all that waits.
+  // One append announces the commit and carries all waiting entries.
   REQUIRE(appends.size() == 1);
   CHECK(appends[0].entries.size() == 7);
   cluster.step(n1, acknowledged(n2, 2));  // late
@@ -143,7 +143,7 @@ TEST_CASE("followers hear of a commit at once, with an empty append if there is 
     CHECK(message.entries.empty());
     CHECK(message.commit == Index{2});
   }
-  // The slower one has been told already.
+  // n3 has already been told of the commit.
   cluster.step(n1, acknowledged(n3, 2));
   CHECK(cluster.take_network().empty());
 }
@@ -171,7 +171,7 @@ TEST_CASE("too many bytes of proposals that are not committed are refused (thesi
   for (int i = 0; i < 3; ++i) CHECK_FALSE(is_dropped(kilobyte));
   CHECK(is_dropped(kilobyte));
   CHECK(is_dropped("x"));
-  CHECK_FALSE(is_dropped(""));  // empty ones always find room
+  CHECK_FALSE(is_dropped(""));  // the limit does not apply to empty proposals
   for (const MemberId id : {n2, n3}) cluster.rejoin(id);
   cluster.tick(n1);
   cluster.stabilize();

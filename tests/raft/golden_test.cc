@@ -1,4 +1,4 @@
-// Replays the transcripts of tests/golden/raft; --rewrite makes them say what comes out now.
+// Replays the transcripts of tests/golden/raft. --rewrite updates them with the present output.
 //
 //   raft_golden_test DIRECTORY [--rewrite] [NAME...]
 //

@@ -1,4 +1,4 @@
-// Messages that no correct member sends: they change nothing and bring nobody down.
+// Messages that no correct member sends. They must change nothing and crash no member.
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
@@ -12,7 +12,7 @@ using namespace quorate::raft::testing;
 
 namespace {
 
-// The member is as before and says nothing.
+// Checks that the member does not change and sends nothing.
 void require_ignored(Cluster& cluster, const Message& message) {
   const auto seen = [&] {
     const Node& node = cluster.node(message.to);
@@ -93,8 +93,8 @@ TEST_CASE("answers of strangers are ignored") {
 }
 
 TEST_CASE("random messages keep every invariant") {
-  // Everything a peer can say, short of claiming commits or matches that never were: those are
-  // lies about durable state which no check can find out.
+  // Any message except false claims of commits or matches. Those are lies about durable state,
+  // which no check can detect.
   Rng rng{11};
   const auto small = [&](std::uint64_t below) { return rng.below(below); };
   for (int run = 0; run < 40; ++run) {

@@ -1,4 +1,4 @@
-// Short names for what the tests speak of all the time.
+// Short names and helpers for the raft tests.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 
 namespace quorate {
 
-// For what doctest prints.
+// Lets doctest print ids.
 template <class Tag, class Rep>
 std::ostream& operator<<(std::ostream& out, Id<Tag, Rep> id) {
   return out << id.value();
@@ -37,7 +37,7 @@ inline std::vector<Entry> entries_after(std::uint64_t previous,
   return entries;
 }
 
-// The only message of this type. Requires: there is exactly one.
+// The only message of this type; null unless there is exactly one.
 inline const Message* only(const std::vector<Message>& messages, MessageType type) {
   const auto is_it = [type](const Message& message) { return message.type == type; };
   if (std::ranges::count_if(messages, is_it) != 1) return nullptr;

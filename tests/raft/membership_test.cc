@@ -1,4 +1,4 @@
-// Raft §6 and thesis chapter 4: changing who takes part.
+// Raft §6 and thesis chapter 4: membership changes.
 #include <doctest/doctest.h>
 
 #include "server/raft/describe.h"
@@ -16,7 +16,7 @@ std::string conf(const Cluster& cluster, MemberId id) {
   return raft::to_text(cluster.node(id).conf_state());
 }
 
-// Its log begins after 10, so that new members begin with a snapshot.
+// A cluster whose log begins after index 10, so that new members need a snapshot.
 Cluster elected_late(std::uint64_t voters = 3) {
   Cluster::Options options;
   for (std::uint64_t id = 1; id <= voters; ++id) options.conf.voters.emplace_back(id);
@@ -89,7 +89,7 @@ TEST_CASE("only one change at a time: the next becomes an empty entry (thesis §
   cluster.change(n1, "learner n5");
   cluster.stabilize();
   CHECK(conf(cluster, n1) == "(n1 n2 n3) learners(n4)");
-  // It holds its place in the log, without a type and without data.
+  // The refused change keeps its place in the log, as a normal entry without data.
   CHECK(cluster.node(n1).last_index() == Index{13});
   CHECK(cluster.disk(n2).entries[2].type == EntryType::normal);
   CHECK(cluster.disk(n2).entries[2].data.empty());
@@ -195,7 +195,7 @@ TEST_CASE("a leader that removes itself hands over once that is applied (thesis 
   CHECK(cluster.node(n1).role() == Role::leader);
   cluster.stabilize();
   CHECK(conf(cluster, n2) == "(n2 n3)");
-  // Without waiting for a timeout; the new leader has no reason to tell the old one.
+  // n2 leads without waiting for a timeout. It has no reason to tell n1, which was removed.
   CHECK(cluster.leader() == n2);
   CHECK(cluster.node(n1).role() == Role::leader);
   const Actions actions = cluster.step(n1, Proposed{{{EntryType::normal, SharedBytes{"x"}}}});
@@ -233,7 +233,7 @@ TEST_CASE("a leader that has left does not count what it still writes (thesis §
   cluster.write(n2);
   cluster.deliver(Cluster::to(n1));
   REQUIRE(conf(cluster, n1) == "(n2 n3)");
-  // x is on n2 and now on n1: that is one of two.
+  // x is on n2 and now on n1. Only n2 counts, so that is one voter of two.
   const Index commit = cluster.node(n1).commit_index();
   cluster.write(n1);
   CHECK(cluster.node(n1).commit_index() == commit);
@@ -253,8 +253,8 @@ TEST_CASE("until then the others hear from it that its removal is committed") {
 }
 
 TEST_CASE("a member that is needed for a quorum and has left tells what is committed") {
-  // n2 holds the change but not its commit, nor the entry behind it. By its own configuration it
-  // needs the vote of n1, whose log is longer and who may not stand itself.
+  // n2 holds the change, but neither knows of its commit nor holds the next entry. By its own
+  // configuration n2 needs the vote of n1. But n1 has the longer log, and may not campaign itself.
   Cluster cluster = elected_late(2);
   cluster.change(n1, "remove n1");
   cluster.deliver(Cluster::to(n2));
@@ -406,7 +406,7 @@ TEST_CASE("a member that was never told of the cluster learns of it from the log
   cluster.tick(n1);
   cluster.elect(n1);
   cluster.change(n1, "add n2");
-  // It knows nobody, starts at term 0 and says what it has: nothing.
+  // n2 knows no members, starts at term 0, and responds that its log is empty.
   std::vector<Message> sent = cluster.take_network();
   const Message* probe = only(sent, MessageType::append);
   REQUIRE(probe != nullptr);

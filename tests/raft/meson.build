@@ -7,7 +7,7 @@ raft_testing_lib = static_library(
 )
 raft_testing_dep = declare_dependency(link_with : raft_testing_lib, dependencies : raft_dep)
 
-# Apart, as it needs doctest, which the simulation is without.
+# A separate library, because it needs doctest and the simulation does not link doctest.
 raft_cluster_lib = static_library(
   'raft_cluster', 'cluster.cc',
   include_directories : root_inc,
@@ -44,7 +44,7 @@ test(
   ),
 )
 
-# Transcripts; run by hand with --rewrite after a change that is meant.
+# Transcripts. After an intended change, run by hand with --rewrite.
 test(
   'raft_golden',
   executable(

@@ -1,4 +1,5 @@
-// What must be durable before what is said: Raft figure 2 and §5.2, thesis §3.8 and §10.2.1.
+// The state that must be durable before a message leaves: Raft figure 2, §5.2; thesis §3.8,
+// §10.2.1.
 #include <doctest/doctest.h>
 
 #include "tests/raft/cluster.h"
@@ -213,7 +214,7 @@ TEST_CASE("a write's completion says nothing of entries that took the place of i
                              .index = Index{3},
                              .commit = Index{3}}});
   cluster.write(n1, 1);
-  // On the disk is entry 2 as it is in the log, but it will be overwritten and written again.
+  // The disk now has the right entry 2, but the next write replaces it and the third restores it.
   CHECK(cluster.node(n1).applied_index() == Index{1});
   CHECK(cluster.node(n1).commit_index() == Index{3});
   cluster.take_trace();
@@ -225,8 +226,8 @@ TEST_CASE("a write's completion says nothing of entries that took the place of i
 }
 
 TEST_CASE("what an old write promised its leader may be said even when a newer one overtook it") {
-  // The promise was made in the older term, before any vote for a newer one: whoever was elected
-  // since needed a log with these entries, or a majority without them (Raft §5.4.3).
+  // The acknowledgement belongs to the older term and precedes any vote in a newer one. A leader
+  // elected since then needed a log with these entries, or a majority without them (Raft §5.4.3).
   Cluster cluster = Cluster::of(5, Cluster::Disk::slow);
   cluster.step(n1, append(n2, n1, 1, 0, 0, {1}));
   cluster.step(n1, append(n3, n1, 2, 0, 0, {2}));

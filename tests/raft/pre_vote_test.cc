@@ -19,7 +19,7 @@ Cluster with(bool pre_vote, bool check_quorum, std::uint64_t voters = 3) {
   return Cluster{options};
 }
 
-// Time passes for a member that hears nothing, without what it sends meanwhile.
+// Ticks the member for an election timeout, and drops the messages that it sends meanwhile.
 void forget_leader(Cluster& cluster, MemberId id) {
   cluster.tick(id, 10);
   cluster.drop([id](const Message& message) { return message.from == id; });
@@ -111,7 +111,7 @@ TEST_CASE("without pre-vote who comes back forces an election, and is heard by t
   const Term stuck = cluster.node(n3).term();
   REQUIRE(stuck > Term{1});
   cluster.rejoin(n3);
-  // The others do not listen to its requests; but its answer to the heartbeat tells the term.
+  // The others ignore n3's vote requests, but its response to a heartbeat carries its term.
   cluster.tick(n1);
   cluster.stabilize();
   CHECK(cluster.node(n1).role() == Role::follower);
@@ -173,7 +173,7 @@ TEST_CASE("a leader that hears no majority for an election timeout steps down (t
   Cluster cluster = with(true, true);
   cluster.elect(n1);
   cluster.isolate(n1);
-  cluster.tick(n1, 10);  // its followers were heard within this one
+  cluster.tick(n1, 10);  // n1 heard its followers within this election timeout
   CHECK(cluster.node(n1).role() == Role::leader);
   cluster.tick(n1, 10);
   CHECK(cluster.node(n1).role() == Role::follower);
@@ -222,7 +222,7 @@ TEST_CASE("late pre-votes do not elect a candidate") {
   Cluster cluster = with(true, true, 5);
   cluster.campaign(n1);
   cluster.deliver([](const Message& message) { return message.to != n1; });
-  cluster.deliver(Cluster::to(n1));  // two make it a candidate, two more come late
+  cluster.deliver(Cluster::to(n1));  // two pre-votes make n1 a candidate; two more come late
   CHECK(cluster.node(n1).role() == Role::candidate);
 }
 
@@ -239,7 +239,7 @@ TEST_CASE("two pre-candidates at once still end with one leader") {
 }
 
 TEST_CASE("a member with a newer term and a shorter log does not lock the others out") {
-  // As it comes about where some members stand without a pre-vote.
+  // This can happen where some members campaign without a pre-vote.
   Cluster modern = with(true, true);
   modern.elect(n1);
   modern.isolate(n3);

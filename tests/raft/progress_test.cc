@@ -36,7 +36,7 @@ TEST_CASE("a probe pauses after one append with entries, until something is hear
   CHECK_FALSE(progress.is_paused());
   progress.sent_entries(2);
   CHECK(progress.is_paused());
-  CHECK(progress.next() == Index{5});  // it is not known to have arrived
+  CHECK(progress.next() == Index{5});  // the append is not known to have arrived
   progress.heard_heartbeat();
   CHECK_FALSE(progress.is_paused());
 }
@@ -67,7 +67,7 @@ TEST_CASE("a rejected probe steps back to the hint, a late rejection is ignored"
   CHECK_FALSE(progress.rejected(Index{7}, Index{3}));
   CHECK(progress.rejected(Index{9}, Index{3}));
   CHECK(progress.next() == Index{4});
-  // A hint beyond what was asked does not lead forward.
+  // A hint beyond the rejected index does not move `next` forward.
   CHECK(progress.rejected(Index{3}, Index{20}));
   CHECK(progress.next() == Index{3});
 }
@@ -102,7 +102,7 @@ TEST_CASE("during a snapshot nothing else is sent; afterwards the log is probed 
     CHECK(progress.next() == Index{3});
   }
   CHECK(progress.state() == ProgressState::probe);
-  CHECK(progress.is_paused());  // its acknowledgement, or the next heartbeat, goes on
+  CHECK(progress.is_paused());  // until an acknowledgement or the next heartbeat
   progress.heard_heartbeat();
   CHECK_FALSE(progress.is_paused());
 }
@@ -121,6 +121,6 @@ TEST_CASE("a commit index is worth sending only when it tells more than before")
   CHECK_FALSE(progress.lacks_commit(Index{5}));
   CHECK(progress.lacks_commit(Index{6}));
   progress.sent_commit(Index{9});
-  // All it has been sent is already committed by that.
+  // Commit index 9 already covers every entry that was sent.
   CHECK_FALSE(progress.lacks_commit(Index{10}));
 }

@@ -36,7 +36,7 @@ TEST_CASE("a follower asks its leader (thesis §6.4)") {
   cluster.propose(n1, {"x"});
   cluster.stabilize();
   cluster.read(n2, "q");
-  // Without a term: it is a client's question that is passed on.
+  // The message has no term, because it forwards a client's request.
   CHECK(cluster.network().front() == Message{.type = MessageType::read_index,
                                              .to = n1,
                                              .from = n2,

@@ -1,4 +1,4 @@
-// Raft §5.3: log replication; the logs of figure 7; hints that find where logs part.
+// Raft §5.3: log replication, the logs of figure 7, and hints that find where logs diverge.
 #include <doctest/doctest.h>
 
 #include "tests/raft/cluster.h"
@@ -144,7 +144,7 @@ TEST_CASE("entries that conflict are replaced, with all that follow them (Raft �
     REQUIRE(sent.size() == 1);
     CHECK_FALSE(sent[0].reject);
     CHECK(sent[0].index == Index{one.previous + one.terms.size()});
-    // The disk has become the same.
+    // The disk matches the log in memory.
     CHECK(cluster.disk(n1).entries.size() == cluster.node(n1).last_index().value());
     CHECK(cluster.disk(n1).entries.back().term ==
           *cluster.node(n1).term_of(cluster.node(n1).last_index()));
@@ -185,7 +185,7 @@ TEST_CASE("a new leader makes every log of figure 7 its own (Raft §5.3)") {
                                {1, 1, 1, 4, 4, 4, 4},
                                {1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3}},
                               7);
-  // Those with newer logs (c and d of the figure) do not vote for it, the others do.
+  // The members with newer logs (c and d of the figure) do not vote for n1; the others do.
   cluster.elect(n1);
   const std::string expected = "1/1 2/1 3/1 4/4 5/4 6/5 7/5 8/6 9/6 10/6 11/8";
   for (const MemberId id : cluster.ids()) {
@@ -196,7 +196,7 @@ TEST_CASE("a new leader makes every log of figure 7 its own (Raft §5.3)") {
 
 namespace {
 
-// How many rejections a new leader needs before the follower's log is its own.
+// How many rejections a new leader gets before the follower's log matches its own.
 long rejections(const std::vector<std::uint64_t>& leader,
                 const std::vector<std::uint64_t>& follower, std::uint64_t term) {
   Cluster cluster = with_logs({leader, follower, {}}, term);
@@ -218,7 +218,7 @@ long rejections(const std::vector<std::uint64_t>& leader,
 TEST_CASE("a follower's stray entries cost the leader one probe, not one for each") {
   // The leader skips its own terms that are newer than the hint.
   CHECK(rejections({1, 3, 3, 3, 5, 5, 5, 5, 5}, {1, 1, 1, 1, 2, 2}, 6) == 1);
-  // The follower skips its terms that are newer than what was asked.
+  // The follower skips its terms that are newer than the probe's.
   CHECK(rejections({1, 3, 3, 3, 3, 3, 3, 3, 7}, {1, 3, 3, 4, 4, 5, 5, 5, 6}, 8) == 2);
   // A missing tail is found at once.
   CHECK(rejections({1, 1, 1, 1, 1, 1, 1, 1}, {1, 1}, 2) == 1);
@@ -238,7 +238,7 @@ TEST_CASE("a hint without a term, as older members give, is taken as it is") {
                              .index = Index{1},
                              .reject = true,
                              .reject_hint = Index{0}}});
-  // 1 is known to match: no way back behind it.
+  // Index 1 is known to match, so the leader does not go back further.
   const std::vector<Message> sent = cluster.take_network();
   CHECK(only(sent, MessageType::append)->index == Index{1});
 }

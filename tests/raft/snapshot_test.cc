@@ -1,4 +1,4 @@
-// Raft §7: members that are so far behind that the log is no longer there.
+// Raft §7: members that lag so far that the entries they need are compacted.
 #include <doctest/doctest.h>
 
 #include "server/raft/describe.h"
@@ -13,7 +13,7 @@ namespace {
 
 const ConfState kThree{.voters = {n1, n2, n3}};
 
-// n3 was away while n1 and n2 committed three entries and forgot them.
+// n3 was away while n1 and n2 committed three entries and compacted them.
 Cluster compacted() {
   Cluster cluster = Cluster::of(3);
   cluster.elect(n1);
@@ -111,7 +111,7 @@ TEST_CASE("any snapshot that reconnects a follower to the log will do") {
   Cluster cluster = compacted();
   cluster.tick(n1);
   cluster.stabilize({n1, n2});
-  // n3 got its state elsewhere, up to 4, while the leader waits for one of its own.
+  // n3 gets a snapshot up to index 4 from elsewhere, while the leader's own is still under way.
   cluster.deliver(Cluster::to(n3));
   cluster.deliver(Cluster::to(n1));
   cluster.deliver(Cluster::to(n3));
@@ -229,7 +229,7 @@ TEST_CASE("snapshots that do not know this member, or make no sense, are left al
   unsound.learners = {n1};
   cluster.step(n1, snapshot(9, 5, without));
   cluster.step(n1, snapshot(9, 5, unsound));
-  cluster.step(n1, snapshot(9, 6));  // newer than the term it comes in
+  cluster.step(n1, snapshot(9, 6));  // the snapshot's term is newer than the message's
   cluster.step(n1,
                Received{{.type = MessageType::snapshot, .to = n1, .from = n2, .term = Term{5}}});
   CHECK(cluster.node(n1).last_index() == Index{0});

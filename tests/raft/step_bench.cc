@@ -1,5 +1,5 @@
-// What a step costs a leader, by the entry: batches of proposals from propose to apply. Not a test;
-// run it by hand, in a release build.
+// Measures a leader's time per entry, from propose to apply, in batches. Not a test; run it by
+// hand, in a release build.
 #include <chrono>
 #include <iostream>
 #include <string>
@@ -33,7 +33,7 @@ Node elected(std::uint64_t voters) {
   return node;
 }
 
-// Propose, write, acknowledge, apply, forget.
+// Propose, write, acknowledge, apply, compact.
 std::size_t run_batch(Node& node, std::uint64_t voters, const SharedBytes& data) {
   std::vector<Proposal> batch(kBatchEntries, Proposal{EntryType::normal, data});
   const Actions proposed = node.propose(std::move(batch));

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kDashes = "----";
 
-// The next exchange, or none at the end; then `before` holds what follows the last one.
+// Returns the next exchange, or nothing at the end. `trailer` then holds the file's last comments.
 std::optional<Exchange> read_exchange(std::istream& in, std::string& trailer) {
   Exchange exchange;
   std::string line;

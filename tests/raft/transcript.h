@@ -1,4 +1,4 @@
-// Golden files: what was asked, a line of dashes, what came of it, an empty line.
+// Golden files. An exchange is its commands, a line of dashes, their output and an empty line.
 //
 //   campaign n1
 //   ----
@@ -15,16 +15,16 @@
 namespace quorate::testing {
 
 struct Exchange {
-  std::string before;  // comments and empty lines in front of it, as they are
+  std::string before;  // the preceding comments and empty lines, unchanged
   std::vector<std::string> commands;
   std::string expected;
 };
 
-// Runs one command and returns what came of it, lines ending in \n.
+// Runs one command and returns its output, as lines ending in \n.
 using RunCommand = std::function<std::string(const std::string& command)>;
 
-// The exchanges of a file in which the outcome was another than expected. With `is_rewritten` the
-// file is changed to say what came out, and all is well.
+// Returns the exchanges whose output differs from the expected one. With `is_rewritten`, updates
+// the file instead and returns no differences.
 [[nodiscard]] std::vector<std::string> run_transcript(const std::filesystem::path& file,
                                                       const RunCommand& run, bool is_rewritten);
 

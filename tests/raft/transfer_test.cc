@@ -1,4 +1,4 @@
-// Thesis §3.10: handing over the lead.
+// Thesis §3.10: leadership transfer.
 #include <doctest/doctest.h>
 
 #include "tests/raft/cluster.h"
@@ -17,7 +17,7 @@ TEST_CASE("a member with the whole log takes over at once (thesis §3.10)") {
   CHECK(sent[0] ==
         Message{.type = MessageType::timeout_now, .to = n2, .from = n1, .term = Term{1}});
   cluster.step(n2, Received{sent[0]});
-  // Without a pre-vote, and saying why, since the others still hear their leader.
+  // n2 skips the pre-vote and marks its requests as a transfer: the others still hear their leader.
   CHECK(cluster.node(n2).role() == Role::candidate);
   for (const Message& message : cluster.network()) {
     CHECK(message.type == MessageType::vote);
@@ -96,7 +96,7 @@ TEST_CASE("a second wish for the same member changes nothing, for another it rep
   cluster.step(n1, TransferAsked{n2});
   cluster.tick(n1, 9);
   cluster.step(n1, TransferAsked{n2});
-  cluster.tick(n1, 1);  // the time of the first wish is up
+  cluster.tick(n1, 1);  // the first request times out
   CHECK(cluster.node(n1).transferring_to() == MemberId{});
   cluster.step(n1, TransferAsked{n2});
   cluster.step(n1, TransferAsked{n3});

@@ -1,4 +1,4 @@
-// What a real etcd answers and stores, next to what the book says.
+// Compares LeaseTable with the responses and stored records of a real etcd.
 #include <map>
 #include <string>
 #include <vector>
@@ -68,7 +68,7 @@ TEST_CASE("etcd raises and refuses the TTLs we do, and stores the same records")
     INFO("TTL ", ttl);
     REQUIRE(ours.has_value());
     CHECK(ours->ttl == theirs.ttl);
-    if (theirs.ttl < 100) continue;  // may end before we look
+    if (theirs.ttl < 100) continue;  // may expire before the snapshot
     const auto change = lease::stored(*ours);
     expected[change.key] = *change.value;
   }

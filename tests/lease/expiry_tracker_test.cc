@@ -26,7 +26,7 @@ Numbers numbers(const std::vector<LeaseId>& leases) {
   return ids;
 }
 
-// A member that leads from the start; what is due is applied only when the test says so.
+// A member that leads from the start. Revokes and checkpoints are applied only by the test.
 struct Leader {
   FakeClock clock;
   Lessor lessor;
@@ -47,7 +47,7 @@ struct Leader {
   }
   Due poll(std::size_t timers_max = 1000) { return lessor.expiry().poll(clock.now(), timers_max); }
   Numbers revokes() { return numbers(poll().revokes); }
-  // "id=remaining" of each
+  // "id=remaining" for each checkpoint that is due.
   std::string checkpoints() {
     std::string text;
     for (const auto& [id, remaining] : poll().checkpoints) {
@@ -181,7 +181,7 @@ TEST_CASE("no more revokes are in flight than allowed") {
   leader.revoke(3);
   CHECK(leader.revokes() == Numbers{6, 7});
   leader.clock.advance(3s);
-  CHECK(leader.revokes() == Numbers{4, 6, 7});  // lost, all three
+  CHECK(leader.revokes() == Numbers{4, 6, 7});  // all three were lost and are retried
   for (const std::int64_t id : {4, 6, 7}) leader.revoke(id);
   CHECK(leader.revokes() == Numbers{8});
 }
@@ -264,7 +264,7 @@ TEST_CASE("a leader that stepped down asks for nothing, not even what it had not
 TEST_CASE("what is left of a long lease is told every five minutes") {
   Leader leader;
   leader.grant(1, 1000);
-  leader.grant(2, 300);  // never: a next leader cannot add more than the interval
+  leader.grant(2, 300);  // no checkpoint: its TTL does not exceed the interval
   leader.clock.advance(299'999ms);
   CHECK(leader.checkpoints().empty());
   leader.clock.advance(1ms);
@@ -317,7 +317,7 @@ TEST_CASE("a renewal after a checkpoint says that the checkpoint must go") {
   leader.checkpoint(1, 700);
   leader.clock.advance(10s);
   CHECK(leader.renew(1).must_clear_checkpoint);
-  CHECK(leader.renew(1).must_clear_checkpoint);  // until it is applied
+  CHECK(leader.renew(1).must_clear_checkpoint);  // until the clearing is applied
   CHECK(leader.remaining(1) == 1000);
   leader.checkpoint(1, 0);
   CHECK(!leader.renew(1).must_clear_checkpoint);

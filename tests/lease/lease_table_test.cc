@@ -123,7 +123,7 @@ TEST_CASE("what was stored restores the book; keys follow from the rows in their
   CHECK(lease_table.find(LeaseId{8}) == Record{LeaseId{8}, 15, 0});
   CHECK(lease_table.find(LeaseId{9}) == Record{LeaseId{9}, 20, 20});
   lease_table.restore_key(LeaseId{7}, "a");
-  lease_table.restore_key(LeaseId{5}, "b");  // 5 is gone: an old row
+  lease_table.restore_key(LeaseId{5}, "b");  // an old row: lease 5 is gone
   lease_table.restore_key(LeaseId{7}, "b");
   lease_table.restore_key(LeaseId{8}, "b");
   lease_table.restore_key(LeaseId{7}, "c");

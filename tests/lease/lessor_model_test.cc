@@ -1,5 +1,5 @@
-// Two members and their model under random entries, leaders that come and go, proposals that get
-// lost and restarts from what was stored.
+// Compares two members with a model, under random entries, changes of leader, lost proposals and
+// restarts from the stored records.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -40,7 +40,7 @@ using std::chrono::seconds;
 constexpr std::int64_t kTtlMin = 2;
 constexpr seconds kInterval{20};
 constexpr std::size_t kInFlightMax = 4;
-constexpr milliseconds kTick{1};  // how late a timer may ring
+constexpr milliseconds kTick{1};  // how late a timer may fire
 
 struct ModelLease {
   std::int64_t ttl;
@@ -268,7 +268,7 @@ class Duel {
     REQUIRE(in_flight <= kInFlightMax);
     if (is_any_waiting) REQUIRE(in_flight == kInFlightMax);
   }
-  // What is proposed is applied, stays on its way, is lost, or is known to have failed.
+  // A proposal is applied, stays in flight, is lost, or is reported as failed.
   void propose() {
     for (std::uint64_t count = rng_.below(4); count > 0 && !revokes_.empty(); --count) {
       const LeaseId id = revokes_.front();
@@ -341,7 +341,7 @@ class Duel {
   std::map<LeaseId, ModelLease> model_;
   std::map<std::string, std::string> stored_;
   std::vector<std::pair<LeaseId, std::string>> rows_;  // lease 0: without one, or a tombstone
-  std::deque<LeaseId> revokes_;                        // on their way
+  std::deque<LeaseId> revokes_;                        // proposed, not yet applied
   std::deque<Checkpoint> checkpoints_;
 };
 

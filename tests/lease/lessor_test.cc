@@ -43,7 +43,7 @@ TEST_CASE("a hundred thousand leases that end together are revoked within a seco
       REQUIRE(lessor.revoke(id).has_value());
     }
     ++turns;
-    clock.advance(2ms);  // an entry's way through a slow disk
+    clock.advance(2ms);  // the time to write an entry to a slow disk
   }
   CHECK(revoked == kLeases);
   CHECK(turns <= 500);

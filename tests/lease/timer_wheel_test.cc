@@ -18,7 +18,7 @@ using Timer = TimerWheel::Timer;
 using Tick = TimerWheel::Tick;
 using Timers = std::vector<Timer>;
 
-// What a wheel means: a list of all timers, searched from end to end.
+// A reference implementation: a list of all timers, searched from end to end.
 class Model {
  public:
   void arm(Timer timer, Tick due) {
@@ -77,7 +77,7 @@ void duel(std::uint64_t seed, std::uint64_t timers) {
   for (int round = 0; round < 4000; ++round) {
     const auto timer = static_cast<Timer>(rng.below(timers));
     if (rng.chance(2, 5)) {
-      // Now and then behind what pop() has reached.
+      // Now and then the timer is due before the tick that pop() has reached.
       Tick due = std::min(TimerWheel::kTickMax, model.now() + any_span(rng, TimerWheel::kTickMax));
       if (rng.chance(1, 8)) due = rng.below(model.now() + 1);
       wheel.arm(timer, due);

@@ -33,7 +33,7 @@ Placed placed_at(std::int64_t created, std::int64_t revision) {
   return {Revision{created}, Revision{revision}};
 }
 
-// Has its key, made at revision 5, and waits for l/9 to go.
+// A contender that has created its key at revision 5 and waits for the deletion of l/9.
 Contender waiting(LockCall lock_call) {
   Contender one{std::move(lock_call)};
   as<TakePlace>(one.begin());

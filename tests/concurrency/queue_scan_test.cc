@@ -19,7 +19,7 @@ struct Store {
     index.remove(key, revision, RowNumber{revision.value()});
   }
 
-  // What a scan finds, so many keys at a time.
+  // The key that a scan finds when it visits `keys_max` keys at a time.
   [[nodiscard]] std::string find(QueueScan::Wants wants, std::int64_t limit,
                                  std::size_t keys_max = 100) const {
     QueueScan scan{"q", Revision{limit}, wants};

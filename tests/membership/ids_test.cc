@@ -35,7 +35,7 @@ TEST_CASE("three members give the same cluster id in any order") {
   CHECK(to_hex(membership::cluster_id(members)) == "94b638bec7f75965");
 }
 
-// etcd 3.4.23, --initial-cluster-token etcd-cluster: its log says local-member-id and cluster-id.
+// From the log of etcd 3.4.23 (local-member-id, cluster-id), --initial-cluster-token etcd-cluster.
 TEST_CASE("several peer URLs are sorted before they are hashed") {
   const MemberId one =
       membership::initial_member_id(urls("http://127.0.0.1:31380"), "etcd-cluster");

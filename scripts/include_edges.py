@@ -1,4 +1,4 @@
-"""Which folder may include which: the arrows between the parts, and where libraries end.
+"""Which folder may include which, and which folders may use each library.
 
     main -> edges -> replica -> pure parts -> common
 """
@@ -6,7 +6,7 @@
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-# A row speaks for its folder and for those in it without a row of their own. A folder may always
+# A row covers its folder and every subfolder that has no row of its own. A folder may always
 # include itself. tests/ may include everything and has no row.
 FOLDERS = {
     "common": "",
@@ -15,7 +15,7 @@ FOLDERS = {
     "common/grpc": "common common/dial",
     "common/http": "common common/dial",
     "common/json": "common",
-    # Pure: they decide, and know no clock, socket, file or thread.
+    # Pure logic: these folders use no clock, socket, file or thread.
     "server/auth": "common common/json proto",
     "server/concurrency": "common server/mvcc",
     "server/v2/store": "common common/json",
@@ -47,13 +47,13 @@ FOLDERS = {
                  " server/http server/lease server/membership server/metrics server/mvcc"
                  " server/net server/replica server/watch",
     "server/wal": "common proto server/raft",
-    # The wiring, and the tasks that run by the clock.
+    # The wiring, and the periodic tasks.
     "server": "common common/dial common/http proto server/auth server/backend server/backup"
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
               " server/v2/store server/v3 server/wal",
-    # shell is at the bottom; the top puts the commands together. Only offline and v2 know parts of
-    # the server: they make data directories.
+    # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/offline and
+    # ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/json",
     "ctl/v2": "common common/dial common/http common/json ctl/shell server/datadir",
     "ctl/v3/output": "common common/json proto ctl/shell ctl/v3/client",
@@ -65,7 +65,7 @@ FOLDERS = {
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
 }
 
-# Libraries, by how their headers begin: the folders whose .cc files may include them.
+# For each library, named by the prefix of its headers: the folders whose .cc files may include it.
 LIBRARIES = {
     "boost/asio": "common common/dial common/http server/net",
     "boost/beast": "common common/http server/net",
@@ -97,7 +97,7 @@ _INCLUDE = re.compile(r'#\s*include\s*(?:"([^"]+)"|<([^>]+)>)')
 
 
 def _row_of(folder: str, rows: Collection[str]) -> str | None:
-    """The nearest folder with a row, from this one up."""
+    """Returns this folder if it has a row, or else its nearest ancestor with a row."""
     while folder and folder not in rows:
         folder = folder.rpartition("/")[0]
     return folder or None

@@ -3,7 +3,7 @@
 
     lint.py [DIRECTORY]      default: the repository this file is in
 
-Prints file:line: sentence for each problem and ends with 1 if there is any.
+Prints file:line: sentence for each problem and exits with 1 if there is any.
 """
 
 import os
@@ -18,10 +18,10 @@ from retired_words import check_words
 Problems = Iterator[tuple[int, str]]  # the number of the line, and a sentence
 
 COLUMNS_MAX = 100
-HEADER_LINES = 150  # a header has fewer
+HEADER_LINES = 150  # exclusive limit
 SOURCE_LINES = 600
 
-# Until they are split: longer than that, and below this.
+# These headers may exceed HEADER_LINES until they are split, but must stay below this limit.
 LONG_HEADER_LINES = 260
 LONG_HEADERS = {
     "server/raft/node.h",
@@ -30,7 +30,7 @@ LONG_HEADERS = {
     "tests/wal/log_host.h",
 }
 
-# Put together, so that this file does not find itself.
+# The words are concatenated so that lint does not report this file.
 FORBIDDEN = {
     "TO" + "DO": "finish it, or write down what is missing where users read it",
     "FIX" + "ME": "fix it",
@@ -45,7 +45,7 @@ def is_cpp(path: str) -> bool:
 
 
 def is_source(path: str) -> bool:
-    """Written by hand and read by people."""
+    """True for the hand-written files that lint checks."""
     name = os.path.basename(path)
     return (is_cpp(path) or path.endswith((".py", ".sh")) or name == "meson.build"
             or os.path.dirname(path) in ("scripts", ".ci"))
@@ -108,7 +108,7 @@ def check_file(path: str, text: str) -> Problems:
 
 
 def files_in(root: str) -> list[str]:
-    """What git knows or would add."""
+    """Returns the files that git tracks or would add."""
     listed = subprocess.run(
         ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
         cwd=root, check=True, capture_output=True, text=True)

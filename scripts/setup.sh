@@ -1,12 +1,12 @@
 # Sourced by the other scripts: installs what they need, once, quietly; picks the linker.
 # Nothing here starts a service.
-# shellcheck shell=bash disable=SC2034  # the lists of packages are for those who source this
+# shellcheck shell=bash disable=SC2034  # the lists of packages are for the scripts that source this
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 built=$root/build/release
 setup_options=(--buildtype=release)
 
-# Checkouts in different folders share what the compiler cache holds.
+# Lets checkouts in different folders share the compiler cache.
 export CCACHE_BASEDIR=$root
 
 build_packages=(
@@ -16,7 +16,7 @@ build_packages=(
   prometheus-cpp-dev libjemalloc-dev zlib1g-dev libzstd-dev doctest-dev
 )
 
-# What the tests use besides: clients and tools that nobody here wrote.
+# The third-party clients and tools that the tests need.
 test_packages=(
   curl openssl python3 python3-etcd python3-etcd3 python3-etcd3gw python3-hpack python3-protobuf
   python3-websocket sqlite3 strace
@@ -69,8 +69,8 @@ configure() {
   }
 }
 
-# show_progress: reads ninja's "[12/345] .." and says how far it is: on a terminal in one line that
-# changes, elsewhere in a line now and then.
+# show_progress: reads ninja's "[12/345] .." lines and prints the progress. On a terminal it updates
+# one line; elsewhere it prints a line every 30 seconds.
 show_progress() {
   local line shown=$SECONDS
   while IFS= read -r line; do
@@ -86,7 +86,7 @@ show_progress() {
   [ ! -t 2 ] || printf '\r\033[K' >&2
 }
 
-# build TARGET...: shows how far it is, and the compiler's words only when it fails.
+# build TARGET...: shows the progress, and the compiler's output only if the build fails.
 build() {
   configure
   local log
@@ -116,7 +116,8 @@ peers() {
   )
 }
 
-# need_patroni: Patroni and PostgreSQL, without the database that Debian's package makes and starts.
+# need_patroni: installs Patroni and PostgreSQL, but keeps Debian's package from creating and
+# starting a database.
 need_patroni() {
   local settings=/etc/postgresql-common/createcluster.d sudo=()
   if ! is_installed postgresql-15; then

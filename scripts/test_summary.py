@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
-"""What a test run found, shortest and most important last: the slowest tests, the output of those
-that failed, and how many passed.
+"""Summarises a test run: the slowest tests, then the output of the failed tests, then the counts.
 
     test_summary.py build/release/meson-logs/testlog.json [REPORTS]
 
@@ -37,7 +36,7 @@ def print_failure(test: dict[str, Any]) -> None:
 
 
 def sanitizer_reports(folder: Path) -> list[dict[str, Any]]:
-    """In the form of failed tests."""
+    """Returns each sanitizer report in the form of a failed test."""
     texts = {path.name: path.read_text(errors="replace") for path in sorted(folder.iterdir())}
     return [{"name": name, "result": "SANITIZER", "returncode": 1,
              "stdout": "\n".join(text.splitlines()[:LINES_MAX])}

@@ -1,4 +1,4 @@
-# What `meson install` puts beside the programs, where Debian looks for it.
+# The files that `meson install` installs besides the programs, in Debian's locations.
 installed = [quorate, quoratectl, wal_dump]
 
 foreach page, program : {'quorate.1' : print_server_manual, 'quoratectl.1' : print_ctl_manual}
@@ -45,5 +45,5 @@ meson.add_install_script(
   prefix / get_option('sysconfdir') / 'default/quorate',
 )
 
-# All that is installed, and nothing else: scripts/package builds this.
+# Builds only the installed files. scripts/package uses this target.
 alias_target('installed', installed)

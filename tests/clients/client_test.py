@@ -1,10 +1,10 @@
-"""What the programs of real clients have in common: one fresh server, and a way to say which.
+"""Shared by the tests of real clients: starts one fresh server, chosen on the command line.
 
     with_CLIENT.py --server PROGRAM      any server with etcd's flags
     with_CLIENT.py --server etcd         the real one, out of QUORATE_PEERS: it proves the
                                          expectations
 
-A program ends with 77 (skipped) when its client is not installed.
+A program exits with 77 (skipped) when its client is not installed.
 """
 
 import argparse
@@ -51,7 +51,7 @@ def peer_program(name):
 
 
 class ClientTest(unittest.TestCase):
-    """Its cases share a server; each keeps to keys that begin with its name."""
+    """All cases share one server. Each case uses only keys that begin with its name."""
 
     server = None
     certificates = None  # a directory with ca.crt, user.crt, user.key; None: no TLS
@@ -77,7 +77,7 @@ def run(command, stdin=b"", env=None):
 
 
 def tls_in(directory):
-    """Makes certificates; the flags for a server that demands them, and a client's context."""
+    """Makes certificates. Returns flags for a server that demands them, and a client context."""
     make_certificates(directory)
 
     def path(name):

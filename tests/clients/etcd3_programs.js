@@ -1,4 +1,4 @@
-// What programs do with the npm package etcd3: one program a name.
+// Small programs that use the npm package etcd3. NAME selects one of them.
 //
 //     node etcd3_programs.js NAME HOST:PORT PREFIX        with etcd3 where NODE_PATH points
 'use strict';

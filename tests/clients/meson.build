@@ -1,5 +1,5 @@
-# Clients that nobody here wrote, at their everyday work; on demand the same against a real etcd,
-# which proves what they expect. Skipped when a client or etcd is not installed.
+# Everyday use of third-party clients. On demand the same tests run against a real etcd, which
+# validates their expectations. Skipped when a client or etcd is not installed.
 servers = {'quorate': quorate, 'etcd': 'etcd'}
 foreach client : [
   'curl', 'curl_v2', 'etcd3', 'etcd3gw', 'etcdctl', 'etcdctl_v2', 'npm_etcd3', 'python_etcd', 'tls',

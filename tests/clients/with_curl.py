@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""curl on the JSON gateway and the pages beside it, over HTTP/1.1."""
+"""curl on the JSON gateway and the other HTTP paths, over HTTP/1.1."""
 
 import base64
 import json
@@ -145,7 +145,7 @@ class Pages(CurlTest):
 
 
 class Metrics(CurlTest):
-    """The server is shared, so what is compared are the changes."""
+    """The server is shared, so these tests compare how much each metric has changed."""
 
     def scraped(self, prefix):
         _, body = self.curl("/metrics")
@@ -153,7 +153,7 @@ class Metrics(CurlTest):
         return {name[len(prefix):]: float(value) for name, value in lines}
 
     def assert_grown(self, prefix, before, expected):
-        """Soon: streams end and leases are revoked in their own time."""
+        """Polls for up to 20 seconds, because streams end and leases expire asynchronously."""
         deadline = time.monotonic() + 20
         while True:
             now = self.scraped(prefix)

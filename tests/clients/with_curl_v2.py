@@ -12,7 +12,7 @@ BASH = shutil.which("bash") or skip("no bash")
 
 class Scripts(ClientTest):
     def script(self, text):
-        """What it prints."""
+        """Runs the script and returns its output."""
         head = f"""set -euo pipefail
             keys=http://127.0.0.1:{self.server.client_port}/v2/keys/{self.prefix.rstrip('/')}
             curl() {{ command curl -sS "$@"; }}
@@ -23,7 +23,7 @@ class Scripts(ClientTest):
         return done.stdout.decode()
 
     def test_registration(self):
-        """A service says where it is for as long as it runs; a proxy reads the list."""
+        """A service registers its address while it runs; a proxy reads the list."""
         self.assertEqual(self.script("""
             curl -XPUT $keys/web/1 -d value=10.0.0.1:80 -d ttl=60 >/dev/null
             curl -XPUT $keys/web/2 --data-urlencode 'value=10.0.0.2:80 & more' -d ttl=60 >/dev/null
@@ -32,7 +32,7 @@ class Scripts(ClientTest):
         """), '"value":"10.0.0.1:80"\n"value":"10.0.0.2:80 \\u0026 more"\n')
 
     def test_wait_for_configuration(self):
-        """A long poll that begins before the change, and one that looks back."""
+        """A long poll that begins before the change, and one that begins after it."""
         self.assertEqual(self.script("""
             curl -XPUT $keys/config -d value=old >/dev/null
             index=$(curl -I $keys/config | sed -nE 's/^X-Etcd-Index: ([0-9]+).*/\\1/p')
@@ -43,7 +43,7 @@ class Scripts(ClientTest):
         """), "new\nnew\n")
 
     def test_jobs(self):
-        """Each is taken once, whoever comes first."""
+        """Only the first worker that deletes a job gets the job."""
         self.assertEqual(self.script("""
             for job in a b c; do curl -XPOST $keys/jobs -d value=$job >/dev/null; done
             first=$(curl "$keys/jobs?sorted=true" | grep -oE '/[0-9]{20}"' | head -1 | tr -d '/"')

@@ -48,7 +48,7 @@ class Keys(Etcd3Test):
         self.client.kvstub.Range(request, metadata=(("x-long", "x" * 60_000),))
         try:
             self.client.kvstub.Range(request, metadata=(("x-long", "x" * 100_000),))
-        except grpc.RpcError as refused:  # etcd takes it
+        except grpc.RpcError as refused:  # etcd accepts this request
             self.assertEqual(refused.code(), grpc.StatusCode.RESOURCE_EXHAUSTED)
         self.client.put(self.prefix, "v")
         self.assertEqual(next(events).value, b"v")
@@ -121,7 +121,7 @@ class Swap(Etcd3Test):
         self.assertEqual(self.client.get(self.prefix)[0], b"two")
 
     def test_counters(self):
-        """Many count on the same key; not one is lost or counted twice."""
+        """Many threads increment one key; no increment is lost or counted twice."""
         threads, rounds = 8, 25
         self.client.put(self.prefix, "0")
         clients = [self.connect() for _ in range(threads)]
@@ -277,7 +277,7 @@ class Leases(Etcd3Test):
 
 
 class Locks(Etcd3Test):
-    """Held by one; the client's own waiting does not work with Debian's python3-tenacity."""
+    """No test waits for a lock: that fails in the client with Debian's python3-tenacity."""
 
     def test_hold(self):
         with self.client.lock(self.prefix, ttl=60) as lock:

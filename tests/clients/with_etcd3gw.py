@@ -51,7 +51,7 @@ class Keys(GatewayTest):
 
     def test_everything(self):
         self.client.put(self.prefix, "v")
-        # The client encodes the end of the range twice, so it gets what comes before that.
+        # The client encodes the range end twice, so it gets only the keys below that wrong end.
         self.assertIsInstance(self.client.get_all(), list)
 
     def test_options_of_the_request(self):
@@ -77,7 +77,7 @@ class Keys(GatewayTest):
 
 
 class BetaPath(Keys):
-    """What clients of etcd 3.3 ask for."""
+    """The path that clients of etcd 3.3 use."""
 
     api_path = "/v3beta/"
 

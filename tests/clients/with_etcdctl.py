@@ -37,11 +37,11 @@ class EtcdctlTest(ClientTest):
         process.communicate(timeout=CLIENT_SECONDS)
 
     def read(self, process, count):
-        """The next lines it prints."""
+        """Returns the next `count` lines that the process prints."""
         return [process.stdout.readline().rstrip("\n") for _ in range(count)]
 
     def ctl(self, *args, stdin=b""):
-        """What the command prints."""
+        """Runs a command that must succeed, and returns its output."""
         done = self.start(*args, stdin=stdin)
         self.assertEqual(done.returncode, 0, done.stderr.decode())
         return done.stdout.decode()
@@ -53,7 +53,7 @@ class EtcdctlTest(ClientTest):
         return json.loads(self.ctl(*args, "-w", "json"))
 
     def error(self, *args, stdin=b""):
-        """What the command says when it fails."""
+        """Runs a command that must fail, and returns the last line of its error output."""
         done = self.start(*args, stdin=stdin)
         self.assertNotEqual(done.returncode, 0)
         return done.stderr.decode().strip().splitlines()[-1]
@@ -219,7 +219,7 @@ class Delete(EtcdctlTest):
                          [self.prefix + "a", ""])
 
     def test_from_key(self):
-        for key in ("~~~1", "~~~2"):  # behind all keys of other cases
+        for key in ("~~~1", "~~~2"):  # sorted after the keys of all other cases
             self.ctl("put", key, "v")
         self.assertEqual(self.ctl("del", "~~~", "--from-key"), "2\n")
 

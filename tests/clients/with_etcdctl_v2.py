@@ -21,7 +21,7 @@ class EtcdctlTest(ClientTest):
         return {**env, "ETCDCTL_API": "2"}
 
     def ctl(self, *args, stdin=b""):
-        """What the command prints."""
+        """Runs a command that must succeed, and returns its output."""
         done = run(self.command(*args), stdin, self.environment())
         self.assertEqual(done.returncode, 0, done.stderr.decode())
         return done.stdout.decode()
@@ -65,7 +65,7 @@ class Keys(EtcdctlTest):
 
     def test_ttl(self):
         self.ctl("set", "--ttl", "1", self.key(), "1")
-        self.assertEqual(self.ctl("watch", self.key()), "\n")  # it is gone
+        self.assertEqual(self.ctl("watch", self.key()), "\n")  # the key has expired
         self.assertEqual(self.error("get", self.key())[0], 4)
 
     def test_watch(self):

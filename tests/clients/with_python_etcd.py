@@ -22,7 +22,7 @@ class PythonEtcdTest(ClientTest):
         return f"/{self.prefix}{name}".rstrip("/")
 
     def meanwhile(self, work):
-        """Runs it in a thread; returns a function that waits for what it returned."""
+        """Runs `work` in a thread. Returns a function that waits for the result."""
         results = []
         thread = threading.Thread(target=lambda: results.append(work()), daemon=True)
         thread.start()
@@ -113,7 +113,7 @@ class Locks(PythonEtcdTest):
         second.release()
 
     def test_election(self):
-        """As Patroni does it: who makes the key leads, and must renew it."""
+        """As in Patroni: the client that creates the key is the leader and must renew the key."""
         self.client.write(self.key("leader"), "a", ttl=1, prevExist=False)
         with self.assertRaises(etcd.EtcdAlreadyExist):
             self.client.write(self.key("leader"), "b", ttl=1, prevExist=False)

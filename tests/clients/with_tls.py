@@ -114,7 +114,7 @@ class Curl(TlsTest):
 
 
 class Sessions(TlsTest):
-    """Node's and Java's clients resume the session of their first connection on each other one."""
+    """Node's and Java's clients resume their first TLS session on every later connection."""
 
     def connect(self, context, session=None):
         plain = socket.create_connection(("127.0.0.1", self.server.client_port), CLIENT_SECONDS)

@@ -22,7 +22,7 @@ class WebsocketTest(ClientTest):
         return client
 
     def call(self, path, request):
-        """Over HTTP."""
+        """Sends the request over plain HTTP, not over the WebSocket."""
         url = f"http://127.0.0.1:{self.server.client_port}{path}"
         with urllib.request.urlopen(url, json.dumps(request).encode(), CLIENT_SECONDS) as answer:
             return json.load(answer)

@@ -1,4 +1,4 @@
-"""A Debian 12 of its own in a directory, which boots as a container with systemd."""
+"""A separate Debian 12 in a directory, which boots as a container with systemd."""
 
 import os
 import shutil
@@ -17,7 +17,7 @@ class CommandFailed(Exception):
 
 
 def make_debian(root, packages):
-    """Takes Debian from where this machine has its own packages."""
+    """Installs Debian into `root`, from the mirror that this machine uses."""
     site = subprocess.run(["apt-get", "indextargets", "--format", "$(SITE)",
                            "Created-By: Packages"], capture_output=True, text=True, check=True)
     included = ",".join(("dbus", "systemd-sysv", *packages))
@@ -39,9 +39,9 @@ class DebianSystem:
         self._container = None
 
     def boot(self):
-        """It has a loopback interface of its own and no other, so its ports are all free."""
+        """Boots with only a private loopback interface, so all ports are free."""
         command = ["systemd-nspawn", "--boot", "--private-network", "--directory", self.root]
-        if not os.path.exists("/run/systemd/system"):  # nobody here keeps a list of containers
+        if not os.path.exists("/run/systemd/system"):  # no systemd to register with
             command += ["--register=no", "--keep-unit"]
         self._container = subprocess.Popen(command, stdin=subprocess.DEVNULL,
                                            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -57,18 +57,18 @@ class DebianSystem:
     def shut_down(self):
         if not self._container:
             return
-        self._container.terminate()  # systemd-nspawn takes it for a request to power off
+        self._container.terminate()  # systemd-nspawn powers off on SIGTERM
         self._container.wait()
         self._container = None
 
     def _first_process(self):
-        """Of the container; none: it is not there yet."""
+        """Returns the id of the container's first process, or None if it has not started yet."""
         container = self._container.pid
         children = Path(f"/proc/{container}/task/{container}/children").read_text().split()
         return children[0] if children else None
 
     def run(self, command):
-        """Runs a command line, as root; what it printed."""
+        """Runs a command line as root and returns its output."""
         enter = ["chroot", self.root]
         if self._container:
             enter = ["nsenter", "--all", "--target", self._first_process() or "-"]

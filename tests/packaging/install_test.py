@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""What `meson install` installs is complete and fits together.
+"""The files that `meson install` installs are complete and consistent.
 
     install_test.py --build DIR --prefix DIR
 """
@@ -32,7 +32,7 @@ class Install(unittest.TestCase):
         install(cls.build, cls.root)
 
     def installed(self, path):
-        """Where it is, for the path that it will have."""
+        """Maps an installation path to the file below the test's destination directory."""
         return Path(self.root, path.lstrip("/"))
 
     def unit(self):

@@ -10,7 +10,7 @@ test(
   suite : 'release',
 )
 
-# The package in a Debian of its own.
+# Installs the package in a separate Debian system.
 test(
   'debian',
   find_program('/usr/bin/python3'),

@@ -45,7 +45,7 @@ void add_extension(X509* cert, X509* issuer, int nid, const char* value) {
 
 CertPtr make_cert(const std::string& common_name, EVP_PKEY* key, long serial) {
   CertPtr cert{X509_new()};
-  X509_set_version(cert.get(), 2);  // which means 3
+  X509_set_version(cert.get(), 2);  // zero-based: X.509 version 3
   ASN1_INTEGER_set(X509_get_serialNumber(cert.get()), serial);
   X509_gmtime_adj(X509_getm_notBefore(cert.get()), -3600);
   X509_gmtime_adj(X509_getm_notAfter(cert.get()), kSecondsValid);
@@ -80,7 +80,7 @@ KeyPtr read_key(const CertificateFiles& files) {
   return key;
 }
 
-// Another one for every name.
+// Derives the serial number from the name, so that different names get different numbers.
 long serial_of(const std::string& common_name) {
   return static_cast<long>(std::hash<std::string>{}(common_name) >> 8);
 }
@@ -89,7 +89,7 @@ CertificateFiles files_named(const std::filesystem::path& dir, const std::string
   return {dir / (name + ".crt"), dir / (name + ".key")};
 }
 
-// Signed by itself when there is no issuer.
+// The certificate is self-signed if `issuer` is null.
 CertPtr make_authority(const std::string& name, EVP_PKEY* key, X509* issuer, EVP_PKEY* issuer_key) {
   CertPtr cert = make_cert(name, key, serial_of(name));
   X509* const signer = issuer == nullptr ? cert.get() : issuer;
@@ -134,7 +134,7 @@ CertificateFiles Authority::issue(const std::string& common_name, KeyType type) 
 std::filesystem::path Authority::revoke(const CertificateFiles& files, Encoding encoding) const {
   const std::unique_ptr<X509_CRL, Deleter<X509_CRL_free>> list{X509_CRL_new()};
   const std::unique_ptr<ASN1_TIME, Deleter<ASN1_TIME_free>> now{X509_gmtime_adj(nullptr, 0)};
-  X509_CRL_set_version(list.get(), 1);  // which means 2
+  X509_CRL_set_version(list.get(), 1);  // zero-based: CRL version 2
   X509_CRL_set_issuer_name(list.get(), X509_get_subject_name(read_cert(files_).get()));
   X509_CRL_set1_lastUpdate(list.get(), now.get());
   X509_CRL_set1_nextUpdate(list.get(), now.get());

@@ -21,14 +21,14 @@ class Authority {
  public:
   // Files go into `dir`, which must exist.
   explicit Authority(std::filesystem::path dir, std::string name = "ca");
-  // An intermediate one, which another has signed.
+  // Makes an intermediate authority that `issuer` signs.
   Authority(const Authority& issuer, std::string name);
 
   [[nodiscard]] const std::filesystem::path& cert() const { return files_.cert; }
   // `common_name` is also the file's name and one of the DNS names.
   [[nodiscard]] CertificateFiles issue(const std::string& common_name,
                                        KeyType type = KeyType::ec) const;
-  // A list that says that this certificate counts no more.
+  // Writes a revocation list that holds only this certificate, and returns its path.
   [[nodiscard]] std::filesystem::path revoke(const CertificateFiles& files,
                                              Encoding encoding = Encoding::pem) const;
 

@@ -21,7 +21,7 @@ std::string content_of(const std::string& path) {
 
 }  // namespace
 
-// Files instead of pipes: nothing can block, whatever is written first.
+// Uses files instead of pipes, so that nothing blocks, whichever stream the program writes first.
 CommandResult run_command(const std::vector<std::string>& words, std::string_view input) {
   const TempDir dir;
   const std::string in = (dir.path() / "in").string();

@@ -13,7 +13,7 @@ struct CommandResult {
   std::string err;
 };
 
-// `words`: the program's path and its arguments. `input` is what it can read.
+// `words`: the program's path and its arguments. `input` is its standard input.
 [[nodiscard]] CommandResult run_command(const std::vector<std::string>& words,
                                         std::string_view input = {});
 

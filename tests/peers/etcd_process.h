@@ -13,10 +13,10 @@
 
 namespace quorate::test {
 
-// The path of a program of the peers ("etcd", "etcdctl"), if there is one.
+// The path of one of etcd's programs ("etcd", "etcdctl") under QUORATE_PEERS, if it exists.
 [[nodiscard]] std::optional<std::filesystem::path> peer_program(const std::string& name);
 
-// A directory of its own under the system's temporary one; removed with all in it.
+// A new temporary directory. The destructor removes it with its contents.
 class TempDir {
  public:
   TempDir();
@@ -33,29 +33,29 @@ class TempDir {
 class EtcdProcess {
  public:
   struct Options {
-    std::filesystem::path program;  // empty: the peers' etcd; any server with etcd's flags
+    std::filesystem::path program;  // any server with etcd's flags; empty: the real etcd
     std::string name = "default";
     int client_port = free_port();
     int peer_port = free_port();
     std::string client_scheme = "http";
-    std::string initial_cluster;          // empty: it alone
+    std::string initial_cluster;          // empty: a cluster of one
     std::vector<std::string> more_flags;  // as on the command line
   };
 
   // Requires: peer_program("etcd").
   EtcdProcess();
   explicit EtcdProcess(const Options& options);
-  ~EtcdProcess();  // kills it
+  ~EtcdProcess();  // kills the process
   EtcdProcess(EtcdProcess&&) noexcept;
   EtcdProcess& operator=(EtcdProcess&&) noexcept;
 
   [[nodiscard]] std::string endpoint() const;  // "127.0.0.1:PORT", no scheme
-  [[nodiscard]] std::string log() const;       // what it has printed, for failed tests
-  // Waits until it has printed this. Lines of the log come a moment after what they tell of.
+  [[nodiscard]] std::string log() const;       // the server's output, for failed tests
+  // Waits up to a minute for `text` in the log. A log line appears shortly after its event.
   [[nodiscard]] bool prints(std::string_view text) const;
-  void kill();   // and wait; the data stays
+  void kill();   // waits for the exit; the data stays
   void start();  // again, after kill()
-  void pause();  // stops answering, keeps its connections
+  void pause();  // the server stops responding, but keeps its connections
   void resume();
 
  private:

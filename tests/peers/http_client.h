@@ -19,15 +19,15 @@ class HttpClient {
   ~HttpClient();
   HttpClient(HttpClient&&) noexcept;
 
-  // `form` is sent as application/x-www-form-urlencoded; without one there is no body.
-  // Requires: the server answers.
+  // `form` is sent as application/x-www-form-urlencoded; without one there is no body. Requires:
+  // the server responds.
   HttpResponse ask(std::string_view method, std::string_view target, std::string_view form = {});
 
-  void log_in(std::string_view name, std::string_view password);  // Basic, from now on
+  void log_in(std::string_view name, std::string_view password);  // Basic auth for later requests
 
-  // A request whose answer comes line by line, with no end: returns when its head is there.
+  // Sends a GET whose response is a stream of lines. Returns when the headers have arrived.
   void open_stream(std::string_view target);
-  // The next line, without its end; nothing when the answer has ended.
+  // The next line, without its newline. Empty when the response has ended.
   std::string next_line();
 
  private:
@@ -35,7 +35,7 @@ class HttpClient {
   std::unique_ptr<State> state_;
 };
 
-// What stands for `text` in a query, a form, or as one part of a path.
+// Encodes `text` for a query, a form, or one segment of a path.
 [[nodiscard]] std::string percent_encoded(std::string_view text);
 
 }  // namespace quorate::test

@@ -11,7 +11,7 @@ namespace quorate::test {
 
 namespace {
 
-// -1: somebody has it.
+// Returns -1 if the port is in use.
 int bound_socket(int type, int port) {
   const int socket = ::socket(AF_INET, type | SOCK_CLOEXEC, 0);
   ENSURE(socket >= 0);
@@ -33,8 +33,8 @@ bool is_listened_to(int port) {
 }  // namespace
 
 int free_port() {
-  // Below the range from which the system takes ports for outgoing connections, so that no client
-  // gets it in the meantime.
+  // Stay below the system's range of ports for outgoing connections, so that no client takes the
+  // port before the server binds it.
   static std::mt19937 random{std::random_device{}()};
   std::uniform_int_distribution<int> ports{10'000, 31'999};
   while (true) {

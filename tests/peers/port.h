@@ -3,8 +3,8 @@
 
 namespace quorate::test {
 
-// A free port of the loopback interface that no other test running at the same time is given, nor
-// this one again: the UDP port of the same number is held as a sign until the process ends.
+// Returns a free port of the loopback interface. No concurrent test and no later call gets the same
+// port: this process reserves it by holding the UDP port of the same number until it exits.
 // tests/conformance/harness/ports.py does the same.
 [[nodiscard]] int free_port();
 

@@ -22,7 +22,7 @@ V2_ROOT = basic("root", "two")
 
 
 def send(port, method, path, body="", login=None):
-    """The status and the first line of the response. A body that is no text is sent as JSON."""
+    """Returns the status and the response's first line. Sends a non-string body as JSON."""
     headers = dict(FORM) if isinstance(body, str) else {"Content-Type": "application/json"}
     if login:
         headers["Authorization"] = login
@@ -52,7 +52,7 @@ def token(member, name, password):
 
 
 def enable_v3(member, login=None):
-    """With root, and with ann, who may read and write the keys that begin with "a"."""
+    """Enables v3 auth with root and ann. ann may read and write the keys that begin with "a"."""
     permission = {"permType": "READWRITE", "key": text("a"), "range_end": text("b")}
     for path, body in (("user/add", {"name": "root", "password": "three"}),
                        ("user/grant", {"user": "root", "role": "root"}),
@@ -65,7 +65,7 @@ def enable_v3(member, login=None):
 
 
 def enable_v2(member, login=None):
-    """With root, and with bob, who may read and write all keys. The role guest may, too."""
+    """Enables v2 auth with root and bob. bob and the guest role may read and write all keys."""
     everything = {"kv": {"read": ["/*"], "write": ["/*"]}}
     for path, body in (("users/root", {"user": "root", "password": "two"}),
                        ("roles/app", {"role": "app", "permissions": everything}),

@@ -68,7 +68,7 @@ def requests_by_path(member):
 
 def may_use(port, request, login):
     method, path, body = request
-    # Version 2 answers a change of the members with 500 while version 3 decides about them.
+    # Version 2 responds to a membership change with 500 while version 3's authentication is on.
     more = ("Internal Server Error",) if path.startswith("/v2/members/") else ()
     return is_admitted(port, method, path, body, login, more_refusals=more)
 

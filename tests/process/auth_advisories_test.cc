@@ -1,5 +1,5 @@
-// Ways around etcd's authorization that were published, tried against the server itself.
-// tests/auth/advisories_test.cc tries them against the module.
+// Published bypasses of etcd's authorization, tried against a running server.
+// tests/auth/advisories_test.cc tries them against the auth module.
 #include <doctest/doctest.h>
 
 #include "proto/v3election.pb.h"
@@ -14,7 +14,7 @@ namespace {
 
 const std::string kToEnd(1, '\0');
 
-// "theirs" is root's, with lease 1; "box" holds something that u may not read.
+// root owns the key "theirs", which has lease 1. User u may write "box" but not read it.
 struct World : AuthServer {
   World() {
     set_up();
@@ -28,10 +28,10 @@ struct World : AuthServer {
     REQUIRE(put(root, "box").empty());
   }
 
-  // Of u.
+  // Runs the transaction as user u.
   std::string try_txn(const pb::TxnRequest& request) { return txn(u, request); }
 
-  // What the store is like, to show that a refusal changed nothing.
+  // Serializes all keys, so that a test can show that a refusal changed nothing.
   std::string all() {
     pb::RangeRequest request;
     request.set_key(kToEnd);
@@ -53,7 +53,7 @@ pb::RequestOp put_op(const std::string& key) {
   return op;
 }
 
-// At the bottom of so many transactions, on the side that is taken or on the other.
+// Nests `op` in `depth` transactions, in the branch that is taken or in the other one.
 pb::TxnRequest buried(const pb::RequestOp& op, int depth, bool is_taken) {
   pb::TxnRequest request;
   pb::TxnRequest* at = &request;
@@ -222,7 +222,7 @@ TEST_CASE("alarms, space, snapshots, members, versions and the lead are root's a
   };
   check({}, kNobody);
   check(world.u, kDenied);
-  // Others may look at alarms, and root may do all of it.
+  // Other users may list alarms, and root may make all of these calls.
   CHECK(world.error<pb::AlarmResponse>("Maintenance/Alarm", pb::AlarmRequest{}, world.u).empty());
   CHECK(world.error<pb::AlarmResponse>("Maintenance/Alarm", disarm, world.root).empty());
   CHECK(world

@@ -89,7 +89,7 @@ std::string AuthServer::login(const std::string& name, const std::string& passwo
 void AuthServer::restart() {
   process.kill();
   process.start();
-  // The first call may find the connection that broke.
+  // The first call may still use the broken connection.
   while (get({}, "x").starts_with("Unavailable")) continue;
 }
 

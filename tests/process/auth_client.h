@@ -1,4 +1,4 @@
-// A server whose users are asked who they are, and calls to it in their names.
+// A server for tests of authentication, and calls to it as a given user.
 #pragma once
 
 #include <string>
@@ -12,13 +12,13 @@
 
 namespace quorate::test {
 
-// What the server says to whom it knows, and to whom it does not.
+// The errors for a user without permission, and for an anonymous client.
 inline const std::string kDenied = "PermissionDenied etcdserver: permission denied";
 inline const std::string kNobody = "InvalidArgument etcdserver: user name is empty";
 
 class AuthServer {
  public:
-  // With cheap passwords.
+  // Starts the server with a low bcrypt cost.
   explicit AuthServer(std::vector<std::string> flags = {});
 
   template <class Response, class Request>
@@ -26,13 +26,13 @@ class AuthServer {
                         const std::string& token = {}) {
     return grpc::call_unary<Response>(channel, "/etcdserverpb." + method, request, options(token));
   }
-  // "" or the error as "CODE text".
+  // Returns "" on success, or the error as "CODE text".
   template <class Response, class Request>
   std::string error(const std::string& method, const Request& request,
                     const std::string& token = {}) {
     return error_of<Response>("/etcdserverpb." + method, request, token);
   }
-  // Of another package's service.
+  // Like error(), but takes the full path, for services outside etcdserverpb.
   template <class Response, class Request>
   std::string error_of(const std::string& path, const Request& request, const std::string& token) {
     const auto response = grpc::call_unary<Response>(channel, path, request, options(token));
@@ -41,16 +41,16 @@ class AuthServer {
   [[nodiscard]] static std::string text_of(const Error& error);
   [[nodiscard]] static grpc::CallOptions options(const std::string& token);
 
-  // Users have their name as password, and a role of that name.
+  // The password equals the name. The user gets a role of the same name.
   void add_user(const std::string& name, const std::string& token = {});
   void grant(const std::string& role, authpb::Permission::Type type, const std::string& key,
              const std::string& range_end = {}, const std::string& token = {});
-  // root; u, who owns "mine" and may write "box"; then on.
+  // Adds root and u, then enables authentication. u may read and write "mine", and write "box".
   void set_up();
   [[nodiscard]] std::string login(const std::string& name, const std::string& password);
   [[nodiscard]] std::string login(const std::string& name) { return login(name, name); }
 
-  // Kills it, and waits until it serves again.
+  // Kills the server, starts it again, and waits until it serves.
   void restart();
 
   std::string put(const std::string& token, const std::string& key, std::int64_t lease = 0);
@@ -63,13 +63,13 @@ class AuthServer {
   grpc::Channel channel;
 };
 
-// A stream of watches and what was told of them.
+// A watch stream and the responses that it has received.
 class AuthWatch {
  public:
   AuthWatch(AuthServer& server, const std::string& token);
-  // The answer to it: "created" or the reason why not.
+  // Creates a watch. Returns "created", or the reason for the refusal.
   std::string create(const std::string& key, const std::string& range_end = {});
-  // Waits for so many responses.
+  // Waits until `count` responses have arrived in total.
   void wait_for(std::size_t count);
 
   std::vector<etcdserverpb::WatchResponse> responses;

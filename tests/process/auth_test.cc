@@ -1,4 +1,4 @@
-// Users, roles and tokens of a running server: what lasts, what ends, and what is written down.
+// Users, roles and tokens of a running server: persistence, expiry, and what reaches disk and log.
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -111,14 +111,14 @@ TEST_CASE("a token is worth what its user is") {
     CHECK(delete_user(server, "u", forged) == kInvalid);
   }
 
-  // Another password: the old tokens end.
+  // Changing the password invalidates the old tokens.
   REQUIRE(change_password(server, "u", "new", root).empty());
   CHECK(server.put(u, "mine") == kInvalid);
   CHECK(server.login("u", "u") == kWrong);
   const std::string again = server.login("u", "new");
   CHECK(server.put(again, "mine").empty());
 
-  // No user any more, and another one by that name later.
+  // Delete the user, then add a new user of the same name.
   REQUIRE(delete_user(server, "u", root).empty());
   CHECK(server.put(again, "mine") == kInvalid);
   CHECK(server.login("u", "new") == kWrong);
@@ -129,7 +129,7 @@ TEST_CASE("a token is worth what its user is") {
   CHECK(server.put(again, "mine") == kInvalid);
   CHECK(server.put(server.login("u", "new"), "mine") == kDenied);
 
-  // Off and on again: nobody's token is known.
+  // Disabling and enabling authentication invalidates all tokens.
   REQUIRE(server.error<pb::AuthDisableResponse>("Auth/AuthDisable", pb::AuthDisableRequest{}, root)
               .empty());
   CHECK(server.put(root, "mine").empty());
@@ -162,7 +162,7 @@ TEST_CASE("logins while users change are checked anew; wrong passwords are not r
     calls.push_back(grpc::start_unary<pb::AuthenticateResponse>(
         server.channel, "/etcdserverpb.Auth/Authenticate", request, AuthServer::options({}),
         [&](Result<pb::AuthenticateResponse> response) {
-          // Before or after the change, never in between.
+          // Each login is checked either before or after the change, never in between.
           if (!response) CHECK(AuthServer::text_of(response.error()) == kWrong);
           ++responses;
         }));
@@ -195,7 +195,7 @@ TEST_CASE("signed tokens outlive the server, and end with the next change of use
   CHECK(server.put(u, "mine").empty());
   CHECK(server.get(u, "theirs") == kDenied);
 
-  // Signed with another key, by another method, not at all.
+  // A token that is signed with another key, and a token without a signature.
   const SystemClock clock;
   auth::JwtTokens strangers{clock, auth::load_test_key(method, auth::make_test_key(method)), 5min};
   CHECK(server.put(*strangers.assign({"root", auth::AuthRevision{99}, {}, {}}), "mine") ==
@@ -242,14 +242,14 @@ TEST_CASE("no password is written down: not in the log, the table, or what the s
   user.set_name("v");
   user.set_password(secret);
   REQUIRE(server.error<pb::AuthUserAddResponse>("Auth/UserAdd", user, root).empty());
-  // Given though there is none, and a hash made elsewhere: neither is kept.
+  // A no_password user that comes with a password and a ready-made hash: neither is stored.
   user.set_name("w");
   user.mutable_options()->set_no_password(true);
   user.set_hashedpassword(second);
   REQUIRE(server.error<pb::AuthUserAddResponse>("Auth/UserAdd", user, root).empty());
   REQUIRE(server.put(server.login("v", secret), "x") == kDenied);
   CHECK(server.login("v", second) == kWrong);
-  // Who operates the server sees that somebody tries.
+  // The operator sees the failed login in the log.
   CHECK(server.process.prints(R"("msg":"invalid password","user-name":"v")"));
   REQUIRE(change_password(server, "v", second, root).empty());
   REQUIRE(server.put(server.login("v", second), "x") == kDenied);

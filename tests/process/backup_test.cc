@@ -59,7 +59,7 @@ TEST_CASE("a backup by either client passes etcd's checks, and etcd serves all t
   ctl({"put", "leased", "v", "--lease=" + lease});
   ctl({"compact", "10", "--physical"});
   for (int n = 0; n < 5; ++n) ctl({"put", "again", std::to_string(n)});
-  // These lie in a bucket that etcd does not know.
+  // Keys of the v2 store go into a bucket that etcd does not know.
   HttpClient http{server.endpoint()};
   CHECK(http.ask("PUT", "/v2/keys/app/leader", "value=one").status == 201);
 
@@ -86,7 +86,7 @@ TEST_CASE("a backup by either client passes etcd's checks, and etcd serves all t
     return of.ask({"endpoint", "hashkv"})[0]["HashKV"]["hash"].get<std::uint32_t>();
   };
   CHECK(hash_of(restored) == hash_of(ctl));
-  // It is a live database, not only a readable one.
+  // The restored database also accepts writes.
   restored({"del", "key/", "key0"});
   restored({"compact", std::to_string(restored.revision()), "--physical"});
   for (int n = 0; n < 10; ++n) put_hundred(restored, "new/", n * 100, std::string(300, 'n'));
@@ -122,7 +122,7 @@ TEST_CASE("what is backed up while clients write is of one moment") {
   const Ctl restored{.endpoint = etcd.endpoint()};
   const std::string value = restored({"get", "a", "--print-value-only"});
   CHECK(value == restored({"get", "z/last", "--print-value-only"}));
-  CHECK(std::stoi(value) >= before - 1);  // what was acknowledged before is in it
+  CHECK(std::stoi(value) >= before - 1);  // the backup has all earlier acknowledged writes
   CHECK(restored.ask({"get", "ballast/", "--prefix", "--keys-only"})["kvs"].size() == 5000);
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("an alarm is in the backup, and holds writes back where it is restored
   restored({"alarm", "disarm"});
   restored({"put", "a", "b"});
 
-  // Room is made here as there: compact, give it back, disarm.
+  // Free space as in etcd: compact, defragment, disarm.
   ctl({"del", "k"});
   ctl({"compact", std::to_string(ctl.revision()), "--physical"});
   ctl({"defrag"});

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""What stands beside a server on its machine harms neither its data nor its answers: a look with
-sqlite3, a backup, a compaction, clients that poll.
+"""Other activity on a server's machine harms neither its data nor its responses: a sqlite3 shell, a
+backup, a compaction, clients that poll.
 
     beside_test.py --server PROGRAM [--only WORD]
 """
@@ -20,8 +20,8 @@ from member import MEGABYTE, Member, Wrong, text, wait_for
 
 
 def a_look_with_sqlite3_leaves_the_files_alone(member):
-    """Closing any descriptor of the table would drop the server's locks: the shell would take
-    itself for the last user and delete the write-ahead file."""
+    """Closing any descriptor of the backend would drop the server's locks. The shell would then
+    assume that it is the last user, and delete SQLite's write-ahead file."""
     write_ahead = member.table + "-wal"
     member.put_megabytes(20)  # more than one checkpoint
     before = os.stat(write_ahead).st_ino
@@ -91,7 +91,7 @@ def an_open_reader_keeps_the_log_from_nothing(member):
 
 def space_returns_after_a_compaction(member):
     revision = member.put_megabytes(100)
-    member.sqlite("PRAGMA wal_checkpoint")  # what was written last takes its place in the table
+    member.sqlite("PRAGMA wal_checkpoint")  # move the latest writes into the backend's main file
     full = member.bytes_of()
     member.ask("kv/compaction", {"revision": revision})
     most = full

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""A member that was away for longer than the others' log reaches back gets their whole state, while
-clients go on writing; and it survives being killed on the way.
+"""A member that has fallen behind the others' logs gets a snapshot while clients go on writing. It
+survives being killed at each step of the transfer.
 
     catch_up_test.py --server PROGRAM
 """
@@ -14,11 +14,11 @@ from cluster_member import (await_same_hash, check_everywhere, kept_in_sight, le
                             make_members, start_all)
 from member import MEGABYTE, Wrong
 
-# The leader forgets in steps of a thousand entries what it does not keep for others.
+# The leader compacts its log in steps of a thousand entries, down to the catch-up entries.
 ENTRIES = 2500
 KEPT = "--snapshot-catchup-entries=10"
 
-# After each of these lines of the member that catches up it is killed once.
+# The test kills the lagging member once after each of these lines in its log.
 STEPS = ("receiving database snapshot", "received and saved database snapshot",
          "applying snapshot", "applied snapshot")
 
@@ -41,7 +41,7 @@ class Writer(threading.Thread):
                 self._member.put(key, value)
                 self.pairs[key] = value
                 number += 1
-        except Exception as error:  # told to the main thread
+        except Exception as error:  # finish() raises it in the main thread
             self._error = error
 
     def finish(self):
@@ -97,7 +97,7 @@ def run(members):
     away.start()
     leader.await_line("sent database snapshot")
     away.await_line("applied snapshot")
-    # It counts as any other: without it there would be no majority now.
+    # The member is a full voter again: without it there would be no quorum now.
     other.kill()
     leader_of([leader, away])
     leader.put("last", "word")

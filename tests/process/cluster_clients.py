@@ -1,5 +1,5 @@
-"""Clients of a cluster in trouble. They note what was acknowledged to them, and complain when a
-member has not heard of it."""
+"""Clients for tests that inject faults into a cluster. They record acknowledged writes, and fail if
+a member lacks one."""
 
 import base64
 import contextlib
@@ -11,11 +11,11 @@ import threading
 from member import Wrong, text, wait_for
 
 PREFIX = "k/"
-PATIENCE = 2  # seconds, for one answer: then a client goes to another member
+PATIENCE = 2  # seconds per response; then the client tries another member
 
 
 class Ledger:
-    """What clients know together. Every key is written once."""
+    """The acknowledged writes of all clients. Every key is written once."""
 
     def __init__(self):
         self._lock = threading.Lock()
@@ -39,14 +39,14 @@ class Ledger:
         return len(self._written)
 
     def any_key(self, rng):
-        """One of the last, if there is any: these are the ones that could be missing somewhere."""
+        """Returns a recent key, or None. Recent keys are the most likely to be missing."""
         with self._lock:
             recent = self._written[-20:]
         return rng.choice(recent) if recent else None
 
 
 class Client(threading.Thread):
-    """Goes from member to member, and on to the next one when it gets no answer."""
+    """Uses a random member, and picks again when a request fails."""
 
     def __init__(self, members, ledger, seed):
         super().__init__(daemon=True)
@@ -61,11 +61,11 @@ class Client(threading.Thread):
         try:
             while not self.must_stop.is_set():
                 self.work()
-        except Exception as error:  # told to the main thread
+        except Exception as error:  # Crowd.check() raises it in the main thread
             self.error = error
 
     def ask(self, path, request):
-        """The answer, or None when there is none."""
+        """Returns the response, or None if the request failed."""
         try:
             if self._connection is None:
                 self._connection = self.connect()
@@ -99,7 +99,7 @@ class Writer(Client):
 
 
 class Reader(Client):
-    """What was acknowledged before a read began is in its answer, whoever gives it."""
+    """Checks that a read on any member sees a write that was acknowledged before the read."""
 
     def work(self):
         key = self.ledger.any_key(self.rng)
@@ -113,7 +113,7 @@ class Reader(Client):
 
 
 class Watcher(Client):
-    """Hears of every key, once, and in order, though it has to begin again with other members."""
+    """Checks that each key's event arrives once and in order, also across reconnections."""
 
     def __init__(self, members, ledger, seed):
         super().__init__(members, ledger, seed)
@@ -144,7 +144,7 @@ class Watcher(Client):
 
 
 class Crowd:
-    """Some of each kind."""
+    """Runs several watchers, writers and readers."""
 
     def __init__(self, members, seed):
         self.ledger = Ledger()
@@ -163,7 +163,7 @@ class Crowd:
                 raise client.error
 
     def await_writes(self, count=50):
-        """So many more are acknowledged."""
+        """Waits until `count` more writes are acknowledged."""
         wanted = self.ledger.count() + count
 
         def are_there():
@@ -172,7 +172,7 @@ class Crowd:
         wait_for("clients write", are_there, seconds=30)
 
     def finish(self, stored):
-        """`stored`: the keys that the members have at last."""
+        """Stops the clients and checks their results. `stored()` returns the final keys."""
         for client in self._clients:
             if client not in self.watchers:
                 client.must_stop.set()

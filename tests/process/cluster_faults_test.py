@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """Three members lose one of them again and again: it is killed, paused or cut off from the others,
 its disk is full, or it loses all data. Meanwhile clients write, read and watch. Writes go on each
-time, nothing acknowledged is lost or read too late, and watchers hear everything in order.
+time, no acknowledged write is lost, no read is stale, and watchers get every event in order.
 
     cluster_faults_test.py --server PROGRAM [--seed N] [--rounds N]
 """
@@ -21,7 +21,7 @@ from cluster_member import (await_same_hash, change_members, kept_in_sight, lead
 from cluster_network import Machine, make_networks, run_inside
 from member import text, wait_for
 
-# So little that whoever was away often gets the state and not the log.
+# So few entries that a returning member often needs a snapshot.
 KEPT = "--snapshot-catchup-entries=500"
 
 
@@ -50,7 +50,7 @@ def fill_disk(member, rest, crowd):
 
 
 def wipe(member, rest, crowd):
-    """It comes back as a new member at the old address."""
+    """Deletes the member's data, and adds it again as a new member at the old address."""
     number = member.status()["header"]["member_id"]
     member.kill()
     shutil.rmtree(member.directory)
@@ -71,7 +71,7 @@ def stored_keys(member):
 
 
 def is_back(member, key):
-    """It has heard from the others again, and takes writes."""
+    """True if the member has caught up and accepts writes."""
     try:
         connected = member.another_connection()
         return connected.get(key) == key and connected.put("back", member.name) > 0

@@ -11,7 +11,7 @@ from member import Member, Wrong, free_port, text, wait_for
 
 
 class ClusterMember(Member):
-    """One of several, which is ready only when there is a majority."""
+    """A member of a cluster. It is ready only when the cluster has a quorum."""
 
     def __init__(self, program, directory, name, *flags):
         self.name = name
@@ -27,22 +27,22 @@ class ClusterMember(Member):
         self._flags = list(flags)
 
     def forms(self, members, *flags):
-        """Says with whom it forms a cluster when it is started for the first time."""
+        """Sets the initial cluster for the member's first start."""
         everybody = ",".join(f"{member.name}={member.peer_url}" for member in members)
         self._flags += [f"--initial-advertise-peer-urls={self.peer_url}",
                         f"--initial-cluster={everybody}", *flags]
 
     def advertises(self, peer_url):
-        """The address that the others are told, when nobody lists the members for it."""
+        """Sets the advertised peer URL, for a member that does not use forms()."""
         self._flags.append(f"--initial-advertise-peer-urls={peer_url}")
 
     def joins(self, settings):
-        """Gets those settings that `member add` has printed: NAME="value" in each line."""
+        """Takes the settings that `member add` has printed, one NAME="value" per line."""
         pairs = (line.split("=", 1) for line in settings.splitlines() if line.startswith("ETCD_"))
         self._environment = {**os.environ, **{key: value.strip('"') for key, value in pairs}}
 
     def use(self, program):
-        """The program for its next starts."""
+        """Sets the program for later starts."""
         self._program = program
 
     def command(self):
@@ -52,7 +52,7 @@ class ClusterMember(Member):
                 f"--listen-peer-urls={self.peer_url}", *self._flags]
 
     def spawn(self, *flags):
-        """The flags are for this time only."""
+        """Starts the process without waiting. `flags` apply to this start only."""
         with open(self.log_file, "ab") as log:
             self.process = subprocess.Popen([*self.command(), *flags], stderr=log,
                                             env=self._environment)
@@ -76,7 +76,7 @@ class ClusterMember(Member):
         return int(self.status()["header"]["member_id"])
 
     def await_line(self, words, times=1):
-        """Waits until its log has said so, so often since the file began."""
+        """Waits until the log file contains `words` at least `times` times."""
         def is_said():
             return self.log().count(words) >= times
         wait_for(f'{self.name} logs "{words}"', is_said)
@@ -98,7 +98,7 @@ def start_all(members):
 
 @contextlib.contextmanager
 def kept_in_sight(members):
-    """Ends them all, and prints what they have said if something goes wrong."""
+    """Kills all members at the end. Prints their logs if the block raises an exception."""
     try:
         yield
     except BaseException:
@@ -112,7 +112,7 @@ def kept_in_sight(members):
 
 
 def leader_of(members):
-    """The member that all of these take for the leader, once they agree."""
+    """Waits until these members agree on a leader. Returns it, or None if it is not among them."""
     found = []
 
     def agree():
@@ -136,7 +136,7 @@ def check_everywhere(members, pairs):
 
 
 def await_same_hash(members):
-    """The whole history is the same everywhere, row by row."""
+    """Waits until all members have the same hash of the whole history."""
     revision = members[0].put("hashed", "now")
 
     def is_same():
@@ -151,19 +151,19 @@ def await_same_hash(members):
 
 
 def change_members(member, change, request):
-    """Insists: a cluster that has just lost a member, or got one, refuses or forgets changes."""
+    """Retries, because a cluster refuses or drops changes just after losing or gaining a member."""
     def is_done():
         try:
             member.ask(f"cluster/member/{change}", request)
         except Wrong as refusal:
-            # Asked again, it may find that it was done before.
+            # A retry may find that an earlier attempt has succeeded.
             return "member not found" in str(refusal) or "URLs already exists" in str(refusal)
         return True
     wait_for(f"{member.name} takes the change {change}", is_done)
 
 
 def write_again(members):
-    """Seconds until the first write after a loss. One that was sent to the dead leader is lost."""
+    """Returns the seconds until a write succeeds. Retries: a write to a dead leader is lost."""
     begun = time.monotonic()
 
     def succeeds():

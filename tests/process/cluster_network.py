@@ -1,6 +1,6 @@
-"""Members on machines of their own, as far as they can tell: each has a disk and two networks, one
-for the other members and one for clients. All of it is in namespaces of this test, which no other
-program sees and which end with it.
+"""Members on simulated machines: each has a disk and two networks, one for the other members and
+one for clients. All of it is in namespaces of this test, which no other program sees and which end
+with it.
 
                   others 10.9.1.0/24 --+-- a --+-- clients 10.9.2.0/24 -- this program
                                        +-- b --+
@@ -47,7 +47,7 @@ def make_networks():
 
 
 class Machine(ClusterMember):
-    """A member with a disk and networks that can be taken from it."""
+    """A member whose disk can be filled and whose peer network can be disconnected."""
 
     def __init__(self, program, directory, name, *flags):
         super().__init__(program, directory, name, SMALL_LOG, *flags)
@@ -62,7 +62,7 @@ class Machine(ClusterMember):
                         self._disk], check=True)
         self.directory = os.path.join(self._disk, "data")
         self._others = os.path.join(self._disk, "others")
-        # Its networks are there as long as this process is.
+        # This process keeps the member's network namespace alive.
         self._holder = subprocess.Popen(["unshare", "--net", "cat"], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE)
         self._holder.stdin.write(b"\n")
@@ -85,14 +85,14 @@ class Machine(ClusterMember):
         return [*self._inside, *super().command()]
 
     def cut_off(self):
-        """The others do not hear it any more, nor it them; clients still do."""
+        """Disconnects the member from its peers. Clients can still reach it."""
         ip("link", "set", f"others-{self.name}", "down")
 
     def connect(self):
         ip("link", "set", f"others-{self.name}", "up")
 
     def fill_disk(self):
-        """To the last byte, as another program would."""
+        """Fills the disk to the last byte, as another program would."""
         with open(self._others, "wb", buffering=0) as file:
             try:
                 while file.write(bytes(65536)):

@@ -26,7 +26,7 @@ def write_by_turns(members, pairs, tag):
 
 
 def check_hand_over(members):
-    """A leader that is told to stop hands over first: the others need no election."""
+    """A stopping leader first transfers leadership, so the others need no election timeout."""
     leader = leader_of(members)
     number = leader.status()["header"]["member_id"]
     rest = [member for member in members if member is not leader]
@@ -66,7 +66,7 @@ def run(members):
 
 
 def check_wiped(member):
-    """Who has lost what it promised must not begin anew under its old id."""
+    """A member that has lost its log and its vote must not start again under its old id."""
     shutil.rmtree(member.directory)
     member.spawn()
     if member.process.wait(timeout=60) != 1 or "has already been bootstrapped" not in member.log():

@@ -1,6 +1,5 @@
 #!/usr/bin/python3 -B
-"""What version 2 tells about a cluster of three: the same as etcd's, and the same to both command
-lines.
+"""Version 2 describes a cluster of three as etcd does, and both command lines print the same.
 
     cluster_v2_test.py --server PROGRAM --ctl PROGRAM       QUORATE_PEERS=DIR in the environment
 """
@@ -33,7 +32,7 @@ def ask(member, path, method="GET"):
 
 
 class Cluster:
-    """Three members of one program, with names for what differs from cluster to cluster."""
+    """Three members of one program. Replaces ids, URLs and names by roles, for comparing."""
 
     def __init__(self, program, directory, flags):
         os.mkdir(directory)
@@ -60,7 +59,7 @@ class Cluster:
 
 
 def shape(value):
-    """JSON without numbers, times, and rates, which are there while something happens."""
+    """Masks numbers and times in JSON. Drops rates, which appear only while there is traffic."""
     if isinstance(value, dict):
         return [(name, shape(each)) for name, each in value.items() if not name.endswith("Rate")]
     if isinstance(value, list):
@@ -71,7 +70,7 @@ def shape(value):
 
 
 def pages(cluster):
-    """What there is to compare, by name."""
+    """Returns the responses to compare, by path and role."""
     found = {}
     for role, member in (("leader", cluster.leader), ("follower", cluster.followers[0])):
         for path in ("/members", "/members/leader", "/stats/self", "/stats/leader"):
@@ -89,7 +88,7 @@ def statistics(member, page):
 
 
 def counts(cluster):
-    """Messages that bring entries: sent by the leader, to each follower, taken by each."""
+    """Counts of append messages: sent in total, sent to each follower, received by each."""
     followers = statistics(cluster.leader, "leader")["followers"].values()
     return [statistics(cluster.leader, "self")["sendAppendRequestCnt"],
             *[each["counts"]["success"] for each in followers],
@@ -114,7 +113,7 @@ def check_counts(cluster):
             raise Wrong(f"a latency cannot be: {latency}")
 
     def has_rates():
-        """They are those of the last second."""
+        """The rates cover only the last second, so write first."""
         ask(cluster.leader, "/keys/a?value=1", "PUT")
         sent = statistics(cluster.leader, "self")
         received = statistics(cluster.followers[0], "self")

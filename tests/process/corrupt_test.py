@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A member whose file was changed behind its back is found, and the cluster says so.
+"""The corruption check finds a member whose backend was edited, and raises an alarm.
 
     corrupt_test.py --server PROGRAM
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""More clients than there are descriptors: those that cannot be served see their connection end at
-once, the log says so in few lines, and the others notice nothing.
+"""More clients connect than the server has descriptors. The server closes the excess connections at
+once and logs that in a few lines. The other clients notice nothing.
 
     crowd_test.py --server PROGRAM
 """
@@ -25,7 +25,7 @@ QUESTION = b"GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n"
 
 
 def is_served(client):
-    """False when the connection has ended; an answer that does not come ends the test."""
+    """False if the connection has ended. A response that times out fails the test."""
     try:
         client.sendall(QUESTION)
         return client.recv(4096).startswith(b"HTTP/1.1 200")
@@ -41,7 +41,7 @@ def come(server, count):
 
 
 def come_in(server):
-    """A client that is served, once those who went are gone for the server too."""
+    """Returns a served client. Retries until the server has noticed the closed connections."""
     deadline = time.monotonic() + 5
     while time.monotonic() < deadline:
         [client] = come(server, 1)
@@ -56,7 +56,7 @@ def first_free_descriptor(server):
 
 
 def lines_about(server, reason):
-    """Waits for one: the log says it once a second at most."""
+    """Waits for at least one line, because the server logs refusals at most once a second."""
     deadline = time.monotonic() + 5
     found = []
     while not found and time.monotonic() < deadline:
@@ -83,7 +83,7 @@ def check_many_connections(server):
 
 
 def check_no_descriptor(server):
-    """Something else has taken them all."""
+    """Simulates that something other than clients has used up all descriptors."""
     kept = come_in(server)
     limit = first_free_descriptor(server)
     resource.prlimit(server.pid, resource.RLIMIT_NOFILE, (limit, DESCRIPTORS))

@@ -21,7 +21,7 @@ inline bool has_etcd() {
   return false;
 }
 
-// One of the two clients, against one server or, for files, none.
+// Runs etcdctl or quoratectl against one server. Commands on files need no server.
 struct Ctl {
   std::string program = peer_program("etcdctl")->string();
   std::string endpoint = "127.0.0.1:1";

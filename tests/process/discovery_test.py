@@ -32,7 +32,7 @@ def members_of_domain(program):
 
 
 def check_refusal(program):
-    """Whoever is not in the records is told so."""
+    """A member that is not in the SRV records exits with an error that says so."""
     stranger = ClusterMember(program, own_names.folder(), "stranger", f"--discovery-srv={DOMAIN}")
     stranger.advertises(stranger.peer_url)
     stranger.spawn()

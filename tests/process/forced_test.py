@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
-"""--force-new-cluster makes a cluster of the last copy of the data, whatever its member was."""
+"""--force-new-cluster makes a cluster from the last copy of the data, even if that copy belonged to
+a learner or a removed member."""
 
 import os
 
@@ -23,7 +24,7 @@ class Forced(MemberCase):
         return new
 
     def check_works(self, member):
-        """It has its data, survives a restart, and takes a member that replays its log."""
+        """The member has its data, survives a restart, and lets a new member replay its log."""
         self.assertEqual([(each["name"], each.get("isLearner")) for each in listed(member)],
                          [(member.name, None)])
         member.put("alone", "yes")
@@ -65,7 +66,7 @@ class Forced(MemberCase):
         self.assertIn(f"delete {mark}", self.refusal(first, FORCE))
         first.start()
         self.assertEqual(len(listed(first)), 2)
-        # A start without the flag lies between, so the flag is meant this time.
+        # The last start was without the flag, so the server accepts the flag again.
         first.kill()
         second.kill()
         first.start(FORCE)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""A server on a full disk answers reads, deletes and compacts, starts again, and takes puts as soon
-as there is room. The disk is a small one in memory, in a mount namespace of the test's own.
+"""A server on a full disk serves reads, deletes and compacts, starts again, and accepts puts as
+soon as there is space. The disk is a small tmpfs in a private mount namespace.
 
     full_disk_test.py --server PROGRAM
 """
@@ -20,7 +20,7 @@ SKIPPED = 77
 
 
 def fill(path):
-    """To the last byte, as another program would."""
+    """Fills the disk to the last byte, as another program would."""
     with open(path, "wb", buffering=0) as file:
         try:
             while file.write(b"x" * 4096):
@@ -56,7 +56,7 @@ def check(member, others):
     member.put("k0", "v" * 100_000)
     reserve = os.path.join(os.path.dirname(member.table), "reserve")
     wait_for("it keeps room for a start", lambda: os.path.exists(reserve))
-    stop(member)  # in order: it leaves no write-ahead file that it could use again
+    stop(member)  # a clean stop leaves no write-ahead file whose space the next start could reuse
     fill(others)
     member.start()
     if member.get("k0") != "v" * 100_000:

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""More answers than there is memory for (--client-memory-bytes): they wait for each other, in
-turn, and all are given. Those of one key are not held up.
+"""When responses exceed the budget (--client-memory-bytes), they wait in order and all are sent.
+Reads of a single key do not wait.
 
     full_memory_test.py --server PROGRAM
 """
@@ -22,7 +22,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness import servers  # noqa: E402
 
 MEMORY = 8_000_000
-KEYS, VALUE_BYTES = 40, 100_000  # all of them: half the memory, and more as JSON
+KEYS, VALUE_BYTES = 40, 100_000  # together half the budget, and more as JSON
 READERS = 12
 
 
@@ -51,7 +51,7 @@ def read_all(server, timeout=60):
 
 
 def begin_to_read(server):
-    """A client that takes nothing of the answer for now."""
+    """Returns a client that has requested all keys and does not read the response yet."""
     client = socket.socket()
     client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
     client.settimeout(10)
@@ -70,14 +70,14 @@ def is_one_key_read_soon(server):
 
 
 def check_crowd(server):
-    """Together they want several times the memory."""
+    """The readers together need several times the budget."""
     with concurrent.futures.ThreadPoolExecutor(READERS) as pool:
         for reading in [pool.submit(read_all, server) for _ in range(4 * READERS)]:
             reading.result()
 
 
 def check_slow_client(server):
-    """It holds more than half of the memory until it hangs up."""
+    """A slow client holds more than half of the budget until it disconnects."""
     slow = begin_to_read(server)
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         waiting = pool.submit(read_all, server)

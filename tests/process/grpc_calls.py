@@ -28,7 +28,7 @@ def expect(what, found, expected):
 
 
 def failure_of(action):
-    """The code's name and the message; None if the call succeeds."""
+    """Returns the error's code name and message, or None if the call succeeds."""
     try:
         action()
     except grpc.RpcError as error:
@@ -37,7 +37,7 @@ def failure_of(action):
 
 
 class Client:
-    """Spreads its calls over these members as etcd's client does, and repeats none that failed."""
+    """Balances calls over these members as etcd's client does, but never retries a call."""
 
     def __init__(self, *members):
         addresses = ",".join(f"{member.host}:{member.port}" for member in members)

@@ -95,7 +95,7 @@ class HistoryTest(MemberCase):
         changed = members[2]
         check_everywhere([changed], {"k": "v"})
         stop(changed)
-        changed.start()  # it has forgotten the hash of the compaction, which the others still have
+        changed.start()  # a restart forgets the compaction's hash; the others still have it
         self.assertEqual(changed.log().count("initial corruption checking passed"), 2)
         stop(changed)
         changed.sqlite("update revisions set value = 'red' where cast(key as text) = 'colour'")
@@ -114,7 +114,7 @@ class HistoryTest(MemberCase):
         self.assertIn("other members still run the cluster from before", self.refusal(members[2]))
 
     def test_old_data_does_not_overwrite_two_members_that_were_restored(self):
-        for restarts in (0, 2):  # each gives the old member a later term
+        for restarts in (0, 2):  # each restart raises the old member's term
             with self.subTest(restarts=restarts):
                 self.setUp()
                 members = self.cluster("abc")

@@ -3,8 +3,8 @@
 
     hostile_test.py SERVER [--only ATTACK] [--list]
 
-An attack may be answered or cut off. After each the server must be there, answer a write and a read
-as quickly as ever, have let go of the attack's descriptors, and have its memory back.
+The server may respond to an attack or cut it off. Afterwards the server must still run, serve a
+write and a read promptly, and have released the attack's descriptors and memory.
 """
 
 import argparse
@@ -21,13 +21,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from hostile import connections, http1, http2, messages, watches, websocket  # noqa: E402
 from hostile.target import IS_SANITIZED, MEGABYTE, Broken, Target, wait_for  # noqa: E402
 
-# What must suffice for all answers under way.
+# The budget for all responses in flight, and the time that a client has to read one.
 FLAGS = [
     "--client-memory-bytes=200000000",
     "--client-answer-timeout=2s",
 ]
-# What may stay: caches, data that the attack wrote, and as much as the answers under way had, which
-# the allocator keeps for the next.
+# Memory that may remain after an attack: caches, data that the attack wrote, and the memory of past
+# responses, which the allocator keeps for reuse.
 MEMORY_LEFT_MAX = 256 * MEGABYTE
 
 

@@ -27,7 +27,7 @@ def body():
 
 
 def put_status(member):
-    """Nothing when the server hung up instead of taking it all."""
+    """Returns the status, or None if the server disconnected before it had read the body."""
     connection = http.client.HTTPConnection(member.host, member.port, timeout=120)
     length = str(len(BEGIN) + VALUE_BYTES // 3 * 4 + len(END))
     with contextlib.suppress(ConnectionError):

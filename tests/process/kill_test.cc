@@ -41,8 +41,8 @@ const test::EtcdProcess* server_process = nullptr;
   std::exit(1);  // NOLINT(concurrency-mt-unsafe): nothing is left to lose
 }
 
-// Every write of a round: a transaction that puts the same number under two keys. 0 = the answer
-// was not seen.
+// Each write of a round is a transaction that puts the same number under two keys. Maps the number
+// to the write's revision, or to 0 if no response arrived.
 using Writes = std::map<std::uint64_t, std::int64_t>;
 
 std::string key(char side, std::uint64_t round, std::uint64_t number) {
@@ -57,7 +57,7 @@ class Round {
   Round(const std::string& endpoint, std::uint64_t round)
       : round_{round}, channel_{loop_, options(endpoint), Rng{round + 1}} {}
 
-  // Until the server answers; it may just be starting.
+  // Waits until the server responds, and returns its revision.
   std::int64_t wait_until_ready() {
     RangeRequest request;
     request.set_key("x");
@@ -69,7 +69,7 @@ class Round {
     return response->header().revision();
   }
 
-  // Writes until `end`, then stops listening: what is under way stays without an answer.
+  // Writes until `end`. Writes that are still in flight then get no response.
   Writes write_until(std::chrono::steady_clock::time_point end) {
     calls_.resize(kWriters);
     for (std::size_t i = 0; i < kWriters; ++i) write(i);
@@ -116,13 +116,13 @@ class Round {
         channel_, "/etcdserverpb.KV/Txn", request, {},
         Callback<void(Result<TxnResponse>)>{
             [this, writer, number](const Result<TxnResponse>& response) {
-              if (!response) return;  // killed under way
+              if (!response) return;  // the server was killed during the call
               writes_[number] = response->header().revision();
               write(writer);
             }});
   }
 
-  // Number -> mod revision of what is there.
+  // Maps each stored number to its mod revision.
   std::map<std::uint64_t, std::int64_t> side(char name, std::uint64_t round) {
     RangeRequest request;
     request.set_key(key(name, round, 0));
@@ -143,7 +143,7 @@ class Round {
   std::uint64_t next_ = 0;
 };
 
-// Old revisions go now and then, so that kills meet compactions too.
+// Called now and then, so that some kills interrupt a compaction.
 void compact(const std::string& endpoint, std::int64_t revision) {
   EventLoop loop;
   grpc::ChannelOptions options;
@@ -174,7 +174,7 @@ int main(int argc, char** argv) {
   Rng rng{seed};
   test::EtcdProcess::Options options;
   options.program = server;
-  // Small segments, so that kills meet changes of segment as well.
+  // Small segments, so that some kills interrupt a switch to the next segment.
   options.more_flags = {"--log-level=error", "--wal-segment-bytes=1000000"};
   test::EtcdProcess process{options};
   server_process = &process;

@@ -1,8 +1,8 @@
 #!/usr/bin/python3 -B
-"""An answer arrives to its end, whatever the client goes on to send, in the clear and over TLS:
+"""A response arrives completely, whatever the client goes on to send, with and without TLS:
 
-- a large one, which the client reads slowly while it sends what nobody asked for. (It has a second
-  for that after the server has closed the connection, then it is alone.)
+- a large response, which the client reads slowly while it sends unexpected bytes. (The server
+  tolerates such bytes for one second after it has closed its side of the connection.)
 - the refusal of an upload, which the client sends to its end before it reads anything.
 
     last_bytes_test.py --server PROGRAM
@@ -38,14 +38,14 @@ def request(path, message):
 
 def connect(server, context):
     client = socket.socket()
-    client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 8192)  # most of the answer waits
+    client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 8192)  # delays most of the response
     client.settimeout(10)
     client.connect(("127.0.0.1", server.client_port))
     return context.wrap_socket(client, server_hostname="localhost") if context else client
 
 
 def read_all(client, between=b""):
-    """The bytes of the answer; `between` its pieces is sent."""
+    """Reads the whole response, and sends `between` after each chunk."""
     answer = b""
     while piece := client.recv(4096):
         answer += piece
@@ -69,7 +69,7 @@ def check_large_answer(server, context):
 
 
 def check_refused_upload(server, context):
-    for _ in range(20):  # what came first was a matter of luck
+    for _ in range(20):  # repeat, because the outcome depends on a race
         with connect(server, context) as client:
             client.sendall(head("/v3/kv/put", UPLOAD_BYTES) + b'{"key":"')
             for _ in range(UPLOAD_BYTES >> 16):

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A learner among a client's endpoints costs the client no request.
+"""No request fails because a learner is among a client's endpoints.
 
     learner_endpoint_test.py --server PROGRAM --ctl PROGRAM
 """
@@ -17,7 +17,7 @@ REFUSAL = "etcdserver: rpc not supported for learner"
 
 
 def check_codes(learner):
-    """etcd's client repeats a refused call only if the code is that of its own version."""
+    """etcd's client retries a refused call only on the code that its own version expects."""
     client = Client(learner)
     for version, code in (("3.5", "UNAVAILABLE"), ("3.6", "FAILED_PRECONDITION"),
                           ("3.7", "FAILED_PRECONDITION"), (None, "UNAVAILABLE")):

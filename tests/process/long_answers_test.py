@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """Many clients ask for one long value, with version 2 or with a watch of version 3, and read
 nothing. The server stays near --client-memory-bytes and serves short requests. Once the clients
-read, each gets its whole answer.
+read, each gets its whole response.
 
     long_answers_test.py --server PROGRAM
 """
@@ -16,10 +16,10 @@ from member import MEGABYTE, Member, Wrong, text, wait_for
 from v2_client import ask, begin, expect, statistics
 
 MEMORY = 48 * MEGABYTE
-# More than the system's buffers take of an answer, and 300 MB for all clients.
+# Larger than the socket buffers, and 300 MB for all clients together.
 VALUE = "v" * (6 * MEGABYTE)
 CLIENTS = 50
-GROWTH_MAX = 3 * MEMORY  # the log, the table and the allocator have copies too
+GROWTH_MAX = 3 * MEMORY  # the log, the backend and the allocator have copies too
 
 
 def first_line(client):
@@ -31,7 +31,7 @@ def crowd(member, method, path, body=""):
 
 
 def when_counted(member, name):
-    """Requests wait in sockets until the server has counted them."""
+    """Waits until the statistic `name` shows that the server has read every client's request."""
     wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS)
 
 
@@ -124,7 +124,7 @@ def check_growth(member, case):
 
 
 def check_unread_stream(member):
-    """It would keep its memory for ever."""
+    """The server cuts off an unread stream, which would otherwise hold its memory for ever."""
     client = begin(member, "GET", "/v2/keys/long?wait=true&stream=true")
     wait_for("the stream has begun", lambda: statistics(member)["watchers"] == 1)
     for _ in range(2):

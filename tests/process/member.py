@@ -15,11 +15,11 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness.ports import free_port  # noqa: E402
 
 MEGABYTE = 1 << 20
-PATIENCE = 60  # seconds, for what takes one or two
+PATIENCE = 60  # seconds, for steps that normally take one or two
 
 
 class Wrong(Exception):
-    """What the server did and must not do."""
+    """The server did something that it must not do."""
 
 
 def wait_for(what, is_so, seconds=PATIENCE):
@@ -63,7 +63,7 @@ class Member:
         return http.client.HTTPConnection(self.host, self.port, timeout=PATIENCE)
 
     def another_connection(self):
-        """The same server for another thread."""
+        """Returns a copy with its own connection, for use by another thread."""
         other = copy.copy(self)
         other._connection = self._connect()
         return other
@@ -112,22 +112,22 @@ class Member:
     # ---- Its files
 
     def bytes_of(self, *path):
-        """What a file or a directory takes on the disk."""
+        """Returns the disk usage of a file or a directory below member/."""
         path = os.path.join(self.directory, "member", *path)
         return int(subprocess.check_output(["du", "-s", "-B1", path]).split()[0])
 
     def memory(self, name="VmRSS"):
-        """VmHWM: the most so far."""
+        """Returns resident bytes, or with "VmHWM" the peak so far."""
         with open(f"/proc/{self.process.pid}/status", encoding="ascii") as status:
             return next(int(line.split()[1]) * 1024 for line in status if line.startswith(name))
 
     def sqlite(self, sql):
-        """What a shell prints that opens the table and leaves."""
+        """Runs `sql` on the backend in a sqlite3 shell, and returns the output."""
         return subprocess.run(["sqlite3", self.table, sql], check=True, capture_output=True,
                               text=True).stdout.strip()
 
     def open_shell(self, sql):
-        """A shell that stays, once it has said `open`."""
+        """Starts a sqlite3 shell, waits until it has run `sql`, and leaves it open."""
         shell = subprocess.Popen(["sqlite3", self.table], stdin=subprocess.PIPE,
                                  stdout=subprocess.PIPE, text=True)
         shell.stdin.write(f"{sql}\n.print open\n")

@@ -52,7 +52,7 @@ class MemberCase(unittest.TestCase):
         return self.cluster([name], *flags)[0]
 
     def refusal(self, member, *flags):
-        """Starts the member, which must refuse. Returns its last line."""
+        """Starts the member, which must refuse to run. Returns the last line of its log."""
         open(member.log_file, "wb").close()
         member.spawn(*flags)
         try:

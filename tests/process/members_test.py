@@ -15,7 +15,7 @@ from cluster_member import (ClusterMember, await_same_hash, check_everywhere, ke
                             leader_of, make_members, start_all)
 from member import Wrong, free_port, wait_for
 
-# More than a leader keeps of its log, so that whoever joins gets the state and not its history.
+# More entries than a leader keeps in its log, so that a new member gets a snapshot.
 ENTRIES = 1500
 
 
@@ -42,7 +42,7 @@ class Admin:
             raise Wrong(f"{' '.join(words)} did not fail with {reason!r}: {done}")
 
     def id_of(self, name):
-        """As the member list has it: "1a2b, started, c, http://.."."""
+        """Finds the id in a line of the member list: "1a2b, started, c, http://.."."""
         lines = [line.split(", ") for line in self("member", "list").splitlines()]
         return next(fields[0] for fields in lines if fields[2] == name)
 
@@ -67,7 +67,8 @@ def check_growth(admin, members, pairs):
 
     admin.add(third, "--learner")
     third.spawn()
-    # A learner answers little before it is promoted; any member passes that on to the leader.
+    # A learner serves few requests, so watch its log. Any member forwards a promotion to the
+    # leader.
     third.await_line("applied snapshot")
     leader = leader_of([first, second])
     follower = second if leader is first else first
@@ -83,7 +84,7 @@ def check_growth(admin, members, pairs):
 
 
 def check_leases(members):
-    """Every member says how long a lease runs, and the keys that hang on it."""
+    """Every member reports a lease's remaining TTL and its attached keys."""
     lease = members[0].ask("lease/grant", {"TTL": 600})["ID"]
     members[1].ask("kv/put", {"key": "bGVhc2Vk", "lease": lease})
     for member in members:
@@ -95,7 +96,7 @@ def check_leases(members):
 
 
 def check_move(admin, members, pairs):
-    """A member gets another address for the others."""
+    """A member gets a new peer URL."""
     moving = members[2]
     number = hex_id(moving)
     moving.kill()
@@ -128,7 +129,7 @@ def check_removal(admin, members, pairs):
 
 
 def check_refusals(admin, members, directory):
-    """Who does not fit in is told why, and the cluster goes on."""
+    """A member that does not match the cluster exits with the reason, and the cluster goes on."""
     def is_refused(member, sentence):
         member.spawn()
         if member.process.wait(timeout=60) != 1 or sentence not in member.log():

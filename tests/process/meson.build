@@ -1,4 +1,4 @@
-# The server as a process: killed, fed with bad files, asked by real clients.
+# Tests of the server as a process: it is killed, given bad files, and used by real clients.
 kill_test = executable(
   'kill_test', 'kill_test.cc',
   dependencies : [cli11_dep, grpc_client_dep, peers_dep, proto_dep],
@@ -14,16 +14,16 @@ watch_test = executable(
 )
 test('watch_process', watch_test, args : [quorate], timeout : 300)
 
-# Attacks the server from outside; skipped without the Python package for HPACK. It looks at times
-# and at memory, which say little on a machine that others use: run by hand, as measurements are,
-# with  meson test -C build/release --benchmark
+# Attacks the server from outside; skipped without the Python package for HPACK. It checks times and
+# memory, which are unreliable on a shared machine, so run it by hand like a benchmark: meson test
+# -C build/release --benchmark
 benchmark(
   'hostile',
   find_program('/usr/bin/python3'),
   args : [files('hostile_test.py'), quorate],
   timeout : 600,
 )
-# Two PostgreSQL servers under Patroni: takes minutes, and packages that few have.
+# Two PostgreSQL servers under Patroni. Takes minutes, and needs packages that few machines have.
 benchmark(
   'patroni',
   find_program('/usr/bin/python3'),

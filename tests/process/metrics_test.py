@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""What etcd's usual dashboards and alerts read moves when something happens: traffic, a member that
-is down, a snapshot, reads without a majority, requests of both versions.
+"""The metrics that etcd's usual dashboards and alerts use react to events: traffic, a member that
+is down, a snapshot, reads without a quorum, requests of both versions.
 
     metrics_test.py --server PROGRAM
 """
@@ -20,7 +20,7 @@ ENTRIES = 2500  # more than the leader keeps for a member that is away
 
 
 def metric(member, name, *labels):
-    """The sum of the cells that have all these labels; None if there is none."""
+    """The sum of the series that have all these labels; None if there is none."""
     with urllib.request.urlopen(f"{member.url}/metrics") as answer:
         cells = [line.rsplit(" ", 1) for line in answer.read().decode().splitlines()]
     values = [float(value) for cell, value in cells

@@ -1,10 +1,10 @@
 #!/usr/bin/python3 -B
 """Members of etcd 3.4 and of quorate are one cluster: either kind may join the other, lead, and
-bring members up to date that were away for long. One after the other, etcd's members give way.
+bring members up to date that were away for long. Finally etcd's members leave, one after the other.
 
     mixed_cluster_test.py --server PROGRAM
 
-Skipped without etcd: see tests/peers/peers.h.
+Skipped without etcd: see tests/peers/etcd_process.h.
 """
 
 import argparse
@@ -19,12 +19,12 @@ from member import Wrong, text, wait_for
 from v2_client import ask, expect
 
 SKIPPED = 77
-# etcd keeps 5,000 entries for others beside this; quorate as many as it is told.
+# etcd always keeps 5,000 catch-up entries; quorate keeps as many as its flag says.
 ENTRIES = 300
 
 
 class Etcd(ClusterMember):
-    """Forgets its log as early as it can."""
+    """An etcd member that compacts its log as early as it can."""
 
     def __init__(self, directory, name):
         program = os.path.join(os.environ["QUORATE_PEERS"], "usr/bin/etcd")
@@ -46,7 +46,7 @@ def everything(member):
 
 
 def without_ttl(node):
-    """What is left of it depends on when one asks."""
+    """Masks the remaining TTL, which depends on the time of the request."""
     return {**node, "ttl": None, "nodes": [without_ttl(child) for child in node.get("nodes", [])]}
 
 
@@ -88,7 +88,7 @@ def write(members, pairs, tag):
 
 
 def join(member, members):
-    """Adds it, starts it, and returns all."""
+    """Adds the member, starts it, and returns the new list of members."""
     change_members(members[0], "add", {"peerURLs": [member.peer_url]})
     member.forms([*members, member], "--initial-cluster-state=existing")
     member.start()
@@ -104,12 +104,12 @@ def leave(member, members):
 
 
 def lead(member, members):
-    """It leads, after some elections if need be."""
+    """Restarts the current leader until `member` is the leader."""
     def leads():
         leader = leader_of(members)
         if leader is member:
             return True
-        leader.process.terminate()  # hands over, to whom it likes
+        leader.process.terminate()  # transfers leadership to a member of its choice
         leader.process.wait()
         leader.start()
         return False
@@ -127,14 +127,14 @@ def run(program, directory, everybody):
     members[0].ask("kv/put", {"key": text("leased"), "lease": lease})
     write(members, pairs, "before")
 
-    # etcd leads, and sends its state.
+    # etcd leads, and sends a snapshot to the new member.
     everybody.append(Quorate(program, directory, "quorate-1"))
     members = join(everybody[-1], members)
     write(members, pairs, "mixed")
     check_everywhere(members, pairs)
     check_same(members)
 
-    # quorate leads, and sends its state to an etcd that was away, and to a new quorate.
+    # quorate leads. It updates an etcd that was down, and sends a snapshot to a new quorate.
     quorate, away = members[2], members[1]
     lead(quorate, members)
     away.kill()
@@ -148,7 +148,7 @@ def run(program, directory, everybody):
     if not 0 < int(left["TTL"]) <= 600:
         raise Wrong(f"the lease is not what it was: {left}")
 
-    # etcd goes.
+    # The etcd members leave.
     for member in everybody[:2]:
         members = leave(member, members)
         write(members, pairs, f"without {member.name}")

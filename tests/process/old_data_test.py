@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
-"""A data directory of the version before, whose table has format 2, goes on with all it holds.
+"""A data directory of an earlier release, with backend format 2, keeps all its data.
 
-format2/ was written by that version: some keys, a lease and a user. Its process was killed, so the
+format2/ was written by that release: some keys, a lease and a user. Its process was killed, so the
 last entries are in the log only.
 """
 
@@ -39,7 +39,7 @@ def check_keys(member):
 
 
 def check_v2(member, indices):
-    """Members and version are there as in a new cluster; what is written stays."""
+    """Version 2 lists the members as in a new cluster, and its writes survive a crash."""
     members, _ = v2(member, "/members")
     expect("members", [each["name"] for each in members["members"]], ["old"])
     written, index = v2(member, "/keys/a", "PUT", b"value=1")

@@ -41,7 +41,7 @@ TEST_CASE("the newest backups are kept, and a server starts from them") {
   std::set<std::string> seen;
   while (seen.size() < 4) {
     const auto now = names_in(backups);
-    CHECK(now.size() <= 3);  // the new one is there before the old one goes
+    CHECK(now.size() <= 3);  // the new backup is written before the oldest is deleted
     seen.insert(now.begin(), now.end());
     std::this_thread::yield();
   }

@@ -16,7 +16,7 @@ INSIDE = "QUORATE_OWN_NAMES"  # the folder of files, in the environment of the s
 
 
 def run_inside(main):
-    """Runs `main` there. Returns the status of the whole program."""
+    """Runs `main` in the namespaces. Returns the exit status of the whole program."""
     if INSIDE in os.environ:
         return main()
     folder = tempfile.mkdtemp(prefix="quorate-names-")
@@ -43,8 +43,8 @@ def _replace_file(path, text):
 
 
 def use_own_names(hosts):
-    """From here on names are those in `hosts` (address and name in each line), and what a name
-    server on 127.0.0.1 says."""
+    """From now on, names resolve through `hosts` (an address and a name per line) and through a
+    name server on 127.0.0.1."""
     request = struct.pack("16sh14x", b"lo", 1)  # struct ifreq; IFF_UP
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as any_socket:
         fcntl.ioctl(any_socket, 0x8914, request)  # SIOCSIFFLAGS
@@ -54,7 +54,7 @@ def use_own_names(hosts):
 
 
 def name_server():
-    """The socket that questions come to; nobody answers them."""
+    """Returns the name server's socket. Nothing responds to the queries that arrive there."""
     server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     server.bind(("127.0.0.1", 53))
     return server
@@ -65,11 +65,11 @@ def _encoded(name):
 
 
 def _answer(question, services):
-    """RFC 1035, 4.1, and RFC 2782. Questions here have one name and no more."""
+    """Builds a DNS response (RFC 1035, 4.1, and RFC 2782). The query must have one name."""
     name_end = question.index(b"\0", 12) + 1
     hosts = next((hosts for name, hosts in services.items()
                   if _encoded(name).lower() == question[12:name_end].lower()), [])
-    flags = 0x8180 if hosts else 0x8183  # an answer; there is no such name
+    flags = 0x8180 if hosts else 0x8183  # success, or no such name
     message = question[:2] + struct.pack("!5H", flags, 1, len(hosts), 0, 0)
     message += question[12:name_end + 4]
     for host, port in hosts:

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Patroni keeps two PostgreSQL servers in order, through version 2 of the API and version 3.
+"""Patroni manages two PostgreSQL servers, through version 2 of the API and version 3.
 
     patroni_test.py --server PROGRAM [--through etcd|etcd3] [--members 1|3]
 
@@ -82,7 +82,7 @@ class Node:
         return urllib.request.urlopen(f"http://127.0.0.1:{self.api_port}/{path}", timeout=5)
 
     def is_a(self, role):
-        """Whether its page for that role answers 200, as load balancers ask."""
+        """True if Patroni's health path for that role returns 200. Load balancers use this path."""
         with contextlib.suppress(OSError), self._ask(role) as answer:
             return answer.status == 200
         return False
@@ -93,7 +93,7 @@ class Node:
         return False
 
     def started(self):
-        """When PostgreSQL started: a leader that steps down starts it anew."""
+        """Returns PostgreSQL's start time. A leader that steps down restarts PostgreSQL."""
         return self.sql("SELECT pg_postmaster_start_time()")
 
     def sql(self, text):
@@ -102,7 +102,7 @@ class Node:
              text], check=True, capture_output=True, text=True).stdout.strip()
 
     def kill(self):
-        """Patroni and its PostgreSQL at once: the session is theirs."""
+        """Kills Patroni and its PostgreSQL together."""
         with open(os.path.join(self.directory, "data", "postmaster.pid"), encoding="ascii") as file:
             postmaster = int(file.readline())
         self.process.kill()
@@ -129,9 +129,9 @@ def read_words(node):
 
 
 def wait_for_words(replica, words):
-    """PostgreSQL does not wait for its replica: what that has not heard is lost with the leader."""
+    """Replication is asynchronous: rows that the replica lacks are lost with the leader."""
     def has_them():
-        with contextlib.suppress(subprocess.CalledProcessError):  # not even the table yet
+        with contextlib.suppress(subprocess.CalledProcessError):  # the SQL table may not exist yet
             return read_words(replica) == words
         return False
 
@@ -139,14 +139,14 @@ def wait_for_words(replica, words):
 
 
 def restart(members):
-    """The only one."""
+    """Restarts the only member."""
     members[0].process.terminate()
     members[0].process.wait()
     members[0].start()
 
 
 def lose_leader(members):
-    """One of three."""
+    """Kills the leader of three members."""
     leader_of(members).kill()
 
 
@@ -155,7 +155,7 @@ def check_unimpressed(a, b, happens, members):
     started = a.started()
     happens(members)
     a.sql(f"INSERT INTO words VALUES ('{happens.__name__}')")
-    now = time.time() + 1  # the page tells whole seconds
+    now = time.time() + 1  # Patroni reports whole seconds
     for node in (a, b):
         wait_for(f"{node.name} reaches quorate", lambda n=node: n.has_reached_quorate_since(now))
     wait_for_roles(a, b)

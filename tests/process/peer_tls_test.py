@@ -35,7 +35,7 @@ def issue(name, names, authority="ca"):
 
 
 def revoke(name):
-    """Makes a list with this certificate alone."""
+    """Writes a revocation list that holds only this certificate."""
     with open("ca.cnf", "w", encoding="ascii") as settings, open("index", "w", encoding="ascii"):
         settings.write("[ca]\ndefault_ca=own\n[own]\ndatabase=index\ndefault_md=sha256\n")
     authority = "ca -config ca.cnf -cert ca.crt -keyfile ca.key"
@@ -57,7 +57,7 @@ def make_certificates():
 
 @contextlib.contextmanager
 def running(program, name, *flags, other_port=None):
-    """One member. With `other_port`, it dials a second one there."""
+    """Runs one member. With `other_port`, it dials a second member on that port."""
     member = ClusterMember(program, ".", name, "--peer-cert-file=member.crt",
                            "--peer-key-file=member.key", "--peer-trusted-ca-file=ca.crt", *flags)
     member.peer_url = member.peer_url.replace("http:", "https:")

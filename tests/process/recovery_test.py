@@ -17,7 +17,7 @@ from member import Wrong
 
 
 def check_forced(members, pairs):
-    """Whoever is left has all that was acknowledged, and is a cluster of its own."""
+    """The surviving member has all acknowledged writes, and becomes a cluster of one."""
     last = next(member for member in members if member is not leader_of(members))
     for member in members:
         member.kill()
@@ -33,7 +33,7 @@ def check_forced(members, pairs):
 
 
 def restore(ctl, backup, members):
-    """With the flags that etcd's manual has."""
+    """Restores each member with the flags from etcd's manual."""
     everybody = ",".join(f"{member.name}={member.peer_url}" for member in members)
     for member in members:
         subprocess.run([

@@ -1,5 +1,5 @@
-// What the server will not start on: one sentence says why, the exit status is etcd's, and what was
-// there stays as it was.
+// Cases in which the server refuses to start. It prints one sentence, exits with etcd's status, and
+// leaves existing files unchanged.
 #include <chrono>
 #include <fstream>
 #include <map>
@@ -40,7 +40,7 @@ void flip(const fs::path& path, std::size_t at) {
   put_content(path, bytes);
 }
 
-// Everything below a directory.
+// The content of everything below a directory, by path.
 using Image = std::map<std::string, std::string>;
 Image image_of(const fs::path& dir) {
   Image image;
@@ -50,7 +50,7 @@ Image image_of(const fs::path& dir) {
   return image;
 }
 
-// The lines on which they differ, short enough to be read.
+// Lists the paths that are gone, changed or new, one per line.
 std::string difference(const Image& before, const Image& after) {
   std::string out;
   for (const auto& [path, content] : before) {
@@ -89,7 +89,7 @@ struct Flags {
   }
 };
 
-// Starts the server, which must refuse. Its sentence, which is all it says.
+// Starts the server, which must refuse and print exactly one line. Returns that line.
 std::string refusal(const Flags& flags) {
   const CommandResult result = run_command(flags.words());
   CHECK(result.status == 1);
@@ -99,7 +99,7 @@ std::string refusal(const Flags& flags) {
   return result.err;
 }
 
-// The same, with everything below `dir` as it was.
+// Like refusal(), and checks that nothing below `dir` has changed.
 std::string untouched_refusal(const Flags& flags, const fs::path& dir) {
   const Image before = image_of(dir);
   const std::string sentence = refusal(flags);
@@ -138,7 +138,7 @@ struct Server {
   EtcdProcess process;
 };
 
-// The directory of a member that ran, wrote some keys and ended; all rows are in the table itself.
+// Makes the directory of a stopped member with some keys. All rows are in the backend's main file.
 void fill(const fs::path& data) {
   {
     Server server{data};
@@ -160,7 +160,7 @@ TEST_CASE("a port in use, for clients or for peers") {
   Flags peer_flags{dir.path() / "mine"};
   const auto endpoint = other.process.endpoint();
   flags.port = std::stoi(endpoint.substr(endpoint.find(':') + 1));
-  // It binds before it answers: wait for that.
+  // Wait until the other server responds, so that it has surely bound its port.
   (void)run_command({QUORATECTL, "--endpoints=" + endpoint, "get", "x"});
   peer_flags.peer_port = flags.port;
   for (const Flags& refused : {flags, peer_flags}) {
@@ -280,12 +280,12 @@ TEST_CASE("a table that is gone, or older than the log beside it") {
   const fs::path data = dir.path() / "data";
   const fs::path backend = data / "member" / "table.db";
   {
-    // Enough for several small segments, the first of which are not needed any more.
+    // Write enough for several small segments, so that the first ones become obsolete.
     Server server{data, {"--wal-segment-bytes=1000000"}};
     server.put("k", "v");
     fs::copy_file(backend, dir.path() / "old.db");
     for (int i = 0; i < 20; ++i) server.put("k" + std::to_string(i), std::string(1'000'000, 'v'));
-    // Once a checkpoint has made the first rows durable, which may take its time.
+    // The first segment is deleted only after a checkpoint has made its rows durable.
     const auto deadline = std::chrono::steady_clock::now() + 60s;
     while (fs::exists(first_segment(data))) {
       REQUIRE(std::chrono::steady_clock::now() < deadline);

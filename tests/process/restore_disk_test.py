@@ -1,7 +1,6 @@
 #!/usr/bin/python3 -B
-"""A restore onto a disk that is too small says so and leaves nothing. An empty file system can be
-the data directory itself. The disks are small ones in memory, in a mount namespace of the test's
-own.
+"""A restore onto a disk that is too small reports that and leaves no files. An empty file system
+can be the data directory itself. Each disk is a small tmpfs in a private mount namespace.
 
     restore_disk_test.py --server PROGRAM --ctl PROGRAM
 """
@@ -19,7 +18,7 @@ SKIPPED = 77
 
 
 def save_snapshot(options, directory):
-    """Of some 20 MB."""
+    """Saves a snapshot of about 20 MB, and returns its path."""
     member = Member(options.server, directory)
     try:
         for number in range(20):

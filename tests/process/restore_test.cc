@@ -28,7 +28,7 @@ EtcdProcess restored(const Ctl& ctl, const fs::path& server, const std::string& 
   return EtcdProcess{options};
 }
 
-// A history with every kind of change; then users, and who may do what.
+// Writes a history with every kind of change, then adds users and permissions.
 void fill(const Ctl& ctl) {
   for (int n = 0; n < 60; ++n) {
     const std::string number = std::to_string(n);
@@ -46,7 +46,7 @@ void fill(const Ctl& ctl) {
   ctl({"role", "grant-permission", "demo", "readwrite", "many/", "--prefix"});
 }
 
-// What a client can learn of a server's state, as of its newest revision.
+// The state of a server as a client sees it at the newest revision.
 json state_of(const Ctl& ctl, const std::string& lease) {
   json state;
   state["pairs"] = ctl.all_pairs();
@@ -91,7 +91,7 @@ TEST_CASE("a backup goes from etcd to quorate and on to etcd, and all of it arri
   const EtcdProcess third = restored(Ctl{}, {}, path("2.db"), path("etcd"));
   CHECK(state_of(Ctl{.endpoint = third.endpoint()}, lease) == before);
 
-  // It is a live server, not only a readable one.
+  // The restored server also accepts writes.
   quorate({"put", "after", "1"});
   CHECK(quorate.revision() == before["revision"].get<std::int64_t>() + 1);
   quorate({"lease", "revoke", lease});
@@ -135,12 +135,12 @@ TEST_CASE("the database of a stopped etcd is taken as it is") {
   const json pairs = ctl.all_pairs();
   const std::string file = old + "/member/snap/db";
   const std::string place = (dir.path() / "new").string();
-  // It writes to the file as long as it runs.
+  // etcd writes to the file as long as it runs, so the restore is refused.
   const auto refused =
       Ctl{QUORATECTL}.run({"snapshot", "restore", file, "--skip-hash-check", "--data-dir", place});
   CHECK(refused.status == 1);
   CHECK(refused.err.find("is in use by a running etcd") != std::string::npos);
-  ctl({"snapshot", "save", (dir.path() / "unused").string()});  // has it write what it holds back
+  ctl({"snapshot", "save", (dir.path() / "unused").string()});  // makes etcd commit pending writes
   etcd.kill();
   const EtcdProcess server = restored(Ctl{QUORATECTL}, QUORATE, file, place, {"--skip-hash-check"});
   const auto warned = Ctl{QUORATECTL}.run(

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A restore takes real sources and destinations, and says where its result may surprise."""
+"""A restore handles realistic sources and destinations, and warns about surprising results."""
 
 import json
 import os
@@ -172,7 +172,7 @@ class RestoringTest(SnapshotCase):
         expected = member.ask("maintenance/hashkv", {"revision": revision})["hash"]
         self.assertIn("running server", self.refused("snapshot", "status", "a"))
         member.kill()
-        # The table is written behind the log. Here it lags as far as it can.
+        # The backend is written after the log. Make it lag as far as it can.
         for ending in ("-wal", "-shm"):
             os.remove(member.table + ending)
         shutil.copy(self.path("table-before"), member.table)

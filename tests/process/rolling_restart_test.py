@@ -102,7 +102,7 @@ def check_rolling_restart(members):
 
 
 def check_waiter_keeps_place(members):
-    """Its client asks another member with the same lease, and must find the same key there."""
+    """A lock waiter's key survives its member's stop, so the client can retry elsewhere."""
     stopping, staying = Client(members[0]), Client(members[1])
     for lease in (1, 2):
         staying.call("Lease/LeaseGrant", {"ID": lease, "TTL": 600})

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""quoratectl gets past an address that drops packets, and a silent name server does not make it
-outlive the time it is given.
+"""quoratectl gets past an address that drops packets, and keeps its timeout despite a silent name
+server.
 
     silent_network_test.py --server PROGRAM --ctl PROGRAM
 
@@ -18,12 +18,12 @@ import unittest
 import own_names
 
 PORT = 2379
-SILENT, GOOD = "127.0.0.1", "127.0.0.2"  # in this order the system sorts them
+SILENT, GOOD = "127.0.0.1", "127.0.0.2"  # the resolver sorts them in this order
 DNS_SECONDS = 5  # a resolver asks a silent server again after this time, and gives up much later
 
 
 def silent_listener():
-    """Its queue of connections is full, so the kernel drops what comes for it."""
+    """Returns a listener whose accept queue is full, so the kernel drops new connections."""
     listener = socket.socket()
     listener.bind((SILENT, PORT))
     listener.listen(0)
@@ -60,7 +60,7 @@ class SilentNetworkTest(unittest.TestCase):
 
     @staticmethod
     def run_ctl(*words):
-        """How it ended, and after how many seconds."""
+        """Returns the finished process and the seconds that it took."""
         began = time.monotonic()
         done = subprocess.run([options.quoratectl, *words], capture_output=True, text=True,
                               check=False)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A save that ends with 0 gives a file that restores, and a damaged file never passes."""
+"""A save that exits with 0 gives a file that restores, and a damaged file is never accepted."""
 
 import gzip
 import lzma

@@ -51,7 +51,7 @@ def save_and_restore(options, first, second):
         for command in (["save", file, f"--endpoints=127.0.0.1:{member.port}"],
                         ["restore", file, f"--data-dir={second}/data"]):
             subprocess.run([options.ctl, "snapshot", *command], check=True)
-            # Of the children that have ended: the server has not.
+            # This covers only children that have exited, so it excludes the server.
             check_memory(command[0], resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)
     finally:
         member.kill()

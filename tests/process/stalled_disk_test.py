@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""The disk under a leader's log stands still, though the leader itself is alive and well. It gives
-the lead away, writes go on, and once its disk works again it has everything that the others have.
+"""The disk under a leader's log stalls while the leader keeps running. The leader transfers
+leadership and writes go on. Once its disk works again, it catches up with the others.
 
 strace holds back the calls that sync the log.
 
@@ -41,7 +41,7 @@ def is_held(process):
 
 @contextlib.contextmanager
 def standing_still(member, directory):
-    """Nothing that the member wants to sync gets to its disk."""
+    """Blocks every fdatasync of the member."""
     with open(f"{directory}/strace", "wb") as calls:
         tracer = subprocess.Popen([*STRACE, "-p", str(member.process.pid)], stderr=calls)
         try:
@@ -59,7 +59,7 @@ def run(members, directory):
     slow = leader_of(members)
     others = [member for member in members if member is not slow]
     with standing_still(slow, directory):
-        # Only a write lets the leader see how its disk is.
+        # The leader notices the stalled disk only when it writes.
         with contextlib.suppress(Wrong, OSError):
             slow.another_connection().put("during", "1")
             acknowledged["during"] = "1"

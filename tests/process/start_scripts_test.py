@@ -8,8 +8,8 @@ from cluster_member import change_members, leader_of
 from member import wait_for
 from member_case import MemberCase, lines_of, main
 
-# Bitnami's image starts etcd on the data that it finds, and reads the log until one of these comes.
-# Only after the first one does it keep the data.
+# Bitnami's container image starts etcd on the existing data, and reads the log until one of these
+# phrases appears. It keeps the data only if it sees the first phrase.
 STILL_A_MEMBER = "established TCP streaming connection with remote peer"
 REMOVED = "the member has been permanently removed from the cluster"
 OTHER_MEMBER = "ignored streaming request; ID mismatch"

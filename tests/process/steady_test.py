@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
-"""A server under steady load answers every request while all that people run beside it is at work:
-a sqlite3 shell, backups, compactions, defragmentation, the rotation of its log. Afterwards it is
-killed, and everything acknowledged is there.
+"""A server under steady load responds to every request during routine maintenance: a sqlite3 shell,
+backups, compactions, defragmentation, the rotation of its log. Afterwards the server is killed, and
+every acknowledged write is still there.
 
     steady_test.py --server PROGRAM --ctl PROGRAM [--seconds N]      an hour: --seconds 3600
 """
@@ -22,7 +22,7 @@ KEYS = 500  # of each writer
 
 
 class Load:
-    """Everybody's failures and latencies, and the order to stop."""
+    """The failures and latencies of all threads, and the time at which they stop."""
 
     def __init__(self, seconds):
         self.end = time.monotonic() + seconds
@@ -33,12 +33,12 @@ class Load:
         return time.monotonic() < self.end and not self.failures
 
     def run(self, work):
-        """A thread that ends with the load, or ends it by a failure."""
+        """Repeats `work` in a thread until the load ends. A failure ends the whole load."""
         def guarded():
             try:
                 while self.goes_on():
                     work()
-            except Exception as error:  # whatever it is, it is what this test looks for
+            except Exception as error:  # any exception is a failure
                 self.failures.append(f"{work.__qualname__}: {error!r}")
         thread = threading.Thread(target=guarded)
         thread.start()
@@ -46,7 +46,7 @@ class Load:
 
 
 class Writer:
-    """Writes its own keys, and reads that they are as it left them."""
+    """Writes its own keys, and checks that reads return the last written values."""
 
     def __init__(self, load, member, number):
         self._load, self._member, self._number = load, member.another_connection(), number
@@ -68,7 +68,7 @@ class Writer:
 
 
 class Neighbours:
-    """What people and their jobs do on the machine of a server, each now and then."""
+    """Maintenance jobs that operators run on a server's machine, each at random intervals."""
 
     def __init__(self, member, ctl, directory):
         self._member, self._ctl, self._directory = member, ctl, directory

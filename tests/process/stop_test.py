@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A server that is told to stop tells those who wait, or cuts them off, and ends at once.
+"""A stopping server ends each open call with an error or cuts it off, and exits at once.
 
     stop_test.py --server PROGRAM
 """
@@ -26,7 +26,7 @@ GATEWAY_STOPPED = '"message":"etcdserver: server stopped"'
 
 
 def open_calls(calls):
-    """Everything that lasts, on its way: what has something to say has said it."""
+    """Opens every kind of long-lived call, and reads the first response where one is due."""
     calls.ask(requests.put(b"held/1", b"x"))
     calls.ask(steps.Grpc("Lease/LeaseGrant", {"ID": 16, "TTL": 600}))
     lasting = {
@@ -88,7 +88,7 @@ def is_cut_off(answer):
 
 
 def seconds_to_cut_off(program, directory, failures):
-    """Clients of version 2 who wait for events; etcd cuts them off, too."""
+    """Returns how long a stop takes to cut off version 2 watchers. etcd cuts them off, too."""
     server = servers.Server("quorate", program, [], directory)
     waiting = []
     try:
@@ -107,8 +107,8 @@ def seconds_to_cut_off(program, directory, failures):
 
 
 def check_waits(program, directory, failures):
-    """Connections have half a second to end. A busy machine may take that long, too: one quick stop
-    shows that the server does not wait for these."""
+    """A stopping server gives connections half a second to end. A busy machine may be that slow
+    anyway, so one quick stop is enough to show that the server does not wait for watchers."""
     quickest = 60
     for attempt in range(20):
         place = os.path.join(directory, str(attempt))

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""The server gets along with the process it is started in: limits, signals, standard files that are
-closed or that nobody reads, a service manager that is busy.
+"""The server copes with its process environment: limits, signals, standard files that are closed or
+that nobody reads, a busy service manager.
 
     surroundings_test.py --server PROGRAM [unittest's arguments]
 """
@@ -25,7 +25,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness.ports import free_port  # noqa: E402
 
 SERVER = ""  # from the command line
-PATIENCE = 30  # seconds, for what takes milliseconds on an idle machine
+PATIENCE = 30  # seconds, for steps that take milliseconds on an idle machine
 
 
 def wait_for(condition, what):
@@ -129,7 +129,7 @@ class Limits(unittest.TestCase):
 
 
 def small_pipe():
-    """Its ends to read and to write. It takes one page."""
+    """Returns the read and write ends of a pipe that holds one page."""
     ends = os.pipe()
     fcntl.fcntl(ends[1], fcntl.F_SETPIPE_SZ, 4096)
     return ends
@@ -146,8 +146,8 @@ class Addresses(unittest.TestCase):
 
 
 class Logs(unittest.TestCase):
-    # Each variable that the server does not know makes a line. The first hundred are said, which is
-    # more than a megabyte.
+    # The server logs a line for each unknown variable, up to a hundred. These lines add up to more
+    # than a megabyte.
     MANY = {f"ETCD_UNKNOWN_{i}": "x" * 12_000 for i in range(100)}
 
     def test_nobody_has_to_read_standard_error(self):
@@ -157,8 +157,7 @@ class Logs(unittest.TestCase):
             server.wait_until_healthy()
             self.assertEqual(server.put(10), 200)
 
-            # Once somebody reads, the lines come that were kept, and the number of those that were
-            # not.
+            # A late reader gets the buffered lines, and then the number of dropped lines.
             lines = []
             while not lines or "dropped" not in lines[-1]:
                 lines.append(json.loads(next(reader)))

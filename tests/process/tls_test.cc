@@ -61,7 +61,7 @@ std::vector<std::string> showing(const Authority& authority, const CertificateFi
   return flags;
 }
 
-// A put with our client, then with etcd's where there is one: they must fare alike.
+// Puts with quoratectl, and with etcdctl if it is available. Both must have the same outcome.
 bool can_put(const std::string& url, const std::vector<std::string>& flags,
              const std::string& timeout = "5s") {
   std::vector<std::string> words{QUORATECTL,
@@ -81,7 +81,7 @@ bool can_put(const std::string& url, const std::vector<std::string>& flags,
   return can;
 }
 
-// Clients try again until their time is up: it is short for those who are not to come in.
+// Clients retry until their timeout, so use a short one where a refusal is expected.
 bool is_kept_out(const std::string& url, const std::vector<std::string>& flags) {
   return !can_put(url, flags, "300ms");
 }
@@ -117,7 +117,8 @@ TEST_CASE("a server with a certificate: clients that know its authority come in"
   server.wait_until_ready("https", trusting(all.ours));
   CHECK(can_put(server.url("https"), trusting(all.ours)));
   CHECK(is_kept_out(server.url("https"), trusting(all.other)));
-  CHECK(can_put(server.url("https"), showing(all.ours, all.stranger)));  // nobody asked for one
+  // No client certificate is requested.
+  CHECK(can_put(server.url("https"), showing(all.ours, all.stranger)));
   CHECK(curl(server.url("https"), curl_flags(all.ours)).text == "200 2");
   CHECK(curl(server.url("https"), curl_flags(all.other)).status == 60);
 }
@@ -282,7 +283,7 @@ TEST_CASE("every certificate in a file of authorities is one, whoever has signed
   CHECK(is_kept_out(server.url("https"), showing(all.ours, all.client)));
   CHECK(curl(server.url("https"), curl_flags(all.ours, leaf)).text == "200 2");
 
-  // So do clients, or they know the server's own certificate and nothing else.
+  // Clients may also trust only the intermediate authority, or only the server's own certificate.
   auto options = Server::options({}, "https");
   options.more_flags = {"--cert-file=" + leaf.cert.string(), "--key-file=" + leaf.key.string()};
   const EtcdProcess behind_middle{options};

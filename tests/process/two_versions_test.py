@@ -42,7 +42,7 @@ def restart(member, *flags):
 
 
 def await_backend(member, login=None):
-    """A snapshot begins when the backend has all changes. The quota knows their size then."""
+    """Requests a snapshot, which waits until the backend has all changes for the quota to count."""
     must(member, "POST", "/v3/maintenance/snapshot", {}, login)
 
 
@@ -127,7 +127,7 @@ class SecretsTest(MemberCase):
 
         self.assertEqual(status("add", name="root", password="mine"), 403)
         self.assertEqual(status("add", name="root", options={"no_password": True}), 403)
-        self.assertEqual(status("add", name="root", password="two"), 200)  # as in version 2
+        self.assertEqual(status("add", name="root", password="two"), 200)  # version 2's password
         self.assertEqual(status("grant", user="root", role="root"), 200)
         self.assertEqual(status("changepw", name="root", password="mine"), 403)
         self.assertEqual(status("add", name="eve", password="mine"), 200)

@@ -16,7 +16,7 @@ def connect(member):
 
 
 def ask_on(connection, method, key, **parameters):
-    """The status and the JSON of the answer."""
+    """Returns the status and the JSON of the response."""
     path = "/v2/keys" + urllib.parse.quote(key)
     form = urllib.parse.urlencode(parameters)
     if method in ("PUT", "POST"):
@@ -28,7 +28,7 @@ def ask_on(connection, method, key, **parameters):
 
 
 def ask(member, method, key, **parameters):
-    """The JSON of an answer that is no error."""
+    """Returns the JSON of the response, which must not be an error."""
     with contextlib.closing(connect(member)) as connection:
         status, answer = ask_on(connection, method, key, **parameters)
     if status >= 300:

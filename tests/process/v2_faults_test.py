@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 """Version 2 when things go wrong: the server is killed under load, or with TTLs and watchers
-pending; watchers hang up; values are no text.
+pending; watchers hang up; values are binary.
 
     v2_faults_test.py --server PROGRAM --ctl PROGRAM [--seed N] [--rounds N]
 """
@@ -62,7 +62,7 @@ def check_kills(member, rng, rounds):
 
 
 def check_pending(member):
-    """A TTL keeps its end, and a watcher that asks again with its index misses nothing."""
+    """A TTL keeps its expiry time over a restart, and a resuming watcher misses no event."""
     kept = ask(member, "PUT", "/ttl/kept", value="a", ttl=1000)["node"]
     watcher = begin(member, "GET", "/v2/keys/ttl/ends?wait=true").getresponse()
     index = int(watcher.getheader("X-Etcd-Index")) + 1
@@ -90,7 +90,7 @@ def check_hang_ups(member):
 
 
 def check_any_bytes(member, ctl, directory):
-    """JSON cannot show them, but a comparison tells whether they are still there."""
+    """JSON cannot show arbitrary bytes, so prevValue checks that they have survived."""
     key = b"/bytes/" + ALL_BYTES.replace(b"/", b"")
     ask(member, "PUT", key, value=ALL_BYTES)
     member.kill()

@@ -1,5 +1,5 @@
-// Writers and watchers at random on a real server, which is killed now and then: every watch is
-// told exactly what happened in its range, in order, each revision once and as a whole.
+// Random writers and watchers on a real server, which is killed now and then. Every watch must
+// receive exactly the events of its range, in order, and each revision once and complete.
 //
 //   watch_test SERVER [--rounds N] [--writes N] [--seed N]
 #include <chrono>
@@ -65,7 +65,7 @@ class Test {
   static EtcdProcess::Options process_options(const Settings& settings) {
     EtcdProcess::Options options;
     options.program = settings.server;
-    // Small requests, so that what a slow client missed does not fit into one response.
+    // A small request limit, so that a slow client's backlog does not fit into one response.
     options.more_flags = {"--log-level=error", "--max-request-bytes=100000"};
     return options;
   }
@@ -87,7 +87,7 @@ class Test {
     }
   }
 
-  // In the middle of writes.
+  // Kills and restarts the server while writes are in flight.
   void kill() {
     writers_.start(settings_.writes);
     loop_.run_until([] { return false; }, std::chrono::steady_clock::now() +
@@ -109,7 +109,7 @@ class Test {
       }
       return true;
     };
-    // Who waits in vain is told by the comparison what is missing.
+    // If this times out, the checks below report the missing events.
     loop_.run_until(have_all, std::chrono::steady_clock::now() + 30s);
     for (const auto& client : clients_) {
       expect_nothing(client->check_over(history_));

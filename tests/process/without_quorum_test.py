@@ -55,7 +55,7 @@ def metric(member, name):
 
 
 def check_streams_end(member, client, others, ctl):
-    """The others die. Returns a watch that does not need a leader."""
+    """Kills the other members. Returns a watch that does not need a leader."""
     plain = client.stream("Watch/Watch", WATCH)
     strict = client.stream("Watch/Watch", WATCH, metadata=HAS_LEADER)
     gateway = send(member.port, "POST", "/v3/watch", WATCH_JSON, GATEWAY_HAS_LEADER).getresponse()

@@ -1,4 +1,4 @@
-"""A page in Markdown: its commands with their output, and where its links lead."""
+"""A Markdown page: its commands with their output, and its links."""
 
 import os
 import re
@@ -8,11 +8,11 @@ LINK = re.compile(r"\]\(([^)\s]+)\)", re.DOTALL)
 
 
 class Failure(Exception):
-    """What is wrong, with the page and its line."""
+    """A problem, with the page and the line where it is."""
 
 
 class Step:
-    """A command, or a block of them, and its output; None: only its success matters."""
+    """A command or a block of commands, and its expected output. None: it only has to succeed."""
 
     def __init__(self, line, text, output):
         self.line = line

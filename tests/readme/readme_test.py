@@ -48,7 +48,7 @@ NOT_RUN = {
 }
 # They change the system, as root; tests/packaging runs them in a directory or system of its own.
 INSTALLS = ("apt ", "sudo apt ", "meson ", "systemctl ", "systemd-sysusers", "update-alternatives ")
-# Run as something else.
+# Commands that the test replaces.
 STAND_INS = {
     # The program under test instead of a fresh optimised build.
     "scripts/run": "quorate 2>>quorate.log &",
@@ -62,8 +62,8 @@ MASKS = [
     (r"\b[0-9]+, [0-9]+, [0-9]+, , , , false$", "TERM AND INDICES"),
     (r"\b20[0-9]{2}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z", "WHEN"),
 ]
-# These only read, and what they read may be a moment old: SQLite's table is written after the log,
-# and a mirror follows its source.
+# These commands only read, and may see stale data for a moment: the backend is written after the
+# log, and a mirror follows its source.
 MAY_LAG = re.compile(r"^sqlite3 |^quoratectl .* --count-only ")
 
 PORT = re.compile(r"\b2[3-6](?:79|80)\b")
@@ -137,7 +137,7 @@ class Shell:
             lines.append(line)
 
     def close(self):
-        """Ends it and the servers it started."""
+        """Kills the shell and the servers that it started."""
         try:
             os.killpg(self._process.pid, signal.SIGKILL)
         except ProcessLookupError:
@@ -196,7 +196,7 @@ class PageRun:
             self.page.fail(step.line, f"there is no program {word}")
 
     def command(self, step):
-        """What is run for a step."""
+        """Returns the shell text to run for a step."""
         lines = []
         for line in step.text.splitlines():
             if line.startswith(tuple(NOT_RUN)):
@@ -211,7 +211,7 @@ class PageRun:
         return "\n".join(lines)
 
     def wait_for_server(self, command):
-        """A block that started a server is done when that listens."""
+        """If the command starts a server, waits until the server listens."""
         if not STARTS_SERVER.search(command):
             return
         listening = LISTENS.search(command)
@@ -273,7 +273,7 @@ def log_ends(directory):
 
 
 def run_page(args, page):
-    """What is wrong, or None."""
+    """Returns the page's failure, or None."""
     begin = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="quorate-readme-") as directory:
         try:
@@ -293,7 +293,7 @@ def check_figures():
 
 
 def check_all(args):
-    """Yields what is wrong."""
+    """Yields a message for each problem."""
     names = ["README.md", *(str(path.relative_to(args.source))
                             for path in sorted(Path(args.source, "docs").rglob("*.md")))]
     pages = [Page(args.source, name) for name in names]

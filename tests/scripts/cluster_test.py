@@ -25,7 +25,7 @@ def is_free(port):
 
 
 def first_port():
-    """Each member takes two, a hundred behind those of the one before."""
+    """Finds free ports for three members: two adjacent ports each, 100 apart."""
     while True:
         port = random.randrange(20000, 30000)
         if all(is_free(port + 100 * number + i) for number in range(3) for i in range(2)):

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""scripts/lint.py finds what it is there for, and says where.
+"""scripts/lint.py finds each kind of problem and reports its location.
 
     lint_test.py REPOSITORY
 """

@@ -1,1 +1,1 @@
-"""Clients that mean harm, and the server they are let loose on."""
+"""Hostile clients, and the server that they are tested against."""

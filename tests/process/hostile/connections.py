@@ -1,4 +1,4 @@
-"""Attacks on connections as such: silence, numbers, ends that never come."""
+"""Attacks at the connection level: silent, numerous and unfinished connections."""
 
 import base64
 import socket
@@ -10,7 +10,7 @@ from .target import Broken, Target, expect_closed, read_answer, wait_for
 
 
 def silent(target, _):
-    """Two thousand connections that say nothing, or half of what tells the protocol."""
+    """Two thousand connections that send nothing, or too little to identify the protocol."""
     openings = [b"", b"P", frames.PREFACE[:20]]
     clients = [target.connect() for _ in range(2000)]
     for i, client in enumerate(clients):
@@ -47,7 +47,7 @@ def client_hello():
 
 
 def broken_tls(target, _):
-    """What is no TLS on the port for TLS, and TLS records that are none."""
+    """Garbage and malformed TLS records on the TLS port."""
     for opening in (
         b"\x16\x03\x01\x00\x05hello",
         b"\x16\x03\x01\xff\xff" + b"\xff" * 70_000,
@@ -60,7 +60,7 @@ def broken_tls(target, _):
 
 
 def tls_without_goodbye(target, _):
-    """TLS clients that keep the connection when the server has said goodbye."""
+    """TLS clients that keep the connection open after the server has closed its side."""
     before = target.descriptors()
     clients = []
     for _ in range(50):
@@ -73,7 +73,7 @@ def tls_without_goodbye(target, _):
 
 
 def tls_without_reading(target, _):
-    """TLS clients that take no byte of an answer that is to close the connection."""
+    """TLS clients that read no byte of a response that will close the connection."""
     fill(target, b"tls/", 8)
     before = target.descriptors()
     clients = []
@@ -103,7 +103,7 @@ def fill(target, prefix, megabytes):
 
 
 def half_closed(target, _):
-    """Clients that say they have nothing more to say, at every point."""
+    """Clients that shut down their sending side at various points of a request."""
     openings = [
         b"",
         b"GET",

@@ -61,7 +61,7 @@ def message(data, flag=0):
 
 
 def data(number, payload, end_stream=True):
-    """Cut into frames of the size that every server takes."""
+    """Cuts the payload into DATA frames of the size that every server accepts."""
     out = b""
     while len(payload) > 16384:
         out += frame(DATA, 0, number, payload[:16384])
@@ -119,14 +119,14 @@ class Reader:
         return kind, flags, number & WINDOW_MAX, payload
 
     def fields(self, block):
-        """What a header block says; each block of a connection must be asked for, in order."""
+        """Decodes a header block. Call it for every block of the connection, in order."""
         return dict(self._decoder.decode(block))
 
     def _size(self):
         return int.from_bytes(self._input[:3], "big")
 
     def until(self, is_wanted):
-        """The first frame that is_wanted; None when the server closes before."""
+        """Returns the first frame that `is_wanted` accepts, or None if the server closes first."""
         while (found := self.next()) is not None:
             if is_wanted(*found):
                 return found

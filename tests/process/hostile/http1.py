@@ -15,7 +15,7 @@ def expect(answer, status, text):
 
 
 def dribble(client, data, seconds):
-    """Byte by byte until the server has enough of it."""
+    """Sends byte by byte until the server responds or closes the connection."""
     client.settimeout(0.02)
     deadline = time.monotonic() + seconds
     for i in range(len(data)):
@@ -53,7 +53,7 @@ def slow_second_head(target, _):
 
 
 def slow_body(target, _):
-    """Bodies that do not end, on every kind of page."""
+    """Bodies that do not end, on every kind of handler."""
     pages = "/v3/kv/put", "/version", "/health", "/metrics", "/nowhere", "//version", "/livez"
     for path in pages:
         for method in ("POST", "GET"):
@@ -67,7 +67,7 @@ def slow_body(target, _):
 
 
 def idle_between(target, _):
-    """The server still waits for a client that was answered and is quiet."""
+    """The server keeps an idle connection open between requests."""
     with target.connect() as client:
         for _ in range(3):
             client.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
@@ -81,7 +81,7 @@ def idle_between(target, _):
 
 
 def pipelining(target, _):
-    """Requests by the ten thousand without reading an answer."""
+    """Tens of thousands of requests from a client that reads no response."""
     for request in (
         b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n",
         b"GET /nowhere HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -102,7 +102,7 @@ def expect_growth_below(target, before, megabytes):
 
 
 def pipelined_and_read(target, _):
-    """Ten thousand requests at once: all are answered, in order, to those who read."""
+    """Ten thousand pipelined requests: a client that reads gets all responses, in order."""
     with target.connect() as client:
         client.setblocking(False)
         requests = b"".join(
@@ -155,7 +155,7 @@ def endless_lines(target, _):
 
 
 def bad_chunks(target, _):
-    """Chunks that are none, and a million that are."""
+    """Malformed chunks, and a body of 200,000 valid one-byte chunks."""
     for body in (b"x", b"-1", b"F" * 17, b"1\r\nabcd", b"1\n", b""):
         with target.connect() as client:
             client.sendall(PUT + CHUNKED + body + b"\r\n\r\n\r\n")
@@ -209,7 +209,7 @@ def unfinished_bodies(target, _):
 
 
 def deep_json(target, _):
-    """Nesting that a recursive reader would die of."""
+    """Nesting that would overflow the stack of a recursive parser."""
     for depth in (1_000, 9_999, 100_000, 1_000_000):
         for opening in ('{"a":', "["):
             text = opening * depth
@@ -224,7 +224,7 @@ def deep_json(target, _):
 
 
 def split_answers(target, _):
-    """Paths that would write lines of their own into an answer's head."""
+    """Paths that try to inject header lines into a response."""
     for path in ("//%0d%0aX-Evil:%20yes", "/a/../b%0d%0aX-Evil:%20yes", "/v3%0d%0aX-Evil:%20yes/..",
                  "//%0aX-Evil:%20yes?q", "//%3Cscript%3Ealert(1)%3C/script%3E"):  # fmt: skip
         with target.connect() as client:
@@ -238,7 +238,7 @@ def split_answers(target, _):
 
 
 def many_metrics(target, _):
-    """Clients that name ever new versions of themselves."""
+    """Clients that send a new client-api-version with every request."""
     expect(target.get("/metrics"), 200, "etcd_server_version")
     for i in range(3000):
         head = f"GET /version HTTP/1.1\r\nHost: x\r\nclient-api-version: {i}.{i}.{i}\r\n\r\n"
@@ -248,7 +248,7 @@ def many_metrics(target, _):
 
 
 def answers_not_read(target, _):
-    """A long answer that nobody reads is given up."""
+    """The server drops a long response that the client does not read."""
     from .connections import fill  # pylint: disable=import-outside-toplevel
 
     fill(target, b"big/", 8)

@@ -41,7 +41,7 @@ GET_NOTHING = bytes_field(1, b"nothing")
 
 
 class Watched:
-    """Checks at its end that memory did not grow by more than so many megabytes meanwhile."""
+    """Checks on exit that the server's peak memory grew by at most `megabytes`."""
 
     def __init__(self, target, megabytes):
         self._target = target
@@ -58,7 +58,7 @@ class Watched:
 
 
 def opened(target, opening=OPENING, **options):
-    """Settings are acknowledged, so that the server's windows count."""
+    """Connects and acknowledges the server's settings, so that the server's windows apply."""
     client = target.connect(**options)
     client.sendall(opening)
     size = int.from_bytes(client.recv(9, socket.MSG_WAITALL)[:3], "big")
@@ -68,7 +68,7 @@ def opened(target, opening=OPENING, **options):
 
 
 def expect_goaway(client, what):
-    """The connection is ended with a reason, or just ended when the client leaves no way to say."""
+    """Expects the server to close the connection, with GOAWAY if it can still send one."""
     client.settimeout(10)
     try:
         Reader(client).until(lambda kind, *_: kind == GOAWAY)
@@ -77,11 +77,11 @@ def expect_goaway(client, what):
     expect_closed(client, what)
 
 
-# ---- Floods. None is ever answered with memory; the ones that HTTP/2 names end the connection.
+# ---- Floods. None may grow the server's memory; those that violate HTTP/2 end the connection.
 
 
 def flood(target, piece, megabytes=64, opening=OPENING, receive_buffer=4096):
-    """Sends without reading: what the server has to say to it must not pile up."""
+    """Sends without reading. The server's responses must not pile up."""
     with Watched(target, 16):
         client = opened(target, opening, receive_buffer=receive_buffer)
         push(client, piece, megabytes * MEGABYTE)
@@ -90,7 +90,7 @@ def flood(target, piece, megabytes=64, opening=OPENING, receive_buffer=4096):
 
 
 def ping_flood(target, _):
-    """Pings that all want an answer."""
+    """Pings that all need an acknowledgement."""
     expect_closed(flood(target, frame(PING, 0, 0, b"12345678") * 1000), "pings")
 
 
@@ -112,7 +112,7 @@ def empty_data_flood(target, _):
 
 
 def window_flood(target, _):
-    """Windows opened byte by byte, and beyond what there is."""
+    """Window updates of one byte, and updates beyond the maximum window."""
     flood(target, frame(WINDOW_UPDATE, 0, 0, b"\0\0\0\1") * 1000).close()
     piece = frame(WINDOW_UPDATE, 0, 0, b"\x7f\xff\xff\xff") * 1000
     expect_closed(flood(target, piece), "windows beyond the limit")
@@ -127,7 +127,7 @@ def priority_flood(target, _):
 
 
 def unknown_frames(target, _):
-    """Frames that nobody has heard of."""
+    """Frames of an unknown type."""
     flood(target, frame(0x42, 0xFF, 0, b"x" * 16_000) * 10).close()
 
 
@@ -192,7 +192,7 @@ def unfinished_head(target, _):
 
 
 def head_bomb(target, _):
-    """One long field in the table, named ten thousand times (CVE-2016-6581)."""
+    """One long field in the HPACK table, referenced ten thousand times (CVE-2016-6581)."""
     block = head() + b"\x40" + integer(1, 7, 0) + b"x" + integer(3900, 7, 0) + b"y" * 3900
     with Watched(target, 24):
         client = opened(target)
@@ -207,7 +207,7 @@ def head_bomb(target, _):
 
 
 def large_heads(target, _):
-    """Long values of all that is repeated in an answer: it still comes."""
+    """Long values in every header that a response may echo: the response still arrives."""
     long = b"x" * 15_000
     for block in (
         head(path=b"/etcdserverpb.KV/" + long),
@@ -269,7 +269,7 @@ def many_fields(target, _):
         raise Broken(f"the streams end so: {ends}")
 
 
-# ---- Bodies and answers
+# ---- Bodies and responses
 
 
 def streams_without_end(target, _):
@@ -319,13 +319,13 @@ def large_messages(target, _):
                 raise Broken(f"a message of {size} bytes is answered with {fields}")
 
 
-# All answers under way and, of sixteen reads at a time, the rows: 16 MB each; and what the heap
-# has not given back yet.
+# The response budget (200 MB) plus 16 MB of rows for each of sixteen concurrent reads. Doubled for
+# memory that the heap has not returned yet.
 READS_MEGABYTES = 2 * (200 + 16 * 16)
 
 
 def not_reading(target, _):
-    """Long answers asked for again and again by clients that read nothing at all."""
+    """Clients that request long responses again and again, and read nothing."""
     fill(target, b"big/", 16)
     with Watched(target, READS_MEGABYTES):
         clients = []
@@ -346,7 +346,7 @@ def not_reading(target, _):
 
 
 def zero_windows(target, _):
-    """The same by clients that read, but let no stream say anything."""
+    """Clients that request long responses and read, but keep every stream's window at zero."""
     fill(target, b"big/", 16)
     with Watched(target, READS_MEGABYTES):
         clients = []
@@ -368,7 +368,7 @@ def zero_windows(target, _):
             client.settimeout(0.5)
             clients.append(client)
         target.check_serves()
-        # Sooner or later they are given up, and others may read again.
+        # The server eventually drops these responses, and other clients can read again.
         wait_for("a long range is answered again", lambda: is_range_answered(target), 30)
     for client in clients:
         client.close()
@@ -382,7 +382,7 @@ def is_range_answered(target):
 
 
 def slow_reader(target, _):
-    """One who reads slowly, but reads, is not cut off."""
+    """A client that reads a long response one small window at a time is not cut off."""
     fill(target, b"big/", 4)
     window = 65_535
     with opened(target) as client:

@@ -1,4 +1,4 @@
-"""Attacks by what is in a message: depth, and small questions with endless answers."""
+"""Attacks by message content: deep nesting, and small requests with huge responses."""
 
 from .connections import fill
 from .frames import (
@@ -25,7 +25,7 @@ TXN = b"/etcdserverpb.KV/Txn"
 
 
 def ask(target, request, path, seconds=20):
-    """(number of bytes in the answer, its header fields and trailers)."""
+    """Returns the response's size in bytes, and its header fields and trailers."""
     with opened(target, OPENING) as client:
         client.settimeout(seconds)
         opening = settings((SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_MAX))
@@ -91,7 +91,7 @@ def multiplied_ranges(target, _):
 
 
 def sorted_ranges(target, _):
-    """Answers that can only be sorted whole, many at a time."""
+    """Many concurrent ranges that must be read completely before they can be sorted."""
     fill(target, b"big/", 16)
     request = range_all() + number_field(3, 1) + number_field(5, 1) + number_field(6, 3)
     with Watched(target, 400):
@@ -107,7 +107,7 @@ def sorted_ranges(target, _):
 
 
 def unread_deletes(target, _):
-    """Deletions that show what they deleted, to nobody."""
+    """Deletions with prev_kv whose responses the client does not read."""
     for round_ in range(3):
         fill(target, b"gone/", 16)
         request = bytes_field(1, b"gone/") + bytes_field(2, b"gone0") + number_field(3, 1)

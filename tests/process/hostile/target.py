@@ -23,7 +23,7 @@ class Broken(Exception):
 
 
 def wait_for(what, is_met, seconds):
-    """Looks again and again until it is so."""
+    """Polls until `is_met()` is true."""
     deadline = time.monotonic() + seconds * (4 if IS_SANITIZED else 1)
     while not is_met():
         if time.monotonic() > deadline:
@@ -80,7 +80,8 @@ class Target:
                 preexec_fn=limit_descriptors,
             )  # fmt: skip
         wait_for("the server answers", self._answers, READY_SECONDS)
-        # The only connection is served in another way than all others, which are to be attacked.
+        # The main thread serves the first connection itself. Hold that one open, so that the
+        # attacks go to the connection thread.
         self._first = self.connect()
         self._first.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
         read_answer(self._first)
@@ -92,7 +93,7 @@ class Target:
         except OSError:
             return False
 
-    # ---- What can be seen of the process
+    # ---- The process
 
     def check_alive(self):
         status = self._process.poll()
@@ -108,7 +109,7 @@ class Target:
         return self._of_status("VmRSS:")
 
     def memory_peak(self):
-        """The most it had since reset_memory_peak()."""
+        """Peak resident bytes since reset_memory_peak()."""
         return self._of_status("VmHWM:")
 
     def _of_status(self, name):
@@ -127,10 +128,10 @@ class Target:
     def descriptors(self):
         return len(os.listdir(f"/proc/{self._process.pid}/fd"))
 
-    # ---- What a client sees
+    # ---- Requests
 
     def connect(self, receive_buffer=None):
-        """A connection; a small receive buffer makes the server feel sooner that nobody reads."""
+        """Connects. With a small receive buffer, the server notices unread data sooner."""
         client = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
         if receive_buffer is not None:
             client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_buffer)
@@ -147,13 +148,13 @@ class Target:
         return context.wrap_socket(plain)
 
     def ask(self, request):
-        """Sends bytes and reads one HTTP/1.1 answer: (status, body)."""
+        """Sends bytes and reads one HTTP/1.1 response: (status, body)."""
         try:
             with self.connect() as client:
                 client.sendall(request)
                 return read_answer(client)
         except OSError:
-            time.sleep(0.1)  # a process that has just died takes a moment to be dead
+            time.sleep(0.1)  # poll() needs a moment to see that the process has died
             self.check_alive()
             raise
 
@@ -166,7 +167,7 @@ class Target:
         return self.ask(head.encode() + body)
 
     def check_serves(self):
-        """A write and a read, as quickly as ever."""
+        """Checks that a write and a read succeed promptly."""
         self.check_alive()
         begun = time.monotonic()
         status, body = self.post("/v3/kv/put", {"key": "YWxpdmU=", "value": "eWVz"})
@@ -196,7 +197,7 @@ class Target:
 
 
 def read_answer(client):
-    """One HTTP/1.1 answer that says its length; the body may be cut by the server's closing."""
+    """Reads one HTTP/1.1 response with a Content-Length. A close may truncate the body."""
     data = b""
     while b"\r\n\r\n" not in data:
         piece = client.recv(1 << 16)
@@ -236,9 +237,9 @@ def expect_closed(client, what, seconds=ANSWER_SECONDS):
 
 
 def push(client, piece, bytes_max, seconds=3):
-    """Sends the piece again and again, never reading, until the server takes no more.
+    """Sends `piece` again and again, never reading, until the server accepts no more.
 
-    Returns how many bytes it took."""
+    Returns the number of bytes sent."""
     client.settimeout(0.25)
     sent = 0
     deadline = time.monotonic() + seconds

@@ -30,8 +30,8 @@ KEEP_ALIVE = b"/etcdserverpb.Lease/LeaseKeepAlive"
 PUT = b"/etcdserverpb.KV/Put"
 WIDE_OPENING = (PREFACE + settings((SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_MAX))
                 + frame(WINDOW_UPDATE, 0, 0, b"\x7f\0\0\0"))
-# The newest events (16 MB), as many values that puts have brought, rows on their way to the file,
-# and what the heap keeps of all that.
+# Covers the newest events (16 MB), as many bytes of cached values, rows on their way to the
+# backend, and the memory that the heap retains from all of these.
 WRITES_MEGABYTES = 128
 
 
@@ -51,7 +51,7 @@ class Messages:
         self._client, self._reader, self._rest, self._taken = client, Reader(client), b"", 0
 
     def next(self):
-        """None when the stream has ended."""
+        """Returns the next message, or None when the stream has ended."""
         while len(self._rest) < 5 or len(self._rest) < 5 + self._size():
             found = self._reader.until(lambda kind, *_: kind in (DATA, HEADERS, RST_STREAM))
             if found is None or found[0] == RST_STREAM or found[1] & END_STREAM:
@@ -74,7 +74,7 @@ class Messages:
 
 
 def put_many(target, key, value, count):
-    """So many puts, each answered before the next few are sent."""
+    """Sends `count` puts, and waits for each response before sending the next put."""
     request = bytes_field(1, key) + bytes_field(2, value)
     with opened(target) as client:
         reader = Reader(client)
@@ -85,7 +85,7 @@ def put_many(target, key, value, count):
 
 
 def watch_without_reading(target, _):
-    """Watches of everything whose clients read nothing, and one that reads: it misses nothing."""
+    """Many watchers read nothing; one watcher that does read misses no event."""
     count, value = 1500, b"v" * 60_000
     with Watched(target, WRITES_MEGABYTES), opened(target, WIDE_OPENING) as reads:
         sleepers = [opened(target, WIDE_OPENING, receive_buffer=4096) for _ in range(50)]
@@ -147,7 +147,7 @@ def watches_without_reading(target, _):
 
 
 def watch_streams(target, _):
-    """Thousands of watch streams on a connection, again and again; some are reset before."""
+    """Thousands of watch streams on one connection, repeatedly; half of them are reset."""
     for _ in range(5):
         with Watched(target, 64), opened(target, WIDE_OPENING) as client:
             for number in NUMBERS[:10_000]:
@@ -158,7 +158,7 @@ def watch_streams(target, _):
 
 
 def keep_alives_without_reading(target, _):
-    """Renewals asked for for ever by clients that read nothing."""
+    """Endless lease renewals from clients that read nothing."""
     target.post("/v3/lease/grant", {"TTL": 1000, "ID": 77})
     renewals = data(1, message(number_field(1, 77)) * 1000, end_stream=False)
     with Watched(target, 32):

@@ -18,7 +18,7 @@ def upgrade(path):
 
 
 def frame(first, payload, mask=b"\1\2\3\4"):
-    """As a client sends it; without a mask it breaks the rules."""
+    """Builds a client frame. A frame without a mask violates the protocol."""
     size = len(payload)
     masked = 0x80 if mask else 0
     if size < 126:
@@ -69,7 +69,7 @@ def broken_frames(target, _):
 
 
 def broken_handshakes(target, _):
-    """Upgrades that lack something, or bring something along."""
+    """Upgrade requests that are incomplete, have a wrong version or method, or carry a body."""
     good = upgrade("/v3/watch")
     for bad in (
         good.replace(b"Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n", b""),
@@ -87,7 +87,7 @@ def broken_handshakes(target, _):
 
 
 def large_handshake(target, _):
-    """An upgrade with a large header, which is nobody's business."""
+    """An upgrade with a large unrelated header succeeds."""
     large = b"x" * 70_000
     with target.connect() as client:
         client.sendall(upgrade("/v3/watch").replace(b"Host: x", b"Host: x\r\nX: " + large))
@@ -97,7 +97,7 @@ def large_handshake(target, _):
 
 
 def two_requests_of_one(target, _):
-    """A second message to a method that takes one: done once."""
+    """A second message to a unary method: the call runs only once."""
     put = b'{"key":"dHdpY2U=","value":"eA=="}'
     for second in (put, b""):
         before = json.loads(target.post("/v3/kv/range", {"key": "dHdpY2U="})[1])
@@ -124,7 +124,7 @@ def message_without_end(target, _):
 
 
 def pings_without_reading(target, _):
-    """Pings that all want an answer, and nobody reads it."""
+    """Pings from a client that reads none of the pongs."""
     with Watched(target, 16), opened(target, receive_buffer=4096) as client:
         push(client, frame(FINAL | PING, b"x" * 100) * 1000, 64 * MEGABYTE)
         target.check_serves()

@@ -1,4 +1,4 @@
-"""What the checks of request_fields_test.py are made of."""
+"""Helpers for the checks of request_fields_test.py."""
 
 import contextlib
 import http.client
@@ -10,7 +10,7 @@ from member import PATIENCE
 
 
 def shows(*groups):
-    """Each group is a prefix and names: "PutRequest. key value", "v2: ttl"."""
+    """Declares the fields that a check covers, as a prefix and names: "PutRequest. key value"."""
     def mark(check):
         check.shows = {prefix + name for prefix, *names in map(str.split, groups) for name in names}
         return check
@@ -18,7 +18,7 @@ def shows(*groups):
 
 
 class Server:
-    """Notes what is sent, so that no check can list a field that it does not use."""
+    """Records the fields that are sent, so that no check can list a field that it does not use."""
 
     def __init__(self, member):
         self.member = member

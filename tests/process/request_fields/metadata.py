@@ -14,7 +14,7 @@ def deadlines(server):
 
 @shows("metadata: client-api-version")
 def versions(server):
-    """learner_endpoint_test.py shows what it does to a learner's refusal."""
+    """learner_endpoint_test.py shows how this metadata changes a learner's refusal."""
     server.call("Maintenance/Status", metadata=[("client-api-version", "3.6")])
     expect("the label", b'client_api_version="3.6"' in server.open("GET", "/metrics").read(), True)
     invalid = server.open("POST", "/v3/maintenance/status", "{}",

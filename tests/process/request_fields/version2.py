@@ -44,7 +44,7 @@ def waits(server):
 
 @shows("v2: quorum")
 def quorum_reads(server):
-    """They go through the log."""
+    """Quorum reads go through the log."""
     def raft_index():
         return server.call("Maintenance/Status")["raftIndex"]
 

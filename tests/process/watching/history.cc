@@ -8,7 +8,7 @@
 namespace quorate::test {
 namespace {
 
-// Values are long; that they are the same is enough.
+// Values are long, so compare only their size and hash.
 std::string short_form(const std::string& value) {
   return std::to_string(value.size()) + ":" + std::to_string(std::hash<std::string>{}(value));
 }
@@ -28,7 +28,7 @@ bool is_wanted(const mvccpb::Event& event, const etcdserverpb::WatchCreateReques
          std::find(filters.begin(), filters.end(), unwanted) == filters.end();
 }
 
-// Within a revision whose order nobody knows, any order will do.
+// Sorts the events of each revision whose order is unknown, so that any order compares equal.
 template <class IsKnown>
 void sort_unknown(std::vector<Told>& all, IsKnown is_known) {
   for (auto first = all.begin(); first != all.end();) {

@@ -1,4 +1,4 @@
-// What happened to the store, revision by revision, and what a watch has to be told of it.
+// A model of the store's history, revision by revision, and of the events that a watch must get.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,11 @@ struct Change {
   std::string value{};
 };
 
-// An event, as it is compared.
+// An event in the form that the test compares.
 struct Told {
   std::int64_t revision = 0;
   std::string event;
-  std::string previous{};         // the key's value before; empty: none was shown
+  std::string previous{};         // the key's previous value; empty if the event had none
   bool may_lack_previous = true;  // compacted before it was sent
 };
 
@@ -34,8 +34,8 @@ class History {
   // Every revision up to this one is recorded; the store begins with 1.
   [[nodiscard]] std::int64_t known_until() const { return known_until_; }
 
-  // Empty, or how `seen` differs from what this watch has to be told of the revisions from `begin`
-  // on, before `end`. Requires: end <= known_until() + 1.
+  // Compares `seen` with the events that this watch must get for the revisions in [begin, end).
+  // Returns the first difference, or an empty string. Requires: end <= known_until() + 1.
   [[nodiscard]] std::string difference(const etcdserverpb::WatchCreateRequest& watch,
                                        std::int64_t begin, std::int64_t end,
                                        std::vector<Told> seen) const;
@@ -55,7 +55,7 @@ class History {
   };
   [[nodiscard]] mvccpb::Event apply(const Change& change, std::int64_t revision);
 
-  std::map<std::int64_t, Waiting> waiting_;  // behind a gap
+  std::map<std::int64_t, Waiting> waiting_;  // recorded revisions that follow a gap
   std::map<std::int64_t, Entry> entries_;
   std::map<std::string, mvccpb::KeyValue> state_;
   std::int64_t known_until_ = 1;

@@ -1,4 +1,4 @@
-// How the clients of these tests connect: a server that was killed is back soon.
+// Channel options with a short backoff, because a killed server is back soon.
 #pragma once
 
 #include <chrono>

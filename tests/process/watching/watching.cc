@@ -49,7 +49,7 @@ void WatchClient::settle() {
   call_.release();
 }
 
-// ---- What it does
+// ---- Actions
 
 void WatchClient::open() {
   grpc::CallEvents events;
@@ -77,7 +77,7 @@ void WatchClient::act() {
     release_timer_.set(std::chrono::microseconds{rng_.between(1000, 300'000)},
                        [this] { call_.release(); });
   } else {
-    lost();  // gives the call up: the client's own doing
+    lost();  // the client drops the stream on purpose
   }
 }
 
@@ -131,7 +131,7 @@ void WatchClient::add_watch() {
   send_create(added);
 }
 
-// From where it stands: after a lost stream it goes on.
+// Creates the watch at its next revision, so that it resumes after a lost stream.
 void WatchClient::send_create(Watch& watch) {
   watch.is_created = false;
   watch.is_cancelling = false;
@@ -153,7 +153,7 @@ void WatchClient::cancel_watch() {
   call_.send(request.SerializeAsString());
 }
 
-// ---- What it is told
+// ---- Responses
 
 void WatchClient::take(const std::string& message) {
   WatchResponse response;
@@ -196,7 +196,7 @@ void WatchClient::take_events(Watch& watch, const WatchResponse& response) {
   std::int64_t last = 0;
   for (const auto& event : std::exchange(watch.cut, {})) {
     const std::int64_t revision = event.kv().mod_revision();
-    // A response has whole revisions: the next one begins with a newer one.
+    // A response holds whole revisions, so the next response must begin with a newer revision.
     if (revision < watch.next || revision < last || revision > response.header().revision()) {
       return surroundings_.fail(watch.text() + ": out of order: " + event.ShortDebugString());
     }
@@ -207,7 +207,7 @@ void WatchClient::take_events(Watch& watch, const WatchResponse& response) {
   watch.next = last + 1;
 }
 
-// The connection broke, or the client let go. Cancels on their way may have got lost with it.
+// The connection broke, or the client dropped the stream. Cancel requests in flight may be lost.
 void WatchClient::lost() {
   ++restarts_;
   call_ = {};
@@ -222,14 +222,14 @@ void WatchClient::end(Watch& watch) {
   open_.erase(id);
 }
 
-// ---- Judgement
+// ---- Checks
 
 std::string WatchClient::check_over(const History& history) {
   for (; !over_.empty(); over_.pop_front()) {
     const Watch& watch = over_.front();
     if (watch.begin == 0) continue;
     if (watch.next > history.known_until() + 1) {
-      if (watch.seen.empty()) continue;  // it was to begin in the future
+      if (watch.seen.empty()) continue;  // the watch starts at a future revision
       return watch.text() + ": told of the future";
     }
     const std::string wrong =

@@ -1,5 +1,5 @@
-// Clients that watch: streams with random watches, which come and go, read slowly, lose their
-// connection and go on where they were. Everything they are told is kept for comparing.
+// Clients with random watches. They create and cancel watches, read slowly, lose their stream and
+// resume. They keep every event for comparison with the history.
 #pragma once
 
 #include <cstdint>
@@ -16,22 +16,22 @@
 
 namespace quorate::test {
 
-// What the clients know of the store when they ask for something, and whom they tell.
+// Gives a client the store's current revisions, and a way to report a failure.
 struct Surroundings {
-  std::function<std::int64_t()> newest;     // a revision that there surely is
+  std::function<std::int64_t()> newest;     // a revision that surely exists
   std::function<std::int64_t()> compacted;  // the newest compaction that was asked for
   std::function<void(const std::string&)> fail;
 };
 
-// One watch, over all its streams.
+// One watch, which may span several streams.
 struct Watch {
   etcdserverpb::WatchCreateRequest request;
-  std::int64_t begin = 0;  // the first revision it is to be told of; 0: not known yet
-  std::int64_t next = 0;   // everything before was told, or is not wanted
+  std::int64_t begin = 0;  // the first revision that it must get; 0: not known yet
+  std::int64_t next = 0;   // all earlier events were received or filtered out
   bool is_created = false;
   bool is_cancelling = false;
   bool is_over = false;
-  std::vector<mvccpb::Event> cut;  // of a response whose last fragment has not come
+  std::vector<mvccpb::Event> cut;  // events of a response whose last fragment has not arrived
   std::vector<Told> seen;
 
   [[nodiscard]] std::string text() const;
@@ -43,13 +43,13 @@ class WatchClient {
 
   // Does something at random every few milliseconds, until settle().
   void start();
-  // Only reads from now on.
+  // Stops the random actions. From now on the client only reads.
   void settle();
-  // Its stream was lost and is opened again.
+  // The number of times that the stream was lost and reopened.
   [[nodiscard]] std::size_t restarts() const { return restarts_; }
-  // Those that are gone, each checked against the history: the first difference, or empty.
+  // Checks the ended watches against the history. Returns the first difference, or an empty string.
   [[nodiscard]] std::string check_over(const History& history);
-  // Whether those that are still open were told all of the history.
+  // True if every open watch has received as many events as the history holds for it.
   [[nodiscard]] bool has_all(const History& history) const;
   [[nodiscard]] std::string check_open(const History& history) const;
   [[nodiscard]] std::size_t events() const { return events_; }
@@ -80,7 +80,7 @@ class WatchClient {
   std::int64_t last_id_ = 0;
   std::map<std::int64_t, Watch> open_;  // by their ids
   std::deque<Watch> over_;
-  std::set<std::int64_t> ended_while_cancelling_;  // one more answer follows
+  std::set<std::int64_t> ended_while_cancelling_;  // one more response follows for each id
   std::size_t restarts_ = 0;
   std::size_t events_ = 0;
 };

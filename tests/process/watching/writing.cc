@@ -35,7 +35,7 @@ std::vector<Change> changes_of(const DeleteRangeResponse& response) {
   return changes;
 }
 
-// Requires: what differs between the two was changed in the revision of `after`.
+// Requires: all differences between `before` and `after` were made in `revision`.
 std::vector<Change> changes_between(const RangeResponse& before, const RangeResponse& after,
                                     std::int64_t revision) {
   std::vector<Change> changes;
@@ -104,7 +104,7 @@ std::string Writers::random_key() {
   return "k/" + std::string(1, static_cast<char>('a' + rng_.below(kKeys)));
 }
 
-// Each only once; some long enough for clients to feel them.
+// Every value is unique. Some are long enough to fill the buffers of slow clients.
 std::string Writers::random_value() {
   std::string value = std::to_string(++value_number_);
   const bool is_long = rng_.chance(1, 10);
@@ -133,7 +133,7 @@ void Writers::remove(std::size_t slot) {
                             });
 }
 
-// A key is put or removed once at most, which is all that a transaction may do.
+// Uses each key at most once, because a transaction may not change a key twice.
 void Writers::txn(std::size_t slot) {
   TxnRequest request;
   std::set<std::string> keys;
@@ -165,7 +165,7 @@ void Writers::txn(std::size_t slot) {
   });
 }
 
-// Never what has yet to be read.
+// Never compacts a revision that fill_gaps() may still have to read.
 void Writers::compact(std::size_t slot) {
   const std::int64_t known = history_.known_until();
   const auto back = static_cast<std::int64_t>(rng_.below(300));
@@ -188,7 +188,7 @@ RangeResponse Writers::read_all(std::int64_t revision) {
     const auto response =
         grpc::call_unary<RangeResponse>(channel_, "/etcdserverpb.KV/Range", request, options);
     if (response) return *response;
-    // The first call may find the connection to the server that was killed.
+    // The first call may still use the connection to the killed server.
     if (response.error().code == Code::unavailable) continue;
     std::fprintf(stderr, "range: %s\n", response.error().message.c_str());
     std::exit(1);  // NOLINT(concurrency-mt-unsafe): nothing is left to lose

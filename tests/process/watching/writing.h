@@ -1,4 +1,4 @@
-// Clients that write at random, several calls at a time, and note what came of it.
+// Clients that write at random, several calls at a time, and record the results in a History.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,14 @@ class Writers {
  public:
   Writers(EventLoop& loop, const std::string& endpoint, History& history, Rng rng);
 
-  // Begins so many writes, one after the other's answer.
+  // Starts `writes` writes. Each slot sends its next write when the previous one has ended.
   void start(std::uint64_t writes);
   void stop() { left_ = 0; }
   [[nodiscard]] bool is_idle() const { return under_way_ == 0; }
-  // Nothing begun is answered any more.
+  // Cancels all calls in flight.
   void abandon();
 
-  // Reads what happened in the revisions that no answer told of.
-  // Requires: is_idle().
+  // Reads and records the revisions for which no response arrived. Requires: is_idle().
   void fill_gaps();
 
   [[nodiscard]] std::int64_t newest() const { return newest_; }

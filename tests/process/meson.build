@@ -14,7 +14,7 @@ watch_test = executable(
 )
 test('watch_process', watch_test, args : [quorate], timeout : 300)
 
-# Attacks the server from outside; skipped without the Python package for HPACK. It checks times and
+# Attacks the server from outside; requires the Python package for HPACK. It checks times and
 # memory, which are unreliable on a shared machine, so run it by hand like a benchmark: meson test
 # -C build/release --benchmark
 benchmark(

@@ -25,8 +25,8 @@ namespace {
 
 using ChunkResult = Result<SnapshotStream::Chunk>;
 
-struct ImageFixture {
-  explicit ImageFixture(const TempDir& dir)
+struct SnapshotFixture {
+  explicit SnapshotFixture(const TempDir& dir)
       : path{dir.file("table.db")}, file{options_for(path), loop, Log{}} {
     (void)file.load();
   }
@@ -100,7 +100,7 @@ std::size_t files_in(const TempDir& dir) {
 
 TEST_CASE("a snapshot has every bucket of etcd's, and in them what the tables have") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   const std::vector rows{put_row(1, "k", "v"), tombstone_row(2, "k"), put_row(3, "empty", "")};
   replica::BackendBatch batch = batch_of(rows, 0x0102);
   batch.changes = {{Bucket::cluster, "clusterVersion", "3.5.0"},
@@ -135,7 +135,7 @@ TEST_CASE("a snapshot has every bucket of etcd's, and in them what the tables ha
 
 TEST_CASE("keys of version 2 are in a bucket of their own, without the members of the cluster") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   v2store::Store v2_store;
   replica::BackendBatch batch = batch_of({}, 1);
   for (const char* key : {"/0/version", "/1/d/x", "/1/d-e"}) {
@@ -160,7 +160,7 @@ TEST_CASE("keys of version 2 are in a bucket of their own, without the members o
 
 TEST_CASE("pieces say what is left, and the sum comes last") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   f.write(1, 3000, 1, std::string(300, 'v'));
   const auto stream = f.file.open_snapshot();
   const std::string all = f.read_all(*stream);
@@ -181,7 +181,7 @@ TEST_CASE("pieces say what is left, and the sum comes last") {
 
 TEST_CASE("a snapshot is of one moment, and the log of changes is free while a slow client reads") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   f.write(1, 3000, 1, std::string(5000, 'a'));  // more than the stream keeps in memory
   f.file.tick();
   f.wait_for([&] { return std::filesystem::exists(dir.file("reserve")); });
@@ -208,7 +208,7 @@ TEST_CASE("a snapshot is of one moment, and the log of changes is free while a s
 
 TEST_CASE("a snapshot can be given up at any time") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   f.write(1, 20'000, 1, std::string(500, 'v'));
   for (int asked = 0; asked < 3; ++asked) {
     auto stream = f.file.open_snapshot();
@@ -222,7 +222,7 @@ TEST_CASE("a snapshot can be given up at any time") {
 
 TEST_CASE("a table that cannot be read is an error of the stream") {
   const TempDir dir;
-  ImageFixture f{dir};
+  SnapshotFixture f{dir};
   f.write(1, 100, 1, "v");
   std::filesystem::rename(f.path, f.path + "x");
   const auto stream = f.file.open_snapshot();

@@ -3,6 +3,7 @@
 
 import base64
 import json
+import sys
 import urllib.request
 
 from client_test import CLIENT_SECONDS, ClientTest, main, require_module
@@ -131,4 +132,4 @@ class Refusals(WebsocketTest):
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

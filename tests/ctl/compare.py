@@ -21,7 +21,7 @@ A file of cases, line by line:
       env NAME=VALUE               a variable for it; `env -NAME` takes one away
       no-endpoints                 --endpoints is not added
       await N                      wait until N lines have come out of it
-      await-error TEXT             wait until its stderr says so
+      await-error REGEX            wait until its stderr matches
       run WORDS...                 meanwhile run this command line to its end, with etcdctl
       poll REGEX WORDS...          run this one with etcdctl until its stdout matches
       type TEXT                    a further line for its standard input, which is open till then

@@ -61,7 +61,7 @@ def play(form, ports):
     etcdctl = compare.peer_program("etcdctl")
     script = compare.Script(os.devnull)
     cluster = compare.Cluster(compare.peer_program("etcd"), script, ports, "")
-    player = compare.Player(etcdctl, cluster, "")
+    player = compare.Player(etcdctl, cluster, script, "")
     try:
         player.wait_until_ready()
         outputs = []

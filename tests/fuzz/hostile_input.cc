@@ -10,7 +10,7 @@
 namespace quorate::fuzz {
 namespace {
 
-constexpr std::array<std::string_view, 12> kChunks{
+constexpr std::array<std::string_view, 12> kFragments{
     std::string_view{"\0", 1},
     "\xff",
     "\x7f\xff\xff\xff",
@@ -44,7 +44,7 @@ void damage(std::string& bytes, const std::string& other, Rng& rng) {
       bytes.erase(at, span);
       break;
     case 3:
-      bytes.insert(at, kChunks[rng.below(kChunks.size())]);
+      bytes.insert(at, kFragments[rng.below(kFragments.size())]);
       break;
     case 4:
       bytes.insert(at, bytes.substr(rng.below(bytes.size() + 1), span));

@@ -30,7 +30,7 @@ test(
 peer_fuzz_sources = [
   'cluster_member.cc',
   'hostile_input.cc',
-  'peer_image_fuzz.cc',
+  'peer_snapshot_fuzz.cc',
   'peer_port_fuzz.cc',
   'peer_response_fuzz.cc',
   'random_messages.cc',

@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t siz
 extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {
   using namespace quorate::fuzz;
   static constexpr std::array<Feed, 4> kTargets{feed_stream, feed_peer_port, feed_peer_response,
-                                                feed_peer_image};
+                                                feed_peer_snapshot};
   if (size == 0) return 0;
   const std::string_view bytes{reinterpret_cast<const char*>(data), size};
   ENSURE(kTargets[data[0] % kTargets.size()](bytes.substr(1)));

@@ -16,11 +16,11 @@ bool feed_peer_port(std::string_view bytes);
 bool feed_peer_response(std::string_view bytes);
 // An uploaded snapshot, through the disk into a replica. The first byte chooses its format. Each
 // three further bytes change one byte of a valid snapshot.
-bool feed_peer_image(std::string_view bytes);
+bool feed_peer_snapshot(std::string_view bytes);
 
 std::vector<std::string> stream_corpus();
 std::vector<std::string> peer_port_corpus();
 std::vector<std::string> peer_response_corpus();
-std::vector<std::string> peer_image_corpus();
+std::vector<std::string> peer_snapshot_corpus();
 
 }  // namespace quorate::fuzz

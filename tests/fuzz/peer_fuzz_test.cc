@@ -20,5 +20,5 @@ TEST_CASE("no response of another member breaks an invariant") {
 }
 
 TEST_CASE("an uploaded image is adopted or refused") {
-  CHECK(survives("peer image", peer_image_corpus(), feed_peer_image, 100));
+  CHECK(survives("peer snapshot", peer_snapshot_corpus(), feed_peer_snapshot, 100));
 }

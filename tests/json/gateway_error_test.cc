@@ -8,24 +8,24 @@
 using quorate::Code;
 
 TEST_CASE("every code has its HTTP status (gRPC gateway 1.16, which etcd 3.5 uses)") {
-  const std::vector<std::pair<Code, int>> backend{{Code::ok, 200},
-                                                  {Code::cancelled, 408},
-                                                  {Code::unknown, 500},
-                                                  {Code::invalid_argument, 400},
-                                                  {Code::deadline_exceeded, 504},
-                                                  {Code::not_found, 404},
-                                                  {Code::already_exists, 409},
-                                                  {Code::permission_denied, 403},
-                                                  {Code::resource_exhausted, 429},
-                                                  {Code::failed_precondition, 400},
-                                                  {Code::aborted, 409},
-                                                  {Code::out_of_range, 400},
-                                                  {Code::unimplemented, 501},
-                                                  {Code::internal, 500},
-                                                  {Code::unavailable, 503},
-                                                  {Code::data_loss, 500},
-                                                  {Code::unauthenticated, 401}};
-  for (const auto& [code, status] : backend) {
+  const std::vector<std::pair<Code, int>> cases{{Code::ok, 200},
+                                                {Code::cancelled, 408},
+                                                {Code::unknown, 500},
+                                                {Code::invalid_argument, 400},
+                                                {Code::deadline_exceeded, 504},
+                                                {Code::not_found, 404},
+                                                {Code::already_exists, 409},
+                                                {Code::permission_denied, 403},
+                                                {Code::resource_exhausted, 429},
+                                                {Code::failed_precondition, 400},
+                                                {Code::aborted, 409},
+                                                {Code::out_of_range, 400},
+                                                {Code::unimplemented, 501},
+                                                {Code::internal, 500},
+                                                {Code::unavailable, 503},
+                                                {Code::data_loss, 500},
+                                                {Code::unauthenticated, 401}};
+  for (const auto& [code, status] : cases) {
     CHECK(quorate::http_status_of(code) == status);
     CHECK(!quorate::http_reason(status).empty());
   }

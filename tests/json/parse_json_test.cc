@@ -21,11 +21,11 @@ std::string parsed(std::string_view text) {
   return message.ShortDebugString();
 }
 
-using Store = std::vector<std::pair<std::string, std::string>>;
+using Cases = std::vector<std::pair<std::string, std::string>>;
 
 template <class Message>
-void check(const Store& backend) {
-  for (const auto& [text, expected] : backend) {
+void check(const Cases& cases) {
+  for (const auto& [text, expected] : cases) {
     CAPTURE(text);
     CHECK(parsed<Message>(text) == expected);
   }
@@ -106,7 +106,7 @@ TEST_CASE("integers are numbers or strings, and whole") {
   const auto limit = [](std::string_view text) {
     return parsed<etcdserverpb::RangeRequest>("{\"limit\":" + std::string{text} + "}");
   };
-  const Store accepted{{"1", "limit: 1"},
+  const Cases accepted{{"1", "limit: 1"},
                        {"\"1\"", "limit: 1"},
                        {"-1", "limit: -1"},
                        {"\"-1\"", "limit: -1"},
@@ -138,7 +138,7 @@ TEST_CASE("integers are numbers or strings, and whole") {
     CHECK(limit(number) == error);
     CHECK(limit("\"" + number + "\"") == error);
   }
-  const Store refused{{"\"x\"", "invalid character 'x' looking for beginning of value"},
+  const Cases refused{{"\"x\"", "invalid character 'x' looking for beginning of value"},
                       {"\"\"", "unexpected end of JSON input"},
                       {"\"{\"", "unexpected end of JSON input"},
                       {"\"1 2\"", "invalid character '2' after top-level value"},

@@ -38,7 +38,7 @@ std::string verdict(std::string_view text) {
 
 // Texts and errors as a real etcd 3.4 gives them for such bodies.
 TEST_CASE("the scanner says what is wrong in Go's words") {
-  const std::vector<std::pair<std::string, std::string>> backend{
+  const std::vector<std::pair<std::string, std::string>> cases{
       {R"({"key":"YQ==",})", "invalid character '}' looking for beginning of object key string"},
       {"{,}", "invalid character ',' looking for beginning of object key string"},
       {R"({"key" "x"})", R"(invalid character '"' after object key)"},
@@ -76,7 +76,7 @@ TEST_CASE("the scanner says what is wrong in Go's words") {
       {"[1 2]", "invalid character '2' after array element"},
       {R"({"a":[}]})", "invalid character '}' looking for beginning of value"},
   };
-  for (const auto& [text, error] : backend) {
+  for (const auto& [text, error] : cases) {
     CAPTURE(text);
     CHECK(verdict(text) == error);
   }
@@ -94,22 +94,22 @@ TEST_CASE("the scanner knows a text that is cut short") {
 }
 
 TEST_CASE("the scanner finds the end of the first value, whatever follows") {
-  const std::vector<std::pair<std::string, std::size_t>> backend{{"{}", 2},
-                                                                 {" {} ", 3},
-                                                                 {R"({"a":1}])", 7},
-                                                                 {R"({"key":"YQ=="}x)", 14},
-                                                                 {"null{}", 4},
-                                                                 {"nullx", 4},
-                                                                 {"12x", 2},
-                                                                 {"12", 2},
-                                                                 {R"("abc"x)", 5},
-                                                                 {"truefalse", 4},
-                                                                 {"-0.0e-0 ", 7},
-                                                                 {"1E5", 3},
-                                                                 {R"(["}",{"]":[]}] )", 14},
-                                                                 {R"("\"")", 4},
-                                                                 {R"("\u005c")", 8}};
-  for (const auto& [text, end] : backend) {
+  const std::vector<std::pair<std::string, std::size_t>> cases{{"{}", 2},
+                                                               {" {} ", 3},
+                                                               {R"({"a":1}])", 7},
+                                                               {R"({"key":"YQ=="}x)", 14},
+                                                               {"null{}", 4},
+                                                               {"nullx", 4},
+                                                               {"12x", 2},
+                                                               {"12", 2},
+                                                               {R"("abc"x)", 5},
+                                                               {"truefalse", 4},
+                                                               {"-0.0e-0 ", 7},
+                                                               {"1E5", 3},
+                                                               {R"(["}",{"]":[]}] )", 14},
+                                                               {R"("\"")", 4},
+                                                               {R"("\u005c")", 8}};
+  for (const auto& [text, end] : cases) {
     CAPTURE(text);
     CHECK(verdict(text) == "ends at " + std::to_string(end));
   }

@@ -10,7 +10,7 @@
 namespace quorate::net {
 namespace {
 
-struct RespondedSession final : Session {
+struct CountingSession final : Session {
   void on_bytes(std::string_view /*bytes*/) override {}
   void on_input_end() override {}
   void on_writable() override {}
@@ -27,8 +27,8 @@ TEST_CASE("answers leave in groups of 16, and the rest before the next event") {
   TimerWheel timers;
   const Limits limits;
   Connections connections{{loop, timers, limits, nullptr, {}}, [] {}};
-  std::array<RespondedSession, 20> sessions;
-  const auto sent_once = [&] { return std::ranges::count(sessions, 1, &RespondedSession::sends); };
+  std::array<CountingSession, 20> sessions;
+  const auto sent_once = [&] { return std::ranges::count(sessions, 1, &CountingSession::sends); };
   loop.post([&] {
     for (auto& session : sessions) connections.has_response(session);
     CHECK(sent_once() == 16);

@@ -71,7 +71,7 @@ struct Responding final : Responder {
   int writable = 0;
   int cancelled = 0;
 };
-using AnswererPtr = boost::intrusive_ptr<Responding>;
+using RespondingPtr = boost::intrusive_ptr<Responding>;
 
 struct Desk final : Application {
   ResponderPtr open(const RequestHead& head, ExchangePtr exchange) override {
@@ -79,8 +79,8 @@ struct Desk final : Application {
     answerers[std::string{head.path}] = last;
     return last;
   }
-  AnswererPtr last;
-  std::map<std::string, AnswererPtr> answerers;
+  RespondingPtr last;
+  std::map<std::string, RespondingPtr> answerers;
 };
 
 struct Relayed {
@@ -129,7 +129,7 @@ TEST_CASE("requests and answers arrive on the other loop as they were made") {
   responder->on_body("some");
   responder->on_end();
   relay.let_application_hear();
-  const AnswererPtr answerer = relay.desk.last;
+  const RespondingPtr answerer = relay.desk.last;
   CHECK(answerer->heard == "POST host/path?q t1cn tls some end");
   SUBCASE("in one piece") {
     answerer->exchange->respond(404, {{"a", "b"}}, " body");
@@ -151,7 +151,7 @@ TEST_CASE("a writer stops while the client takes nothing, and hears when it may 
   const SocketPtr socket{new Socket};
   const ResponderPtr responder = relay.open("/", socket);
   relay.let_application_hear();
-  const AnswererPtr answerer = relay.desk.last;
+  const RespondingPtr answerer = relay.desk.last;
   answerer->exchange->begin(200, {});
   answerer->exchange->write(std::string(Exchange::kBacklogBytes, 'x'));
   relay.let_connections_hear();
@@ -171,7 +171,7 @@ TEST_CASE("a writer sees that a client reads on, though the backlog is still the
   const SocketPtr socket{new Socket};
   const ResponderPtr responder = relay.open("/", socket);
   relay.let_application_hear();
-  const AnswererPtr answerer = relay.desk.last;
+  const RespondingPtr answerer = relay.desk.last;
   answerer->exchange->begin(200, {});
   answerer->exchange->write(std::string(kLeft + 2000, 'x'));
   relay.let_connections_hear();

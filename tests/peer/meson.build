@@ -16,7 +16,7 @@ test(
   'peer-etcd',
   executable(
     'etcd_peer_test',
-    'etcd_answers_test.cc',
+    'etcd_responses_test.cc',
     'etcd_cluster_test.cc',
     'member_lists_test.cc',
     dependencies : [test_dep, peer_dep, peers_dep],

@@ -12,7 +12,7 @@
 #include "server/peer/handlers/raft_handlers.h"
 #include "server/peer/transport.h"
 #include "tests/http/local_port.h"
-#include "tests/peer/member_pages.h"
+#include "tests/peer/member_handlers.h"
 #include "tests/peer/memory_snapshots.h"
 #include "tests/peers/port.h"
 

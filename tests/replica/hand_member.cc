@@ -149,8 +149,8 @@ ResponsePtr HandMember::alarm(etcdserverpb::AlarmRequest::AlarmAction action,
   return propose({}, request);
 }
 
-ReadResponderPtr HandMember::confirm_read() {
-  auto response = std::make_shared<ReadResponder>();
+ReadResponsePtr HandMember::confirm_read() {
+  auto response = std::make_shared<ReadResponse>();
   replica->confirm_read([response](const Status& status) {
     ++response->times;
     response->error = status ? "ok" : status.error().message;

@@ -26,11 +26,11 @@ struct Response {
 };
 using ResponsePtr = std::shared_ptr<Response>;
 
-struct ReadResponder {
+struct ReadResponse {
   int times = 0;
   std::string error = "none yet";  // "ok" once the read may go ahead
 };
-using ReadResponderPtr = std::shared_ptr<ReadResponder>;
+using ReadResponsePtr = std::shared_ptr<ReadResponse>;
 
 class HandMember {
  public:
@@ -65,7 +65,7 @@ class HandMember {
   ResponsePtr propose(const auth::Identity& who, const Message& request) {
     return propose(who, request_of(request), request.SerializeAsString());
   }
-  ReadResponderPtr confirm_read();
+  ReadResponsePtr confirm_read();
 
   // "key=value@mod" of every key that exists, in order, as clients would read it.
   std::string read_all();

@@ -24,9 +24,9 @@ void HandLog::sync_one() {
 void HandBackend::write_one() {
   Write write = take_front(writes);
   if (write.dropped.empty()) {
-    SqliteSnapshot::write(std::move(write.batch));
+    BackendContents::write(std::move(write.batch));
   } else {
-    SqliteSnapshot::drop(write.dropped);
+    BackendContents::drop(write.dropped);
   }
   write.written({last_row(), applied, {}, {}});
 }
@@ -36,12 +36,12 @@ void HandBackend::scan(const HistoryPart& part, RowsRead done) {
 }
 
 void HandBackend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
-  done(meta_of(main));
+  done(first_row_of(main));
 }
 
 void HandBackend::read_one() {
   Read read = take_front(reads);
-  read.done(SqliteSnapshot::read(read.numbers));
+  read.done(BackendContents::read(read.numbers));
 }
 
 void HandBackend::crash() {

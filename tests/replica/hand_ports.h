@@ -7,7 +7,7 @@
 
 #include "server/replica/ports.h"
 #include "tests/raft/durable_log.h"
-#include "tests/replica/table_image.h"
+#include "tests/replica/backend_contents.h"
 
 namespace quorate::replica::testing {
 
@@ -30,7 +30,7 @@ class HandLog final : public LogPort {
   Index released;
 };
 
-class HandBackend final : public BackendPort, public SnapshotPort, public SqliteSnapshot {
+class HandBackend final : public BackendPort, public SnapshotPort, public BackendContents {
  public:
   void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override {
     writes.push_back({std::move(batch), std::move(written)});
@@ -48,7 +48,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Sqlite
   // Replaces the contents with `received` at once. The test calls `loaded`.
   void load(const raft::SnapshotMeta& /*snapshot*/,
             Callback<void(Result<Restored>)> done) override {
-    static_cast<SqliteSnapshot&>(*this) = received;
+    static_cast<BackendContents&>(*this) = received;
     loaded = std::move(done);
   }
   void write_one();  // completes the oldest write
@@ -66,7 +66,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Sqlite
   };
   std::deque<Write> writes;
   std::deque<Read> reads;
-  SqliteSnapshot received;
+  BackendContents received;
   Callback<void(Result<Restored>)> loaded;
 };
 

@@ -16,14 +16,14 @@ using namespace quorate::replica::testing;
 namespace {
 
 // The result of a change; shared with the callback that the replica holds.
-struct ChangeResponder {
+struct ChangeResponse {
   int times = 0;
   std::string error = "none yet";
   std::vector<membership::Member> members;
 };
-using ChangeResponderPtr = std::shared_ptr<ChangeResponder>;
+using ChangeResponsePtr = std::shared_ptr<ChangeResponse>;
 
-MembersChanged into(const ChangeResponderPtr& response) {
+MembersChanged into(const ChangeResponsePtr& response) {
   return [response](Result<std::vector<membership::Member>> members) {
     ++response->times;
     response->error = members ? "ok" : members.error().message;
@@ -31,26 +31,26 @@ MembersChanged into(const ChangeResponderPtr& response) {
   };
 }
 
-ChangeResponderPtr add(HandMember& member, const char* url, membership::MemberKind kind) {
-  auto response = std::make_shared<ChangeResponder>();
+ChangeResponsePtr add(HandMember& member, const char* url, membership::MemberKind kind) {
+  auto response = std::make_shared<ChangeResponse>();
   member.replica->add_member({*Url::parse(url)}, kind, into(response));
   return response;
 }
-ChangeResponderPtr add_learner(HandMember& member, const char* url = "http://b:1") {
+ChangeResponsePtr add_learner(HandMember& member, const char* url = "http://b:1") {
   return add(member, url, membership::MemberKind::learner);
 }
-ChangeResponderPtr remove(HandMember& member, MemberId id) {
-  auto response = std::make_shared<ChangeResponder>();
+ChangeResponsePtr remove(HandMember& member, MemberId id) {
+  auto response = std::make_shared<ChangeResponse>();
   member.replica->remove_member(id, into(response));
   return response;
 }
-ChangeResponderPtr promote(HandMember& member, MemberId id) {
-  auto response = std::make_shared<ChangeResponder>();
+ChangeResponsePtr promote(HandMember& member, MemberId id) {
+  auto response = std::make_shared<ChangeResponse>();
   member.replica->promote_member(id, into(response));
   return response;
 }
-ChangeResponderPtr update(HandMember& member, MemberId id, std::vector<std::string> urls) {
-  auto response = std::make_shared<ChangeResponder>();
+ChangeResponsePtr update(HandMember& member, MemberId id, std::vector<std::string> urls) {
+  auto response = std::make_shared<ChangeResponse>();
   member.replica->update_member(id, std::move(urls), into(response));
   return response;
 }
@@ -187,7 +187,7 @@ TEST_CASE("with one of three dead, only the changes that cannot cost the quorum 
     member.replica->receive(publication_of(member, MemberId{id}));
   }
   settle(member);
-  const auto outcome = [&](const ChangeResponderPtr& change) {
+  const auto outcome = [&](const ChangeResponsePtr& change) {
     if (member.peers.probes.contains(MemberId{2})) {
       member.peers.respond(2, std::optional{member.replica->position()});
     }

@@ -2,7 +2,7 @@
 replica_testing_lib = static_library(
   'replica_testing',
   'founding.cc',
-  'table_image.cc',
+  'backend_contents.cc',
   include_directories : root_inc,
   dependencies : replica_dep,
 )
@@ -26,8 +26,8 @@ test(
     'hand_member.cc',
     'hand_ports.cc',
     'history_check_test.cc',
-    'keyspace_test.cc',
-    'lease_lead_test.cc',
+    'v2_store_test.cc',
+    'lease_leader_test.cc',
     'lease_storm_test.cc',
     'member_change_test.cc',
     'pending_test.cc',

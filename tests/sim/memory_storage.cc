@@ -30,7 +30,7 @@ class MemoryStorage final : public Storage {
   std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) override {
     return image_.part_of(part);
   }
-  RowNumber locate(Revision main) override { return image_.meta_of(main); }
+  RowNumber locate(Revision main) override { return image_.first_row_of(main); }
 
   SnapshotPtr make_snapshot(replica::SnapshotFormat form) override {
     const auto conf =

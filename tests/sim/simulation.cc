@@ -76,14 +76,14 @@ void Simulation::demand_progress() {
     claim(world_.scheduler.run_next(), "there is always something to come");
     Member* leads = leader();
     if (leads == nullptr || leads->applied_index() != leads->node()->last_index()) continue;
-    retire_strangers(*leads);
+    retire_non_members(*leads);
     if (leads->node()->transferring_to() == MemberId{}) demand(*leads);
   }
 }
 
 // Switches off members that are no longer in the configuration, as an operator would. They may not
 // know of their removal, and would keep starting elections.
-void Simulation::retire_strangers(const Member& leads) {
+void Simulation::retire_non_members(const Member& leads) {
   const std::vector<MemberId> members = raft::all_members(leads.node()->conf_state());
   // a removed leader must step down first
   if (!std::ranges::binary_search(members, leads.id())) return;

@@ -101,7 +101,7 @@ class Simulation : private Host {
   void run_steps();
   void heal();
   void demand_progress();
-  void retire_strangers(const Member& leads);
+  void retire_non_members(const Member& leads);
   [[nodiscard]] bool is_settled();
   void start(MemberId id);
   void tick(MemberId id);

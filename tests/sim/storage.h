@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "server/replica/snapshot_format.h"
-#include "tests/replica/table_image.h"
+#include "tests/replica/backend_contents.h"
 
 namespace quorate::sim {
 
-using Image = replica::testing::SqliteSnapshot;
+using Image = replica::testing::BackendContents;
 
 // A snapshot in transit. Sender and receiver have the same kind of storage.
 struct Snapshot {

@@ -31,57 +31,56 @@ TEST_CASE("a flag's variable is its name in capitals") {
 }
 
 TEST_CASE("variables set flags that were not given") {
-  Room space;
-  REQUIRE(space
-              .apply({"PATH=/bin", "ETCDCTL_ENDPOINTS=a:1,b:1", "ETCDCTL_HEX=true",
+  Room room;
+  REQUIRE(room.apply({"PATH=/bin", "ETCDCTL_ENDPOINTS=a:1,b:1", "ETCDCTL_HEX=true",
                       "ETCDCTL_DIAL_TIMEOUT=7s", "ETCDCTL_USER=a=b", "ETCDCTL_API=3"})
               .has_value());
-  CHECK(space.flags.endpoints == std::vector<std::string>{"a:1", "b:1"});
-  CHECK(space.flags.output.hex);
-  CHECK(space.flags.dial_timeout == std::chrono::seconds{7});
-  CHECK(space.flags.user == "a=b");
-  CHECK(space.err.str().empty());
+  CHECK(room.flags.endpoints == std::vector<std::string>{"a:1", "b:1"});
+  CHECK(room.flags.output.hex);
+  CHECK(room.flags.dial_timeout == std::chrono::seconds{7});
+  CHECK(room.flags.user == "a=b");
+  CHECK(room.err.str().empty());
 }
 
 TEST_CASE("an empty variable counts as none") {
-  Room space;
-  REQUIRE(space.apply({"ETCDCTL_WRITE_OUT=", "ETCDCTL_HEX"}).has_value());
-  CHECK(space.flags.output.write_out == "simple");
-  CHECK(space.err.str().empty());
+  Room room;
+  REQUIRE(room.apply({"ETCDCTL_WRITE_OUT=", "ETCDCTL_HEX"}).has_value());
+  CHECK(room.flags.output.write_out == "simple");
+  CHECK(room.err.str().empty());
 }
 
 TEST_CASE("values from a file with Windows' line ends are read without them") {
-  Room space;
-  REQUIRE(space.apply({"ETCDCTL_ENDPOINTS=a:1\r", "ETCDCTL_HEX=true\r", "ETCDCTL_USER=\r"})
-              .has_value());
-  CHECK(space.flags.endpoints == std::vector<std::string>{"a:1"});
-  CHECK(space.flags.output.hex);
-  CHECK(space.flags.user.empty());
-  CHECK(space.err.str().empty());
+  Room room;
+  REQUIRE(
+      room.apply({"ETCDCTL_ENDPOINTS=a:1\r", "ETCDCTL_HEX=true\r", "ETCDCTL_USER=\r"}).has_value());
+  CHECK(room.flags.endpoints == std::vector<std::string>{"a:1"});
+  CHECK(room.flags.output.hex);
+  CHECK(room.flags.user.empty());
+  CHECK(room.err.str().empty());
 }
 
 TEST_CASE("a flag and its variable at once are a failure, even when they agree") {
   for (const char* variable : {"ETCDCTL_HEX=true", "ETCDCTL_HEX=false", "ETCDCTL_HEX="}) {
-    Room space;
-    REQUIRE(parse_words({&space.set}, {"--hex"}).has_value());
-    const auto done = space.apply({variable});
+    Room room;
+    REQUIRE(parse_words({&room.set}, {"--hex"}).has_value());
+    const auto done = room.apply({variable});
     REQUIRE(done.has_error());
     CHECK(done.error().status == 1);
     CHECK(done.error().text.empty());
-    CHECK(space.says("\"level\":\"fatal\""));
+    CHECK(room.says("\"level\":\"fatal\""));
     CHECK(
-        space.says("\"msg\":\"conflicting environment variable is shadowed by corresponding "
-                   "command-line flag (either unset environment variable or disable flag))\""));
-    CHECK(space.says("\"environment-variable\":\"ETCDCTL_HEX\""));
+        room.says("\"msg\":\"conflicting environment variable is shadowed by corresponding "
+                  "command-line flag (either unset environment variable or disable flag))\""));
+    CHECK(room.says("\"environment-variable\":\"ETCDCTL_HEX\""));
   }
 }
 
 TEST_CASE("a variable nobody knows is named, and so is a value that cannot be read") {
-  Room space;
-  REQUIRE(space.apply({"ETCDCTL_FOO=json", "ETCDCTL_HEX=banana"}).has_value());
-  CHECK(!space.flags.output.hex);
+  Room room;
+  REQUIRE(room.apply({"ETCDCTL_FOO=json", "ETCDCTL_HEX=banana"}).has_value());
+  CHECK(!room.flags.output.hex);
   CHECK(
-      space.says("\"msg\":\"unrecognized environment variable\","
-                 "\"environment-variable\":\"ETCDCTL_FOO=json\"}"));
-  CHECK(space.says("\"environment-variable\":\"ETCDCTL_HEX=banana\""));
+      room.says("\"msg\":\"unrecognized environment variable\","
+                "\"environment-variable\":\"ETCDCTL_FOO=json\"}"));
+  CHECK(room.says("\"environment-variable\":\"ETCDCTL_HEX=banana\""));
 }

@@ -76,7 +76,7 @@ bool has_text_alone(const ClientRequest& request) {
 TEST_CASE("a snapshot of etcd's is read, and etcd starts from ours") {
   if (!has_etcd()) return;
   const std::uint64_t seed = test_seeds(1).front();
-  INFO("again: QUORATE_SEED=", seed, " keyspace_etcd_test -tc='a snapshot*'");
+  INFO("again: QUORATE_SEED=", seed, " v2store_etcd_test -tc='a snapshot*'");
   const test::TempDir dir;
   EtcdPair pair{{"--snapshot-count=100", "--data-dir=" + (dir.path() / "data").string()}};
   RandomRequests requests{Rng{seed}, pair.ours()};

@@ -15,7 +15,7 @@ using namespace quorate::v2store;
 TEST_CASE("etcd answers random requests as we do: events, indices, failures and statistics") {
   if (!has_etcd()) return;
   for (const std::uint64_t seed : test_seeds(1)) {
-    INFO("again: QUORATE_SEED=", seed, " keyspace_etcd_test -tc='etcd answers random*'");
+    INFO("again: QUORATE_SEED=", seed, " v2store_etcd_test -tc='etcd answers random*'");
     EtcdPair pair;
     RandomRequests requests{Rng{seed}, pair.ours()};
     std::map<std::string, int> kinds;  // {"errorCode":100, {"action":"set", ..

@@ -129,7 +129,7 @@ class RandomWatches {
 TEST_CASE("who watches is told the same by etcd and by us") {
   if (!has_etcd()) return;
   for (const std::uint64_t seed : test_seeds(1)) {
-    INFO("again: QUORATE_SEED=", seed, " keyspace_etcd_test -tc='who watches*'");
+    INFO("again: QUORATE_SEED=", seed, " v2store_etcd_test -tc='who watches*'");
     RandomWatches{seed}.run(80);
   }
 }

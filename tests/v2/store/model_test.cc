@@ -200,7 +200,7 @@ class Duel {
 
 TEST_CASE("a keyspace does what its model does, on every member, through watches and restarts") {
   for (const std::uint64_t seed : test_seeds(15)) {
-    INFO("again: QUORATE_SEED=", seed, " keyspace_test -tc='a keyspace does*'");
+    INFO("again: QUORATE_SEED=", seed, " v2store_test -tc='a keyspace does*'");
     Duel{seed}.run(3000);
   }
 }

@@ -131,7 +131,7 @@ class AuthDuel {
 TEST_CASE("etcd administers users and roles as we do") {
   if (!has_etcd()) return;
   for (const std::uint64_t seed : test_seeds(1)) {
-    INFO("again: QUORATE_SEED=", seed, " keyspace_etcd_test -tc='etcd administers*'");
+    INFO("again: QUORATE_SEED=", seed, " v2store_etcd_test -tc='etcd administers*'");
     AuthDuel{seed}.run(400);
   }
 }

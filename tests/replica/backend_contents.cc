@@ -1,4 +1,4 @@
-#include "tests/replica/table_image.h"
+#include "tests/replica/backend_contents.h"
 
 #include "common/ensure.h"
 
@@ -12,7 +12,7 @@ mvcc::RowPtr copy_of(const mvcc::Row& row) {
 
 }  // namespace
 
-void SqliteSnapshot::write(BackendBatch batch) {
+void BackendContents::write(BackendBatch batch) {
   for (const mvcc::Row* row : batch.rows) {
     const bool is_new = rows.emplace(row->number(), copy_of(*row)).second;
     ENSURE(is_new);
@@ -30,11 +30,11 @@ void SqliteSnapshot::write(BackendBatch batch) {
   term = batch.term;
 }
 
-void SqliteSnapshot::drop(const std::vector<RowNumber>& numbers) {
+void BackendContents::drop(const std::vector<RowNumber>& numbers) {
   for (const RowNumber number : numbers) ENSURE(rows.erase(number) == 1);
 }
 
-std::vector<mvcc::RowPtr> SqliteSnapshot::read(const std::vector<RowNumber>& numbers) const {
+std::vector<mvcc::RowPtr> BackendContents::read(const std::vector<RowNumber>& numbers) const {
   std::vector<mvcc::RowPtr> found;
   for (const RowNumber number : numbers) {
     const auto row = rows.find(number);
@@ -44,7 +44,7 @@ std::vector<mvcc::RowPtr> SqliteSnapshot::read(const std::vector<RowNumber>& num
   return found;
 }
 
-std::vector<mvcc::RowPtr> SqliteSnapshot::part_of(const HistoryPart& part) const {
+std::vector<mvcc::RowPtr> BackendContents::part_of(const HistoryPart& part) const {
   std::vector<mvcc::RowPtr> found;
   for (auto row = rows.upper_bound(part.after);
        row != rows.end() && row->first <= part.last && found.size() < part.rows_max; ++row) {
@@ -53,19 +53,19 @@ std::vector<mvcc::RowPtr> SqliteSnapshot::part_of(const HistoryPart& part) const
   return found;
 }
 
-RowNumber SqliteSnapshot::meta_of(Revision main) const {
+RowNumber BackendContents::first_row_of(Revision main) const {
   for (const auto& [number, row] : rows) {
     if (row->mod_revision() >= main) return number;
   }
   return last_row().next();
 }
 
-RowNumber SqliteSnapshot::last_row() const {
+RowNumber BackendContents::last_row() const {
   return rows.empty() ? RowNumber{} : rows.rbegin()->first;
 }
 
-SqliteSnapshot SqliteSnapshot::renumbered() const {
-  SqliteSnapshot copy{*this};
+BackendContents BackendContents::renumbered() const {
+  BackendContents copy{*this};
   copy.rows.clear();
   for (const auto& [number, row] : rows) {
     mvcc::Row::Fields fields = row->fields();
@@ -75,7 +75,7 @@ SqliteSnapshot SqliteSnapshot::renumbered() const {
   return copy;
 }
 
-Restored SqliteSnapshot::state() const {
+Restored BackendContents::state() const {
   Restored out;
   out.applied = applied;
   out.term = term;

@@ -11,7 +11,7 @@
 
 namespace quorate::replica::testing {
 
-struct SqliteSnapshot {
+struct BackendContents {
   std::map<RowNumber, mvcc::RowPtr> rows;
   std::map<std::pair<Bucket, std::string>, std::string> buckets;
   v2store::RowStore v2_store;
@@ -24,11 +24,11 @@ struct SqliteSnapshot {
   void drop(const std::vector<RowNumber>& numbers);
   [[nodiscard]] std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& numbers) const;
   [[nodiscard]] std::vector<mvcc::RowPtr> part_of(const HistoryPart& part) const;
-  [[nodiscard]] RowNumber meta_of(Revision main) const;
+  [[nodiscard]] RowNumber first_row_of(Revision main) const;
   [[nodiscard]] RowNumber last_row() const;
   [[nodiscard]] Restored state() const;  // valid as long as this object
   // A copy as another member would hold it: the rows count from 1, without gaps.
-  [[nodiscard]] SqliteSnapshot renumbered() const;
+  [[nodiscard]] BackendContents renumbered() const;
 };
 
 }  // namespace quorate::replica::testing

@@ -188,15 +188,15 @@ TEST_CASE("with authentication on, version 2 leaves as much of the disk as it ta
   grant.set_role("root");
   (void)member.propose({}, root);
   (void)member.propose({}, grant);
-  const auto response_with_capacity = [&](const char* key, std::uint64_t space) {
+  const auto response_with_disk_space = [&](const char* key, std::uint64_t space) {
     member.replica->set_backend_size({100'000, 100'000, 60'000, 40'000});
     member.replica->set_disk_space(space);
     return response_to(member, set(key, "x"));
   };
-  CHECK(response_with_capacity("/1/a", 90'000) == "set /1/a@4");
+  CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@4");
   (void)member.propose({}, etcdserverpb::AuthEnableRequest{});
   member.run();
-  CHECK(response_with_capacity("/1/b", 90'000) == no_disk_space().message);
-  CHECK(response_with_capacity("/1/a", 90'000) == "set /1/a@5");  // it does not grow
-  CHECK(response_with_capacity("/1/b", 110'000) == "set /1/b@6");
+  CHECK(response_with_disk_space("/1/b", 90'000) == no_disk_space().message);
+  CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@5");  // it does not grow
+  CHECK(response_with_disk_space("/1/b", 110'000) == "set /1/b@6");
 }

@@ -41,8 +41,8 @@ void write_good_backend(const std::string& path) {
   static_cast<void>(writer.write(batches));
 }
 
-struct GoodImages {
-  GoodImages() {
+struct GoodSnapshots {
+  GoodSnapshots() {
     const TempDir dir;
     const std::string path = dir.file("table.db");
     write_good_backend(path);
@@ -107,8 +107,8 @@ bool receive_and_restore(SnapshotFormat form, const std::string& image,
 
 }  // namespace
 
-bool feed_peer_image(std::string_view bytes) {
-  static const GoodImages good;
+bool feed_peer_snapshot(std::string_view bytes) {
+  static const GoodSnapshots good;
   if (bytes.empty()) return true;
   const std::string_view changes = bytes.substr(1);
   bool is_taken = false;
@@ -130,7 +130,7 @@ bool feed_peer_image(std::string_view bytes) {
   return are_kept && (is_taken || !changes.empty());
 }
 
-std::vector<std::string> peer_image_corpus() {
+std::vector<std::string> peer_snapshot_corpus() {
   Rng rng{1};
   std::vector<std::string> corpus;
   for (std::size_t i = 0; i < 30; ++i) {

@@ -57,6 +57,7 @@ void Archiver::note_snapshot(Index index) {
 }
 
 void Archiver::note_loss(const Error& error) {
+  if (needs_snapshot()) return;
   snapshot_.reset();
   metrics_.archive_gaps.add();
   log_.warn("the archive has a gap; it goes on from the next snapshot", {{"error", error.message}});
@@ -181,7 +182,8 @@ void Archiver::failed(const Error& error) {
 void Archiver::synced(const std::optional<backup::ArchiveRun>& run) {
   if (std::exchange(is_failing_, false)) log_.info("the archive is written again");
   if (run && run_ && run->since != run_->since) {
-    metrics_.archive_gaps.add();
+    // The check of the files may have seen this gap first.
+    if (!needs_snapshot()) metrics_.archive_gaps.add();
     log_.warn(
         "the archive has a gap; it goes on from the next snapshot",
         {{"last-index-before", run_->end.value()}, {"last-index-in-gap", run->since.value()}});

@@ -49,9 +49,12 @@ extern "C" {
 
 using quorate::testing::original;
 
+// ThreadSanitizer calls mkdir for its log before instrumented code can run.
+#ifndef __SANITIZE_THREAD__
 int mkdir(const char* path, mode_t mode) noexcept {
   return original<int(const char*, mode_t)>("mkdir")(path, mode);
 }
+#endif
 ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
   return original<ssize_t(int, const void*, size_t, off64_t)>("pwrite64")(file, bytes, size,
                                                                           offset);

@@ -5,7 +5,7 @@ import glob
 import os
 import shutil
 
-from member import text, wait_for
+from member import Wrong, text, wait_for
 from member_case import MemberCase, main, stop
 
 NEXT_STEP = "restore a snapshot"
@@ -61,12 +61,17 @@ class WrongFiles(MemberCase):
         member.start()
         member.ask("lease/revoke", {"ID": 0x4142434445464748})
 
-    def test_a_key_whose_lease_is_gone_can_be_written(self):
+    def test_a_put_on_a_key_whose_lease_is_gone_does_not_end_the_server(self):
         member = self.used()
         member.sqlite("UPDATE revisions SET lease = 77")
         member.start()
-        member.ask("kv/put", {"key": text("key"), "value": text("new"), "ignore_lease": True})
-        self.assertEqual(member.get("key"), "new")
+        try:
+            member.ask("kv/put", {"key": text("key"), "value": text("new"), "ignore_lease": True})
+        except Wrong as refusal:
+            # The leader deletes such a key, and may have been first.
+            self.assertIn("key not found", str(refusal))
+        else:
+            self.assertEqual(member.get("key"), "new")
 
     def test_the_table_of_another_cluster_with_the_same_indexes(self):
         member, other = self.used("a"), self.used("b")

@@ -17,7 +17,7 @@ constexpr std::uint64_t kPlenty = 1'000'000'000;  // bytes of free disk
 
 using replica::Bucket;
 
-std::uint64_t key_of(Index index, Term term) {
+std::uint64_t entry_key(Index index, Term term) {
   return index.value() << 24 | term.value();
 }
 
@@ -93,14 +93,14 @@ std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
 void ClusterSimulation::writes(const raft::Persist& persist) {
   if (persist.snapshot) count("snapshots received");
   for (const raft::Entry& entry : persist.entries) {
-    entries_.emplace(key_of(entry.index, entry.term), entry);
+    entries_.emplace(entry_key(entry.index, entry.term), entry);
   }
 }
 
 void ClusterSimulation::stepped(const ReplicaMember& member) {
   while (model_.applied() < raft().committed()) {
     const Index index = model_.applied().next();
-    learn(entries_.at(key_of(index, raft().committed_term(index))));
+    learn(entries_.at(entry_key(index, raft().committed_term(index))));
   }
   check_backend(member);
 }

@@ -160,7 +160,7 @@ Status BackupFolder::check_archive() const {
     if (each->whole_since > newest) break;
     if (each->after && *each->after <= newest) return {};
   }
-  return Error{Code::not_found, "a segment behind its newest snapshot is gone"};
+  return Error{Code::not_found, "changes after its newest snapshot are missing"};
 }
 
 Status BackupFolder::keep_newest(std::size_t count) const {

@@ -105,6 +105,7 @@ def check_file(path: str, text: str) -> Problems:
         yield from check_words(path, text)
     if path.endswith(".py"):
         yield from check_python(path, lines)
+        yield from check_words(path, text)
 
 
 def files_in(root: str) -> list[str]:

@@ -1,6 +1,6 @@
 """Words that the sources do not use, each with the word that etcd or the Raft paper uses instead.
 
-String literals are exempt, because released messages and log texts must not change.
+String literals and the names of flags are exempt, because released texts must not change.
 """
 
 import re
@@ -39,19 +39,25 @@ _PHRASES = [(re.compile(rf"\b{phrase}\b"), instead) for phrase, instead in PHRAS
 
 _LITERAL = re.compile(r"""(//[^\n]*)|R"(\w*)\(.*?\)\2"|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])'""",
                       re.DOTALL)
-_WORD = re.compile(r"[A-Z]?[a-z]+")
+_PYTHON_LITERAL = re.compile(r'''(#[^\n]*|^ *""".*?""")|""".*?"""|'''
+                             r"""'{3}.*?'{3}|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'""",
+                             re.DOTALL | re.MULTILINE)
+_FLAG = re.compile(r"--[a-z]+(?:-[a-z]+)+")
+_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 
 
-def _without_literals(text: str) -> str:
-    return _LITERAL.sub(lambda found: found[1] or "\n" * found[0].count("\n"), text)
+def _without_literals(path: str, text: str) -> str:
+    """Keeps code, comments and docstrings on their lines."""
+    literal = _PYTHON_LITERAL if path.endswith(".py") else _LITERAL
+    return literal.sub(lambda found: found[1] or "\n" * found[0].count("\n"), text)
 
 
 def check_words(path: str, text: str) -> Iterator[tuple[int, str]]:
-    """Yields (line number, sentence) for every retired word in a source outside tests/."""
-    if path.startswith("tests/"):
+    """Yields (line number, sentence) for every retired word in a source in C++ or Python."""
+    if path.startswith("tests/bench/"):
         return
-    for number, line in enumerate(_without_literals(text).split("\n"), 1):
-        for word in _WORD.findall(line):
+    for number, line in enumerate(_without_literals(path, text).split("\n"), 1):
+        for word in _WORD.findall(_FLAG.sub("", line)):
             if word.lower() in _INSTEAD:
                 yield number, f'"{word}" is retired: say {_INSTEAD[word.lower()]}'
         for phrase, instead in _PHRASES:

@@ -66,8 +66,8 @@ class ClientTest(unittest.TestCase):
 
     def server_version(self):
         url = f"http://127.0.0.1:{self.server.client_port}/version"
-        with urllib.request.urlopen(url, timeout=CLIENT_SECONDS) as answer:
-            return json.load(answer)["etcdserver"]
+        with urllib.request.urlopen(url, timeout=CLIENT_SECONDS) as response:
+            return json.load(response)["etcdserver"]
 
 
 def run(command, stdin=b"", env=None):

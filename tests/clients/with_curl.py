@@ -39,20 +39,20 @@ class CurlTest(ClientTest):
 
     def put(self, key, value):
         """The revision of the put."""
-        answer = self.post("/v3/kv/put", {"key": coded(key), "value": coded(value)})
-        return int(answer["header"]["revision"])
+        response = self.post("/v3/kv/put", {"key": coded(key), "value": coded(value)})
+        return int(response["header"]["revision"])
 
     def value(self, key, **more):
-        answer = self.post("/v3/kv/range", {"key": coded(key), **more})
-        return base64.b64decode(answer["kvs"][0]["value"]).decode() if "kvs" in answer else None
+        response = self.post("/v3/kv/range", {"key": coded(key), **more})
+        return base64.b64decode(response["kvs"][0]["value"]).decode() if "kvs" in response else None
 
 
 class Keys(CurlTest):
     def test_put_and_range(self):
         revision = self.put(self.prefix, "value")
-        answer = self.post("/v3/kv/range", {"key": coded(self.prefix)})
-        self.assertEqual(answer["count"], "1")
-        self.assertEqual(answer["kvs"], [{
+        response = self.post("/v3/kv/range", {"key": coded(self.prefix)})
+        self.assertEqual(response["count"], "1")
+        self.assertEqual(response["kvs"], [{
             "key": coded(self.prefix), "value": coded("value"), "version": "1",
             "create_revision": str(revision), "mod_revision": str(revision)}])
 
@@ -66,16 +66,16 @@ class Keys(CurlTest):
     def test_prefix(self):
         for key in "abc":
             self.put(self.prefix + key, key)
-        answer = self.post("/v3/kv/range", {
+        response = self.post("/v3/kv/range", {
             "key": coded(self.prefix), "range_end": coded(self.prefix[:-1] + "0"), "limit": 2})
-        self.assertEqual([kv["value"] for kv in answer["kvs"]], [coded("a"), coded("b")])
-        self.assertEqual((answer["count"], answer["more"]), ("3", True))
+        self.assertEqual([kv["value"] for kv in response["kvs"]], [coded("a"), coded("b")])
+        self.assertEqual((response["count"], response["more"]), ("3", True))
 
     def test_delete(self):
         self.put(self.prefix, "v")
-        answer = self.post("/v3/kv/deleterange", {"key": coded(self.prefix), "prev_kv": True})
-        self.assertEqual(answer["deleted"], "1")
-        self.assertEqual(answer["prev_kvs"][0]["value"], coded("v"))
+        response = self.post("/v3/kv/deleterange", {"key": coded(self.prefix), "prev_kv": True})
+        self.assertEqual(response["deleted"], "1")
+        self.assertEqual(response["prev_kvs"][0]["value"], coded("v"))
         self.assertIsNone(self.value(self.prefix))
 
     def test_compare_and_swap(self):
@@ -87,9 +87,10 @@ class Keys(CurlTest):
             "failure": [{"requestRange": {"key": key}}],
         }
         self.assertTrue(self.post("/v3/kv/txn", swap)["succeeded"])
-        answer = self.post("/v3/kv/txn", swap)
-        self.assertNotIn("succeeded", answer)
-        self.assertEqual(answer["responses"][0]["response_range"]["kvs"][0]["value"], coded("new"))
+        response = self.post("/v3/kv/txn", swap)
+        self.assertNotIn("succeeded", response)
+        found = response["responses"][0]["response_range"]
+        self.assertEqual(found["kvs"][0]["value"], coded("new"))
 
     def test_compaction(self):
         old = self.put(self.prefix, "old")
@@ -124,9 +125,9 @@ class Pages(CurlTest):
         self.assertIn("\netcd_server_has_leader 1\n", body)
 
     def test_status(self):
-        answer = self.post("/v3/maintenance/status", {})
-        self.assertEqual(answer["leader"], str(self.server.member_id))
-        self.assertEqual(answer["header"]["cluster_id"], str(self.server.cluster_id))
+        response = self.post("/v3/maintenance/status", {})
+        self.assertEqual(response["leader"], str(self.server.member_id))
+        self.assertEqual(response["header"]["cluster_id"], str(self.server.cluster_id))
 
     def test_members(self):
         [member] = self.post("/v3/cluster/member/list", {})["members"]

@@ -63,8 +63,8 @@ class Keys(Etcd3Test):
 
     def test_previous_value(self):
         self.client.put(self.prefix, "one")
-        answer = self.client.put(self.prefix, "two", prev_kv=True)
-        self.assertEqual(answer.prev_kv.value, b"one")
+        response = self.client.put(self.prefix, "two", prev_kv=True)
+        self.assertEqual(response.prev_kv.value, b"one")
 
     def test_serializable(self):
         self.client.put(self.prefix, "v")
@@ -98,8 +98,8 @@ class Keys(Etcd3Test):
 
     def test_delete_says_what_was_there(self):
         self.client.put(self.prefix, "v")
-        answer = self.client.delete(self.prefix, prev_kv=True, return_response=True)
-        self.assertEqual([kv.value for kv in answer.prev_kvs], [b"v"])
+        response = self.client.delete(self.prefix, prev_kv=True, return_response=True)
+        self.assertEqual([kv.value for kv in response.prev_kvs], [b"v"])
 
     def test_delete_prefix(self):
         for i in range(5):
@@ -150,12 +150,12 @@ class Transactions(Etcd3Test):
         swap = dict(compare=[t.value(a) == "1", t.version(b) == 0],
                     success=[t.put(a, "2"), t.put(b, "new"), t.get(a)],
                     failure=[t.get(a), t.get(b)])
-        done, answers = self.client.transaction(**swap)
+        done, responses = self.client.transaction(**swap)
         self.assertTrue(done)
-        self.assertEqual([v for v, _ in answers[2]], [b"2"])
-        done, answers = self.client.transaction(**swap)
+        self.assertEqual([v for v, _ in responses[2]], [b"2"])
+        done, responses = self.client.transaction(**swap)
         self.assertFalse(done)
-        self.assertEqual([[v for v, _ in answer] for answer in answers], [[b"2"], [b"new"]])
+        self.assertEqual([[v for v, _ in response] for response in responses], [[b"2"], [b"new"]])
 
     def test_one_revision(self):
         t, p = self.client.transactions, self.prefix

@@ -113,12 +113,12 @@ class Swap(GatewayTest):
                         {"request_range": {"key": key}}],
             "failure": [{"request_delete_range": {"key": key}}],
         }
-        answer = self.client.transaction(transaction)
-        self.assertTrue(answer["succeeded"])
-        self.assertEqual(answer["responses"][1]["response_range"]["kvs"][0]["value"], coded("v"))
-        answer = self.client.transaction(transaction)
-        self.assertNotIn("succeeded", answer)
-        self.assertEqual(answer["responses"][0]["response_delete_range"]["deleted"], "1")
+        response = self.client.transaction(transaction)
+        self.assertTrue(response["succeeded"])
+        self.assertEqual(response["responses"][1]["response_range"]["kvs"][0]["value"], coded("v"))
+        response = self.client.transaction(transaction)
+        self.assertNotIn("succeeded", response)
+        self.assertEqual(response["responses"][0]["response_delete_range"]["deleted"], "1")
 
 
 class Watches(GatewayTest):

@@ -142,11 +142,11 @@ class Get(EtcdctlTest):
                          [p + "b", "6", p + "c", "1"])
 
     def test_limit_says_that_there_is_more(self):
-        answer = self.json("get", self.prefix, "--prefix", "--limit=2")
-        self.assertEqual((len(answer["kvs"]), answer["count"], answer["more"]), (2, 3, True))
-        answer = self.json("get", self.prefix, "--prefix", "--limit=3")
-        self.assertEqual((len(answer["kvs"]), answer["count"]), (3, 3))
-        self.assertNotIn("more", answer)
+        response = self.json("get", self.prefix, "--prefix", "--limit=2")
+        self.assertEqual((len(response["kvs"]), response["count"], response["more"]), (2, 3, True))
+        response = self.json("get", self.prefix, "--prefix", "--limit=3")
+        self.assertEqual((len(response["kvs"]), response["count"]), (3, 3))
+        self.assertNotIn("more", response)
 
     def test_order(self):
         self.assertEqual(self.keys(), "abc")
@@ -313,8 +313,8 @@ class Watches(EtcdctlTest):
     def test_json(self):
         first = self.put(self.prefix, "one")
         process = self.lasting("watch", self.prefix, f"--rev={first}", "-w", "json")
-        answer = json.loads(self.read(process, 1)[0])
-        self.assertEqual(answer["Events"][0]["kv"]["mod_revision"], first)
+        response = json.loads(self.read(process, 1)[0])
+        self.assertEqual(response["Events"][0]["kv"]["mod_revision"], first)
         self.interrupt(process)
 
     def test_compacted(self):
@@ -332,8 +332,8 @@ class Leases(EtcdctlTest):
     def test_life(self):
         lease = self.grant()
         self.ctl("put", self.prefix, "v", f"--lease={lease}")
-        answer = self.json("lease", "timetolive", lease, "--keys")
-        self.assertEqual((answer["granted-ttl"], len(answer["keys"])), (600, 1))
+        response = self.json("lease", "timetolive", lease, "--keys")
+        self.assertEqual((response["granted-ttl"], len(response["keys"])), (600, 1))
         self.assertIn(lease, self.ctl("lease", "list"))
         self.assertEqual(self.ctl("lease", "keep-alive", "--once", lease),
                          f"lease {lease} keepalived with TTL(600)\n")
@@ -444,9 +444,9 @@ class Cluster(EtcdctlTest):
         self.assertEqual(self.ctl("member", "list"), ", ".join((
             member, "started", "conformance", f"http://127.0.0.1:{self.server.peer_port}",
             f"http://127.0.0.1:{self.server.client_port}", "false")) + "\n")
-        answer = self.json("member", "list")
-        self.assertEqual(answer["header"]["cluster_id"], self.server.cluster_id)
-        self.assertEqual([m["name"] for m in answer["members"]], ["conformance"])
+        response = self.json("member", "list")
+        self.assertEqual(response["header"]["cluster_id"], self.server.cluster_id)
+        self.assertEqual([m["name"] for m in response["members"]], ["conformance"])
 
 
 if __name__ == "__main__":

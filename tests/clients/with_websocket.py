@@ -25,17 +25,17 @@ class WebsocketTest(ClientTest):
     def call(self, path, request):
         """Sends the request over plain HTTP, not over the WebSocket."""
         url = f"http://127.0.0.1:{self.server.client_port}{path}"
-        with urllib.request.urlopen(url, json.dumps(request).encode(), CLIENT_SECONDS) as answer:
-            return json.load(answer)
+        with urllib.request.urlopen(url, json.dumps(request).encode(), CLIENT_SECONDS) as response:
+            return json.load(response)
 
     def put(self, value):
         self.call("/v3/kv/put", {"key": coded(self.prefix), "value": coded(value)})
 
     def ask(self, client, request):
         client.send(json.dumps(request))
-        return self.answer(client)
+        return self.response(client)
 
-    def answer(self, client):
+    def response(self, client):
         opcode, message = client.recv_data()
         self.assertEqual(opcode, websocket.ABNF.OPCODE_TEXT)
         self.assertNotIn(b"\n", message)
@@ -53,7 +53,7 @@ class Watching(WebsocketTest):
         self.watch(client)
         for value in ("one", "two"):
             self.put(value)
-            [event] = self.answer(client)["result"]["events"]
+            [event] = self.response(client)["result"]["events"]
             self.assertEqual(event["kv"]["value"], coded(value))
 
     def test_many_watches_and_a_cancel(self):
@@ -67,7 +67,7 @@ class Watching(WebsocketTest):
         self.put("one")
         client = self.connect("/v3/watch")
         self.watch(client, start_revision="1")
-        events = self.answer(client)["result"]["events"]
+        events = self.response(client)["result"]["events"]
         self.assertEqual(events[-1]["kv"]["value"], coded("one"))
 
     def test_a_large_event_is_one_message(self):
@@ -75,10 +75,10 @@ class Watching(WebsocketTest):
         self.watch(client)
         value = "x" * 400_000
         self.put(value)
-        [event] = self.answer(client)["result"]["events"]
+        [event] = self.response(client)["result"]["events"]
         self.assertEqual(event["kv"]["value"], coded(value))
 
-    def test_a_message_in_pieces(self):
+    def test_a_message_in_chunks(self):
         client = self.connect("/v3/watch")
         request = json.dumps({"create_request": {"key": coded(self.prefix)}})
         send = websocket.ABNF.create_frame
@@ -87,12 +87,12 @@ class Watching(WebsocketTest):
         client.send_frame(send(request[9:], websocket.ABNF.OPCODE_CONT, 1))
         opcode, message = client.recv_data(control_frame=True)
         self.assertEqual((opcode, message), (websocket.ABNF.OPCODE_PONG, b"are you there?"))
-        self.assertTrue(self.answer(client)["result"]["created"])
+        self.assertTrue(self.response(client)["result"]["created"])
 
     def test_a_binary_message_is_as_good(self):
         client = self.connect("/v3/watch")
         client.send_binary(json.dumps({"create_request": {"key": coded(self.prefix)}}).encode())
-        self.assertTrue(self.answer(client)["result"]["created"])
+        self.assertTrue(self.response(client)["result"]["created"])
 
     def test_goodbye(self):
         client = self.connect("/v3/watch")
@@ -115,7 +115,7 @@ class Refusals(WebsocketTest):
     def test_what_is_not_json(self):
         client = self.connect("/v3/lease/keepalive")
         client.send("{x")
-        self.assertIn("error", self.answer(client))
+        self.assertIn("error", self.response(client))
 
     def test_an_unknown_path(self):
         client = self.connect("/v3/nothing")

@@ -13,7 +13,7 @@ import sys
 import threading
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
-from member import PATIENCE, free_port  # noqa: E402
+from member import WAIT_SECONDS, free_port  # noqa: E402
 from member_case import MemberCase, main  # noqa: E402
 
 NEW_KEY = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
@@ -23,7 +23,7 @@ class CtlCase(MemberCase):
     def ctl(self, url, *words, stdin=""):
         return subprocess.run([CTL, *words[:1 if words[0] == "--v2" else 0], f"--endpoints={url}",
                                *(word for word in words if word != "--v2")],
-                              input=stdin, capture_output=True, text=True, timeout=PATIENCE,
+                              input=stdin, capture_output=True, text=True, timeout=WAIT_SECONDS,
                               cwd=self.directory, env={**os.environ, "HOME": self.path("home")},
                               check=False)
 
@@ -167,7 +167,7 @@ class Certificates(CtlCase):
 
     def put_as(self, member, name, *flags):
         return self.ctl(member.url, "--cacert=a.crt", f"--cert={name}.crt", f"--key={name}.key",
-                        f"--command-timeout={PATIENCE}s", *flags, "put", "k", "v")
+                        f"--command-timeout={WAIT_SECONDS}s", *flags, "put", "k", "v")
 
     def revocation_of(self, name):
         self.write("index", "")

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""Sends the same requests to etcd and to quorate and compares the answers field by field.
+"""Sends the same requests to etcd and to quorate and compares the responses field by field.
 
     run.py --etcd PATH --quorate PATH [--only THEME] [--verbose]
 
-Each theme (a file in cases/) gets a fresh pair of servers and asks its steps in order, beside some
-other themes; afterwards
-the whole key space of both is compared, at all revisions. What must differ is normalised (see
+Each theme is a file in cases/: "lock" is lock.py, and "kv_put" is kv/put.py. A theme gets a fresh
+pair of servers and asks its steps in order, beside some other themes. Afterwards the whole key
+space of both is compared, at all revisions. What must differ is normalised (see
 harness/normalise.py), what differs on purpose is listed in differences.py.
 
 With the same program on both sides (--same) nothing at all may differ.
@@ -15,6 +15,7 @@ import argparse
 import concurrent.futures
 import importlib
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -78,7 +79,7 @@ class ThemeRun:
         self.lines.append(line)
 
     def play(self, name, etcd, quorate, directory):
-        cases = importlib.import_module(f"cases.{name}")
+        cases = importlib.import_module("cases." + re.sub(r"^(kv|v2)_", r"\1.", name))
         flags = getattr(cases, "FLAGS", [])
         self.say(f"{name}: {cases.__doc__.splitlines()[0]}")
         try:
@@ -94,28 +95,28 @@ class ThemeRun:
         return self
 
     def _step(self, theme, step, pair):
-        answers = []
+        responses = []
         for server in pair:
             try:
-                answers.append(step.perform(server))
+                responses.append(step.perform(server))
             except OSError as error:
                 raise servers.ServerFailed(f"{server.role} takes no connection: {error}") from error
             server.check_alive(step.name)
         self.requests += 1
         case = f"{theme}/{step.name}"
-        found = compare.differences(*answers, step.loose)
+        found = compare.differences(*responses, step.loose)
         if self.verbose:
             self.say(f"  {'differs' if found else 'same   '} {step.name}")
-            self.say(f"          {steps.short(answers[0], 600)}")
-        unlisted = [d for d in found if not self._is_accepted(case, d, answers)]
+            self.say(f"          {steps.short(responses[0], 600)}")
+        unlisted = [d for d in found if not self._is_accepted(case, d, responses)]
         self.listed += len(found) - len(unlisted)
         self.unlisted += len(unlisted)
         self._report(case, unlisted)
 
-    def _is_accepted(self, case, difference, answers):
+    def _is_accepted(self, case, difference, responses):
         path, *values = difference
         for accepted in self.accepted:
-            if accepted.matches(case, path, values, answers):
+            if accepted.matches(case, path, values, responses):
                 accepted.seen += 1
                 return True
         return False

@@ -57,7 +57,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness.ports import free_port  # noqa: E402
 
 SKIPPED = 77
-PATIENCE = 60  # seconds; a command that takes longer is stuck
+WAIT_SECONDS = 60  # a command that takes longer is stuck
 STUCK = "stuck"  # the status of such a command
 # Lines of stderr that are not compared.
 NOISE = (b"cannot reach ", b"everything before revision ", b"stty: ")
@@ -203,7 +203,7 @@ class Player:
         self.masks = []  # what was captured, as bytes
 
     def wait_until_ready(self):
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_SECONDS
         for endpoint in self.cluster.endpoints:
             host, port = endpoint.split(":")
             while True:
@@ -265,7 +265,7 @@ class Player:
             if case.steps:
                 stdout, stderr = Interaction(self, process, case).play()
             else:
-                stdout, stderr = process.communicate(case.stdin, timeout=PATIENCE)
+                stdout, stderr = process.communicate(case.stdin, timeout=WAIT_SECONDS)
         except subprocess.TimeoutExpired:
             process.kill()
             process.communicate()
@@ -300,7 +300,7 @@ class Interaction:
         self.process = process
         self.case = case
         self.seen = {process.stdout: b"", process.stderr: b""}
-        self.deadline = time.monotonic() + PATIENCE
+        self.deadline = time.monotonic() + WAIT_SECONDS
 
     def play(self):
         self.write(self.case.stdin)
@@ -319,8 +319,8 @@ class Interaction:
                 self.write(rest.encode() + b"\n")
             elif word == "signal":
                 self.process.send_signal(getattr(signal, "SIG" + rest))
-                self.process.wait(PATIENCE)  # with its input still open
-        stdout, stderr = self.process.communicate(timeout=PATIENCE)
+                self.process.wait(WAIT_SECONDS)  # with its input still open
+        stdout, stderr = self.process.communicate(timeout=WAIT_SECONDS)
         return self.seen[self.process.stdout] + stdout, self.seen[self.process.stderr] + stderr
 
     def write(self, text):
@@ -340,13 +340,13 @@ class Interaction:
         words = [self.player.named(word) for word in shlex.split(line)]
         done = subprocess.run(
             [peer_program("etcdctl"), self.player.endpoints_flag(), *words],
-            stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=PATIENCE,
+            stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=WAIT_SECONDS,
             env=self.player.plain_environment())
         return done.stdout.decode("utf-8", "replace")
 
     def check_time(self):
         if time.monotonic() > self.deadline:
-            raise subprocess.TimeoutExpired(self.case.line, PATIENCE)
+            raise subprocess.TimeoutExpired(self.case.line, WAIT_SECONDS)
 
 
 def without_noise(stderr):

@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
                                 "conformance"))
 from harness.servers import Server  # noqa: E402
 
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 COPIES = 5
 
 
@@ -34,7 +34,7 @@ class DataCopyTest(unittest.TestCase):
 
     def ctl(self, *words):
         return subprocess.run([options.quoratectl, *words], capture_output=True, text=True,
-                              check=False, timeout=PATIENCE, stdin=subprocess.DEVNULL)
+                              check=False, timeout=WAIT_SECONDS, stdin=subprocess.DEVNULL)
 
     def backup(self, source, target):
         return self.ctl("--v2", "backup", "--data-dir", self.path(source), "--backup-dir",
@@ -72,8 +72,8 @@ class DataCopyTest(unittest.TestCase):
         self.assertEqual(sorted(os.listdir(self.path("b/data"))),
                          sorted(os.listdir(self.path("a/data"))))
         with self.serve("b/data", server):
-            answer = self.ctl(endpoint, "get", "colour")  # waits for the server
-            self.assertEqual(answer.stdout, "colour\nblue\n", answer.stderr)
+            response = self.ctl(endpoint, "get", "colour")  # waits for the server
+            self.assertEqual(response.stdout, "colour\nblue\n", response.stderr)
 
     def test_a_running_server_is_copied_between_two_writes(self):
         """The copy has every write acknowledged before the backup, and its writes have no gaps."""

@@ -17,14 +17,14 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
                                 "conformance"))
 from harness.servers import Server  # noqa: E402
 
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 ETCD = os.path.join(os.environ.get("QUORATE_PEERS", ""), "usr/bin/etcd")
 
 
 class FileHashTest(unittest.TestCase):
     def run_ctl(self, *words):
         done = subprocess.run([*words, "-w", "json"], capture_output=True, text=True, check=False,
-                              timeout=PATIENCE)
+                              timeout=WAIT_SECONDS)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 

@@ -19,7 +19,7 @@ from harness.ports import free_port  # noqa: E402
 from harness.servers import Server  # noqa: E402
 
 SKIPPED = 77
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 ETCD = os.path.join(os.environ.get("QUORATE_PEERS", ""), "usr/bin/etcd")
 MANY = 250  # keys: more than one transaction takes
 
@@ -42,7 +42,8 @@ class MigrateTest(unittest.TestCase):
 
     def run_ctl(self, endpoints, words, status=0):
         done = subprocess.run([options.quoratectl, *endpoints, *words], capture_output=True,
-                              text=True, check=False, timeout=PATIENCE, stdin=subprocess.DEVNULL)
+                              text=True, check=False, timeout=WAIT_SECONDS,
+                              stdin=subprocess.DEVNULL)
         self.assertEqual(done.returncode, status, done.stderr)
         self.stderr = done.stderr
         return done.stdout if status == 0 else done.stderr

@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
                                 "conformance"))
 from harness.servers import Server  # noqa: E402
 
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 GO_ON = re.compile(r"to go on, add --rev=(\d+)")
 
 # The flags, and the name that the key "app/x" gets in the mirror.
@@ -47,7 +47,7 @@ class Ctl:
 
     def __call__(self, *words):
         done = subprocess.run(self.command(*words), capture_output=True, text=True, check=False,
-                              timeout=PATIENCE)
+                              timeout=WAIT_SECONDS)
         if done.returncode != 0:
             raise AssertionError(f"{words}: {done.stderr}")
         return done.stdout
@@ -70,7 +70,7 @@ class Mirror:
 
     def stop(self, number=signal.SIGINT):
         self.process.send_signal(number)
-        _, complaints = self.process.communicate(timeout=PATIENCE)
+        _, complaints = self.process.communicate(timeout=WAIT_SECONDS)
         return complaints
 
 
@@ -89,7 +89,7 @@ class MirrorTest(unittest.TestCase):
         self.directory.cleanup()
 
     def await_pairs(self, expected):
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_SECONDS
         while (found := self.destination.pairs()) != expected:
             if time.monotonic() > deadline:
                 self.assertEqual(found, expected)
@@ -140,7 +140,7 @@ class MirrorTest(unittest.TestCase):
                       ["--dest-prefix=copy/"], ["--rev=2"]):
             with self.subTest(flags=flags):
                 mirror = Mirror(self.source, self.source, flags)
-                _, complaint = mirror.process.communicate(timeout=PATIENCE)
+                _, complaint = mirror.process.communicate(timeout=WAIT_SECONDS)
                 self.assertEqual(mirror.process.returncode, 128)
                 self.assertIn("Error: the destination is the source itself", complaint)
         self.assertEqual(self.source.revision(), before)

@@ -61,7 +61,7 @@ struct Told {
   }
 };
 
-struct Room {
+struct Fixture {
   EventLoop loop;
   Rng rng{1};
 
@@ -76,28 +76,28 @@ struct Room {
 }  // namespace
 
 TEST_CASE("a unary call is answered over TCP") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   echo(peer);
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  CHECK(room.ask(channel, "hello").value() == "hello");
-  CHECK(room.ask(channel, "").value().empty());
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  CHECK(fixture.ask(channel, "hello").value() == "hello");
+  CHECK(fixture.ask(channel, "").value().empty());
   CHECK(channel.has_connection());
   CHECK(peer.connections() == 1);
 }
 
 TEST_CASE("a unary call is answered over a unix socket") {
-  Room room;
+  Fixture fixture;
   const test::TempDir dir;
-  ScriptedPeer peer{room.loop, (dir.path() / "s").string()};
+  ScriptedPeer peer{fixture.loop, (dir.path() / "s").string()};
   echo(peer);
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  CHECK(room.ask(channel, "hello").value() == "hello");
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  CHECK(fixture.ask(channel, "hello").value() == "hello");
 }
 
 TEST_CASE("a call carries its fields, deadline and metadata") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   grpc::Metadata seen;
   peer.on_connect = [&](Session& session) {
     session.h2().on_end = [&](std::int32_t stream) {
@@ -105,7 +105,7 @@ TEST_CASE("a call carries its fields, deadline and metadata") {
       session.h2().respond(stream, "");
     };
   };
-  Channel channel{room.loop, to({"http://" + peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({"http://" + peer.endpoint()}), fixture.rng};
   CallOptions options = patient();
   options.metadata = {{"token", "t.1"}};
   REQUIRE(call_unary(channel, kMethod, "x", options).has_value());
@@ -118,9 +118,9 @@ TEST_CASE("a call carries its fields, deadline and metadata") {
 }
 
 TEST_CASE("dead endpoints are skipped, live ones take turns") {
-  Room room;
-  ScriptedPeer a{room.loop};
-  ScriptedPeer b{room.loop};
+  Fixture fixture;
+  ScriptedPeer a{fixture.loop};
+  ScriptedPeer b{fixture.loop};
   int count_a = 0;
   int count_b = 0;
   const auto counting = [](ScriptedPeer& peer, int& count) {
@@ -133,11 +133,11 @@ TEST_CASE("dead endpoints are skipped, live ones take turns") {
   };
   counting(a, count_a);
   counting(b, count_b);
-  Channel channel{room.loop, to({unused_endpoint(), a.endpoint(), b.endpoint()}), room.rng};
-  REQUIRE(room.ask(channel, "x").has_value());
-  room.wait([&] { return a.connections() == 1 && b.connections() == 1; });
+  Channel channel{fixture.loop, to({unused_endpoint(), a.endpoint(), b.endpoint()}), fixture.rng};
+  REQUIRE(fixture.ask(channel, "x").has_value());
+  fixture.wait([&] { return a.connections() == 1 && b.connections() == 1; });
   // The peers count. NOLINTNEXTLINE(bugprone-infinite-loop)
-  while (count_a < 5 || count_b < 5) REQUIRE(room.ask(channel, "x").has_value());
+  while (count_a < 5 || count_b < 5) REQUIRE(fixture.ask(channel, "x").has_value());
   CHECK(std::abs(count_a - count_b) <= 2);
   const auto troubles = channel.troubles();
   REQUIRE(troubles.size() == 1);
@@ -145,8 +145,8 @@ TEST_CASE("dead endpoints are skipped, live ones take turns") {
 }
 
 TEST_CASE("without a live endpoint a call waits until its deadline") {
-  Room room;
-  Channel channel{room.loop, to({unused_endpoint(), unused_endpoint()}), room.rng};
+  Fixture fixture;
+  Channel channel{fixture.loop, to({unused_endpoint(), unused_endpoint()}), fixture.rng};
   const auto result = call_unary(
       channel, kMethod, "x", {.deadline = std::chrono::steady_clock::now() + 50ms, .metadata = {}});
   REQUIRE(!result);
@@ -155,8 +155,8 @@ TEST_CASE("without a live endpoint a call waits until its deadline") {
 }
 
 TEST_CASE("a call that waits begins as soon as an endpoint comes to life") {
-  Room room;
-  ScriptedPeer peer{room.loop, ScriptedPeer::Voice::http2};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop, ScriptedPeer::Voice::http2};
   echo(peer);
   const std::string endpoint = peer.endpoint();
   int refused = 0;
@@ -167,48 +167,48 @@ TEST_CASE("a call that waits begins as soon as an endpoint comes to life") {
     }
     session.h2().on_end = [&](std::int32_t stream) { session.h2().respond(stream, "at last"); };
   };
-  Channel channel{room.loop, to({endpoint}), room.rng};
-  CHECK(room.ask(channel, "x").value() == "at last");
+  Channel channel{fixture.loop, to({endpoint}), fixture.rng};
+  CHECK(fixture.ask(channel, "x").value() == "at last");
 }
 
 TEST_CASE("an endpoint that says nothing is not used") {
-  Room room;
-  ScriptedPeer silent{room.loop, ScriptedPeer::Voice::silent};
-  ScriptedPeer live{room.loop};
+  Fixture fixture;
+  ScriptedPeer silent{fixture.loop, ScriptedPeer::Voice::silent};
+  ScriptedPeer live{fixture.loop};
   echo(live);
-  Channel channel{room.loop, to({silent.endpoint(), live.endpoint()}), room.rng};
-  for (int i = 0; i < 5; ++i) CHECK(room.ask(channel, "x").value() == "x");
+  Channel channel{fixture.loop, to({silent.endpoint(), live.endpoint()}), fixture.rng};
+  for (int i = 0; i < 5; ++i) CHECK(fixture.ask(channel, "x").value() == "x");
 }
 
 TEST_CASE("an endpoint that stays silent is given up after the connect timeout") {
-  Room room;
-  ScriptedPeer silent{room.loop, ScriptedPeer::Voice::silent};
+  Fixture fixture;
+  ScriptedPeer silent{fixture.loop, ScriptedPeer::Voice::silent};
   ChannelOptions options = to({silent.endpoint()});
   options.connect_timeout = 20ms;
-  Channel channel{room.loop, options, room.rng};
+  Channel channel{fixture.loop, options, fixture.rng};
   Told told;
   const Call call = channel.start(kMethod, {}, told.events());
-  room.wait([&] { return silent.connections() >= 3; });
+  fixture.wait([&] { return silent.connections() >= 3; });
   CHECK(!told.finished);
   CHECK(channel.troubles()[0].error.message == "the peer did not answer in time");
 }
 
 TEST_CASE("a deadline ends a call that the server leaves without an answer, and tells the server") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   Session* session = nullptr;
   peer.on_connect = [&](Session& s) { session = &s; };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   const auto result = call_unary(
       channel, kMethod, "x", {.deadline = std::chrono::steady_clock::now() + 50ms, .metadata = {}});
   REQUIRE(!result);
   CHECK(result.error().code == Code::deadline_exceeded);
-  room.wait([&] { return session->h2().requests().at(1).was_reset; });
+  fixture.wait([&] { return session->h2().requests().at(1).was_reset; });
 }
 
 TEST_CASE("a status alone, with a message, reaches the caller") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   peer.on_connect = [](Session& session) {
     session.h2().on_end = [&session](std::int32_t stream) {
       session.h2().send_only(stream, {{":status", "200"},
@@ -217,14 +217,14 @@ TEST_CASE("a status alone, with a message, reaches the caller") {
                                       {"grpc-message", "etcdserver: key is not provided"}});
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  CHECK(room.ask(channel, "x").error() ==
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  CHECK(fixture.ask(channel, "x").error() ==
         Error{Code::invalid_argument, "etcdserver: key is not provided"});
 }
 
 TEST_CASE("messages above the limits end the call on either side") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   peer.on_connect = [](Session& session) {
     session.h2().on_end = [&session](std::int32_t stream) {
       session.h2().respond(stream, std::string(101, 'a'));
@@ -233,16 +233,16 @@ TEST_CASE("messages above the limits end the call on either side") {
   ChannelOptions options = to({peer.endpoint()});
   options.send_bytes_max = 10;
   options.receive_bytes_max = 100;
-  Channel channel{room.loop, options, room.rng};
-  CHECK(room.ask(channel, std::string(11, 'q')).error() ==
+  Channel channel{fixture.loop, options, fixture.rng};
+  CHECK(fixture.ask(channel, std::string(11, 'q')).error() ==
         Error{Code::resource_exhausted, "trying to send message larger than max (11 vs. 10)"});
-  CHECK(room.ask(channel, std::string(10, 'q')).error() ==
+  CHECK(fixture.ask(channel, std::string(10, 'q')).error() ==
         Error{Code::resource_exhausted, "grpc: received message larger than max (101 vs. 100)"});
 }
 
 TEST_CASE("no answer and two answers to a unary call are errors") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   peer.on_connect = [](Session& session) {
     session.h2().on_end = [&session](std::int32_t stream) {
       session.h2().send_headers(stream);
@@ -253,14 +253,14 @@ TEST_CASE("no answer and two answers to a unary call are errors") {
       session.h2().send_trailers(stream, {{"grpc-status", "0"}});
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  CHECK(room.ask(channel, "none").error().code == Code::internal);
-  CHECK(room.ask(channel, "two").error().code == Code::internal);
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  CHECK(fixture.ask(channel, "none").error().code == Code::internal);
+  CHECK(fixture.ask(channel, "two").error().code == Code::internal);
 }
 
 TEST_CASE("a refused call is sent again unnoticed, but not forever") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   int asked = 0;
   int refuse = 2;
   peer.on_connect = [&](Session& session) {
@@ -273,17 +273,17 @@ TEST_CASE("a refused call is sent again unnoticed, but not forever") {
       }
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  CHECK(room.ask(channel, "again").value() == "again");
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  CHECK(fixture.ask(channel, "again").value() == "again");
   CHECK(asked == 3);
   refuse = 1000;
-  CHECK(room.ask(channel, "x").error().code == Code::unavailable);
+  CHECK(fixture.ask(channel, "x").error().code == Code::unavailable);
   CHECK(asked == 8);
 }
 
 TEST_CASE("a server that goes away finishes what runs and gets no new calls") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   Session* first = nullptr;
   peer.on_connect = [&](Session& session) {
     if (first == nullptr) {
@@ -292,25 +292,25 @@ TEST_CASE("a server that goes away finishes what runs and gets no new calls") {
     }
     session.h2().on_end = [&session](std::int32_t stream) { session.h2().respond(stream, "new"); };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   Told told;
   Call running = channel.start(kMethod, patient(), told.events());
   running.end_sending();
-  room.wait([&] { return first != nullptr && first->h2().requests().contains(1); });
+  fixture.wait([&] { return first != nullptr && first->h2().requests().contains(1); });
   first->h2().go_away(1, 0, "");
   first->flush();
-  CHECK(room.ask(channel, "x").value() == "new");
+  CHECK(fixture.ask(channel, "x").value() == "new");
   first->h2().respond(1, "old");
   first->flush();
-  room.wait([&] { return told.finished.has_value(); });
+  fixture.wait([&] { return told.finished.has_value(); });
   CHECK(told.messages == std::vector<std::string>{"old"});
   CHECK(told.finished->is_ok());
   CHECK(peer.connections() == 2);
 }
 
 TEST_CASE("a lost connection ends its calls as unavailable, and the next call gets a new one") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   int losses = 1;
   peer.on_connect = [&](Session& session) {
     session.h2().on_end = [&](std::int32_t stream) {
@@ -321,33 +321,33 @@ TEST_CASE("a lost connection ends its calls as unavailable, and the next call ge
       }
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
-  const auto lost = room.ask(channel, "x");
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  const auto lost = fixture.ask(channel, "x");
   REQUIRE(!lost);
   CHECK(lost.error().code == Code::unavailable);
   CHECK(lost.error().message.starts_with("error reading from server"));
-  CHECK(room.ask(channel, "x").value() == "back");
+  CHECK(fixture.ask(channel, "x").value() == "back");
 }
 
 TEST_CASE("hostile bytes end the connection, and the channel goes on with the next") {
   for (const std::string& bytes :
        {std::string{"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"},
         std::string(500, '\xff'), std::string(500, '\0')}) {
-    Room room;
-    ScriptedPeer hostile{room.loop, ScriptedPeer::Voice::silent};
+    Fixture fixture;
+    ScriptedPeer hostile{fixture.loop, ScriptedPeer::Voice::silent};
     hostile.on_connect = [&](Session& session) { session.send_raw(bytes); };
-    ScriptedPeer live{room.loop};
+    ScriptedPeer live{fixture.loop};
     echo(live);
-    Channel channel{room.loop, to({hostile.endpoint(), live.endpoint()}), room.rng};
-    CHECK(room.ask(channel, "x").value() == "x");
-    room.wait([&] { return hostile.connections() >= 2; });
+    Channel channel{fixture.loop, to({hostile.endpoint(), live.endpoint()}), fixture.rng};
+    CHECK(fixture.ask(channel, "x").value() == "x");
+    fixture.wait([&] { return hostile.connections() >= 2; });
     CHECK(!channel.troubles().empty());
   }
 }
 
 TEST_CASE("a bidirectional stream carries messages both ways until both sides end it") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   peer.on_connect = [](Session& session) {
     session.h2().on_headers = [&](std::int32_t stream) { session.h2().send_headers(stream); };
     session.h2().on_data = [&](std::int32_t stream) {
@@ -358,52 +358,52 @@ TEST_CASE("a bidirectional stream carries messages both ways until both sides en
       session.h2().send_trailers(stream, {{"grpc-status", "0"}});
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   Told told;
   Call call = channel.start(kMethod, {}, told.events());
   for (int i = 1; i <= 3; ++i) {
     call.send("12345");
-    room.wait([&] { return told.messages.size() == static_cast<std::size_t>(i); });
+    fixture.wait([&] { return told.messages.size() == static_cast<std::size_t>(i); });
     CHECK(told.messages.back() == "heard " + std::to_string(i * 10));
   }
   CHECK(told.has_headers);
   CHECK(!call.is_finished());
   call.end_sending();
-  room.wait([&] { return told.finished.has_value(); });
+  fixture.wait([&] { return told.finished.has_value(); });
   CHECK(told.finished->is_ok());
   CHECK(call.is_finished());
 }
 
 TEST_CASE("several streams run at once over one connection, and one cancelled leaves the others") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   Session* session = nullptr;
   peer.on_connect = [&](Session& s) {
     session = &s;
     s.h2().on_headers = [&](std::int32_t stream) { s.h2().send_headers(stream); };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   Told one;
   Told two;
   Call first = channel.start(kMethod, {}, one.events());
   Call second = channel.start(kMethod, {}, two.events());
-  room.wait([&] { return one.has_headers && two.has_headers; });
+  fixture.wait([&] { return one.has_headers && two.has_headers; });
   CHECK(peer.connections() == 1);
   first.cancel();
-  room.wait([&] { return one.finished.has_value(); });
+  fixture.wait([&] { return one.finished.has_value(); });
   CHECK(one.finished->status == Error{Code::cancelled, "context canceled"});
   session->h2().send_message(3, "still here");
   session->flush();
-  room.wait([&] { return !two.messages.empty(); });
-  room.wait([&] { return session->h2().requests().at(1).was_reset; });
+  fixture.wait([&] { return !two.messages.empty(); });
+  fixture.wait([&] { return session->h2().requests().at(1).was_reset; });
   second = Call{};
-  room.wait([&] { return session->h2().requests().at(3).was_reset; });
+  fixture.wait([&] { return session->h2().requests().at(3).was_reset; });
   CHECK(!two.finished);
 }
 
 TEST_CASE("a held call is told nothing until it is released") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   peer.on_connect = [](Session& session) {
     session.h2().on_headers = [&](std::int32_t stream) {
       session.h2().send_headers(stream);
@@ -411,7 +411,7 @@ TEST_CASE("a held call is told nothing until it is released") {
       session.h2().send_trailers(stream, {{"grpc-status", "0"}});
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   Told held;
   Call call;
   grpc::CallEvents events = held.events();
@@ -422,7 +422,7 @@ TEST_CASE("a held call is told nothing until it is released") {
   call = channel.start(kMethod, {}, std::move(events));
   std::size_t releases = 0;
   while (!held.finished) {
-    room.wait([&] { return held.messages.size() > releases || held.finished; });
+    fixture.wait([&] { return held.messages.size() > releases || held.finished; });
     CHECK(held.messages.size() <= releases + 1);
     ++releases;
     call.release();
@@ -431,40 +431,40 @@ TEST_CASE("a held call is told nothing until it is released") {
 }
 
 TEST_CASE("a silent server is pinged, and given up when it does not answer") {
-  Room room;
-  ScriptedPeer peer{room.loop, ScriptedPeer::Voice::silent};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop, ScriptedPeer::Voice::silent};
   peer.on_connect = [](Session& session) { session.send_raw(session.h2().take_output()); };
   ChannelOptions options = to({peer.endpoint()});
   options.keepalive_time = 5ms;
   options.keepalive_timeout = 5ms;
-  Channel channel{room.loop, options, room.rng};
+  Channel channel{fixture.loop, options, fixture.rng};
   Told told;
   const Call call = channel.start(kMethod, {}, told.events());
-  room.wait([&] { return told.finished.has_value(); });
+  fixture.wait([&] { return told.finished.has_value(); });
   CHECK(told.finished->status ==
         Error{Code::unavailable, "keepalive ping failed to receive ACK within timeout"});
 }
 
 TEST_CASE("a server that answers pings keeps its calls") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   Session* session = nullptr;
   peer.on_connect = [&](Session& s) { session = &s; };
   ChannelOptions options = to({peer.endpoint()});
   options.keepalive_time = 5ms;
   options.keepalive_timeout = 60s;
-  Channel channel{room.loop, options, room.rng};
+  Channel channel{fixture.loop, options, fixture.rng};
   Told told;
   const Call call = channel.start(kMethod, {}, told.events());
-  room.wait([&] { return session != nullptr && session->h2().pings() >= 5; });
+  fixture.wait([&] { return session != nullptr && session->h2().pings() >= 5; });
   CHECK(!told.finished);
 }
 
 TEST_CASE("a channel may be destroyed from within what it tells") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   echo(peer);
-  auto channel = std::make_unique<Channel>(room.loop, to({peer.endpoint()}), room.rng);
+  auto channel = std::make_unique<Channel>(fixture.loop, to({peer.endpoint()}), fixture.rng);
   bool is_told = false;
   Call call = start_unary(*channel, kMethod, "x", {}, [&](Result<std::string>) {
     channel.reset();
@@ -473,14 +473,14 @@ TEST_CASE("a channel may be destroyed from within what it tells") {
   Call other = start_unary(*channel, kMethod, "y", {}, [&](Result<std::string>) {
     CHECK(false);  // dropped with the channel
   });
-  room.wait([&] { return is_told; });
-  room.loop.post([&] { is_told = false; });
-  room.wait([&] { return !is_told; });
+  fixture.wait([&] { return is_told; });
+  fixture.loop.post([&] { is_told = false; });
+  fixture.wait([&] { return !is_told; });
 }
 
 TEST_CASE("a call may end itself from within what it is told") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   Session* session = nullptr;
   peer.on_connect = [&](Session& s) {
     session = &s;
@@ -490,7 +490,7 @@ TEST_CASE("a call may end itself from within what it is told") {
       s.h2().send_message(stream, "2");
     };
   };
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   int told = 0;
   Call call;
   call = channel.start(kMethod, {},
@@ -501,16 +501,16 @@ TEST_CASE("a call may end itself from within what it is told") {
                               call = Call{};
                             },
                         .finished = [&](grpc::Finished) { CHECK(false); }});
-  room.wait([&] { return told > 0; });
-  room.wait([&] { return session->h2().requests().at(1).was_reset; });
+  fixture.wait([&] { return told > 0; });
+  fixture.wait([&] { return session->h2().requests().at(1).was_reset; });
   CHECK(told == 1);
 }
 
 TEST_CASE("a thousand calls at once are all answered") {
-  Room room;
-  ScriptedPeer peer{room.loop};
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
   echo(peer);
-  Channel channel{room.loop, to({peer.endpoint()}), room.rng};
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
   std::vector<Call> calls;
   int responded = 0;
   for (int i = 0; i < 1000; ++i) {
@@ -520,6 +520,6 @@ TEST_CASE("a thousand calls at once are all answered") {
                                   ++responded;
                                 }));
   }
-  room.wait([&] { return responded == 1000; });
+  fixture.wait([&] { return responded == 1000; });
   CHECK(peer.connections() == 1);
 }

@@ -6,7 +6,7 @@ import subprocess
 import time
 from pathlib import Path
 
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C.UTF-8",
                "DEBIAN_FRONTEND": "noninteractive", "APT_CONFIG": "/root/apt.conf"}
 NEEDS = ("debootstrap", "systemd-nspawn", "nsenter")
@@ -45,7 +45,7 @@ class DebianSystem:
             command += ["--register=no", "--keep-unit"]
         self._container = subprocess.Popen(command, stdin=subprocess.DEVNULL,
                                            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_SECONDS
         while True:
             try:
                 return self.run("systemctl is-system-running --wait | grep -E 'running|degraded'")

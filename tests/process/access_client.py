@@ -5,7 +5,7 @@ import contextlib
 import http.client
 import json
 
-from member import PATIENCE, Wrong, text
+from member import WAIT_SECONDS, Wrong, text
 from v2_client import FORM
 
 CHEAP_HASHES = "--bcrypt-cost=4"
@@ -26,7 +26,7 @@ def send(port, method, path, body="", login=None):
     headers = dict(FORM) if isinstance(body, str) else {"Content-Type": "application/json"}
     if login:
         headers["Authorization"] = login
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=WAIT_SECONDS)
     with contextlib.closing(connection):
         connection.request(method, path, body if isinstance(body, str) else json.dumps(body),
                            headers)
@@ -42,7 +42,7 @@ def is_admitted(*request, more_refusals=()):
 def must(member, method, path, body="", login=None):
     status, line = send(member.port, method, path, body, login)
     if status >= 300:
-        raise Wrong(f"{method} {path} is answered with {status} {line[:300]}")
+        raise Wrong(f"{method} {path} gets {status} {line[:300]}")
     return line
 
 

@@ -11,7 +11,7 @@ import threading
 from member import Wrong, text, wait_for
 
 PREFIX = "k/"
-PATIENCE = 2  # seconds per response; then the client tries another member
+WAIT_SECONDS = 2  # per response; then the client tries another member
 
 
 class Ledger:
@@ -70,9 +70,9 @@ class Client(threading.Thread):
             if self._connection is None:
                 self._connection = self.connect()
             self._connection.request("POST", f"/v3/{path}", json.dumps(request))
-            answer = self._connection.getresponse()
-            body = answer.read()
-            if answer.status == 200:
+            response = self._connection.getresponse()
+            body = response.read()
+            if response.status == 200:
                 return json.loads(body)
         except (OSError, http.client.HTTPException):
             pass
@@ -81,7 +81,7 @@ class Client(threading.Thread):
 
     def connect(self):
         member = self.rng.choice(self._members)
-        return http.client.HTTPConnection(member.host, member.port, timeout=PATIENCE)
+        return http.client.HTTPConnection(member.host, member.port, timeout=WAIT_SECONDS)
 
     def leave(self):
         if self._connection is not None:
@@ -105,9 +105,9 @@ class Reader(Client):
         key = self.ledger.any_key(self.rng)
         if key is None:
             return
-        answer = self.ask("kv/range", {"key": text(key)})
-        if answer is not None and "kvs" not in answer:
-            raise Wrong(f"{key} was acknowledged, and a later read did not find it: {answer}")
+        response = self.ask("kv/range", {"key": text(key)})
+        if response is not None and "kvs" not in response:
+            raise Wrong(f"{key} was acknowledged, and a later read did not find it: {response}")
         if self.rng.random() < 0.2:
             self.leave()
 
@@ -127,9 +127,9 @@ class Watcher(Client):
             request = {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0"),
                        "start_revision": self._revision + 1}
             connection.request("POST", "/v3/watch", json.dumps({"create_request": request}))
-            answer = connection.getresponse()
+            response = connection.getresponse()
             while not self.must_stop.is_set():
-                line = answer.readline()
+                line = response.readline()
                 if not line:
                     return
                 for event in json.loads(line).get("result", {}).get("events", []):

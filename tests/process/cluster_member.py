@@ -16,7 +16,7 @@ class ClusterMember(Member):
     def __init__(self, program, directory, name, *flags):
         self.name = name
         self.directory = os.path.join(directory, name)
-        self.table = os.path.join(self.directory, "member", "table.db")
+        self.backend = os.path.join(self.directory, "member", "table.db")
         self.log_file = os.path.join(directory, f"{name}.log")
         self.port, peer_port = free_port(), free_port()
         self.url = f"http://127.0.0.1:{self.port}"
@@ -140,8 +140,8 @@ def await_same_hash(members):
     revision = members[0].put("hashed", "now")
 
     def is_same():
-        answers = [member.ask("maintenance/hashkv", {"revision": revision}) for member in members]
-        return len({(each["hash"], each.get("compact_revision")) for each in answers}) == 1
+        responses = [member.ask("maintenance/hashkv", {"revision": revision}) for member in members]
+        return len({(each["hash"], each.get("compact_revision")) for each in responses}) == 1
 
     def all_there():
         return all(int(m.status()["header"]["revision"]) >= revision for m in members)

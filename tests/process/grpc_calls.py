@@ -3,7 +3,7 @@
 import os
 import sys
 
-from member import PATIENCE, Wrong
+from member import WAIT_SECONDS, Wrong
 
 SKIPPED = 77
 
@@ -53,7 +53,7 @@ class Client:
                     lambda data: messages.decode_response(method, data))
 
     def _options(self, options):
-        return {"timeout": PATIENCE, "wait_for_ready": True, **options}
+        return {"timeout": WAIT_SECONDS, "wait_for_ready": True, **options}
 
     def call(self, method, request=None, **options):
         return self.begin(method, request, **options).result()

@@ -15,14 +15,14 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness.ports import free_port  # noqa: E402
 
 MEGABYTE = 1 << 20
-PATIENCE = 60  # seconds, for steps that normally take one or two
+WAIT_SECONDS = 60  # for steps that normally take one or two
 
 
 class Wrong(Exception):
     """The server did something that it must not do."""
 
 
-def wait_for(what, is_so, seconds=PATIENCE):
+def wait_for(what, is_so, seconds=WAIT_SECONDS):
     deadline = time.monotonic() + seconds
     while not is_so():
         if time.monotonic() > deadline:
@@ -41,7 +41,7 @@ class Member:
 
     def __init__(self, program, directory, *flags):
         self.directory = os.path.join(directory, "data")
-        self.table = os.path.join(self.directory, "member", "table.db")
+        self.backend = os.path.join(self.directory, "member", "table.db")
         self.port, peer_port = free_port(), free_port()
         client, peer = (f"http://127.0.0.1:{port}" for port in (self.port, peer_port))
         self._command = [
@@ -56,11 +56,11 @@ class Member:
     def start(self):
         with open(self.log_file, "ab") as log:
             self.process = subprocess.Popen(self._command, stderr=log)
-        wait_for("the server answers", self._is_ready)
+        wait_for("the server responds", self._is_ready)
         self._connection = self._connect()
 
     def _connect(self):
-        return http.client.HTTPConnection(self.host, self.port, timeout=PATIENCE)
+        return http.client.HTTPConnection(self.host, self.port, timeout=WAIT_SECONDS)
 
     def another_connection(self):
         """Returns a copy with its own connection, for use by another thread."""
@@ -90,15 +90,15 @@ class Member:
 
     def ask(self, path, request):
         self._connection.request("POST", f"/v3/{path}", json.dumps(request))
-        answer = self._connection.getresponse()
-        body = answer.read()
-        if answer.status != 200:
-            raise Wrong(f"{path} is answered with {answer.status} {body[:300]}")
+        response = self._connection.getresponse()
+        body = response.read()
+        if response.status != 200:
+            raise Wrong(f"{path} gets {response.status} {body[:300]}")
         return json.loads(body)
 
     def put(self, key, value):
-        answer = self.ask("kv/put", {"key": text(key), "value": text(value)})
-        return int(answer["header"]["revision"])
+        response = self.ask("kv/put", {"key": text(key), "value": text(value)})
+        return int(response["header"]["revision"])
 
     def get(self, key):
         found = self.ask("kv/range", {"key": text(key)}).get("kvs")
@@ -123,12 +123,12 @@ class Member:
 
     def sqlite(self, sql):
         """Runs `sql` on the backend in a sqlite3 shell, and returns the output."""
-        return subprocess.run(["sqlite3", self.table, sql], check=True, capture_output=True,
+        return subprocess.run(["sqlite3", self.backend, sql], check=True, capture_output=True,
                               text=True).stdout.strip()
 
     def open_shell(self, sql):
         """Starts a sqlite3 shell, waits until it has run `sql`, and leaves it open."""
-        shell = subprocess.Popen(["sqlite3", self.table], stdin=subprocess.PIPE,
+        shell = subprocess.Popen(["sqlite3", self.backend], stdin=subprocess.PIPE,
                                  stdout=subprocess.PIPE, text=True)
         shell.stdin.write(f"{sql}\n.print open\n")
         shell.stdin.flush()

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 
 from cluster_member import ClusterMember, start_all
-from member import PATIENCE, wait_for
+from member import WAIT_SECONDS, wait_for
 
 QUICK = ("--heartbeat-interval=50", "--election-timeout=500")
 
@@ -20,7 +20,7 @@ def lines_of(member, message):
 
 def stop(member):
     member.process.terminate()
-    member.process.wait(PATIENCE)
+    member.process.wait(WAIT_SECONDS)
 
 
 class MemberCase(unittest.TestCase):

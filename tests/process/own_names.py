@@ -64,7 +64,7 @@ def _encoded(name):
     return b"".join(bytes([len(part)]) + part.encode() for part in name.split(".")) + b"\0"
 
 
-def _answer(question, services):
+def _response(question, services):
     """Builds a DNS response (RFC 1035, 4.1, and RFC 2782). The query must have one name."""
     name_end = question.index(b"\0", 12) + 1
     hosts = next((hosts for name, hosts in services.items()
@@ -85,5 +85,5 @@ def serve_services(services):
     def serve():
         while True:
             question, sender = server.recvfrom(4096)
-            server.sendto(_answer(question, services), sender)
+            server.sendto(_response(question, services), sender)
     threading.Thread(target=serve, daemon=True).start()

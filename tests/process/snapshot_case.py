@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 
-from member import PATIENCE
+from member import WAIT_SECONDS
 from member_case import MemberCase
 
 CTL = os.path.abspath(sys.argv.pop(sys.argv.index("--ctl") + 1))
@@ -18,7 +18,7 @@ class SnapshotCase(MemberCase):
     def run_ctl(self, *words, stdin=b"", **streams):
         streams = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **streams}
         return subprocess.run([CTL, *words], input=stdin, cwd=self.directory, check=False,
-                              timeout=PATIENCE, **streams)
+                              timeout=WAIT_SECONDS, **streams)
 
     def ctl(self, *words, stdin=b""):
         """The output of a command that must succeed."""

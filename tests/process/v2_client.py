@@ -6,13 +6,13 @@ import json
 import socket
 import urllib.parse
 
-from member import PATIENCE, Wrong
+from member import WAIT_SECONDS, Wrong
 
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 
 def connect(member):
-    return http.client.HTTPConnection("127.0.0.1", member.port, timeout=PATIENCE)
+    return http.client.HTTPConnection("127.0.0.1", member.port, timeout=WAIT_SECONDS)
 
 
 def ask_on(connection, method, key, **parameters):
@@ -23,17 +23,17 @@ def ask_on(connection, method, key, **parameters):
         connection.request(method, path, form, FORM)
     else:
         connection.request(method, f"{path}?{form}")
-    answer = connection.getresponse()
-    return answer.status, json.loads(answer.read())
+    response = connection.getresponse()
+    return response.status, json.loads(response.read())
 
 
 def ask(member, method, key, **parameters):
     """Returns the JSON of the response, which must not be an error."""
     with contextlib.closing(connect(member)) as connection:
-        status, answer = ask_on(connection, method, key, **parameters)
+        status, response = ask_on(connection, method, key, **parameters)
     if status >= 300:
-        raise Wrong(f"{method} {key} is answered with {status} {str(answer)[:300]}")
-    return answer
+        raise Wrong(f"{method} {key} gets {status} {str(response)[:300]}")
+    return response
 
 
 def begin(member, method, path, body=""):
@@ -41,7 +41,7 @@ def begin(member, method, path, body=""):
     connection = connect(member)
     connection.sock = socket.socket()
     connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 64 * 1024)
-    connection.sock.settimeout(PATIENCE)
+    connection.sock.settimeout(WAIT_SECONDS)
     connection.sock.connect(("127.0.0.1", member.port))
     connection.request(method, path, body, FORM)
     return connection

@@ -33,7 +33,7 @@ from harness.ports import free_port  # noqa: E402
 from page import Failure, Page, check_links  # noqa: E402
 
 SKIPPED = 77
-PATIENCE = 60  # seconds
+WAIT_SECONDS = 60
 PAGES_AT_A_TIME = 4
 
 # Not run; that they exist is checked.
@@ -127,7 +127,7 @@ class Shell:
         lines = []
         while True:
             try:
-                line = self._lines.get(timeout=PATIENCE)
+                line = self._lines.get(timeout=WAIT_SECONDS)
             except queue.Empty:
                 return None, lines
             if line is None:
@@ -162,7 +162,7 @@ class PageRun:
         client, peer = (f"http://localhost:{self.ports[port]}" for port in ("2379", "2380"))
         endpoint = ("--endpoints", " ".join((
             f"--endpoints=127.0.0.1:{self.ports['2379']}",
-            f"--command-timeout={PATIENCE}s")))  # the machine may be busy
+            f"--command-timeout={WAIT_SECONDS}s")))  # the machine may be busy
         server = ("--listen-client-urls", " ".join((
             f"--listen-client-urls={client} --advertise-client-urls={client}",
             f"--listen-peer-urls={peer} --initial-advertise-peer-urls={peer}",
@@ -216,7 +216,7 @@ class PageRun:
             return
         listening = LISTENS.search(command)
         port = int(listening[1] if listening else self.ports["2379"])
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_SECONDS
         while True:
             try:
                 socket.create_connection(("127.0.0.1", port), 1).close()
@@ -229,7 +229,7 @@ class PageRun:
         command = self.command(step)
         if not command.strip():
             return
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + WAIT_SECONDS
         while True:
             status, lines = shell.run(command, ends_on_failure=step.output is None)
             # While a server starts, the client says on stderr that it goes on trying.

@@ -34,8 +34,8 @@ def first_port():
 
 def ask(port, path, request):
     url = f"http://127.0.0.1:{port}/v3/kv/{path}"
-    with urllib.request.urlopen(url, json.dumps(request).encode(), timeout=60) as answer:
-        return json.load(answer)
+    with urllib.request.urlopen(url, json.dumps(request).encode(), timeout=60) as response:
+        return json.load(response)
 
 
 def main():

@@ -128,6 +128,13 @@ class HouseRules(unittest.TestCase):
                           '2: "whole state" is retired: say snapshot'])
         self.assertEqual(problems("common/a.cc", 'f("no room", R"(an\nanswer)", mushroom);\n'), [])
 
+    def test_retired_words_in_the_python_of_tests(self):
+        text = 'def f():\n    """A piece."""\n    PATIENCE = "no room", \'an area\'  # an answer\n'
+        self.assertEqual(problems("tests/a.py", text),
+                         ['2: "piece" is retired: say chunk',
+                          '3: "PATIENCE" is retired: say timeout',
+                          '3: "answer" is retired: say response, respond'])
+
     def test_names(self):
         for name in ("util", "string_utils", "misc", "test_helper", "lock_manager"):
             self.assertEqual(problems(f"common/{name}.cc", ""), ["1: this name names nothing"])

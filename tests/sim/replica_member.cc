@@ -260,7 +260,7 @@ void ReplicaMember::ask(MemberId member,
                ReplicaMember& other = as_replica(to);
                const auto response = [&other, from, hear](const Result<Response>& said) {
                  other.host_.send(other.id(), from, Network::Copies::one,
-                                  [hear, said](Member& /*asker*/) { hear(said); });
+                                  [hear, said](Member& /*caller*/) { hear(said); });
                };
                other.turn([&] { question(other, response); });
              });

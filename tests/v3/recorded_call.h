@@ -13,7 +13,7 @@ class RecordedCall final : public v3::Call {
   explicit RecordedCall(v3::CallContext context) { context_ = std::move(context); }
 
   void send(v3::Reply /*reply*/) override {}
-  void send_frames(std::vector<std::string> /*pieces*/, std::size_t /*messages*/) override {}
+  void send_frames(std::vector<std::string> /*chunks*/, std::size_t /*messages*/) override {}
   void finish() override {}
   void fail(const Error& failure) override { error = failure; }
   [[nodiscard]] bool is_open() const override { return !error; }

@@ -299,7 +299,7 @@ def late_refusals():
             ask(Grpc("Lease/LeaseGrant", {"ID": lease, "TTL": 600}))
         held = ask(Grpc("Lock/Lock", {"name": name, "lease": 0x20}))
         waiter = calls.unary("Lock/Lock", {"name": name, "lease": 0x21}, **mine)
-        calls.await_answer(As("root", get(b"turn/21")), lambda a: a["messages"][0].get("kvs"))
+        calls.await_response(As("root", get(b"turn/21")), lambda a: a["messages"][0].get("kvs"))
         observer = calls.unary("Election/Observe", {"name": name}, **mine)
         seen = observer.take()
         ask(auth("RoleRevokePermission", role="u", key=b"turn/", range_end=b"turn0"))

@@ -14,9 +14,9 @@ SETTLE = put(b"settled", b"")
 def settled(calls, step):
     """Runs the step, then a write. etcd drops a membership change without responding if Raft has
     not finished the previous change. The response to the write proves that Raft has."""
-    answer = calls.ask(step)
+    response = calls.ask(step)
     calls.ask(SETTLE)
-    return answer
+    return response
 
 
 def add(*urls, learner=False, **options):
@@ -104,10 +104,10 @@ def learner(url, second):
         asked += [update(member, "http://127.0.0.1:4"), update(member, own(calls.server))]
         asked += [remove(member), member_list(), remove(member), promote(member)]
         asked += [update(member, url)]
-        answers = [added] + [settled(calls, step) for step in asked]
-        for answer in answers:
-            without_ids(answer["messages"], known)
-        return answers
+        responses = [added] + [settled(calls, step) for step in asked]
+        for response in responses:
+            without_ids(response["messages"], known)
+        return responses
 
     return Talk(f"a learner at {url}", talk)
 

@@ -34,7 +34,7 @@ def grant(lease, ttl=600):
 
 
 def await_key(calls, key):
-    return calls.await_answer(get(key), lambda answer: answer["messages"][0].get("kvs"))
+    return calls.await_response(get(key), lambda response: response["messages"][0].get("kvs"))
 
 
 def simple():
@@ -73,18 +73,18 @@ def simple():
 
 def turns():
     def talk(calls):
-        answers = [calls.ask(campaign(b"row", 0x10, b"first"))]
-        rev = answers[0]["messages"][0]["leader"]["rev"]
+        responses = [calls.ask(campaign(b"row", 0x10, b"first"))]
+        rev = responses[0]["messages"][0]["leader"]["rev"]
         second = calls.unary(CAMPAIGN, {"name": b"row", "lease": 0x11, "value": b"second"})
-        answers.append(await_key(calls, b"row/11"))
+        responses.append(await_key(calls, b"row/11"))
         third = calls.unary(CAMPAIGN, {"name": b"row", "lease": 0x12, "value": b"third"})
-        answers.append(await_key(calls, b"row/12"))
-        answers += [second.is_silent(), calls.ask(leader(b"row"))]
+        responses.append(await_key(calls, b"row/12"))
+        responses += [second.is_silent(), calls.ask(leader(b"row"))]
         third.cancel()
-        calls.await_answer(get(b"row/12"), lambda answer: not answer["messages"][0].get("kvs"))
-        answers += [calls.ask(resign(key_of(b"row", 0x10, rev))), second.end()]
-        answers += [calls.ask(leader(b"row")), calls.ask(delete(b"row/", b"row0"))]
-        return answers
+        calls.await_response(get(b"row/12"), lambda got: not got["messages"][0].get("kvs"))
+        responses += [calls.ask(resign(key_of(b"row", 0x10, rev))), second.end()]
+        responses += [calls.ask(leader(b"row")), calls.ask(delete(b"row/", b"row0"))]
+        return responses
 
     return Talk("candidates in turn", talk)
 
@@ -93,12 +93,12 @@ def lost():
     """A candidate whose key is deleted while it waits."""
 
     def talk(calls):
-        answers = [calls.ask(campaign(b"lost", 0x10, b"first"))]
+        responses = [calls.ask(campaign(b"lost", 0x10, b"first"))]
         second = calls.unary(CAMPAIGN, {"name": b"lost", "lease": 0x11, "value": b"second"})
-        answers.append(await_key(calls, b"lost/11"))
-        answers += [calls.ask(delete(b"lost/11")), second.is_silent()]
-        answers += [calls.ask(delete(b"lost/10")), second.end()]
-        return answers
+        responses.append(await_key(calls, b"lost/11"))
+        responses += [calls.ask(delete(b"lost/11")), second.is_silent()]
+        responses += [calls.ask(delete(b"lost/10")), second.end()]
+        return responses
 
     return Talk("a candidate's key is deleted", talk)
 
@@ -106,23 +106,23 @@ def lost():
 def observed():
     def talk(calls):
         observer = calls.unary(OBSERVE, {"name": b"seen"})
-        answers = [observer.is_silent()]
-        answers += [calls.ask(campaign(b"seen", 0x10, b"a")), observer.take()]
-        rev = answers[1]["messages"][0]["leader"]["rev"]
+        responses = [observer.is_silent()]
+        responses += [calls.ask(campaign(b"seen", 0x10, b"a")), observer.take()]
+        rev = responses[1]["messages"][0]["leader"]["rev"]
         own = key_of(b"seen", 0x10, rev)
-        answers += [calls.ask(proclaim(own, b"b")), observer.take()]
-        answers += [calls.ask(put(b"seen/10", b"c", lease=0x10)), observer.take()]
-        answers += [calls.ask(put(b"seen/later", b"d")), observer.is_silent()]
+        responses += [calls.ask(proclaim(own, b"b")), observer.take()]
+        responses += [calls.ask(put(b"seen/10", b"c", lease=0x10)), observer.take()]
+        responses += [calls.ask(put(b"seen/later", b"d")), observer.is_silent()]
         late = calls.unary(OBSERVE, {"name": b"seen"})
-        answers.append(late.take())
-        answers += [calls.ask(resign(own)), observer.take(), late.take()]
-        answers += [calls.ask(delete(b"seen/later")), observer.is_silent()]
+        responses.append(late.take())
+        responses += [calls.ask(resign(own)), observer.take(), late.take()]
+        responses += [calls.ask(delete(b"seen/later")), observer.is_silent()]
         txn = {"success": [{"request_put": {"key": b"seen/%d" % i}} for i in (2, 1)]}
-        answers += [calls.ask(Grpc("KV/Txn", txn)), observer.take()]
-        answers += [calls.ask(delete(b"seen/", b"seen0")), observer.is_silent()]
-        answers.append(calls.ask(put(b"seen/last", b"e")))
-        answers += [observer.take(), observer.is_silent(), calls.ask(delete(b"seen/last"))]
-        return answers
+        responses += [calls.ask(Grpc("KV/Txn", txn)), observer.take()]
+        responses += [calls.ask(delete(b"seen/", b"seen0")), observer.is_silent()]
+        responses.append(calls.ask(put(b"seen/last", b"e")))
+        responses += [observer.take(), observer.is_silent(), calls.ask(delete(b"seen/last"))]
+        return responses
 
     return Talk("an observer", talk)
 
@@ -130,12 +130,12 @@ def observed():
 def observed_value_large():
     def talk(calls):
         value = b"v" * 100_000
-        answers = [calls.ask(put(b"large/1", value))]
+        responses = [calls.ask(put(b"large/1", value))]
         observer = calls.unary(OBSERVE, {"name": b"large"})
         first = observer.take()[0]
-        answers.append((first["header"], len(first["kv"]["value"])))
-        answers.append(calls.ask(delete(b"large/1")))
-        return answers
+        responses.append((first["header"], len(first["kv"]["value"])))
+        responses.append(calls.ask(delete(b"large/1")))
+        return responses
 
     return Talk("an observer of much", talk)
 
@@ -144,13 +144,13 @@ def gateway_observe():
     """name Z2F0ZQ== is "gate"."""
 
     def talk(calls):
-        answers = [calls.ask(put(b"gate/1", b"one"))]
+        responses = [calls.ask(put(b"gate/1", b"one"))]
         observer = calls.gateway("/election/observe", '{"name":"Z2F0ZQ=="}')
-        answers += [observer.head(), observer.take()]
-        answers += [calls.ask(put(b"gate/1", b"two")), observer.take()]
-        answers += [calls.ask(put(b"gate/2", b"next")), calls.ask(delete(b"gate/1"))]
-        answers += [observer.take(), calls.ask(delete(b"gate/2"))]
-        return answers
+        responses += [observer.head(), observer.take()]
+        responses += [calls.ask(put(b"gate/1", b"two")), observer.take()]
+        responses += [calls.ask(put(b"gate/2", b"next")), calls.ask(delete(b"gate/1"))]
+        responses += [observer.take(), calls.ask(delete(b"gate/2"))]
+        return responses
 
     return Talk("an observer over the gateway", talk)
 

@@ -136,8 +136,8 @@ def headers():
         "Expect: 100-continue",
         "Expect: something",
     ):
-        answers = 2 if header == "Expect: 100-continue" else 1
-        yield post("/kv/range", body, header, answers=answers)
+        responses = 2 if header == "Expect: 100-continue" else 1
+        yield post("/kv/range", body, header, responses=responses)
     yield post("/kv/range", "{}", "Origin: http://example.com")
     yield request("OPTIONS", "/v3/kv/range", b"", ["Origin: http://example.com",
                   "Access-Control-Request-Method: POST"])  # fmt: skip

@@ -173,7 +173,7 @@ SEEDS = (
     b'[{"request_txn":{"success":[{"request_put":{"key":"YQ==","lease":"0","x":[{}]}}]}}]}',
     b'{"succ\\u0065ss":[{"request_range":{"key":"+/==","limit":150,"sort_order":"ASCEND"}}]} tail',
 )
-PIECES = (
+CHUNKS = (
     b"{", b"}", b"[", b"]", b",", b":", b'"', b"\\", b"\\u00", b"null", b"true", b"1e5", b"-0",
     b"1.5", b"\xff", b"\xed", b'"1"', b'"key":', b"\n", b"\\ud8", b"9999999999", b"=", b"01", b"'",
 )  # fmt: skip
@@ -190,7 +190,7 @@ def mutations():
             if kind == 0:
                 del body[at : at + rng.randrange(4)]
             elif kind == 1:
-                body[at:at] = rng.choice(PIECES)
+                body[at:at] = rng.choice(CHUNKS)
             elif at < len(body):
                 body[at] = rng.randrange(256)
         yield post("/kv/txn", bytes(body), name=f"mutation {i} of seed {SEED}: {bytes(body)}")

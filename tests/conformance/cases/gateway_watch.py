@@ -10,10 +10,10 @@ def watch(name, body, steps=(), count=1):
 
     def talk(calls):
         call = calls.gateway("/watch", body)
-        answers = [call.head(), call.take(count)]
+        responses = [call.head(), call.take(count)]
         for step in steps:
-            answers += [calls.ask(step), call.take()]
-        return answers
+            responses += [calls.ask(step), call.take()]
+        return responses
 
     return Talk(name, talk)
 

@@ -51,7 +51,7 @@ def frames():
         ("reserved flag 255", grpc_frame(KEY_A, 255)),
     ):
         yield GrpcRaw(f"frame: {name}", body=body)
-    # etcd 3.4 leaves such a call unanswered.
+    # etcd 3.4 never responds to such a call.
     yield GrpcRaw("frame: no message at all", seconds=1)
 
 

@@ -4,7 +4,7 @@ import struct
 
 from harness import http2
 from harness.http2 import frame
-from harness.steps import Http2, grpc_answer, grpc_frame, grpc_headers
+from harness.steps import Http2, grpc_response, grpc_frame, grpc_headers
 
 RANGE = "/etcdserverpb.KV/Range"
 RANGE_A = grpc_frame(b"\x0a\x01a")
@@ -24,7 +24,7 @@ def verdict(connection):
 def still_serves(connection, server):
     number = open_range(connection, server)
     connection.send_data(number, RANGE_A, end_stream=True)
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def after(data):
@@ -47,7 +47,7 @@ def two_at_once(connection, server):
     first, second = open_range(connection, server), open_range(connection, server)
     connection.send_data(second, RANGE_A, end_stream=True)
     connection.send_data(first, RANGE_A, end_stream=True)
-    return [grpc_answer(connection.wait_for_end(n), RANGE, server) for n in (first, second)]
+    return [grpc_response(connection.wait_for_end(n), RANGE, server) for n in (first, second)]
 
 
 def many(count):
@@ -55,25 +55,25 @@ def many(count):
         numbers = [open_range(connection, server) for _ in range(count)]
         for number in numbers:
             connection.send_data(number, RANGE_A, end_stream=True)
-        answers = [grpc_answer(connection.wait_for_end(n), RANGE, server) for n in numbers]
-        return {"first": answers[0], "all the same": all(a == answers[0] for a in answers)}
+        responses = [grpc_response(connection.wait_for_end(n), RANGE, server) for n in numbers]
+        return {"first": responses[0], "all the same": all(a == responses[0] for a in responses)}
 
     return talk
 
 
-def in_pieces(connection, server):
+def in_chunks(connection, server):
     number = open_range(connection, server)
     for i in range(len(RANGE_A)):
         connection.send_data(number, RANGE_A[i : i + 1], end_stream=False)
     connection.send_data(number, b"", end_stream=True)
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def padded(connection, server):
     number = open_range(connection, server)
     payload = bytes([5]) + RANGE_A + bytes(5)
     connection.send(frame(http2.DATA, http2.PADDED | http2.END_STREAM, number, payload))
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def continued(connection, server):
@@ -87,14 +87,14 @@ def continued(connection, server):
     connection.send(frame(http2.CONTINUATION, http2.END_HEADERS, number + 2, block[7:]))
     connection.streams[number + 2] = http2.Stream(http2.WINDOW_DEFAULT)
     connection.send_data(number + 2, RANGE_A, end_stream=True)
-    return grpc_answer(connection.wait_for_end(number + 2), RANGE, server)
+    return grpc_response(connection.wait_for_end(number + 2), RANGE, server)
 
 
 def trailers(connection, server):
     number = open_range(connection, server)
     connection.send_data(number, RANGE_A, end_stream=False)
     connection.send_headers(number, [("x-trailer", "1")], end_stream=True)
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def reset_and_go_on(connection, server):
@@ -106,9 +106,9 @@ def reset_and_go_on(connection, server):
 def data_after_end(connection, server):
     number = open_range(connection, server)
     connection.send_data(number, RANGE_A, end_stream=True)
-    answer = grpc_answer(connection.wait_for_end(number), RANGE, server)
+    response = grpc_response(connection.wait_for_end(number), RANGE, server)
     connection.send(frame(http2.DATA, 0, number, b"more"))
-    return {"first": answer, "second": still_serves(connection, server)}
+    return {"first": response, "second": still_serves(connection, server)}
 
 
 def small_window(connection, server):
@@ -117,14 +117,14 @@ def small_window(connection, server):
     connection.send_data(number, RANGE_A, end_stream=True)
     for _ in range(60):
         connection.send(frame(http2.WINDOW_UPDATE, 0, number, struct.pack(">I", 4)))
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def goaway_from_client(connection, server):
     number = open_range(connection, server)
     connection.send(frame(http2.GOAWAY, 0, 0, struct.pack(">II", 0, 0)))
     connection.send_data(number, RANGE_A, end_stream=True)
-    return grpc_answer(connection.wait_for_end(number), RANGE, server)
+    return grpc_response(connection.wait_for_end(number), RANGE, server)
 
 
 def limits(connection, server):
@@ -145,7 +145,7 @@ STEPS = [
     Http2("settings", limits),
     Http2("two calls at once, answered in any order", two_at_once),
     Http2("100 calls at once", many(100)),
-    Http2("a message in pieces of one byte", in_pieces),
+    Http2("a message in pieces of one byte", in_chunks),
     Http2("padded data", padded),
     Http2("headers continued in a second frame", continued),
     Http2("trailers from the client", trailers),

@@ -9,12 +9,12 @@ CHUNKED = POST + b"Transfer-Encoding: chunked\r\n\r\n"
 
 
 def connections():
-    yield Http("two requests in one packet", GET + GET, answers=2)
-    yield Http("ten requests in one packet", GET * 10, answers=10)
+    yield Http("two requests in one packet", GET + GET, responses=2)
+    yield Http("ten requests in one packet", GET * 10, responses=10)
     yield Http(
         "calls and pages in one packet",
         (POST + b"Content-Length: %d\r\n\r\n" % len(BODY) + BODY + GET) * 3,
-        answers=6,
+        responses=6,
     )
     yield Http(
         "Connection: close",
@@ -33,13 +33,13 @@ def connections():
     yield Http(
         "HTTP/1.0 keep-alive",
         b"GET /version HTTP/1.0\r\nConnection: keep-alive\r\n\r\n" + GET,
-        answers=2,
+        responses=2,
     )
     yield Http("half-closed by the client", GET, half_close=True, then_closed=True)
-    yield Http("nothing, half-closed", b"", answers=0, half_close=True, then_closed=True)
+    yield Http("nothing, half-closed", b"", responses=0, half_close=True, then_closed=True)
     yield Http("empty lines first", b"\r\n" + GET, then_closed=False)
     yield Http(
-        "a call after a failed one", request("POST", "/v3/kv/range", b"x").data + GET, answers=2
+        "a call after a failed one", request("POST", "/v3/kv/range", b"x").data + GET, responses=2
     )
     yield Http(
         "HEAD, then GET", b"HEAD /version HTTP/1.1\r\nHost: HOST\r\n\r\n" + GET, to_head=True
@@ -55,7 +55,7 @@ def bodies():
     yield Http("chunked, with trailers", CHUNKED + b"e\r\n" + BODY + b"\r\n0\r\nX: 1\r\n\r\n")
     yield Http("upper case length", CHUNKED + b"E\r\n" + BODY + b"\r\n0\r\n\r\n")
     yield Http("leading zeros in a length", CHUNKED + b"000e\r\n" + BODY + b"\r\n0\r\n\r\n")
-    yield Http("chunked, then GET", CHUNKED + b"e\r\n" + BODY + b"\r\n0\r\n\r\n" + GET, answers=2)
+    yield Http("chunked, then GET", CHUNKED + b"e\r\n" + BODY + b"\r\n0\r\n\r\n" + GET, responses=2)
     yield Http("no chunk", CHUNKED + b"0\r\n\r\n")
     yield Http("chunk cut", CHUNKED + b"e\r\n" + BODY[:5], half_close=True)
     yield Http("bad chunk length", CHUNKED + b"x\r\n" + BODY + b"\r\n0\r\n\r\n")
@@ -70,7 +70,7 @@ def bodies():
     yield Http(
         "a body on GET",
         b"GET /version HTTP/1.1\r\nHost: HOST\r\nContent-Length: 3\r\n\r\nabc" + GET,
-        answers=2,
+        responses=2,
     )
     for name, header in (
         ("length twice, equal", b"Content-Length: 14\r\nContent-Length: 14"),

@@ -27,8 +27,8 @@ def keep_alives():
     def some(name, *leases, last=False):
         def talk(calls):
             stream = calls.grpc(KEEP_ALIVE, *[{"ID": lease} for lease in leases], last=last)
-            answers = [stream.take(len(leases))]
-            return answers + ([stream.end()] if last else [stream.is_silent()])
+            responses = [stream.take(len(leases))]
+            return responses + ([stream.end()] if last else [stream.is_silent()])
 
         return Talk(f"keep alive {name}", talk)
 
@@ -42,18 +42,18 @@ def keep_alives():
 
     def again(calls):
         stream = calls.grpc(KEEP_ALIVE)
-        answers = [stream.is_silent()]
+        responses = [stream.is_silent()]
         for _ in range(3):
             stream.send({"ID": 1})
-            answers.append(stream.take())
+            responses.append(stream.take())
         calls.ask(grant(50))
         stream.send({"ID": 50})
-        answers.append(stream.take())
-        answers.append(calls.ask(Grpc("Lease/LeaseRevoke", {"ID": 50})))
+        responses.append(stream.take())
+        responses.append(calls.ask(Grpc("Lease/LeaseRevoke", {"ID": 50})))
         stream.send({"ID": 50})
-        answers.append(stream.take())
+        responses.append(stream.take())
         stream.finish_sending()
-        return answers + [stream.end()]
+        return responses + [stream.end()]
 
     yield Talk("keep alive again and again", again)
 
@@ -81,12 +81,12 @@ def questions():
 
 def expiry():
     def talk(calls):
-        answers = [calls.ask(grant(70, 1)), calls.ask(put(b"short", b"x", lease=70))]
+        responses = [calls.ask(grant(70, 1)), calls.ask(put(b"short", b"x", lease=70))]
         watch = calls.grpc("Watch/Watch", {"create_request": {"key": b"short", "prev_kv": True}})
-        answers += [watch.take(), watch.take()]
-        answers.append(calls.ask(time_to_live(70)))
+        responses += [watch.take(), watch.take()]
+        responses.append(calls.ask(time_to_live(70)))
         keep_alive = calls.grpc(KEEP_ALIVE, {"ID": 70})
-        return answers + [keep_alive.take()]
+        return responses + [keep_alive.take()]
 
     return Talk("a lease ends", talk)
 

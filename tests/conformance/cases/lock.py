@@ -29,7 +29,7 @@ def revoke(lease):
 
 def await_key(calls, key):
     """Waits until a contender's key exists."""
-    return calls.await_answer(get(key), lambda answer: answer["messages"][0].get("kvs"))
+    return calls.await_response(get(key), lambda response: response["messages"][0].get("kvs"))
 
 
 def simple():
@@ -55,16 +55,16 @@ def turns():
     """Three clients queue. Each gets the lock when the one before it unlocks."""
 
     def talk(calls):
-        answers = [calls.ask(lock(b"row", 0x10))]
+        responses = [calls.ask(lock(b"row", 0x10))]
         second = calls.unary(LOCK, {"name": b"row", "lease": 0x11})
-        answers.append(await_key(calls, b"row/11"))
+        responses.append(await_key(calls, b"row/11"))
         third = calls.unary(LOCK, {"name": b"row", "lease": 0x12})
-        answers.append(await_key(calls, b"row/12"))
-        answers += [second.is_silent(), third.is_silent()]
-        answers.append(calls.ask(unlock(b"row/10")))
-        answers += [second.end(), third.is_silent(), calls.ask(unlock(b"row/11")), third.end()]
-        answers.append(calls.ask(unlock(b"row/12")))
-        return answers
+        responses.append(await_key(calls, b"row/12"))
+        responses += [second.is_silent(), third.is_silent()]
+        responses.append(calls.ask(unlock(b"row/10")))
+        responses += [second.end(), third.is_silent(), calls.ask(unlock(b"row/11")), third.end()]
+        responses.append(calls.ask(unlock(b"row/12")))
+        return responses
 
     return Talk("three in turn", talk)
 
@@ -73,24 +73,24 @@ def gives_up(how):
     """The second of three clients gives up. Its key is deleted, and the third keeps waiting."""
 
     def talk(calls):
-        answers = [calls.ask(lock(b"leave", 0x10))]
+        responses = [calls.ask(lock(b"leave", 0x10))]
         metadata = (("grpc-timeout", "700m"),) if how == "deadline" else ()
         middle = calls.unary(LOCK, {"name": b"leave", "lease": 0x11}, metadata)
-        answers.append(await_key(calls, b"leave/11"))
+        responses.append(await_key(calls, b"leave/11"))
         last = calls.unary(LOCK, {"name": b"leave", "lease": 0x12})
-        answers.append(await_key(calls, b"leave/12"))
+        responses.append(await_key(calls, b"leave/12"))
         if how == "deadline":
-            answers.append(middle.end())
+            responses.append(middle.end())
         elif how == "cancel":
             middle.cancel()
         elif how == "hangup":
             middle.close()
         elif how == "unlock":
-            answers.append(calls.ask(unlock(b"leave/11")))
-        calls.await_answer(get(b"leave/11"), lambda answer: not answer["messages"][0].get("kvs"))
-        answers += [last.is_silent(), calls.ask(unlock(b"leave/10")), last.end()]
-        answers += [calls.ask(get(b"leave/", b"leave0")), calls.ask(unlock(b"leave/12"))]
-        return answers
+            responses.append(calls.ask(unlock(b"leave/11")))
+        calls.await_response(get(b"leave/11"), lambda got: not got["messages"][0].get("kvs"))
+        responses += [last.is_silent(), calls.ask(unlock(b"leave/10")), last.end()]
+        responses += [calls.ask(get(b"leave/", b"leave0")), calls.ask(unlock(b"leave/12"))]
+        return responses
 
     return Talk(f"one who waits leaves by {how}", talk, loose=DEADLINE)
 
@@ -99,15 +99,15 @@ def foreign_keys():
     """A lock call waits for every older key under the lock's name, even one from a plain put."""
 
     def talk(calls):
-        answers = [calls.ask(put(b"mixed/deep/er", b"1")), calls.ask(put(b"mixed", b"1"))]
-        answers.append(calls.ask(put(b"mixed0", b"1")))
+        responses = [calls.ask(put(b"mixed/deep/er", b"1")), calls.ask(put(b"mixed", b"1"))]
+        responses.append(calls.ask(put(b"mixed0", b"1")))
         waiter = calls.unary(LOCK, {"name": b"mixed", "lease": 0x10})
-        answers.append(await_key(calls, b"mixed/10"))
-        answers += [calls.ask(put(b"mixed/deep/er", b"2")), waiter.is_silent()]
-        answers += [calls.ask(put(b"mixed/later", b"1")), waiter.is_silent()]
-        answers += [calls.ask(delete(b"mixed/deep/er")), waiter.end()]
-        answers.append(calls.ask(delete(b"mixed/", b"mixed0")))
-        return answers
+        responses.append(await_key(calls, b"mixed/10"))
+        responses += [calls.ask(put(b"mixed/deep/er", b"2")), waiter.is_silent()]
+        responses += [calls.ask(put(b"mixed/later", b"1")), waiter.is_silent()]
+        responses += [calls.ask(delete(b"mixed/deep/er")), waiter.end()]
+        responses.append(calls.ask(delete(b"mixed/", b"mixed0")))
+        return responses
 
     return Talk("keys of others", talk)
 
@@ -116,11 +116,11 @@ def lease_ends():
     """The holder's lease is revoked, and the next client gets the lock."""
 
     def talk(calls):
-        answers = [calls.ask(grant(0x20)), calls.ask(lock(b"lease", 0x20))]
+        responses = [calls.ask(grant(0x20)), calls.ask(lock(b"lease", 0x20))]
         waiter = calls.unary(LOCK, {"name": b"lease", "lease": 0x11})
-        answers += [await_key(calls, b"lease/11"), calls.ask(revoke(0x20)), waiter.end()]
-        answers.append(calls.ask(unlock(b"lease/11")))
-        return answers
+        responses += [await_key(calls, b"lease/11"), calls.ask(revoke(0x20)), waiter.end()]
+        responses.append(calls.ask(unlock(b"lease/11")))
+        return responses
 
     return Talk("the holder's lease is revoked", talk)
 
@@ -129,12 +129,12 @@ def own_lease_ends():
     """A waiting client loses its lease before the holder unlocks."""
 
     def talk(calls):
-        answers = [calls.ask(grant(0x21)), calls.ask(lock(b"lost", 0x10))]
+        responses = [calls.ask(grant(0x21)), calls.ask(lock(b"lost", 0x10))]
         waiter = calls.unary(LOCK, {"name": b"lost", "lease": 0x21})
-        answers += [await_key(calls, b"lost/21"), calls.ask(revoke(0x21)), waiter.is_silent()]
-        answers += [calls.ask(unlock(b"lost/10")), waiter.end()]
-        answers.append(calls.ask(get(b"lost/", b"lost0")))
-        return answers
+        responses += [await_key(calls, b"lost/21"), calls.ask(revoke(0x21)), waiter.is_silent()]
+        responses += [calls.ask(unlock(b"lost/10")), waiter.end()]
+        responses.append(calls.ask(get(b"lost/", b"lost0")))
+        return responses
 
     return Talk("the waiter's lease is revoked", talk)
 
@@ -143,13 +143,13 @@ def twice_waiting():
     """Two calls with one lease wait for one key."""
 
     def talk(calls):
-        answers = [calls.ask(lock(b"twice", 0x10))]
+        responses = [calls.ask(lock(b"twice", 0x10))]
         first = calls.unary(LOCK, {"name": b"twice", "lease": 0x11})
-        answers.append(await_key(calls, b"twice/11"))
+        responses.append(await_key(calls, b"twice/11"))
         second = calls.unary(LOCK, {"name": b"twice", "lease": 0x11})
-        answers += [second.is_silent(), calls.ask(unlock(b"twice/10")), first.end(), second.end()]
-        answers.append(calls.ask(unlock(b"twice/11")))
-        return answers
+        responses += [second.is_silent(), calls.ask(unlock(b"twice/10")), first.end(), second.end()]
+        responses.append(calls.ask(unlock(b"twice/11")))
+        return responses
 
     return Talk("one lease waits twice", talk)
 
@@ -172,14 +172,14 @@ def gateway_gives_up():
     """A gateway client that hangs up while it waits also leaves the queue."""
 
     def talk(calls):
-        answers = [calls.ask(lock(b"hang", 0x10))]
+        responses = [calls.ask(lock(b"hang", 0x10))]
         waiter = calls.gateway("/lock/lock", '{"name":"aGFuZw==","lease":17}')
-        answers.append(await_key(calls, b"hang/11"))
+        responses.append(await_key(calls, b"hang/11"))
         waiter.close()
-        gone = calls.await_answer(
-            get(b"hang/11"), lambda answer: not answer["messages"][0].get("kvs")
+        gone = calls.await_response(
+            get(b"hang/11"), lambda response: not response["messages"][0].get("kvs")
         )
-        return answers + [gone, calls.ask(unlock(b"hang/10"))]
+        return responses + [gone, calls.ask(unlock(b"hang/10"))]
 
     return Talk("one who waits over the gateway hangs up", talk)
 

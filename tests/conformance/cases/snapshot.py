@@ -8,23 +8,23 @@ import json
 from harness.requests import put
 from harness.steps import Grpc, messages, post, split_grpc_frames
 
-PIECE = 32 * 1024
+CHUNK = 32 * 1024
 
 
-def described(pieces):
+def described(chunks):
     """Summarises the stream's (remaining bytes, blob) pairs. The blobs differ between servers."""
-    *image, (last_left, digest) = pieces
-    total = sum(len(blob) for _, blob in image)
+    *content, (last_left, digest) = chunks
+    total = sum(len(blob) for _, blob in content)
     left, is_consistent = total, True
-    for told, blob in image:
+    for told, blob in content:
         left -= len(blob)
         is_consistent = is_consistent and told == left
     return {
-        "more than one piece": len(image) > 1,
-        "all but the last are whole": {len(blob) for _, blob in image[:-1]} == {PIECE},
+        "more than one piece": len(content) > 1,
+        "all but the last are whole": {len(blob) for _, blob in content[:-1]} == {CHUNK},
         "whole pages": total % 4096 == 0,
         "left fits": is_consistent and last_left == 0,
-        "sum fits": hashlib.sha256(b"".join(blob for _, blob in image)).digest() == digest,
+        "sum fits": hashlib.sha256(b"".join(blob for _, blob in content)).digest() == digest,
     }
 
 
@@ -35,20 +35,20 @@ class Snapshot(Grpc):
     def perform(self, server):
         method = messages.full_method(self.method)
         stream = self.call(server)
-        answers = [messages.decode_response(method, d) for _, d in split_grpc_frames(stream.data)]
+        responses = [messages.decode_response(method, d) for _, d in split_grpc_frames(stream.data)]
         trailers = dict(stream.header_blocks[-1])
         return {
             "end": stream.end,
             "status": {k: v for k, v in trailers.items() if "grpc" in str(k)},
-            "has header": any("header" in answer for answer in answers),
-            "stream": described([(a.get("remaining_bytes", 0), a["blob"]) for a in answers]),
+            "has header": any("header" in response for response in responses),
+            "stream": described([(a.get("remaining_bytes", 0), a["blob"]) for a in responses]),
         }
 
 
 def described_json(body):
-    answers = [json.loads(line)["result"] for line in body.decode().splitlines()]
-    pieces = [(int(a.get("remaining_bytes", 0)), base64.b64decode(a["blob"])) for a in answers]
-    return {"names": sorted(answers[0].keys() - {"version"}), **described(pieces)}
+    responses = [json.loads(line)["result"] for line in body.decode().splitlines()]
+    chunks = [(int(a.get("remaining_bytes", 0)), base64.b64decode(a["blob"])) for a in responses]
+    return {"names": sorted(responses[0].keys() - {"version"}), **described(chunks)}
 
 
 STEPS = [

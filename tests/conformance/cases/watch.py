@@ -25,15 +25,15 @@ def watch(name, requests, steps=(), counts=None):
 
     def talk(calls):
         stream = calls.grpc(WATCH, *requests)
-        answers = [stream.take(len(requests) if counts is None else counts)]
+        responses = [stream.take(len(requests) if counts is None else counts)]
         for step, count in steps:
-            answers.append(calls.ask(step))
+            responses.append(calls.ask(step))
             told = stream.take(count) if count else stream.is_silent()
             # The order of responses to different watches is unspecified.
-            answers.append(sorted(told, key=str) if count > 1 else told)
+            responses.append(sorted(told, key=str) if count > 1 else told)
         if counts == 0:
-            answers.append(stream.is_silent())
-        return answers
+            responses.append(stream.is_silent())
+        return responses
 
     return Talk(name, talk)
 
@@ -73,9 +73,9 @@ def ends():
 
     def cut(calls):
         stream = calls.grpc(WATCH, create(b"cut"))
-        answers = [stream.take()]
+        responses = [stream.take()]
         stream.cancel()
-        return answers + [calls.ask(put(b"cut"))]
+        return responses + [calls.ask(put(b"cut"))]
 
     yield Talk("the client leaves", cut)
     yield GrpcRaw("no message", path="/etcdserverpb.Watch/Watch", body=grpc_frame(b"\x0a\x05a"),
@@ -115,8 +115,8 @@ def past():
             revision = calls.ask(get(b"none"))["messages"][0]["header"]["revision"]
             stream = calls.grpc(WATCH, create(b"h", b"i", start_revision=revision + offset,
                                               **options))
-            answers = [stream.take(1 + count)]
-            return answers + [stream.is_silent()]
+            responses = [stream.take(1 + count)]
+            return responses + [stream.is_silent()]
 
         return Talk(name, talk)
 
@@ -129,25 +129,25 @@ def past():
     def future(calls):
         revision = calls.ask(get(b"none"))["messages"][0]["header"]["revision"]
         stream = calls.grpc(WATCH, create(b"h", b"i", start_revision=revision + 3))
-        answers = [stream.take()]
+        responses = [stream.take()]
         for i in range(3):
-            answers += [calls.ask(put(b"h9", b"%d" % i))]
-            answers += [stream.is_silent() if i < 2 else stream.take()]
-        return answers
+            responses += [calls.ask(put(b"h9", b"%d" % i))]
+            responses += [stream.is_silent() if i < 2 else stream.take()]
+        return responses
 
     yield Talk("from the future", future)
 
     def compacted(calls):
         revision = calls.ask(get(b"none"))["messages"][0]["header"]["revision"]
-        answers = [calls.ask(compact(revision))]
+        responses = [calls.ask(compact(revision))]
         stream = calls.grpc(WATCH, create(b"h0", start_revision=revision - 1, watch_id=7))
-        answers += [stream.take(2), calls.ask(put(b"h0")), stream.is_silent()]
+        responses += [stream.take(2), calls.ask(put(b"h0")), stream.is_silent()]
         stream.send(create(b"h0", watch_id=7))
-        answers += [stream.take()]
+        responses += [stream.take()]
         stream.send(cancel(7))
-        answers += [stream.take()]
+        responses += [stream.take()]
         stream.send(create(b"h0", start_revision=revision, watch_id=7))
-        return answers + [stream.take(2)]
+        return responses + [stream.take(2)]
 
     yield Talk("from what is compacted", compacted)
 

@@ -76,17 +76,17 @@ class Accepted:
         self.always = always
         self.seen = 0
 
-    def matches(self, case, path, values, answers):
+    def matches(self, case, path, values, responses):
         if not (_is_like(case, self.case) and _is_like(path, self.path)):
             return False
         return all(
-            _is_like(value, pattern) and _holds(when, answer)
-            for value, pattern, when, answer in zip(values, self.values, self.when, answers)
+            _is_like(value, pattern) and _holds(when, response)
+            for value, pattern, when, response in zip(values, self.values, self.when, responses)
         )
 
 
-def _holds(when, answer):
-    parts = dict(_flat(answer)) if when else {}
+def _holds(when, response):
+    parts = dict(_flat(response)) if when else {}
     return all(_is_like(parts.get(path, ABSENT), pattern) for path, pattern in when.items())
 
 

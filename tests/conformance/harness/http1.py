@@ -6,7 +6,7 @@ import time
 
 
 @dataclasses.dataclass
-class Answer:
+class Response:
     """One response. `framing` says how its end was marked: length, chunked, until closed, none."""
 
     status_line: str
@@ -40,28 +40,28 @@ class Connection:
         except OSError:
             pass
 
-    def read_answer(self, to_head=False):
+    def read_response(self, to_head=False):
         """Returns the next response, or None if no complete head arrives."""
         head = self.read_head()
         if head is None:
             return None
-        answer = Answer(*head)
-        names = {header[0].lower(): header[-1] for header in answer.headers}
-        status = int(answer.status_line.split(" ")[1])
+        response = Response(*head)
+        names = {header[0].lower(): header[-1] for header in response.headers}
+        status = int(response.status_line.split(" ")[1])
         if to_head or status in (204, 304) or 100 <= status < 200:
-            return answer
+            return response
         if names.get("transfer-encoding") == "chunked":
-            answer.framing = "chunked"
-            answer.body = self._read_chunks()
-            answer.trailers = self._read_trailers()
+            response.framing = "chunked"
+            response.body = self._read_chunks()
+            response.trailers = self._read_trailers()
         elif "content-length" in names:
-            answer.framing = "length"
-            answer.body = self._read(int(names["content-length"]))
+            response.framing = "length"
+            response.body = self._read(int(names["content-length"]))
         else:
-            answer.framing = "until closed"
+            response.framing = "until closed"
             self.wait_until_disconnected()
-            answer.body, self._input = self._input, b""
-        return answer
+            response.body, self._input = self._input, b""
+        return response
 
     def read_head(self):
         """Returns the status line and headers of a response, or None. Leaves the body unread."""

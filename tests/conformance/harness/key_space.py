@@ -6,8 +6,8 @@ EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 
 
 def current_revision(server):
-    answer = Grpc("KV/Range", {**EVERYTHING, "count_only": True}).perform(server)
-    return answer["messages"][0]["header"].get("revision", 0)
+    response = Grpc("KV/Range", {**EVERYTHING, "count_only": True}).perform(server)
+    return response["messages"][0]["header"].get("revision", 0)
 
 
 def steps(revision_max):

@@ -44,22 +44,22 @@ def grpc_headers(server, path, replaced=None, extra=()):
     return [(k, v) for k, v in headers.items() if v is not None] + list(extra)
 
 
-def grpc_answer(stream, method, server):
+def grpc_response(stream, method, server):
     """Status, headers and messages of one call."""
-    answer = {"end": stream.end}
+    response = {"end": stream.end}
     blocks = [dict(_as_text(block)) for block in stream.header_blocks]
     if blocks:
         # An error may come as trailers alone. The position of the status is compared too.
-        answer["form"] = ["headers", "headers, trailers"][min(len(blocks), 2) - 1]
-        answer["headers"] = blocks[0]
-        answer["trailers"] = blocks[-1] if len(blocks) > 1 else {}
+        response["form"] = ["headers", "headers, trailers"][min(len(blocks), 2) - 1]
+        response["headers"] = blocks[0]
+        response["trailers"] = blocks[-1] if len(blocks) > 1 else {}
         for name in ("grpc-status", "grpc-message"):
-            answer[name] = blocks[-1].pop(name, None)
-    answer["messages"] = [
+            response[name] = blocks[-1].pop(name, None)
+    response["messages"] = [
         messages.decode_response(method, data) if flag == 0 else {"flag": flag, "data": data.hex()}
         for flag, data in split_grpc_frames(stream.data)
     ]
-    return normalise(answer, server)
+    return normalise(response, server)
 
 
 def _as_text(block):
@@ -96,7 +96,7 @@ class Grpc:
         self.name = self.name or " ".join([self.method, *extra])
 
     def perform(self, server):
-        return grpc_answer(self.call(server), messages.full_method(self.method), server)
+        return grpc_response(self.call(server), messages.full_method(self.method), server)
 
     def call(self, server):
         """Makes the call and returns its finished stream."""
@@ -139,7 +139,7 @@ class GrpcRaw:
             connection.send_data(number, self.body, self.end_stream)
         stream = connection.wait_for_end(number)
         connection.close()
-        return grpc_answer(stream, self.path, server)
+        return grpc_response(stream, self.path, server)
 
 
 @dataclasses.dataclass
@@ -153,16 +153,16 @@ class Http2:
 
     def perform(self, server):
         connection = http2.Connection(server.client_port, SECONDS, self.preface)
-        answer = self.talk(connection, server)
+        response = self.talk(connection, server)
         connection.close()
-        return normalise(answer, server)
+        return normalise(response, server)
 
 
-def http_answer(answer, server):
-    if answer is None:
+def http_response(response, server):
+    if response is None:
         return {"status": "none"}
     headers = {}
-    for header in answer.headers:
+    for header in response.headers:
         name = header[0].lower()
         headers[name] = ", ".join(filter(None, [headers.get(name), header[-1]]))
     # The date varies. So does the length, because the body contains ids.
@@ -170,13 +170,13 @@ def http_answer(answer, server):
         if name in headers:
             headers[name] = "<present>"
     result = {
-        "status": answer.status_line,
+        "status": response.status_line,
         "headers": headers,
-        "framing": answer.framing,
+        "framing": response.framing,
     }
-    if answer.trailers:
-        result["trailers"] = {t[0].lower(): t[-1] for t in answer.trailers}
-    text = answer.body.decode("utf-8", "backslashreplace")
+    if response.trailers:
+        result["trailers"] = {t[0].lower(): t[-1] for t in response.trailers}
+    text = response.body.decode("utf-8", "backslashreplace")
     values = _json_values(text)
     if values is None:
         result["body"] = text
@@ -204,13 +204,13 @@ def _json_values(text):
 class Http:
     """Sends bytes over one connection and reads the responses.
 
-    `answers` is how many are awaited; with `then_closed` it is also recorded whether the server
+    `responses` is how many are awaited; with `then_closed` it is also recorded whether the server
     hangs up after them.
     """
 
     name: str
     data: bytes
-    answers: int = 1
+    responses: int = 1
     to_head: bool = False
     half_close: bool = False
     then_closed: bool = False
@@ -225,13 +225,13 @@ class Http:
         if self.half_close:
             connection.finish_sending()
         results = []
-        for _ in range(self.answers):
-            answer = connection.read_answer(self.to_head)
-            results.append(http_answer(answer, server))
-            if self.transform is not None and answer is not None:
-                results[-1]["body"] = self.transform(answer.body)
+        for _ in range(self.responses):
+            response = connection.read_response(self.to_head)
+            results.append(http_response(response, server))
+            if self.transform is not None and response is not None:
+                results[-1]["body"] = self.transform(response.body)
                 results[-1].pop("text", None)
-            if answer is None:
+            if response is None:
                 results[-1]["connection"] = connection.end
                 break
         if self.then_closed:

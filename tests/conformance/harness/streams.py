@@ -10,7 +10,7 @@ from typing import Any, Callable
 
 from harness import http1, http2, messages
 from harness.normalise import normalise
-from harness.steps import SECONDS, grpc_answer, grpc_frame, grpc_headers, split_grpc_frames
+from harness.steps import SECONDS, grpc_response, grpc_frame, grpc_headers, split_grpc_frames
 
 QUIET_SECONDS = 0.3  # a server that sends nothing for this long counts as silent
 
@@ -53,7 +53,7 @@ class GrpcCall:
         """Waits for the end of the call and returns the whole response."""
         self._connection.wait_for_end(self._number)
         self._connection.close()
-        return grpc_answer(self._stream, self._method, self._server)
+        return grpc_response(self._stream, self._method, self._server)
 
     def is_silent(self):
         """True if nothing new arrives within QUIET_SECONDS."""
@@ -131,13 +131,13 @@ class Calls:
         """Performs a step while the open calls go on."""
         return step.perform(self.server)
 
-    def await_answer(self, step, is_met):
+    def await_response(self, step, is_met):
         """Repeats the step until is_met(response), at most 1000 times."""
         for _ in range(1000):
-            answer = step.perform(self.server)
-            if is_met(answer):
-                return answer
-        return answer
+            response = step.perform(self.server)
+            if is_met(response):
+                return response
+        return response
 
     def close(self):
         for call in self._open:

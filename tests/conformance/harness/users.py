@@ -23,12 +23,12 @@ class Login:
 
     def perform(self, server):
         fields = {"name": self.user, "password": self.password}
-        answer = Grpc("Auth/Authenticate", fields).perform(server)
-        for message in answer["messages"]:
+        response = Grpc("Auth/Authenticate", fields).perform(server)
+        for message in response["messages"]:
             token = message.get("token", "")
             server.tokens[self.user] = token
             message["token"] = TOKEN.sub("<token>", token)
-        return answer
+        return response
 
 
 @dataclasses.dataclass

@@ -4,7 +4,7 @@ import base64
 import dataclasses
 
 from harness import http1
-from harness.steps import SECONDS, Http, http_answer, request
+from harness.steps import SECONDS, Http, http_response, request
 
 FLAGS = ["--enable-v2=true"]
 FORM = "Content-Type: application/x-www-form-urlencoded"
@@ -49,11 +49,11 @@ class LongPoll:
     def perform(self, server):
         connection = http1.Connection(server.client_port, SECONDS)
         connection.send(self.watch.data)
-        answer = http1.Answer(*connection.read_head())
+        response = http1.Response(*connection.read_head())
         others = [step.perform(server) for step in self.meanwhile]
-        answer.body = connection.read_line_of_chunks().encode()
+        response.body = connection.read_line_of_chunks().encode()
         connection.close()
-        return [http_answer(answer, server), *others]
+        return [http_response(response, server), *others]
 
 
 def login(name, password):

@@ -6,7 +6,7 @@ import ssl
 import struct
 
 from . import frames
-from .target import Broken, Target, expect_closed, read_answer, wait_for
+from .target import Broken, Target, expect_closed, read_response, wait_for
 
 
 def silent(target, _):
@@ -97,9 +97,9 @@ def fill(target, prefix, megabytes):
     value = base64.b64encode(b"v" * (1 << 20)).decode()
     for i in range(megabytes):
         key = base64.b64encode(prefix + b"%06d" % i).decode()
-        status, answer = target.post("/v3/kv/put", {"key": key, "value": value})
+        status, response = target.post("/v3/kv/put", {"key": key, "value": value})
         if status != 200:
-            raise Broken(f"a put of 1 MB: {status} {answer[:200]}")
+            raise Broken(f"a put of 1 MB: {status} {response[:200]}")
 
 
 def half_closed(target, _):
@@ -141,7 +141,7 @@ def no_descriptors_left(_, scratch):
         clients = []
         kept = target.connect()
         kept.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
-        read_answer(kept)
+        read_response(kept)
         for _ in range(600):
             clients.append(target.connect())
         for i in range(300):
@@ -151,9 +151,9 @@ def no_descriptors_left(_, scratch):
                 b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n" % len(body)
                 + body
             )
-            answer = read_answer(kept)
-            if answer[0] != 200:
-                raise Broken(f"put {i} is answered with {answer}; {target.log_tail()}")
+            response = read_response(kept)
+            if response[0] != 200:
+                raise Broken(f"put {i} gets {response}; {target.log_tail()}")
         for client in clients:
             client.close()
         target.check_serves()

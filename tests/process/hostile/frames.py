@@ -106,12 +106,12 @@ class Reader:
         """The next frame; None when the server has closed."""
         while len(self._input) < 9 or len(self._input) < 9 + self._size():
             try:
-                piece = self._client.recv(1 << 16)
+                chunk = self._client.recv(1 << 16)
             except ConnectionError:
                 return None
-            if not piece:
+            if not chunk:
                 return None
-            self._input += piece
+            self._input += chunk
         size = self._size()
         kind, flags, number = struct.unpack(">BBI", self._input[3:9])
         payload = self._input[9 : 9 + size]

@@ -3,15 +3,15 @@
 import socket
 import time
 
-from .target import MEGABYTE, Broken, expect_closed, push, read_answer, wait_for
+from .target import MEGABYTE, Broken, expect_closed, push, read_response, wait_for
 
 PUT = b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\n"
 CHUNKED = b"Transfer-Encoding: chunked\r\n\r\n"
 
 
-def expect(answer, status, text):
-    if answer[0] != status or text.encode() not in answer[1]:
-        raise Broken(f"answered with {answer[0]} {answer[1][:300]}, not {status} {text!r}")
+def expect(response, status, text):
+    if response[0] != status or text.encode() not in response[1]:
+        raise Broken(f"got {response[0]} {response[1][:300]}, not {status} {text!r}")
 
 
 def dribble(client, data, seconds):
@@ -39,7 +39,7 @@ def slow_head(target, _):
     with target.connect() as client:
         dribble(client, b"GET /version HTTP/1.1\r\n" + b"A: b\r\n" * 1000, 4)
     for client in others:
-        expect(read_answer(client), 408, "Request Timeout")
+        expect(read_response(client), 408, "Request Timeout")
         expect_closed(client, "a head that does not end")
         client.close()
 
@@ -48,7 +48,7 @@ def slow_second_head(target, _):
     """A good request, then a head that does not end."""
     with target.connect() as client:
         client.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\nGET /ver")
-        expect(read_answer(client), 200, "etcdserver")
+        expect(read_response(client), 200, "etcdserver")
         expect_closed(client, "a second head that does not end")
 
 
@@ -71,7 +71,7 @@ def idle_between(target, _):
     with target.connect() as client:
         for _ in range(3):
             client.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
-            expect(read_answer(client), 200, "etcdserver")
+            expect(read_response(client), 200, "etcdserver")
             client.settimeout(0.9)
             try:
                 if client.recv(1) == b"":
@@ -109,30 +109,30 @@ def pipelined_and_read(target, _):
             b"GET /%s HTTP/1.1\r\nHost: x\r\n\r\n" % (b"version" if i % 2 else b"nowhere")
             for i in range(10_000)
         )
-        answers = b""
+        responses = b""
         deadline = time.monotonic() + 20
-        while answers.count(b"HTTP/1.1 ") < 10_000 or not answers.endswith(b"}"):
+        while responses.count(b"HTTP/1.1 ") < 10_000 or not responses.endswith(b"}"):
             if time.monotonic() > deadline:
-                raise Broken(f"only {answers.count(b'HTTP/1.1 ')} of 10000 answers came")
+                raise Broken(f"only {responses.count(b'HTTP/1.1 ')} of 10000 answers came")
             try:
                 requests = requests[client.send(requests[: 1 << 16]) :] if requests else b""
             except BlockingIOError:
                 pass
             try:
-                piece = client.recv(1 << 20)
-                if not piece:
+                chunk = client.recv(1 << 20)
+                if not chunk:
                     raise Broken("the connection was closed")
-                answers += piece
+                responses += chunk
             except BlockingIOError:
                 time.sleep(0.001)
-        statuses = [part[:3] for part in answers.split(b"HTTP/1.1 ")[1:]]
+        statuses = [part[:3] for part in responses.split(b"HTTP/1.1 ")[1:]]
         if statuses != [b"404", b"200"] * 5000:
             raise Broken("the answers are not in the order of the requests")
 
 
 def endless_lines(target, _):
     """Lines, chunks' extensions and trailers that do not end: refused, and never kept."""
-    for name, opening, piece in (
+    for name, opening, chunk in (
         ("request line", b"GET /", b"a" * 65536),
         ("field", b"GET / HTTP/1.1\r\nHost: x\r\nA: ", b"a" * 65536),
         ("fields", b"GET / HTTP/1.1\r\nHost: x\r\n", b"A: b\r\n" * 10_000),
@@ -145,7 +145,7 @@ def endless_lines(target, _):
         before = target.memory()
         with target.connect() as client:
             client.sendall(opening)
-            sent = push(client, piece, 256 * MEGABYTE, seconds=5)
+            sent = push(client, chunk, 256 * MEGABYTE, seconds=5)
             if sent > 64 * MEGABYTE:
                 raise Broken(f"{sent >> 20} MB of one {name} were read")
             expect_closed(client, f"endless {name}")
@@ -159,16 +159,16 @@ def bad_chunks(target, _):
     for body in (b"x", b"-1", b"F" * 17, b"1\r\nabcd", b"1\n", b""):
         with target.connect() as client:
             client.sendall(PUT + CHUNKED + body + b"\r\n\r\n\r\n")
-            expect(read_answer(client), 400, "400 Bad Request")
+            expect(read_response(client), 400, "400 Bad Request")
             expect_closed(client, f"chunk {body!r}")
     with target.connect() as client:
         client.sendall(PUT + CHUNKED)
         dribble(client, b"0\r\n\r\n", 2)  # byte by byte; no key is in it
-        expect(read_answer(client), 400, "key is not provided")
+        expect(read_response(client), 400, "key is not provided")
     chunks = b"".join(b"1\r\n%c\r\n" % c for c in b'{"key":"YQ==","value":"' + b"AAAA" * 50_000)
     with target.connect() as client:
         client.sendall(PUT + CHUNKED + chunks + b'1\r\n"\r\n1\r\n}\r\n0\r\n\r\n')
-        expect(read_answer(client), 200, "header")
+        expect(read_response(client), 200, "header")
 
 
 def large_bodies(target, _):
@@ -179,7 +179,7 @@ def large_bodies(target, _):
     with target.connect() as client:
         client.sendall(PUT + b"Content-Length: %d\r\n\r\n" % size)
         push(client, b'{"key":"' + b"A" * 65536, size, seconds=10)
-        expect(read_answer(client), 429, "received message larger than max")
+        expect(read_response(client), 429, "received message larger than max")
     expect_growth_below(target, before, 40)
     value = "A" * (4 * MEGABYTE)
     expect(target.post("/v3/kv/put", {"key": "YQ==", "value": value}), 429, "larger than max")
@@ -192,12 +192,12 @@ def unfinished_bodies(target, _):
     target.reset_memory_peak()
     before = target.memory()
     clients = []
-    piece = b'{"key":"' + b"A" * (7 * MEGABYTE)
+    chunk = b'{"key":"' + b"A" * (7 * MEGABYTE)
     for _ in range(100):
         client = target.connect()
         client.settimeout(1)
         try:
-            client.sendall(PUT + b"Content-Length: %d\r\n\r\n" % (8 * MEGABYTE) + piece)
+            client.sendall(PUT + b"Content-Length: %d\r\n\r\n" % (8 * MEGABYTE) + chunk)
         except OSError:
             pass
         clients.append(client)
@@ -213,9 +213,9 @@ def deep_json(target, _):
     for depth in (1_000, 9_999, 100_000, 1_000_000):
         for opening in ('{"a":', "["):
             text = opening * depth
-            answer = target.ask(PUT + b"Content-Length: %d\r\n\r\n" % len(text) + text.encode())
-            if answer[0] != 400:
-                raise Broken(f"{depth} x {opening} is answered with {answer}")
+            response = target.ask(PUT + b"Content-Length: %d\r\n\r\n" % len(text) + text.encode())
+            if response[0] != 400:
+                raise Broken(f"{depth} x {opening} gets {response}")
     text = "{}"
     for _ in range(3000):
         text = '{"success":[{"requestTxn":' + text + "}]}"
@@ -223,18 +223,18 @@ def deep_json(target, _):
     expect(target.ask(head + text.encode()), 400, "nested too deeply")
 
 
-def split_answers(target, _):
+def split_responses(target, _):
     """Paths that try to inject header lines into a response."""
     for path in ("//%0d%0aX-Evil:%20yes", "/a/../b%0d%0aX-Evil:%20yes", "/v3%0d%0aX-Evil:%20yes/..",
                  "//%0aX-Evil:%20yes?q", "//%3Cscript%3Ealert(1)%3C/script%3E"):  # fmt: skip
         with target.connect() as client:
             client.sendall(f"GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".encode())
-            answer = b""
-            while piece := client.recv(65536):
-                answer += piece
-        lines = answer.replace(b"\r\n", b"\n").split(b"\n")
-        if any(line.startswith(b"X-Evil") for line in lines) or b"<script>" in answer:
-            raise Broken(f"{path} is answered with {answer}")
+            response = b""
+            while chunk := client.recv(65536):
+                response += chunk
+        lines = response.replace(b"\r\n", b"\n").split(b"\n")
+        if any(line.startswith(b"X-Evil") for line in lines) or b"<script>" in response:
+            raise Broken(f"{path} gets {response}")
 
 
 def many_metrics(target, _):
@@ -247,7 +247,7 @@ def many_metrics(target, _):
         raise Broken("the metrics grow with what clients say of themselves")
 
 
-def answers_not_read(target, _):
+def responses_not_read(target, _):
     """The server drops a long response that the client does not read."""
     from .connections import fill  # pylint: disable=import-outside-toplevel
 
@@ -275,7 +275,7 @@ ATTACKS = [
     large_bodies,
     unfinished_bodies,
     deep_json,
-    split_answers,
+    split_responses,
     many_metrics,
-    answers_not_read,
+    responses_not_read,
 ]

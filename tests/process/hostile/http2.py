@@ -80,11 +80,11 @@ def expect_goaway(client, what):
 # ---- Floods. None may grow the server's memory; those that violate HTTP/2 end the connection.
 
 
-def flood(target, piece, megabytes=64, opening=OPENING, receive_buffer=4096):
+def flood(target, chunk, megabytes=64, opening=OPENING, receive_buffer=4096):
     """Sends without reading. The server's responses must not pile up."""
     with Watched(target, 16):
         client = opened(target, opening, receive_buffer=receive_buffer)
-        push(client, piece, megabytes * MEGABYTE)
+        push(client, chunk, megabytes * MEGABYTE)
         target.check_serves()
     return client
 
@@ -107,23 +107,23 @@ def many_settings(target, _):
 
 def empty_data_flood(target, _):
     """Frames of no bytes that end nothing (CVE-2019-9518)."""
-    piece = frame(DATA, 0, 1) * 1000
-    flood(target, piece, opening=OPENING + open_stream(1)).close()
+    chunk = frame(DATA, 0, 1) * 1000
+    flood(target, chunk, opening=OPENING + open_stream(1)).close()
 
 
 def window_flood(target, _):
     """Window updates of one byte, and updates beyond the maximum window."""
     flood(target, frame(WINDOW_UPDATE, 0, 0, b"\0\0\0\1") * 1000).close()
-    piece = frame(WINDOW_UPDATE, 0, 0, b"\x7f\xff\xff\xff") * 1000
-    expect_closed(flood(target, piece), "windows beyond the limit")
+    chunk = frame(WINDOW_UPDATE, 0, 0, b"\x7f\xff\xff\xff") * 1000
+    expect_closed(flood(target, chunk), "windows beyond the limit")
 
 
 def priority_flood(target, _):
     """Priorities of streams that are not there (CVE-2019-9513)."""
-    piece = b"".join(
+    chunk = b"".join(
         frame(PRIORITY, 0, n, struct.pack(">IB", max(n - 2, 0), 16)) for n in range(1, 4001, 2)
     )
-    flood(target, piece).close()
+    flood(target, chunk).close()
 
 
 def unknown_frames(target, _):
@@ -137,12 +137,12 @@ def rapid_reset(target, _):
         client = opened(target)
         cancel = struct.pack(">I", 8)
         for first in range(0, 100_000, 1000):
-            piece = b"".join(
+            chunk = b"".join(
                 call(n, range_all()) + frame(RST_STREAM, 0, n, cancel)
                 for n in NUMBERS[first : first + 1000]
             )
             try:
-                client.sendall(piece)
+                client.sendall(chunk)
             except OSError:
                 break
         target.check_serves()
@@ -155,12 +155,12 @@ def provoked_resets(target, _):
         client = opened(target, receive_buffer=4096)
         client.settimeout(0.5)
         for first in range(0, 100_000, 1000):
-            piece = b"".join(
+            chunk = b"".join(
                 open_stream(n) + frame(WINDOW_UPDATE, 0, n, bytes(4))
                 for n in NUMBERS[first : first + 1000]
             )
             try:
-                client.sendall(piece)
+                client.sendall(chunk)
             except OSError:
                 break
         target.check_serves()
@@ -229,11 +229,11 @@ def large_heads(target, _):
 
 
 def expect_stream_ends(target, block):
-    pieces = [block[at : at + 16_384] for at in range(0, len(block), 16_384)]
-    last = len(pieces) - 1
-    request = frame(HEADERS, END_HEADERS if last == 0 else 0, 1, pieces[0])
-    for i, piece in enumerate(pieces[1:], 1):
-        request += frame(CONTINUATION, END_HEADERS if i == last else 0, 1, piece)
+    chunks = [block[at : at + 16_384] for at in range(0, len(block), 16_384)]
+    last = len(chunks) - 1
+    request = frame(HEADERS, END_HEADERS if last == 0 else 0, 1, chunks[0])
+    for i, chunk in enumerate(chunks[1:], 1):
+        request += frame(CONTINUATION, END_HEADERS if i == last else 0, 1, chunk)
     with opened(target, OPENING + request + data(1, message(GET_NOTHING, flag=1))) as client:
         client.settimeout(3)
         try:
@@ -316,7 +316,7 @@ def large_messages(target, _):
             found = reader.until(lambda kind, *_: kind == HEADERS)
             fields = reader.fields(found[3]) if found else {}
             if fields.get("grpc-status") != "8" or "larger than max" not in fields["grpc-message"]:
-                raise Broken(f"a message of {size} bytes is answered with {fields}")
+                raise Broken(f"a message of {size} bytes gets {fields}")
 
 
 # The response budget (200 MB) plus 16 MB of rows for each of sixteen concurrent reads. Doubled for
@@ -369,12 +369,12 @@ def zero_windows(target, _):
             clients.append(client)
         target.check_serves()
         # The server eventually drops these responses, and other clients can read again.
-        wait_for("a long range is answered again", lambda: is_range_answered(target), 30)
+        wait_for("a long range is answered again", lambda: is_range_served(target), 30)
     for client in clients:
         client.close()
 
 
-def is_range_answered(target):
+def is_range_served(target):
     try:
         return target.post("/v3/kv/range", {"key": "YmlnLw==", "range_end": "YmlnMA=="})[0] == 200
     except socket.timeout:

@@ -73,7 +73,7 @@ def many_parts(target, _):
         ):
             _, fields = ask(target, request, TXN)
             if "too many operations" not in fields.get("grpc-message", ""):
-                raise Broken(f"answered with {fields}")
+                raise Broken(f"got {fields}")
 
 
 def multiplied_ranges(target, _):
@@ -86,7 +86,7 @@ def multiplied_ranges(target, _):
         with Watched(target, 400):
             _, fields = ask(target, request, TXN)
         if "larger than max" not in fields.get("grpc-message", ""):
-            raise Broken(f"answered with {fields}")
+            raise Broken(f"got {fields}")
         target.check_serves()
 
 

@@ -12,7 +12,7 @@ from harness.ports import free_port
 
 READY_SECONDS = 60
 # What a request may take on a machine that is busy with an attack.
-ANSWER_SECONDS = 20
+RESPONSE_SECONDS = 20
 MEGABYTE = 1 << 20
 # A sanitizer's build keeps freed memory aside for a while, and is slow.
 IS_SANITIZED = "QUORATE_SANITIZED" in os.environ
@@ -79,14 +79,14 @@ class Target:
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,
                 preexec_fn=limit_descriptors,
             )  # fmt: skip
-        wait_for("the server answers", self._answers, READY_SECONDS)
+        wait_for("the server responds", self._responds, READY_SECONDS)
         # The main thread serves the first connection itself. Hold that one open, so that the
         # attacks go to the connection thread.
         self._first = self.connect()
         self._first.sendall(b"GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
-        read_answer(self._first)
+        read_response(self._first)
 
-    def _answers(self):
+    def _responds(self):
         self.check_alive()
         try:
             return b"not_decided" not in self.get("/version")[1]
@@ -135,7 +135,7 @@ class Target:
         client = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
         if receive_buffer is not None:
             client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_buffer)
-        client.settimeout(ANSWER_SECONDS)
+        client.settimeout(RESPONSE_SECONDS)
         client.connect(("127.0.0.1", self.port))
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return client
@@ -144,7 +144,7 @@ class Target:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
-        plain = socket.create_connection(("127.0.0.1", self.tls_port), timeout=ANSWER_SECONDS)
+        plain = socket.create_connection(("127.0.0.1", self.tls_port), timeout=RESPONSE_SECONDS)
         return context.wrap_socket(plain)
 
     def ask(self, request):
@@ -152,7 +152,7 @@ class Target:
         try:
             with self.connect() as client:
                 client.sendall(request)
-                return read_answer(client)
+                return read_response(client)
         except OSError:
             time.sleep(0.1)  # poll() needs a moment to see that the process has died
             self.check_alive()
@@ -172,10 +172,10 @@ class Target:
         begun = time.monotonic()
         status, body = self.post("/v3/kv/put", {"key": "YWxpdmU=", "value": "eWVz"})
         if status != 200:
-            raise Broken(f"a put is answered with {status} {body[:200]}")
+            raise Broken(f"a put gets {status} {body[:200]}")
         status, body = self.post("/v3/kv/range", {"key": "YWxpdmU="})
         if status != 200 or json.loads(body)["kvs"][0]["value"] != "eWVz":
-            raise Broken(f"a range is answered with {status} {body[:200]}")
+            raise Broken(f"a range gets {status} {body[:200]}")
         took = time.monotonic() - begun
         if took > (10 if IS_SANITIZED else 5):
             raise Broken(f"a put and a range took {took:.2f} s")
@@ -196,14 +196,14 @@ class Target:
             self._process.wait()
 
 
-def read_answer(client):
+def read_response(client):
     """Reads one HTTP/1.1 response with a Content-Length. A close may truncate the body."""
     data = b""
     while b"\r\n\r\n" not in data:
-        piece = client.recv(1 << 16)
-        if not piece:
+        chunk = client.recv(1 << 16)
+        if not chunk:
             raise ConnectionError(f"no answer, only {data[:100]!r}")
-        data += piece
+        data += chunk
     head, body = data.split(b"\r\n\r\n", 1)
     length = 0
     for line in head.split(b"\r\n")[1:]:
@@ -211,14 +211,14 @@ def read_answer(client):
         if name == b"Content-Length":
             length = int(value)
     while len(body) < length:
-        piece = client.recv(1 << 16)
-        if not piece:
+        chunk = client.recv(1 << 16)
+        if not chunk:
             break
-        body += piece
+        body += chunk
     return int(head.split(b" ")[1]), body
 
 
-def is_closed(client, seconds=ANSWER_SECONDS):
+def is_closed(client, seconds=RESPONSE_SECONDS):
     """Whether the server closes the connection in time; what it sends before is thrown away."""
     client.settimeout(seconds)
     try:
@@ -231,13 +231,13 @@ def is_closed(client, seconds=ANSWER_SECONDS):
     return True
 
 
-def expect_closed(client, what, seconds=ANSWER_SECONDS):
+def expect_closed(client, what, seconds=RESPONSE_SECONDS):
     if not is_closed(client, seconds):
         raise Broken(f"{what}: the connection stays open")
 
 
-def push(client, piece, bytes_max, seconds=3):
-    """Sends `piece` again and again, never reading, until the server accepts no more.
+def push(client, chunk, bytes_max, seconds=3):
+    """Sends `chunk` again and again, never reading, until the server accepts no more.
 
     Returns the number of bytes sent."""
     client.settimeout(0.25)
@@ -245,7 +245,7 @@ def push(client, piece, bytes_max, seconds=3):
     deadline = time.monotonic() + seconds
     try:
         while sent < bytes_max and time.monotonic() < deadline:
-            sent += client.send(piece)
+            sent += client.send(chunk)
     except OSError:
         pass  # it blocks, or was closed
     return sent

@@ -37,12 +37,12 @@ def opened(target, path="/v3/watch", **options):
     client.sendall(upgrade(path))
     head = b""
     while b"\r\n\r\n" not in head:
-        piece = client.recv(1)
-        if not piece:
-            raise Broken(f"the handshake is answered with {head!r}")
-        head += piece
+        chunk = client.recv(1)
+        if not chunk:
+            raise Broken(f"the handshake gets {head!r}")
+        head += chunk
     if not head.startswith(b"HTTP/1.1 101"):
-        raise Broken(f"the handshake is answered with {head!r}")
+        raise Broken(f"the handshake gets {head!r}")
     return client
 
 
@@ -81,9 +81,9 @@ def broken_handshakes(target, _):
     ):
         with target.connect() as client:
             client.sendall(bad)
-            answer = client.recv(12)
-            if answer[8:10] != b" 4":
-                raise Broken(f"answered with {answer!r}: {bad!r}")
+            response = client.recv(12)
+            if response[8:10] != b" 4":
+                raise Broken(f"got {response!r}: {bad!r}")
 
 
 def large_handshake(target, _):
@@ -91,9 +91,9 @@ def large_handshake(target, _):
     large = b"x" * 70_000
     with target.connect() as client:
         client.sendall(upgrade("/v3/watch").replace(b"Host: x", b"Host: x\r\nX: " + large))
-        answer = client.recv(12)
-        if not answer.startswith(b"HTTP/1.1 101"):
-            raise Broken(f"answered with {answer!r}")
+        response = client.recv(12)
+        if not response.startswith(b"HTTP/1.1 101"):
+            raise Broken(f"got {response!r}")
 
 
 def two_requests_of_one(target, _):
@@ -112,10 +112,10 @@ def two_requests_of_one(target, _):
 
 def message_without_end(target, _):
     """A message that never ends, in one frame or in many."""
-    for piece in (b"[" * 1000, b"\"" + b"x" * 100_000):
+    for chunk in (b"[" * 1000, b"\"" + b"x" * 100_000):
         with Watched(target, 64), opened(target) as client:
             client.sendall(frame(TEXT, b"{\"a\":"))
-            push(client, frame(CONTINUATION, piece), 64 * MEGABYTE)
+            push(client, frame(CONTINUATION, chunk), 64 * MEGABYTE)
             target.check_serves()
     with Watched(target, 64), opened(target, "/v3/kv/put") as client:
         client.sendall(struct.pack(">BBQ", FINAL | TEXT, 0xFF, 1 << 40) + b"\0\0\0\0")

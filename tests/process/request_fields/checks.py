@@ -6,7 +6,7 @@ import json
 import urllib.parse
 
 from grpc_calls import Client, failure_of, messages
-from member import PATIENCE
+from member import WAIT_SECONDS
 
 
 def shows(*groups):
@@ -37,7 +37,7 @@ class Server:
         for request in requests:
             self._note(messages.make_request(messages.full_method(method), request))
 
-    def call(self, method, /, metadata=(), timeout=PATIENCE, **request):
+    def call(self, method, /, metadata=(), timeout=WAIT_SECONDS, **request):
         self._note_call(method, [request], metadata)
         return self._client.call(method, request, metadata=metadata, timeout=timeout)
 
@@ -59,7 +59,7 @@ class Server:
     def open(self, method, path, body=None, headers=None):
         for name in headers or {}:
             self.sent.add(f"metadata:{name.lower().removeprefix('grpc-metadata-')}")
-        connection = http.client.HTTPConnection(self.member.host, self.member.port, PATIENCE)
+        connection = http.client.HTTPConnection(self.member.host, self.member.port, WAIT_SECONDS)
         connection.request(method, path, body, headers or {})
         return connection.getresponse()
 

@@ -1,0 +1,206 @@
+#!/usr/bin/python3 -B
+"""A restore handles realistic sources and destinations, and warns about surprising results."""
+
+import json
+import os
+import shutil
+import subprocess
+import unittest
+
+from cluster_member import await_same_hash, start_all
+from member import text, wait_for
+from member_case import lines_of, main, stop
+from snapshot_case import CTL, SnapshotCase
+
+SERVICE_USER = 1001
+
+
+def files_below(directory):
+    """The content and the time of change of each file, by its path."""
+    found = {}
+    for folder, _, names in os.walk(directory):
+        for path in (os.path.join(folder, name) for name in names):
+            with open(path, "rb") as file:
+                found[path] = (file.read(), os.stat(path).st_mtime_ns)
+    return found
+
+
+class RestoringTest(SnapshotCase):
+    def single(self, *flags, name="a"):
+        return super().single("--wal-segment-bytes=1048576", *flags, name=name)
+
+    def planned(self, names, *flags):
+        members = [self.member(name, "--wal-segment-bytes=1048576", *flags) for name in names]
+        for member in members:
+            member.forms(members)
+        return members
+
+    def snapshot_with_key(self):
+        member = self.single()
+        member.put("colour", "blue")
+        self.save(member)
+        stop(member)
+        return member
+
+    # ---- Leases
+
+    def snapshot_after_revoke(self):
+        """At the revision that this returns, `leased` has lease 7, which the snapshot lacks."""
+        member = self.single()
+        member.ask("lease/grant", {"ID": 7, "TTL": 600})
+        for key in ("leased", "freed"):
+            member.ask("kv/put", {"key": text(key), "value": text("v"), "lease": 7})
+        revision = member.put("freed", "for good")
+        member.ask("lease/revoke", {"ID": 7})
+        self.ctl("--v2", f"--endpoints={member.url}", "set", "/old", "1")
+        self.save(member)
+        stop(member)
+        return revision
+
+    def test_keys_of_an_earlier_revision_get_their_lease_back(self):
+        revision = self.snapshot_after_revoke()
+        [member] = self.planned("r")
+        said = self.restore("s.db", member, f"--revision={revision}")
+        self.assertIn("granted again", said)
+        self.assertIn("version 2", said)
+        member.start()
+        lease = member.ask("lease/timetolive", {"ID": 7, "keys": True})
+        self.assertEqual((lease.get("grantedTTL"), lease.get("keys")), ("60", [text("leased")]))
+        member.ask("lease/revoke", {"ID": 7})
+        self.assertEqual((member.get("leased"), member.get("freed")), (None, "for good"))
+
+    def test_a_cluster_deletes_keys_whose_lease_is_missing(self):
+        revision = self.snapshot_after_revoke()
+        members = self.planned("xyz")
+        for member in members:
+            self.restore("s.db", member, f"--revision={revision}", cluster=members)
+            member.sqlite("DELETE FROM lease")  # as earlier releases restored it
+        start_all(members)
+        wait_for("the key is deleted", lambda: members[0].get("leased") is None, 30)
+        self.assertEqual(members[1].get("freed"), "for good")
+        await_same_hash(members)
+
+    # ---- Flags and data
+
+    def test_a_cluster_of_one_by_mistake_is_reported_by_both_programs(self):
+        old = self.cluster("ab")
+        self.save(old[0])
+        members = self.planned("xyz")
+        self.assertIn("a cluster of one", self.restore("s.db", members[0]))
+        members[0].start()
+        self.assertIn("--initial-cluster is ignored", members[0].log())
+        stop(old[0])
+        old[0].start()
+        self.assertNotIn("is ignored", old[0].log())
+
+    def test_another_token_and_other_peer_urls_are_reported(self):
+        original = self.snapshot_with_key()
+        members = self.planned("xy", "--initial-cluster-token=other")
+        self.restore("s.db", members[0], cluster=members)
+        members[0].spawn()
+        members[0].await_line("--initial-cluster-token is ignored")
+        original.start(f"--initial-advertise-peer-urls={members[1].peer_url}")
+        self.assertIn("--initial-advertise-peer-urls is ignored", original.log())
+
+    # ---- Destinations
+
+    def test_a_volume_is_used_again_after_its_member_was_deleted(self):
+        member = self.snapshot_with_key()
+        os.mkdir(self.path("a", "lost+found"))
+        shutil.rmtree(self.path("a", "member"))
+        self.restore("s.db", member)
+        member.start()
+        self.assertEqual(member.get("colour"), "blue")
+
+    def test_the_log_may_lie_in_the_data_directory_or_on_a_volume(self):
+        self.snapshot_with_key()
+        os.makedirs(self.path("volume", "lost+found"))
+        os.mkdir(self.path("q"))
+        for name, log in (("p", "p/wal"), ("q", "q/deep/wal"), ("r", "volume")):
+            with self.subTest(log):
+                [member] = self.planned(name, f"--wal-dir={self.path(log)}")
+                self.restore("s.db", member, f"--wal-dir={log}")
+                member.start()
+                self.assertEqual(member.get("colour"), "blue")
+
+    def test_directories_of_the_user_that_end_in_part_stay(self):
+        self.snapshot_with_key()
+        names = ("r.part/file", "log.part/file", "copy.part/file")
+        for name in names:
+            self.write(name, b"mine")
+        self.ctl("snapshot", "restore", "s.db", "--data-dir=r", "--wal-dir=log")
+        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=copy")
+        self.assertEqual([self.read(name) for name in names], [b"mine"] * len(names))
+
+    def test_a_copy_goes_onto_a_volume_and_never_lacks_its_log(self):
+        self.snapshot_with_key()
+        os.makedirs(self.path("copy", "lost+found"))
+        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=copy")
+        self.assertEqual(self.ctl("snapshot", "ls", "copy"), b"colour\n")
+        os.rename(self.path("a", "member", "wal"), self.path("log"))
+        self.assertIn("--wal-dir", self.refused("--v2", "backup", "--data-dir=a", "--backup-dir=b"))
+
+    @unittest.skipUnless(os.geteuid() == 0, "needs root")
+    def test_root_gives_the_files_to_the_owner_of_the_destination(self):
+        self.snapshot_with_key()
+        for name in ("volume", "home"):
+            os.mkdir(self.path(name))
+            os.chown(self.path(name), SERVICE_USER, SERVICE_USER)
+        self.ctl("snapshot", "restore", "s.db", "--data-dir=volume")
+        subprocess.run(["etcdutl", "defrag", "--data-dir=volume"], executable=CTL, check=True,
+                       cwd=self.directory, capture_output=True)
+        self.ctl("snapshot", "restore", "s.db", "--data-dir=home/deep/r", "--wal-dir=home/log")
+        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=home/copy")
+        others = subprocess.check_output(
+            ["find", "volume", "home", "!", "-uid", str(SERVICE_USER)], cwd=self.directory)
+        self.assertEqual(others, b"")
+
+    # ---- A member's directory as the source
+
+    def test_a_killed_member_is_read_with_the_writes_of_its_log(self):
+        member = self.single()
+        endpoint = f"--endpoints={member.url}"
+        member.put("kept", "first")
+        stop(member)
+        shutil.copy(member.backend, self.path("table-before"))
+        member.start()
+        member.ask("lease/grant", {"ID": 7, "TTL": 600})
+        member.ask("kv/put", {"key": text("kept"), "ignore_value": True, "lease": 7})
+        self.ctl(endpoint, "user", "add", "eva:secret")
+        self.ctl("--v2", endpoint, "set", "/old", "1")
+        revision = member.put("last", "write")
+        expected = member.ask("maintenance/hashkv", {"revision": revision})["hash"]
+        self.assertIn("running server", self.refused("snapshot", "status", "a"))
+        member.kill()
+        # The backend is written after the log. Make it lag as far as it can.
+        for ending in ("-wal", "-shm"):
+            os.remove(member.backend + ending)
+        shutil.copy(self.path("table-before"), member.backend)
+
+        before = files_below(member.directory)
+        for source in ("a", "a/member", "a/member/table.db"):
+            self.assertEqual(self.ctl("snapshot", "ls", source), b"kept\nlast\n")
+        self.assertEqual(self.ctl("snapshot", "get", "a", "kept"), b"kept\nfirst\n")
+        status = json.loads(self.ctl("snapshot", "status", "a", "-w", "json"))
+        self.assertEqual(status["revision"], revision)
+        [copy] = self.planned("r")
+        self.restore("a", copy)
+        self.assertTrue(files_below(member.directory) == before, "the source was changed")
+
+        copy.start()
+        self.assertEqual(copy.ask("maintenance/hashkv", {"revision": revision})["hash"], expected)
+        self.assertEqual(copy.ask("lease/timetolive", {"ID": 7})["grantedTTL"], "600")
+        self.assertEqual(self.ctl(f"--endpoints={copy.url}", "user", "list"), b"eva\n")
+        self.assertEqual(self.ctl("--v2", f"--endpoints={copy.url}", "get", "/old"), b"1\n")
+        self.assertEqual(lines_of(copy, "deleting keys whose lease no longer exists"), [])
+
+    def test_a_member_is_not_read_without_its_log(self):
+        member = self.single(f"--wal-dir={self.path('log')}")
+        member.put("colour", "blue")
+        member.kill()
+        self.assertIn("--source-wal-dir", self.refused("snapshot", "ls", "a"))
+        self.assertEqual(self.ctl("snapshot", "ls", "a", "--source-wal-dir=log"), b"colour\n")
+
+
+if __name__ == "__main__":
+    main()

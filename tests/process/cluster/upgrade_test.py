@@ -1,0 +1,109 @@
+#!/usr/bin/python3 -B
+"""A cluster of an earlier release is upgraded member by member while clients write, read and watch.
+Half way, members of both releases lead, send each other snapshots and change the members.
+
+    upgrade_test.py --server PROGRAM [--old PROGRAM] [--seed N]
+
+Without --old, the release is built from the repository's history, in build/releases.
+"""
+
+import argparse
+import os
+import random
+import subprocess
+import sys
+import tempfile
+
+from cluster_clients import Crowd
+from cluster_faults_test import stored_keys
+from cluster_member import (await_same_hash, change_members, kept_in_sight, leader_of,
+                            make_members, start_all)
+from member import WAIT_SECONDS, Wrong
+
+RELEASE = "dadbfc6"
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
+
+
+def build_release():
+    source = os.path.join(ROOT, "build", "releases", RELEASE)
+    built = os.path.join(source, "build", "release")
+    if not os.path.exists(os.path.join(built, "build.ninja")):
+        os.makedirs(source, exist_ok=True)
+        files = subprocess.check_output(["git", "archive", RELEASE], cwd=ROOT)
+        subprocess.run(["tar", "-x", "-C", source], input=files, check=True)
+        subprocess.run(["meson", "setup", built, source, "--buildtype=release", "-Dtests=false"],
+                       check=True)
+    subprocess.run(["ninja", "-C", built, "server/quorate"], check=True)
+    return os.path.join(built, "server", "quorate")
+
+
+def restart(member, program, crowd, writes_missed=50):
+    member.process.terminate()
+    member.process.wait(WAIT_SECONDS)
+    crowd.await_writes(writes_missed)
+    member.use(program)
+    member.start()
+    crowd.await_writes()
+
+
+def lead(member, members):
+    while (leader := leader_of(members)) is not member:
+        leader.another_connection().ask("maintenance/transfer-leadership",
+                                        {"targetID": member.id()})
+
+
+def add_and_remove_learner(member):
+    change_members(member, "add", {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True})
+    listed = member.ask("cluster/member/list", {})["members"]
+    change_members(member, "remove", {"ID": next(m["ID"] for m in listed if m.get("isLearner"))})
+
+
+def catch_up_by_snapshot(member, program, leader, members, crowd):
+    lead(leader, members)
+    before = member.log().count("applied snapshot")
+    member.kill()
+    for _ in range(6):
+        crowd.await_writes(500)
+    member.use(program)
+    member.start()
+    if member.log().count("applied snapshot") == before:
+        raise Wrong(f"{member.name} has caught up without a snapshot")
+
+
+def run(members, old, new, seed):
+    start_all(members)
+    crowd = Crowd(members, seed)
+    crowd.await_writes()
+    first, second, third = members
+    restart(first, new, crowd)
+    catch_up_by_snapshot(second, old, first, members, crowd)
+    catch_up_by_snapshot(first, new, second, members, crowd)
+    for member in (first, second):
+        add_and_remove_learner(member)
+    restart(second, new, crowd)  # the leader
+    lead(third, members)
+    restart(third, new, crowd)
+    count = crowd.finish(lambda: stored_keys(first))
+    await_same_hash(members)
+    for member in members:
+        if "initial corruption checking passed" not in member.log():
+            raise Wrong(f"{member.name} has not compared its history")
+    print(f"{count} writes, none was lost")
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True, metavar="PROGRAM")
+    parser.add_argument("--old", metavar="PROGRAM")
+    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
+    args = parser.parse_args()
+    print(f"again: {sys.argv[0]} --server {args.server} --seed {args.seed}", flush=True)
+    old = args.old or build_release()
+    with tempfile.TemporaryDirectory(prefix="quorate-upgrade-") as directory:
+        members = make_members(old, directory, "abc", "--snapshot-catchup-entries=10")
+        with kept_in_sight(members):
+            run(members, old, args.server, args.seed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,115 @@
+#!/usr/bin/python3 -B
+"""A server on a full disk serves reads, deletes and compacts, starts again, and accepts puts as
+soon as there is space. The disk is a small tmpfs in a private mount namespace.
+
+    full_disk_test.py --server PROGRAM
+"""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+from member import MEGABYTE, Member, Wrong, text, wait_for
+
+DISK = 100 * MEGABYTE
+NAMESPACE = ["unshare", "--user", "--map-root-user", "--mount"]
+SKIPPED = 77
+
+
+def fill(path):
+    """Fills the disk to the last byte, as another program would."""
+    with open(path, "wb", buffering=0) as file:
+        try:
+            while file.write(b"x" * 4096):
+                pass
+        except OSError:
+            return
+
+
+def put_until_refused(member):
+    for number in range(DISK // 100_000):
+        try:
+            member.put(f"k{number}", "v" * 100_000)
+        except Wrong as refusal:
+            if "no room on the disk" not in str(refusal):
+                raise
+            return number
+    raise Wrong("the server wrote more than the disk holds")
+
+
+def takes_puts(member):
+    try:
+        return member.put("after", "1") > 0
+    except Wrong:
+        return False
+
+
+def stop(member):
+    member.process.terminate()
+    member.process.wait()
+
+
+def check(member, others):
+    member.put("k0", "v" * 100_000)
+    reserve = os.path.join(os.path.dirname(member.backend), "reserve")
+    wait_for("it keeps room for a start", lambda: os.path.exists(reserve))
+    stop(member)  # a clean stop leaves no write-ahead file whose space the next start could reuse
+    fill(others)
+    member.start()
+    if member.get("k0") != "v" * 100_000:
+        raise Wrong("a server that starts on a full disk does not know its keys")
+    os.remove(others)
+    wait_for("puts are taken again", lambda: takes_puts(member))
+    count = put_until_refused(member)
+    fill(others)
+    for moment in ("while it runs", "after a restart", "after another"):
+        found = int(member.ask("kv/range", {"key": text("k"), "range_end": text("l"),
+                                            "count_only": True})["count"])
+        if found != count or member.get("k0") != "v" * 100_000:
+            raise Wrong(f"{moment}, {found} of {count} keys are there")
+        stop(member)
+        member.start()
+    if any(not re.fullmatch(r"\{.*\}\n", line) for line in open(member.log_file)):
+        raise Wrong("the log has a broken line")
+    os.remove(others)
+    response = member.ask("kv/deleterange", {"key": text("k"), "range_end": text("l")})
+    member.ask("kv/compaction", {"revision": response["header"]["revision"]})
+    wait_for("there is room again after a compaction", lambda: takes_puts(member))
+    wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < DISK // 3)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--in-namespace", action="store_true", help=argparse.SUPPRESS)
+    options = parser.parse_args()
+    if not options.in_namespace:
+        if subprocess.run([*NAMESPACE, "true"], check=False, capture_output=True).returncode != 0:
+            print("skipped: this system allows no mount namespaces")
+            return SKIPPED
+        return subprocess.call([*NAMESPACE, sys.executable, "-B", *sys.argv, "--in-namespace"])
+    with tempfile.TemporaryDirectory() as directory:
+        disk = os.path.join(directory, "data")
+        os.mkdir(disk, 0o700)
+        options_of_disk = f"mode=700,size={DISK}"
+        subprocess.run(["mount", "-t", "tmpfs", "-o", options_of_disk, "tmpfs", disk], check=True)
+        member = None
+        try:
+            member = Member(options.server, directory)
+            check(member, os.path.join(disk, "others"))
+        except Exception:
+            if member:
+                print(member.log()[-3000:])
+            raise
+        finally:
+            if member:
+                member.kill()
+            subprocess.run(["umount", disk], check=True)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,103 @@
+#!/usr/bin/python3 -B
+"""quoratectl gets past an address that drops packets, and keeps its timeout despite a silent name
+server.
+
+    silent_network_test.py --server PROGRAM --ctl PROGRAM
+
+Runs in namespaces of its own, with its own loopback interface, /etc/hosts and name server. Skipped
+where the system does not allow that.
+"""
+
+import argparse
+import socket
+import subprocess
+import sys
+import time
+import unittest
+
+import own_names
+
+PORT = 2379
+SILENT, GOOD = "127.0.0.1", "127.0.0.2"  # the resolver sorts them in this order
+DNS_SECONDS = 5  # a resolver asks a silent server again after this time, and gives up much later
+
+
+def silent_listener():
+    """Returns a listener whose accept queue is full, so the kernel drops new connections."""
+    listener = socket.socket()
+    listener.bind((SILENT, PORT))
+    listener.listen(0)
+    fillers = [socket.socket() for _ in range(4)]
+    for filler in fillers:
+        filler.setblocking(False)
+        filler.connect_ex((SILENT, PORT))
+    return listener, fillers
+
+
+class SilentNetworkTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        own_names.use_own_names(f"{SILENT} db1\n{GOOD} db1\n")
+        cls.name_server = own_names.name_server()
+        cls.silence = silent_listener()
+        cls.server = subprocess.Popen(
+            [options.server, f"--data-dir={own_names.folder()}/data",
+             f"--listen-client-urls=http://{GOOD}:{PORT}",
+             f"--advertise-client-urls=http://{GOOD}:{PORT}"],
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        done, _ = cls.run_ctl("--command-timeout=60s", f"--endpoints={GOOD}:{PORT}", "put", "key",
+                              "value")
+        if done.returncode != 0:
+            raise AssertionError(done.stderr)
+
+    @classmethod
+    def tearDownClass(cls):
+        cls.server.kill()
+        cls.server.wait()
+        cls.name_server.close()
+        for each in (cls.silence[0], *cls.silence[1]):
+            each.close()
+
+    @staticmethod
+    def run_ctl(*words):
+        """Returns the finished process and the seconds that it took."""
+        began = time.monotonic()
+        done = subprocess.run([options.quoratectl, *words], capture_output=True, text=True,
+                              check=False)
+        return done, time.monotonic() - began
+
+    def test_an_address_that_drops_packets_is_not_the_last_one_to_be_tried(self):
+        done, _ = self.run_ctl(f"--endpoints=db1:{PORT}", "get", "key")
+        self.assertEqual((done.stdout, done.returncode), ("key\nvalue\n", 0), done.stderr)
+
+    def test_a_silent_name_server_costs_no_more_than_the_time_given(self):
+        endpoint = f"--endpoints=nowhere.test:{PORT}"
+        for words, status, error in (
+                ([endpoint, "--command-timeout=500ms", "get", "key"], 1,
+                 "context deadline exceeded"),
+                ([endpoint, "--dial-timeout=500ms", "--user=a:b", "get", "key"], 2,
+                 "context deadline exceeded"),
+                ([endpoint, "--command-timeout=500ms", "endpoint", "health"], 1,
+                 "unhealthy cluster"),
+                (["--discovery-srv=nowhere.test", "--command-timeout=500ms", "get", "key"], 1,
+                 "dns lookup errors: no answer within 500ms"),
+        ):
+            with self.subTest(words=words):
+                done, seconds = self.run_ctl(*words)
+                self.assertEqual(done.returncode, status, done.stderr)
+                self.assertIn("Error: " + error, done.stderr)
+                self.assertLess(seconds, DNS_SECONDS)
+
+    def test_a_lookup_without_a_response_is_named_as_the_cause(self):
+        done, _ = self.run_ctl(f"--endpoints=nowhere.test:{PORT}", "--command-timeout=500ms",
+                               "get", "key")
+        self.assertIn(f"cannot reach nowhere.test:{PORT}: lookup nowhere.test: no answer so far",
+                      done.stderr)
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
+    parser.add_argument("--ctl", dest="quoratectl", required=True)
+    parser.add_argument("--server", required=True)
+    options, rest = parser.parse_known_args()
+    sys.exit(own_names.run_inside(lambda: unittest.main(argv=[sys.argv[0], *rest])))

@@ -1,0 +1,349 @@
+#!/usr/bin/python3 -B
+"""The server copes with its process environment: limits, signals, standard files that are closed or
+that nobody reads, a busy service manager.
+
+    surroundings_test.py --server PROGRAM [unittest's arguments]
+"""
+
+import contextlib
+import fcntl
+import http.client
+import json
+import os
+import resource
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+from harness.ports import free_port
+
+SERVER = ""  # from the command line
+WAIT_SECONDS = 30  # for steps that take milliseconds on an idle machine
+
+
+def wait_for(condition, what):
+    deadline = time.monotonic() + WAIT_SECONDS
+    while not condition():
+        if time.monotonic() > deadline:
+            raise AssertionError(f"{what}: not within {WAIT_SECONDS} s")
+        time.sleep(0.01)
+
+
+class Server:
+    """A member in a directory of its own. `process` has more arguments for subprocess.Popen."""
+
+    def __init__(self, *flags, environment=None, **process):
+        self.port = free_port()
+        self._directory = tempfile.TemporaryDirectory(prefix="quorate-process-")
+        self.directory = self._directory.name
+        client, peer = (f"http://127.0.0.1:{port}" for port in (self.port, free_port()))
+        self.log_path = os.path.join(self.directory, "log")
+        variables = {k: v for k, v in os.environ.items() if not k.startswith("ETCD_")}
+        with open(self.log_path, "wb") as log:
+            self.process = subprocess.Popen(
+                [SERVER, "--name=one", f"--data-dir={self.directory}/data",
+                 f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
+                 f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
+                 f"--initial-cluster=one={peer}", *flags],
+                **{"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log,
+                   "env": variables | (environment or {})} | process)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        if self.process.poll() is None:
+            self.process.kill()
+        self.process.wait()
+        self._directory.cleanup()
+
+    def connect(self):
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=WAIT_SECONDS)
+
+    def is_healthy(self):
+        with contextlib.closing(self.connect()) as connection:
+            try:
+                connection.request("GET", "/health")
+                return connection.getresponse().status == 200
+            except ConnectionError:
+                if self.process.poll() is not None:
+                    raise AssertionError(f"the server ended: {self.process.returncode}") from None
+                return False
+
+    def wait_until_healthy(self):
+        wait_for(self.is_healthy, "the server responds")
+        return self
+
+    def put(self, size):
+        """The status of a put of a value of so many bytes; None if the server ended meanwhile."""
+        with contextlib.closing(self.connect()) as connection:
+            try:
+                body = json.dumps({"key": "a2V5", "value": "AAAA" * (size // 3)})
+                connection.request("POST", "/v3/kv/put", body)
+                return connection.getresponse().status
+            except (ConnectionError, http.client.HTTPException):
+                return None
+
+    def stop(self, with_signal=signal.SIGTERM):
+        self.process.send_signal(with_signal)
+        return self.process.wait(WAIT_SECONDS)
+
+    def lines(self):
+        with open(self.log_path, encoding="utf-8") as log:
+            return [json.loads(line) for line in log]
+
+    def line(self, message):
+        """Waits for a line of the log."""
+        found = []
+
+        def is_there():
+            found[:] = [line for line in self.lines() if line["msg"] == message]
+            return found
+
+        wait_for(is_there, f"the log has {message!r}")
+        return found[0]
+
+
+def messages(lines):
+    return [line["msg"] for line in lines]
+
+
+class Limits(unittest.TestCase):
+    def test_more_clients_than_the_soft_limit_of_files_are_served(self):
+        def lower():
+            resource.setrlimit(resource.RLIMIT_NOFILE, (200, 2000))
+
+        with Server(preexec_fn=lower) as server, contextlib.ExitStack() as connections:
+            server.wait_until_healthy()
+            for _ in range(300):
+                connection = connections.enter_context(contextlib.closing(server.connect()))
+                connection.request("GET", "/health")
+                self.assertEqual(connection.getresponse().read()[:16], b'{"health":"true"')
+
+
+def small_pipe():
+    """Returns the read and write ends of a pipe that holds one page."""
+    ends = os.pipe()
+    fcntl.fcntl(ends[1], fcntl.F_SETPIPE_SZ, 4096)
+    return ends
+
+
+class Addresses(unittest.TestCase):
+    def test_the_unspecified_one_takes_clients_of_ipv4_and_ipv6(self):
+        for host in ("0.0.0.0", "[::]"):
+            port = free_port()
+            with self.subTest(host), Server(f"--listen-client-urls=http://{host}:{port}") as server:
+                server.port = port
+                server.wait_until_healthy()
+                socket.create_connection(("::1", port), WAIT_SECONDS).close()
+
+
+class Logs(unittest.TestCase):
+    # The server logs a line for each unknown variable, up to a hundred. These lines add up to more
+    # than a megabyte.
+    MANY = {f"ETCD_UNKNOWN_{i}": "x" * 12_000 for i in range(100)}
+
+    def test_nobody_has_to_read_standard_error(self):
+        read_end, write_end = small_pipe()
+        with Server(stderr=write_end, environment=self.MANY) as server, open(read_end) as reader:
+            os.close(write_end)
+            server.wait_until_healthy()
+            self.assertEqual(server.put(10), 200)
+
+            # A late reader gets the buffered lines, and then the number of dropped lines.
+            lines = []
+            while not lines or "dropped" not in lines[-1]:
+                lines.append(json.loads(next(reader)))
+            unknown = messages(lines).count("unrecognized environment variable")
+            self.assertGreater(unknown, 50)
+            self.assertGreaterEqual(lines[-1]["dropped"], 100 - unknown)
+            server.process.terminate()
+            self.assertIn("received signal; shutting down", messages(map(json.loads, reader)))
+
+    def test_the_server_ends_although_nobody_reads_standard_error(self):
+        read_end, write_end = small_pipe()
+        with Server(stderr=write_end, environment=self.MANY) as server:
+            os.close(write_end)
+            self.assertEqual(server.wait_until_healthy().stop(), -signal.SIGTERM)
+        os.close(read_end)
+
+    def test_the_reader_of_standard_error_may_go(self):
+        read_end, write_end = os.pipe()
+        with Server("--log-level=debug", stderr=write_end) as server:
+            os.close(write_end)
+            os.close(read_end)
+            self.assertEqual(server.wait_until_healthy().put(10), 200)
+
+    def test_the_reason_of_an_abort_is_the_last_line(self):
+        def limit_files():
+            resource.setrlimit(resource.RLIMIT_FSIZE, (4_000_000, 4_000_000))
+            resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+
+        with Server("--wal-segment-bytes=1000000", preexec_fn=limit_files) as server:
+            server.wait_until_healthy()
+            while server.put(900_000) == 200:
+                pass
+            self.assertEqual(server.process.wait(WAIT_SECONDS), -signal.SIGABRT)
+            last = server.lines()[-1]
+            self.assertEqual(last["level"], "fatal")
+            self.assertRegex(last["msg"], "^writing the (log|table) failed: ")
+
+    def test_a_log_file_has_each_line_at_once(self):
+        with tempfile.NamedTemporaryFile() as log:
+            with Server(f"--log-outputs={log.name}") as server:
+                server.wait_until_healthy()
+                wait_for(lambda: b"serving client traffic insecurely" in log.read(), "a line")
+                self.assertEqual(os.path.getsize(server.log_path), 0)
+
+    def test_a_log_on_a_full_disk_holds_up_nobody(self):
+        with Server("--log-outputs=/dev/full") as server:
+            self.assertEqual(server.wait_until_healthy().put(10), 200)
+
+    def test_a_fifo_needs_no_reader(self):
+        with tempfile.TemporaryDirectory() as directory:
+            fifo = os.path.join(directory, "log")
+            os.mkfifo(fifo)
+            with Server(f"--log-outputs={fifo}") as server:
+                self.assertEqual(server.wait_until_healthy().put(10), 200)
+                with open(fifo, encoding="utf-8") as reader:
+                    self.assertEqual(json.loads(next(reader))["msg"], "Running: ")
+
+
+class AwaitedLines(unittest.TestCase):
+    """Lines of the log that scripts and etcd's end-to-end tests wait for."""
+
+    def test_a_start(self):
+        with Server("--bootstrap-defrag-threshold-megabytes=5") as server:
+            last = "serving client traffic insecurely; this is strongly discouraged!"
+            server.line(last)
+            capabilities = server.line("enabled capabilities for version")
+            self.assertEqual(capabilities["cluster-version"], "3.5")
+            said = messages(server.lines())
+            order = [said.index(message) for message in (
+                "Running: ", "starting an etcd server", "Skipping defragmentation",
+                "ready to serve client requests", last)]
+            self.assertEqual(order, sorted(order))
+
+    def test_slow_requests_without_their_values(self):
+        with Server("--warning-unary-request-duration=1ns") as server:
+            server.wait_until_healthy().put(30)
+            line = server.line("request stats")
+            self.assertEqual(line["level"], "warn")
+            self.assertEqual(line["response type"], "/etcdserverpb.KV/Put")
+            self.assertEqual(line["request content"], 'key: "key" value: <30 bytes>')
+            self.assertRegex(line["remote"], r"^127\.0\.0\.1:\d+$")
+
+    def test_a_rejected_peer(self):
+        peer = f"https://127.0.0.1:{free_port()}"
+        with Server("--peer-auto-tls", f"--listen-peer-urls={peer}",
+                    f"--initial-advertise-peer-urls={peer}",
+                    f"--initial-cluster=one={peer}") as server:
+            server.wait_until_healthy()
+            with socket.create_connection(("127.0.0.1", int(peer.split(":")[-1]))) as stranger:
+                stranger.sendall(b"\x16\x03\x01\x00\x05nonsense")
+                stranger.settimeout(WAIT_SECONDS)
+                while stranger.recv(100):
+                    pass
+            server.line("rejected connection on peer endpoint")
+
+
+class StandardFiles(unittest.TestCase):
+    def test_closed_ones_are_replaced(self):
+        def close_all():
+            for file in (0, 1, 2):
+                os.close(file)
+
+        with Server(stdin=None, stdout=None, stderr=None, preexec_fn=close_all) as server:
+            server.wait_until_healthy()
+            for file in (0, 1, 2):
+                self.assertEqual(os.readlink(f"/proc/{server.process.pid}/fd/{file}"), "/dev/null")
+
+
+class ServiceManager(unittest.TestCase):
+    def test_a_busy_one_is_told_later_that_the_server_is_ready(self):
+        with tempfile.TemporaryDirectory() as directory, \
+                socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, \
+                socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as others:
+            path = os.path.join(directory, "notify")
+            manager.bind(path)
+            manager.settimeout(WAIT_SECONDS)
+            others.setblocking(False)
+            with contextlib.suppress(BlockingIOError):
+                while True:
+                    others.sendto(b"STATUS=of another service", path)
+            with Server(environment={"NOTIFY_SOCKET": path}) as server:
+                self.assertEqual(server.wait_until_healthy().put(10), 200)
+                while manager.recv(100) != b"READY=1":
+                    pass
+
+
+class Signals(unittest.TestCase):
+    def test_notices_do_not_end_the_server(self):
+        with Server() as server:
+            server.wait_until_healthy()
+            for notice in ("PIPE", "USR1", "USR2", "XCPU", "XFSZ", "IO", "PWR", "WINCH", "URG"):
+                server.process.send_signal(getattr(signal, f"SIG{notice}"))
+                self.assertTrue(server.is_healthy())
+
+    def test_usr1_logs_the_state_of_the_member(self):
+        with Server() as server:
+            server.wait_until_healthy().process.send_signal(signal.SIGUSR1)
+            parts = {part.split()[0] for part in server.line("state of this member")["parts"]}
+            self.assertLessEqual({"replica", "key_index", "leases", "watch", "wal"}, parts)
+
+    def test_requests_to_end_are_obeyed_in_order(self):
+        def heed_hangups():  # the tests themselves may run under nohup
+            signal.signal(signal.SIGHUP, signal.SIG_DFL)
+
+        for request in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+            with self.subTest(request), Server(preexec_fn=heed_hangups) as server:
+                self.assertEqual(server.wait_until_healthy().stop(request), -request)
+                self.assertIn("received signal; shutting down", messages(server.lines()))
+
+    def test_nohup_holds(self):
+        def ignore_hangups():
+            signal.signal(signal.SIGHUP, signal.SIG_IGN)
+
+        with Server(preexec_fn=ignore_hangups) as server:
+            server.wait_until_healthy().process.send_signal(signal.SIGHUP)
+            self.assertEqual(server.put(10), 200)
+
+
+class Names(unittest.TestCase):
+    def test_a_name_in_another_encoding_is_readable_for_clients(self):
+        name = "Gr\u00f6\u00dfe".encode("latin-1")
+        peer = f"http://127.0.0.1:{free_port()}"
+        with Server(b"--name=" + name, f"--listen-peer-urls={peer}",
+                    f"--initial-advertise-peer-urls={peer}",
+                    b"--initial-cluster=" + name + f"={peer}".encode()) as server:
+            server.wait_until_healthy()
+            with contextlib.closing(server.connect()) as connection:
+                connection.request("POST", "/v3/cluster/member/list", "{}")
+                [member] = json.loads(connection.getresponse().read())["members"]
+            self.assertEqual(member["name"], "Gr\ufffd\ufffde")
+
+    def test_started_as_etcd_it_behaves_as_etcd(self):
+        def run(*flags):
+            return subprocess.run([link, *flags], capture_output=True, text=True, check=False)
+
+        with tempfile.TemporaryDirectory() as directory:
+            link = os.path.join(directory, "etcd")
+            os.symlink(SERVER, link)
+            version = run("--version").stdout.splitlines()
+            self.assertEqual([line.split(":")[0] for line in version],
+                             ["etcd Version", "Git SHA", "Go Version", "Go OS/Arch"])
+            help_text = run("--help")
+            self.assertNotIn("quorate", help_text.stdout + help_text.stderr)
+            refusal = run("--log-level=error", "--heartbeat-interval=0").stderr
+            self.assertEqual(refusal, "etcd: --heartbeat-interval must be >0 (set to 0ms)\n")
+
+
+if __name__ == "__main__":
+    at = sys.argv.index("--server")
+    SERVER = os.path.abspath(sys.argv[at + 1])
+    del sys.argv[at:at + 2]
+    unittest.main()

@@ -1,0 +1,108 @@
+#!/usr/bin/python3 -B
+"""When responses exceed the budget (--client-memory-bytes), they wait in order and all are sent.
+Reads of a single key do not wait.
+
+    full_memory_test.py --server PROGRAM
+"""
+
+import argparse
+import base64
+import concurrent.futures
+import http.client
+import json
+import os
+import socket
+import sys
+import tempfile
+import time
+
+from harness import servers
+
+MEMORY = 8_000_000
+KEYS, VALUE_BYTES = 40, 100_000  # together half the budget, and more as JSON
+READERS = 12
+
+
+def coded(text):
+    return base64.b64encode(text).decode()
+
+
+ALL = {"key": coded(b"k"), "range_end": coded(b"l")}
+
+
+def ask(server, path, message, timeout=60):
+    connection = http.client.HTTPConnection("127.0.0.1", server.client_port, timeout=timeout)
+    connection.request("POST", path, json.dumps(message))
+    response = connection.getresponse()
+    body = response.read()
+    connection.close()
+    if response.status != 200:
+        sys.exit(f"failed: {path} gets {response.status} {body[:200]}")
+    return json.loads(body)
+
+
+def read_all(server, timeout=60):
+    count = len(ask(server, "/v3/kv/range", ALL, timeout).get("kvs", []))
+    if count != KEYS:
+        sys.exit(f"failed: {count} keys instead of {KEYS}")
+
+
+def begin_to_read(server):
+    """Returns a client that has requested all keys and does not read the response yet."""
+    client = socket.socket()
+    client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    client.settimeout(10)
+    client.connect(("127.0.0.1", server.client_port))
+    body = json.dumps(ALL).encode()
+    client.sendall(b"POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n"
+                   % len(body) + body)
+    client.recv(1)
+    return client
+
+
+def is_one_key_read_soon(server):
+    began = time.monotonic()
+    ask(server, "/v3/kv/range", {"key": coded(b"k00")})
+    return time.monotonic() - began < 5
+
+
+def check_crowd(server):
+    """The readers together need several times the budget."""
+    with concurrent.futures.ThreadPoolExecutor(READERS) as pool:
+        for reading in [pool.submit(read_all, server) for _ in range(4 * READERS)]:
+            reading.result()
+
+
+def check_slow_client(server):
+    """A slow client holds more than half of the budget until it disconnects."""
+    slow = begin_to_read(server)
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        waiting = pool.submit(read_all, server)
+        if not is_one_key_read_soon(server):
+            sys.exit("failed: a read of one key waits for long ones")
+        if waiting.done():
+            sys.exit("failed: there is more room than there should be")
+        slow.close()
+        waiting.result()
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True, metavar="PROGRAM")
+    args = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="quorate-memory-") as directory:
+        flags = [f"--client-memory-bytes={MEMORY}", "--log-level=warn"]
+        server = servers.Server("quorate", args.server, flags, os.path.join(directory, "server"))
+        try:
+            server.wait_until_ready()
+            for i in range(KEYS):
+                value = coded(b"v" * VALUE_BYTES)
+                ask(server, "/v3/kv/put", {"key": coded(b"k%02d" % i), "value": value})
+            check_crowd(server)
+            check_slow_client(server)
+        finally:
+            server.stop()
+
+
+if __name__ == "__main__":
+    main()

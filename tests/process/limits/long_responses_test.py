@@ -1,0 +1,162 @@
+#!/usr/bin/python3 -B
+"""Many clients ask for one long value, with version 2 or with a watch of version 3, and read
+nothing. The server stays near --client-memory-bytes and serves short requests. Once the clients
+read, each gets its whole response.
+
+    long_responses_test.py --server PROGRAM
+"""
+
+import argparse
+import concurrent.futures
+import json
+import sys
+import tempfile
+
+from member import MEGABYTE, Member, Wrong, text, wait_for
+from v2_client import ask, begin, expect, statistics
+
+MEMORY = 48 * MEGABYTE
+# Larger than the socket buffers, and 300 MB for all clients together.
+VALUE = "v" * (6 * MEGABYTE)
+CLIENTS = 50
+GROWTH_MAX = 3 * MEMORY  # the log, the backend and the allocator have copies too
+
+
+def first_line(client):
+    return json.loads(client.getresponse().readline())
+
+
+def crowd(member, method, path, body=""):
+    return [begin(member, method, path, body) for _ in range(CLIENTS)]
+
+
+def when_counted(member, name):
+    """Waits until the statistic `name` shows that the server has read every client's request."""
+    wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS)
+
+
+def read_all(member, clients, read):
+    expect("a short listing", ask(member, "GET", "/locks")["node"]["nodes"][0]["value"], "mine")
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+        expect("whole answers", sum(pool.map(read, clients)), CLIENTS)
+
+
+def gets(member):
+    clients = crowd(member, "GET", "/v2/keys/dir/long")
+    ask(member, "PUT", "/locks/a", value="mine", prevValue="mine", ttl=60)
+    read_all(member, clients, lambda client: first_line(client)["node"]["value"] == VALUE)
+
+
+def quorum_listings(member):
+    clients = crowd(member, "GET", "/v2/keys/dir?quorum=true")
+    read_all(member, clients,
+             lambda client: first_line(client)["node"]["nodes"][0]["value"] == VALUE)
+
+
+def refreshes(member):
+    clients = crowd(member, "PUT", "/v2/keys/dir/long", "refresh=true&ttl=1000&prevExist=true")
+    when_counted(member, "updateSuccess")
+    read_all(member, clients, lambda client: first_line(client)["node"]["value"] == VALUE)
+
+
+def failed_comparisons(member):
+    clients = crowd(member, "PUT", "/v2/keys/dir/long", "prevValue=other")
+    when_counted(member, "compareAndSwapFail")
+    read_all(member, clients,
+             lambda client: first_line(client)["cause"].startswith("[other != vvv"))
+
+
+def long_polls(member):
+    clients = crowd(member, "GET", "/v2/keys/dir/long?wait=true")
+    when_counted(member, "watchers")
+    ask(member, "PUT", "/dir/long", value="short", noValueOnSuccess="true")
+    read_all(member, clients, lambda client: first_line(client)["prevNode"]["value"] == VALUE)
+
+
+def streams(member):
+    """A short event must not overtake a long one that waits."""
+    clients = crowd(member, "GET", "/v2/keys/dir?wait=true&stream=true&recursive=true")
+    when_counted(member, "watchers")
+    ask(member, "PUT", "/dir/long", value="short", noValueOnSuccess="true")
+    ask(member, "PUT", "/dir/next", value="short")
+
+    def read(client):
+        response = client.getresponse()
+        first, second = (json.loads(response.readline()) for _ in range(2))
+        return first["prevNode"]["value"] == VALUE and second["node"]["key"] == "/dir/next"
+
+    read_all(member, clients, read)
+
+
+def watches_of_version_3(member):
+    request = json.dumps({"create_request": {"key": text("long")}})
+    responses = [client.getresponse() for client in crowd(member, "POST", "/v3/watch", request)]
+    for response in responses:
+        expect("the first message", json.loads(response.readline())["result"]["created"], True)
+    member.put("long", VALUE)
+    member.put("long", "short")
+    expected = [text(VALUE), text("short")]
+
+    def read(response):
+        events = []
+        while len(events) < len(expected):
+            events += json.loads(response.readline())["result"]["events"]
+        return [event["kv"]["value"] for event in events] == expected
+
+    read_all(member, responses, read)
+
+
+def millions_of_parameters(member):
+    body = "a&" * (2 * MEGABYTE) + "ttl=&" * MEGABYTE + "value=last"
+    expect("the value", first_line(begin(member, "PUT", "/v2/keys/b", body))["node"]["value"],
+           "last")
+
+
+def check_growth(member, case):
+    ask(member, "PUT", "/dir/long", value=VALUE, noValueOnSuccess="true")
+    ask(member, "PUT", "/locks/a", value="mine")
+    before = member.memory()
+    case(member)
+    growth = member.memory("VmHWM") - before
+    print(f"{case.__name__}: {growth // MEGABYTE} MB", flush=True)
+    if growth > GROWTH_MAX:
+        raise Wrong(f"{case.__name__}: the server grew by {growth // MEGABYTE} MB")
+
+
+def check_unread_stream(member):
+    """The server cuts off an unread stream, which would otherwise hold its memory for ever."""
+    client = begin(member, "GET", "/v2/keys/long?wait=true&stream=true")
+    wait_for("the stream has begun", lambda: statistics(member)["watchers"] == 1)
+    for _ in range(2):
+        ask(member, "PUT", "/long", value=VALUE, noValueOnSuccess="true")
+    wait_for("the stream is cut off", lambda: statistics(member)["watchers"] == 0)
+    client.close()
+
+
+def with_member(program, flags, check, *arguments):
+    with tempfile.TemporaryDirectory(prefix="quorate-long-answers-") as directory:
+        member = Member(program, directory, *flags)
+        try:
+            check(member, *arguments)
+        except Wrong as wrong:
+            print(f"failed: {wrong}")
+            return False
+        finally:
+            member.kill()
+    return True
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True, metavar="PROGRAM")
+    program = parser.parse_args().server
+    flags = [f"--client-memory-bytes={MEMORY}", f"--max-request-bytes={2 * len(VALUE)}"]
+    passed = [with_member(program, flags, check_growth, case) for case in (
+        gets, quorum_listings, refreshes, failed_comparisons, long_polls, streams,
+        watches_of_version_3, millions_of_parameters)]
+    passed.append(with_member(program, ["--client-answer-timeout=1s"], check_unread_stream))
+    return 0 if all(passed) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,49 @@
+#!/usr/bin/python3 -B
+"""A follower that has missed `auth enable` lets no guest begin to use version 2.
+
+    late_follower_test.py --server PROGRAM
+"""
+
+import http.client
+import sys
+
+from access_client import CHEAP_HASHES
+from cluster_member import leader_of
+from cluster_network import Machine, make_networks, run_inside
+from member import WAIT_SECONDS, wait_for
+from member_case import QUICK, MemberCase, main
+from v2_client import FORM
+
+
+def begin_put(member, path, body):
+    connection = http.client.HTTPConnection(member.host, member.port, timeout=WAIT_SECONDS)
+    connection.request("PUT", path, body, FORM)
+    return connection
+
+
+class LateFollowerTest(MemberCase):
+    def member(self, name, *flags):
+        machine = Machine(self.program, self.directory, name, *QUICK, *flags)
+        self.addCleanup(machine.stop_if_running)
+        return machine
+
+    def test_a_guest_writes_neither_the_first_key_nor_a_role(self):
+        make_networks()
+        members = self.cluster("abc", CHEAP_HASHES)
+        leader = leader_of(members)
+        follower = next(member for member in members if member is not leader)
+        follower.cut_off()
+        leader.ask("auth/user/add", {"name": "root", "password": "pw"})
+        leader.ask("auth/user/grant", {"user": "root", "role": "root"})
+        leader.ask("auth/enable", {})
+        wait_for("the follower has no leader", lambda: "leader" not in follower.status())
+        requests = [begin_put(follower, "/v2/keys/a", "value=1"),
+                    begin_put(follower, "/v2/auth/roles/mine", '{"role":"mine"}')]
+        follower.connect()
+        for request in requests:
+            self.assertIn(request.getresponse().status, (401, 500))  # 500: it has timed out
+        self.assertEqual(begin_put(leader, "/v2/keys/a", "value=1").getresponse().status, 401)
+
+
+if __name__ == "__main__":
+    sys.exit(run_inside(main))

@@ -34,6 +34,7 @@ common_lib = static_library(
   'wire.cc',
   'version.cc',
   'sys/worker_thread.cc',
+  'sys/descriptor.cc',
   cpp_args : '-DQUORATE_VERSION="' + meson.project_version() + '"',
   include_directories : root_inc,
   dependencies : [boost_dep, fmt_dep, resolv_dep, threads_dep],

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "common/text/hex_digit.h"
+
 using namespace quorate;
 
 TEST_CASE("ids print as lower case hexadecimal without padding") {
@@ -18,5 +20,15 @@ TEST_CASE("ids are read back in either case; anything else is refused") {
   for (const char* text : {"", "0x1", "-1", "1g", " 1", "1 ", "000000000000000ab"}) {
     CAPTURE(text);
     CHECK_FALSE(parse_hex(text).has_value());
+  }
+}
+
+TEST_CASE("two digits of either case are a byte") {
+  CHECK(hex_byte("2fz") == '/');
+  CHECK(hex_byte("Fa") == '\xfa');
+  CHECK(hex_byte("09") == '\t');
+  for (const char* text : {"", "1", "1g", "G1", "/0", "0:", "@0", "0`", "+1", "\xc1\xe1"}) {
+    CAPTURE(text);
+    CHECK_FALSE(hex_byte(text).has_value());
   }
 }

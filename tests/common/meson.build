@@ -3,9 +3,11 @@ test(
   executable(
     'common_test',
     'appender_test.cc',
+    'byte_order_test.cc',
     'callback_test.cc',
     'comma_list_test.cc',
     'crc32c_test.cc',
+    'descriptor_test.cc',
     'dump_on_failure_test.cc',
     'event_loop_test.cc',
     'function_ref_test.cc',

@@ -117,6 +117,33 @@ TEST_CASE("what is malformed is answered once, and nothing behind it is read") {
   }
 }
 
+TEST_CASE("a request with a bad head and a bad body is refused once") {
+  Fixture f;
+  f.hear("POST /no-host HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nnonsense\r\n");
+  CHECK(f.sent().starts_with("HTTP/1.1 400"));
+  CHECK(f.sent().rfind("HTTP/1.1") == 0);
+  CHECK(f.is_closed());
+}
+
+TEST_CASE("a held body waits until it is released, or until the response is complete") {
+  Fixture f;
+  f.hear("POST /a HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nab");
+  const auto request = f.echo.requests.at(0);
+  request->exchange->hold_body(true);
+  f.hear("cd" + get("/b"));
+  CHECK(request->said == "POST h/a? ab");
+  SUBCASE("released") {
+    request->exchange->hold_body(false);
+    f.flush();
+    CHECK(f.sent() == ok("POST h/a? abcd") + ok("GET h/b? "));
+  }
+  SUBCASE("complete") {
+    request->respond();
+    f.flush();
+    CHECK(f.sent() == ok("POST h/a? ab") + ok("GET h/b? "));
+  }
+}
+
 TEST_CASE("a request cut down while it is served is cancelled") {
   Fixture f;
   f.hear(

@@ -1,5 +1,22 @@
+// A session has three states, which change independently: a response may be complete before its
+// request is.
+//
+//   request     idle --first byte--> begun <--hold_body()--> held
+//                ^                    | '------take_over()--> raw
+//                '---next request-----'
+//
+//   response    pending --response_may_last()--> lasting --begin(), take_over()--> streaming
+//                ^                                                                     |
+//                '--next request-- complete <--respond(), finish(), reset(), a refusal-'
+//
+//   connection  open --no keep-alive, drain()--> last_request --its response--> closing
+//                                                     over <--the output has left--'
+//
+// The response and the connection may skip states. The next request begins once the parser is done
+// and the response is complete, unless the connection is closing.
 #include "server/net/http1/http1_session.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <ctime>
@@ -13,6 +30,27 @@
 
 namespace quorate::net {
 namespace {
+
+enum class RequestState : std::uint8_t {
+  idle,   // no byte of it has arrived
+  begun,  // the parser knows how much has arrived
+  held,   // see Exchange::hold_body()
+  raw,    // the input is no longer HTTP
+};
+
+enum class ResponseState : std::uint8_t {
+  pending,    // nothing of it was written
+  lasting,    // the same, and it may take any time
+  streaming,  // it is written in chunks, and may have no end
+  complete,   // all of it was written, but may be unsent
+};
+
+enum class ConnectionState : std::uint8_t {
+  open,
+  last_request,  // the next response says "Connection: close"
+  closing,       // no further request; ends when the output has left
+  over,
+};
 
 class Http1Session;
 
@@ -61,7 +99,7 @@ class Http1Session final : public Session, public Http1Events {
   // ---- TransportUser
 
   void on_bytes(std::string_view bytes) override {
-    if (is_over_) return;
+    if (is_over()) return;
     if (input_.empty()) {
       input_.append(consume(bytes));
     } else {
@@ -91,33 +129,33 @@ class Http1Session final : public Session, public Http1Events {
 
   void flush() override {
     clear_dirty();
-    if (is_over_) return;
+    if (is_over()) return;
     send_output();
     if (is_backlogged_ && unsent() < Exchange::kBacklogBytes) {
       is_backlogged_ = false;
       if (responder_ != nullptr) responder_->on_writable();
     }
-    if (is_over_) return;
+    if (is_over()) return;
     if (!input_.empty() && !is_held()) consume_input();
     // A pipelined request may have begun a long response, but its client has gone.
     if (is_input_ended_ && may_last()) return on_closed({});
     pace_reading();
-    if (is_input_ended_ && exchange_ == nullptr && !is_held()) closes_ = true;
+    if (is_input_ended_ && exchange_ == nullptr && !is_held()) advance(ConnectionState::closing);
     if (is_input_ended_ && responder_ != nullptr && !timer_.is_armed()) report_abandoned_soon();
-    if (closes_ && output_.is_empty()) end();
+    if (connection_ == ConnectionState::closing && output_.is_empty()) end();
   }
 
   void send_response() override {
-    if (!is_over_) send_output();
+    if (!is_over()) send_output();
   }
 
   // HTTP/1.1 can announce the end of a connection only in a response. A busy client sends another
   // request within the grace, and learns of the end without losing that request.
   void drain(std::chrono::milliseconds grace) override {
-    is_draining_ = true;
-    if (exchange_ != nullptr || is_over_) return;
+    advance(ConnectionState::last_request);
+    if (exchange_ != nullptr || is_over()) return;
     if (grace.count() > 0) return arm(grace);
-    closes_ = true;
+    advance(ConnectionState::closing);
     mark_dirty(owner_);
   }
 
@@ -125,8 +163,7 @@ class Http1Session final : public Session, public Http1Events {
 
   void on_head() override {
     disarm();
-    is_keep_alive_ = parser_.is_keep_alive();
-    is_head_request_ = parser_.method() == "HEAD";
+    if (!parser_.is_keep_alive()) advance(ConnectionState::last_request);
     exchange_ = new Http1Exchange{*this, timers_};
     Refusal refusal = check_head(parser_.headers(), version());
     if (refusal.status == 0) refusal = check_target(parser_.method(), parser_.target());
@@ -156,7 +193,7 @@ class Http1Session final : public Session, public Http1Events {
       discarded_ += chunk.size();
   }
   void on_request_end() override {
-    if (is_raw_) return;
+    if (is_raw()) return;
     disarm();
     const ResponderPtr responder = responder_;
     if (responder != nullptr) responder->on_end();
@@ -171,11 +208,11 @@ class Http1Session final : public Session, public Http1Events {
     mark_dirty(owner_);
   }
   void body(std::string_view bytes) {
-    if (!is_head_request_) output_.add(bytes);
+    if (!is_head_request()) output_.add(bytes);
     body_grew();
   }
   void body(std::string&& bytes) {
-    if (!is_head_request_) output_.add_owned(std::move(bytes));
+    if (!is_head_request()) output_.add_owned(std::move(bytes));
     body_grew();
   }
   void body_grew() {
@@ -188,11 +225,9 @@ class Http1Session final : public Session, public Http1Events {
     if (exchange_ != nullptr) exchange_->detach();
     exchange_ = nullptr;
     responder_ = nullptr;
-    is_streaming_ = false;
-    may_last_ = false;
-    is_body_held_ = false;
-    has_responded_ = true;
-    if (!is_keep_alive_ || is_draining_) closes_ = true;
+    response_ = ResponseState::complete;
+    if (request_ == RequestState::held) request_ = RequestState::begun;
+    if (connection_ == ConnectionState::last_request) advance(ConnectionState::closing);
     // A body that nobody wants any more is read to its end, within limits.
     if (!parser_.is_done()) arm(limits_.header_timeout);
     mark_dirty(owner_);
@@ -203,35 +238,43 @@ class Http1Session final : public Session, public Http1Events {
     consume_input();
   }
   void abort() {
-    closes_ = true;
+    advance(ConnectionState::closing);
     output_.clear();
     count_unsent();
     responded();
   }
   [[nodiscard]] bool is_http10() const { return parser_.is_http10(); }
   void begin_stream() {
-    is_streaming_ = true;
-    if (is_http10()) is_keep_alive_ = false;  // only the end of the connection ends the body
+    response_ = ResponseState::streaming;
+    // Only the end of the connection ends the body.
+    if (is_http10()) advance(ConnectionState::last_request);
   }
   void take_over() {
-    is_raw_ = true;
-    is_streaming_ = true;
-    is_keep_alive_ = false;
+    request_ = RequestState::raw;
+    response_ = ResponseState::streaming;
+    advance(ConnectionState::last_request);
   }
   void limit_body_time() {
     if (!parser_.is_done()) arm(limits_.body_timeout);
   }
   void response_may_last() {
-    may_last_ = true;
+    if (response_ == ResponseState::pending) response_ = ResponseState::lasting;
     if (is_input_ended_) mark_dirty(owner_);
   }
   void hold_body(bool is_held) {
-    if (std::exchange(is_body_held_, is_held) != is_held) mark_dirty(owner_);
+    if (is_raw()) return;
+    const RequestState next = is_held ? RequestState::held : RequestState::begun;
+    if (std::exchange(request_, next) != next) mark_dirty(owner_);
   }
-  [[nodiscard]] bool is_raw() const { return is_raw_; }
+  [[nodiscard]] bool is_raw() const { return request_ == RequestState::raw; }
   [[nodiscard]] std::size_t unsent() const { return output_.size(); }
 
  private:
+  // The state of the connection never goes back.
+  void advance(ConnectionState state) { connection_ = std::max(connection_, state); }
+  [[nodiscard]] bool is_closing() const { return connection_ >= ConnectionState::closing; }
+  [[nodiscard]] bool is_over() const { return connection_ == ConnectionState::over; }
+  [[nodiscard]] bool is_head_request() const { return parser_.method() == "HEAD"; }
   [[nodiscard]] MinorVersion version() const {
     return is_http10() ? MinorVersion::http10 : MinorVersion::http11;
   }
@@ -245,7 +288,7 @@ class Http1Session final : public Session, public Http1Events {
     append_status_line(version(), status, phrase, out);
     append_fields(headers, out);
     out << "Date: " << date_ << "\r\n";
-    if (!is_keep_alive_ || is_draining_) {
+    if (connection_ != ConnectionState::open) {
       out << "Connection: close\r\n";
     } else if (is_http10()) {
       out << "Connection: keep-alive\r\n";
@@ -266,12 +309,14 @@ class Http1Session final : public Session, public Http1Events {
   }
 
   // True if the response may have no end, or may come much later.
-  [[nodiscard]] bool may_last() const { return is_streaming_ || may_last_; }
+  [[nodiscard]] bool may_last() const {
+    return response_ == ResponseState::lasting || response_ == ResponseState::streaming;
+  }
 
   // True while parsing must wait: a complete request awaits its response, the body is held, the
   // client does not read its responses, or the session is ending.
   [[nodiscard]] bool is_held() const {
-    return closes_ || is_over_ || is_body_held_ || (parser_.is_done() && !is_raw_) ||
+    return is_closing() || request_ == RequestState::held || (parser_.is_done() && !is_raw()) ||
            unsent() >= Exchange::kBacklogBytes;
   }
   // Stops reading from a client that sends too far ahead of its responses.
@@ -292,7 +337,7 @@ class Http1Session final : public Session, public Http1Events {
   // Parses as far as possible and returns the rest.
   std::string_view consume(std::string_view bytes) {
     while (!bytes.empty() && !is_held()) {
-      if (is_raw_) {
+      if (is_raw()) {
         on_body(bytes);
         return {};
       }
@@ -311,7 +356,10 @@ class Http1Session final : public Session, public Http1Events {
 
   std::size_t parse(std::string_view bytes) {
     is_parsing_ = true;
-    if (!std::exchange(has_begun_, true)) arm(limits_.header_timeout);
+    if (request_ == RequestState::idle) {
+      request_ = RequestState::begun;
+      arm(limits_.header_timeout);
+    }
     const std::size_t taken = parser_.put(bytes);
     is_parsing_ = false;
     if (const auto after = std::exchange(timeout_to_arm_, std::nullopt)) arm(*after);
@@ -331,22 +379,21 @@ class Http1Session final : public Session, public Http1Events {
 
   // Prepares for the next request once this request and its response are both complete.
   void take_next() {
-    if (!has_responded_ || closes_) return;
+    if (response_ != ResponseState::complete || is_closing()) return;
     if (!parser_.is_done()) {
-      if (discarded_ > kDiscardBytesMax) closes_ = true;
+      if (discarded_ > kDiscardBytesMax) advance(ConnectionState::closing);
       return;
     }
-    has_responded_ = false;
-    has_begun_ = false;
+    request_ = RequestState::idle;
+    response_ = ResponseState::pending;
     discarded_ = 0;
     parser_.next_request();
     arm(limits_.idle_timeout);
   }
 
   void reject(const Refusal& why) {
-    is_keep_alive_ = false;
-    closes_ = true;
-    if (!is_streaming_ && !has_responded_) respond_with_refusal(why);
+    advance(ConnectionState::closing);
+    if (response_ < ResponseState::streaming) respond_with_refusal(why);
     if (exchange_ != nullptr) exchange_->detach();
     exchange_ = nullptr;
     if (responder_ != nullptr) std::exchange(responder_, nullptr)->on_cancelled();
@@ -356,6 +403,7 @@ class Http1Session final : public Session, public Http1Events {
     const std::string length = "Content-Length: " + std::to_string(why.body.size()) + "\r\n";
     head(why.status, {{"content-type", "text/plain; charset=utf-8"}}, length, why.phrase);
     output_.add(why.body);
+    response_ = ResponseState::complete;
   }
 
   // Most requests arrive in one read and need no timer. So arming waits until the parser returns.
@@ -369,14 +417,16 @@ class Http1Session final : public Session, public Http1Events {
   }
   // An incomplete request gets a 408. An idle connection closes without a response.
   void timed_out() {
-    if (has_begun_ && !parser_.is_done()) return reject({408, {}, "408 Request Timeout"});
-    closes_ = true;
+    if (request_ != RequestState::idle && !parser_.is_done()) {
+      return reject({408, {}, "408 Request Timeout"});
+    }
+    advance(ConnectionState::closing);
     mark_dirty(owner_);
   }
   // Closes the connection if the client reads nothing of a response in time. A stream is exempt: it
   // has no end, and its writer stops by itself.
   void watch_output() {
-    if (unsent() == 0 || is_streaming_) return stall_.disarm();
+    if (unsent() == 0 || response_ == ResponseState::streaming) return stall_.disarm();
     timers_.arm(stall_, limits_.response_timeout, [this] {
       output_.clear();
       end();
@@ -401,14 +451,15 @@ class Http1Session final : public Session, public Http1Events {
   }
 
   void end() {
-    const bool is_heard = !has_begun_ || (parser_.is_done() && !is_raw_ && input_.empty());
+    const bool is_heard =
+        request_ == RequestState::idle || (parser_.is_done() && !is_raw() && input_.empty());
     cancel();
     transport_.shutdown(is_heard ? ClientInput::is_over : ClientInput::goes_on);
     owner_.finished(*this);
   }
 
   void cancel() {
-    is_over_ = true;
+    advance(ConnectionState::over);
     disarm();
     stall_.disarm();
     load_.unsent_bytes -= std::exchange(counted_, 0);
@@ -436,22 +487,15 @@ class Http1Session final : public Session, public Http1Events {
   Timer stall_;                                             // armed while the socket takes nothing
   std::time_t date_second_ = 0;
   std::string date_;
-  bool has_begun_ = false;  // some of a request's head has arrived
-  bool is_parsing_ = false;
-  bool is_streaming_ = false;    // the response is sent in chunks
-  bool may_last_ = false;        // the response may take any time
-  bool is_body_held_ = false;    // see Exchange::hold_body()
-  bool is_raw_ = false;          // no HTTP any more
+  RequestState request_ = RequestState::idle;
+  ResponseState response_ = ResponseState::pending;
+  ConnectionState connection_ = ConnectionState::open;
+  // Each of these can be true in any state.
+  bool is_parsing_ = false;      // the parser is calling this session
   bool is_input_ended_ = false;  // the client sends no more
-  bool has_responded_ = false;   // the response is complete, the request may not be
-  bool is_keep_alive_ = true;
-  bool is_head_request_ = false;
-  bool is_blocked_ = false;  // the socket takes nothing now
-  bool is_backlogged_ = false;
-  bool is_paused_ = false;  // nothing is read
-  bool is_draining_ = false;
-  bool closes_ = false;  // no further request; ends when the output has left
-  bool is_over_ = false;
+  bool is_paused_ = false;       // nothing is read
+  bool is_blocked_ = false;      // the socket takes nothing now
+  bool is_backlogged_ = false;   // the writer waits for on_writable()
 };
 
 void Http1Exchange::respond(int status, const HeaderLines& headers, std::string body) {

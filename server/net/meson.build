@@ -36,7 +36,6 @@ net_lib = static_library(
   'tls/tls_context.cc',
   'tls/tls_wire.cc',
   'websocket/websocket.cc',
-  'websocket/websocket_frames.cc',
   cpp_args : hot_args,
   include_directories : root_inc,
   dependencies : [common_dep, beast_dep, event_loop_dep, nghttp2_dep, openssl_dep],

@@ -91,7 +91,7 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
       return http::open_text_handler(std::move(exchange), 400, std::string{kCommonNameUnused});
     }
     if (net::asks_for_websocket(head)) {
-      return open_gateway_websocket(context_, routed, std::move(exchange));
+      return open_gateway_websocket(context_, websockets_, routed, std::move(exchange));
     }
     return open_gateway(context_, routed, std::move(exchange));
   }

@@ -5,6 +5,7 @@
 
 #include "server/http/policy.h"
 #include "server/net/http.h"
+#include "server/net/websocket/websocket.h"
 #include "server/v3/early_requests.h"
 #include "server/v3/handlers/handlers.h"
 #include "server/v3/rpc/grpc_call.h"
@@ -33,6 +34,7 @@ class Application final : public net::Application {
   GrpcContext context_;
   http::Policy policy_;
   HandlerSources handlers_;
+  net::Websockets websockets_;
   EarlyRequests early_{context_.services.request_budget,
                        [this](const net::RequestHead& head, net::ExchangePtr exchange) {
                          return open_now(head, std::move(exchange));

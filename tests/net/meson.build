@@ -17,7 +17,7 @@ test(
     'relay_test.cc',
     'timer_wheel_test.cc',
     'tls_wire_test.cc',
-    'websocket_frames_test.cc',
+    'websocket_test.cc',
     'wheel_clock_test.cc',
     dependencies : [test_dep, net_dep, peers_dep],
   ),

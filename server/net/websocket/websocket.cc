@@ -1,47 +1,96 @@
+// Beast speaks the protocol. It must read asynchronously, because its synchronous read cannot be
+// resumed. Its handlers run on a context that on_body() polls, so all input is consumed before
+// on_body() returns. Writes never block, so they are synchronous.
 #include "server/net/websocket/websocket.h"
 
 #include <array>
+#include <limits>
 #include <string>
 #include <utility>
 
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/bind_handler.hpp>
 #include <boost/beast/http/rfc7230.hpp>
-#include <openssl/evp.h>
+#include <boost/beast/websocket/stream.hpp>
 
+#include "common/callback.h"
 #include "common/ensure.h"
-#include "server/net/websocket/websocket_frames.h"
 
 namespace quorate::net {
+namespace asio = boost::asio;
+namespace beast = boost::beast;
+
+struct Websockets::Context {
+  asio::io_context io;
+  asio::executor_work_guard<asio::io_context::executor_type> guard{io.get_executor()};
+  // The first timer opens descriptors. That must not wait until clients have used them all up.
+  asio::steady_timer first_timer{io};
+};
+
 namespace {
 
 bool lists(std::string_view tokens, std::string_view token) {
-  boost::beast::http::token_list list{{tokens.data(), tokens.size()}};
+  beast::http::token_list list{{tokens.data(), tokens.size()}};
   return list.exists({token.data(), token.size()});
 }
 
-// Sec-WebSocket-Accept (RFC 6455 §4.2.2).
-std::string accept_key(std::string_view key) {
-  const std::string text = std::string{key} + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest;
-  unsigned size = 0;
-  if (EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha1(), nullptr) != 1) {
-    return {};
-  }
-  std::string out(4 * ((size + 2) / 3) + 1, '\0');  // with a zero behind it
-  out.resize(static_cast<std::size_t>(EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
-                                                      digest.data(), static_cast<int>(size))));
-  return out;
-}
+// The stream below Beast's WebSocket: it reads from a view and writes to a string.
+struct MemoryStream {
+  using executor_type = asio::io_context::executor_type;
+  explicit MemoryStream(asio::io_context& io) : executor{io.get_executor()} {}
+  [[nodiscard]] executor_type get_executor() const { return executor; }
 
-std::string response_to(const RequestHead& head) {
-  std::string out =
-      "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-      "Sec-WebSocket-Accept: ";
-  out += accept_key(head.headers->find("sec-websocket-key"));
-  // The only subprotocol that we know is Bearer, which carries a token.
-  if (head.headers->find("sec-websocket-protocol").starts_with("Bearer")) {
-    out += "\r\nSec-WebSocket-Protocol: Bearer";
+  void async_read_some(const auto& buffers, auto handler) {
+    if (input.empty()) {
+      waiting_read = [this, buffers, handler = std::move(handler)]() mutable {
+        async_read_some(buffers, std::move(handler));
+      };
+      return;
+    }
+    const std::size_t size = asio::buffer_copy(buffers, asio::buffer(input));
+    input.remove_prefix(size);
+    complete(std::move(handler), size);
   }
-  return out += "\r\n\r\n";
+  void async_write_some(const auto& buffers, auto handler) {
+    complete(std::move(handler), write_some(buffers));
+  }
+  std::size_t write_some(const auto& buffers) {
+    const std::size_t at = output.size();
+    output.resize(at + asio::buffer_size(buffers));
+    return asio::buffer_copy(asio::buffer(output) + at, buffers);
+  }
+  std::size_t write_some(const auto& buffers, beast::error_code& error) {
+    error = {};
+    return write_some(buffers);
+  }
+  // Only close() reads synchronously. It must not wait for the client's close frame.
+  std::size_t read_some(const auto& buffers);  // never called, but Beast checks for it
+  std::size_t read_some(const auto& /*buffers*/, beast::error_code& error) {
+    error = asio::error::eof;
+    return 0;
+  }
+  void complete(auto handler, auto... size) {
+    asio::post(executor,
+               beast::bind_front_handler(std::move(handler), beast::error_code{}, size...));
+  }
+
+  executor_type executor;
+  std::string_view input;  // empty outside on_body()
+  Callback<void()> waiting_read;
+  std::string output;
+};
+
+// Beast calls these to close the socket. Here the session does that.
+void beast_close_socket(MemoryStream& /*stream*/) {}
+void teardown(beast::role_type /*role*/, MemoryStream& /*stream*/, beast::error_code& error) {
+  error = {};
+}
+template <class Handler>
+void async_teardown(beast::role_type /*role*/, MemoryStream& stream, Handler&& handler) {
+  stream.complete(std::forward<Handler>(handler));
 }
 
 class Websocket;
@@ -60,6 +109,7 @@ class LineExchange final : public Exchange {
   void take_over() override { ENSURE(!"it was taken over"); }
   void limit_body_time() override {}
   void response_may_last() override {}
+  void hold_body(bool /*is_held*/) override {}
   [[nodiscard]] std::size_t unsent_bytes() const override;
   [[nodiscard]] bool is_open() const override { return websocket_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
@@ -71,12 +121,44 @@ class LineExchange final : public Exchange {
   TimerWheel& timers_;
 };
 
-class Websocket final : public Responder, public WebsocketEvents {
+class Websocket final : public Responder {
  public:
-  Websocket(ExchangePtr exchange, WebsocketInput input)
-      : exchange_{std::move(exchange)},
+  Websocket(std::shared_ptr<asio::io_context> io, ExchangePtr exchange, WebsocketInput input)
+      : io_{std::move(io)},
+        exchange_{std::move(exchange)},
         inner_exchange_{new LineExchange{*this, exchange_->timers()}},
-        input_{input} {}
+        input_{input} {
+    stream_.auto_fragment(false);
+    // The protocol's limit (§5.2). The inner responder gets messages in chunks, and limits them.
+    stream_.read_message_max(std::numeric_limits<std::int64_t>::max());
+  }
+
+  // Returns false, and leaves the exchange unused, if the handshake is invalid.
+  bool accept(const RequestHead& head) {
+    beast::websocket::request_type request{beast::http::verb::get, "/", 11};
+    for (const char* name :
+         {"host", "connection", "upgrade", "sec-websocket-key", "sec-websocket-version"}) {
+      const std::string_view value = head.headers->find(name);
+      if (value.size() > kFieldBytesMax) return false;
+      request.set(name, {value.data(), value.size()});
+    }
+    // The only subprotocol that we know is Bearer, which carries a token.
+    const bool is_bearer = head.headers->find("sec-websocket-protocol").starts_with("Bearer");
+    stream_.set_option(beast::websocket::stream_base::decorator(
+        [is_bearer](beast::websocket::response_type& response) {
+          response.set("Server", "quorate");
+          if (is_bearer) response.set("Sec-WebSocket-Protocol", "Bearer");
+        }));
+    beast::error_code error;
+    stream_.accept(request, error);
+    if (error) return false;
+    exchange_->take_over();
+    exchange_->response_may_last();
+    flush();
+    read();
+    io_->poll();  // between calls of on_body(), a read waits for input
+    return true;
+  }
 
   void open(const std::function<ResponderPtr(ExchangePtr)>& open) {
     ResponderPtr inner = open(inner_exchange_);
@@ -89,8 +171,13 @@ class Websocket final : public Responder, public WebsocketEvents {
 
   void on_body(std::string_view bytes) override {
     const ResponderPtr self{this};
-    if (is_over_ || frames_.put(bytes)) return;
-    end(WebsocketClose::protocol_error);
+    if (is_over_) return;
+    MemoryStream& memory = stream_.next_layer();
+    memory.input = bytes;
+    std::exchange(memory.waiting_read, nullptr)();
+    io_->poll();
+    memory.input = {};
+    flush();
   }
   void on_end() override {}
   void on_writable() override {
@@ -99,25 +186,6 @@ class Websocket final : public Responder, public WebsocketEvents {
   void on_cancelled() override {
     is_over_ = true;
     end_inner();
-  }
-
-  // ---- WebsocketEvents: the client
-
-  void on_chunk(std::string_view chunk) override {
-    const ResponderPtr inner = inner_;
-    if (inner != nullptr && input_ != WebsocketInput::none) inner->on_body(chunk);
-  }
-  void on_message_end() override {
-    on_chunk("\n");
-    if (input_ != WebsocketInput::one) return;
-    input_ = WebsocketInput::none;
-    if (const ResponderPtr inner = inner_; inner != nullptr) inner->on_end();
-  }
-  void on_ping(std::string_view payload) override { send(WebsocketOpcode::pong, payload); }
-  void on_close(std::string_view payload) override {
-    if (payload.size() == 1) return end(WebsocketClose::protocol_error);
-    send(WebsocketOpcode::close, payload.substr(0, 2));  // its code
-    end();
   }
 
   // ---- For the inner exchange
@@ -137,35 +205,61 @@ class Websocket final : public Responder, public WebsocketEvents {
   void finished() {
     take_line({});
     inner_ = nullptr;
-    end(WebsocketClose::normal);
+    close();
   }
-  void end(WebsocketClose why) {
-    std::string frame;
-    append_websocket_close(why, frame);
-    if (!is_over_) exchange_->write(std::move(frame));
+  void close() {
+    beast::error_code ignored;
+    stream_.close(beast::websocket::close_code::normal, ignored);
     end();
   }
   [[nodiscard]] std::size_t unsent() const { return exchange_->unsent_bytes() + rest_.size(); }
 
  private:
-  void send(WebsocketOpcode opcode, std::string_view payload) {
-    if (is_over_) return;
-    std::string frame;
-    append_websocket_frame(opcode, payload, frame);
-    exchange_->write(std::move(frame));
+  static constexpr std::size_t kFieldBytesMax = 4096;  // Beast throws at 64 KiB
+  static constexpr std::size_t kFrameHeadBytesMax = 10;
+
+  void read() {
+    stream_.async_read_some(asio::buffer(chunk_),
+                            [this](beast::error_code error, std::size_t size) {
+                              // After an error, Beast has written the close frame.
+                              if (error) return end();
+                              deliver({chunk_.data(), size});
+                              if (stream_.is_message_done()) end_message();
+                              if (!is_over_) read();
+                            });
   }
+  void deliver(std::string_view chunk) {
+    const ResponderPtr inner = inner_;
+    if (inner != nullptr && input_ != WebsocketInput::none) inner->on_body(chunk);
+  }
+  void end_message() {
+    deliver("\n");
+    if (input_ != WebsocketInput::one) return;
+    input_ = WebsocketInput::none;
+    if (const ResponderPtr inner = inner_; inner != nullptr) inner->on_end();
+  }
+
+  void send(std::string_view message) {
+    std::string& output = stream_.next_layer().output;
+    output.reserve(output.size() + kFrameHeadBytesMax + message.size());
+    beast::error_code ignored;
+    stream_.write(asio::buffer(message), ignored);
+    flush();
+  }
+  void flush() { exchange_->write(std::exchange(stream_.next_layer().output, {})); }
   void take_line(std::string_view line) {
     if (!rest_.empty()) {
       rest_ += line;
-      send(WebsocketOpcode::text, std::exchange(rest_, {}));
+      send(std::exchange(rest_, {}));
     } else if (!line.empty()) {
-      send(WebsocketOpcode::text, line);
+      send(line);
     }
   }
   void end() {
     if (std::exchange(is_over_, true)) return;
-    end_inner();
     const ResponderPtr self{this};  // finish() drops the session's reference
+    end_inner();
+    flush();
     exchange_->finish({});
   }
   void end_inner() {
@@ -173,12 +267,14 @@ class Websocket final : public Responder, public WebsocketEvents {
     if (inner_ != nullptr) std::exchange(inner_, nullptr)->on_cancelled();
   }
 
+  std::shared_ptr<asio::io_context> io_;
+  beast::websocket::stream<MemoryStream, /*deflateSupported=*/false> stream_{*io_};
+  std::array<char, 1024> chunk_;  // of the message being read
   ExchangePtr exchange_;
   boost::intrusive_ptr<LineExchange> inner_exchange_;
   ResponderPtr inner_;    // null once its response is complete or the client has gone
   WebsocketInput input_;  // what is still to come
-  WebsocketFrames frames_{*this};
-  std::string rest_;  // a line whose end is to come
+  std::string rest_;      // a line whose end is to come
   bool is_over_ = false;
 };
 
@@ -194,7 +290,7 @@ void LineExchange::finish(const HeaderLines& /*trailers*/) {
   if (is_open()) websocket_->finished();
 }
 void LineExchange::reset(ResetCode /*code*/) {
-  if (is_open()) websocket_->end(WebsocketClose::normal);
+  if (is_open()) websocket_->close();
 }
 std::size_t LineExchange::unsent_bytes() const {
   return websocket_ == nullptr ? 0 : websocket_->unsent();
@@ -207,15 +303,14 @@ bool asks_for_websocket(const RequestHead& head) {
          lists(head.headers->find("upgrade"), "websocket");
 }
 
-ResponderPtr open_websocket(const RequestHead& head, ExchangePtr exchange, WebsocketInput input,
-                            const std::function<ResponderPtr(ExchangePtr)>& open) {
-  const bool is_known = head.headers->find("sec-websocket-version") == "13";
-  if (!is_known || head.headers->find("sec-websocket-key").empty()) return nullptr;
-  if (!head.allows_take_over) return nullptr;
-  exchange->take_over();
-  exchange->response_may_last();
-  exchange->write(response_to(head));
-  const boost::intrusive_ptr<Websocket> websocket{new Websocket{std::move(exchange), input}};
+Websockets::Websockets() : context_{std::make_shared<Context>()} {}
+
+ResponderPtr Websockets::open(const RequestHead& head, ExchangePtr exchange, WebsocketInput input,
+                              const std::function<ResponderPtr(ExchangePtr)>& open) const {
+  if (!head.allows_take_over || head.headers->find("sec-websocket-key").empty()) return nullptr;
+  const boost::intrusive_ptr<Websocket> websocket{
+      new Websocket{{context_, &context_->io}, std::move(exchange), input}};
+  if (!websocket->accept(head)) return nullptr;
   websocket->open(open);
   return websocket;
 }

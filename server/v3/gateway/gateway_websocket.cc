@@ -28,8 +28,9 @@ net::WebsocketInput input_of(const GrpcContext& context, std::string_view path) 
 
 }  // namespace
 
-net::ResponderPtr open_gateway_websocket(const GrpcContext& context, const net::RequestHead& head,
-                                         net::ExchangePtr exchange) {
+net::ResponderPtr open_gateway_websocket(const GrpcContext& context,
+                                         const net::Websockets& websockets,
+                                         const net::RequestHead& head, net::ExchangePtr exchange) {
   net::Headers headers;
   const auto token = token_of(head.headers->find("sec-websocket-protocol"));
   if (!token.empty()) headers.add("authorization", token);
@@ -43,7 +44,7 @@ net::ResponderPtr open_gateway_websocket(const GrpcContext& context, const net::
     request.headers = &headers;
     return open_gateway(context, request, std::move(inner));
   };
-  auto responder = net::open_websocket(head, exchange, input_of(context, head.path), open);
+  auto responder = websockets.open(head, exchange, input_of(context, head.path), open);
   if (responder != nullptr) return responder;
   return http::open_text_handler(std::move(exchange), 400, "Bad Request\n");
 }

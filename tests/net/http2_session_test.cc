@@ -1,5 +1,6 @@
 #include "server/net/http2/http2_session.h"
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -81,7 +82,16 @@ class Client {
     std::vector<nghttp2_nv> head{field(":method", method), field(":scheme", "http"),
                                  field(":authority", "h"), field(":path", path)};
     if (!extra.empty()) head.push_back(field("x-extra", extra));
-    return nghttp2_submit_request(session_, nullptr, head.data(), head.size(), nullptr, nullptr);
+    nghttp2_data_provider body{};
+    body.read_callback = [](nghttp2_session*, std::int32_t, std::uint8_t* out, std::size_t capacity,
+                            std::uint32_t* flags, nghttp2_data_source*, void* user) {
+      const std::size_t size = std::min(capacity, self(user).body_bytes);
+      std::fill_n(out, size, 'b');
+      if ((self(user).body_bytes -= size) == 0) *flags |= NGHTTP2_DATA_FLAG_EOF;
+      return static_cast<ssize_t>(size);
+    };
+    return nghttp2_submit_request(session_, nullptr, head.data(), head.size(),
+                                  method == "PUT" ? &body : nullptr, nullptr);
   }
   void ping() { nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, nullptr); }
 
@@ -101,6 +111,7 @@ class Client {
   }
 
   std::map<std::int32_t, Response> responses;
+  std::size_t body_bytes = 0;  // of a PUT, still to be sent
   int pings = 0;
   std::vector<std::int32_t> last_streams;  // of each GOAWAY
   std::string goodbye;                     // the reason in GOAWAY
@@ -164,6 +175,26 @@ Limits keepalive(std::chrono::milliseconds interval, std::chrono::milliseconds t
 }
 
 }  // namespace
+
+TEST_CASE("a held body stops after one window, and other streams go on") {
+  Http2World world;
+  const std::size_t window = world.limits.stream_window_bytes;
+  world.client.body_bytes = 8 * window;
+  world.client.ask("PUT", "/later");
+  world.session->on_bytes(world.client.output());
+  const auto request = world.echo.requests.at(0);
+  request->exchange->hold_body(true);
+  const auto other = world.client.ask("GET", "/other");
+  world.talk();
+  CHECK(world.client.responses[other].body == "GET h/other? ");
+  // The first window, and the update that was submitted before the hold.
+  CHECK(world.client.body_bytes >= 6 * window);
+
+  request->exchange->hold_body(false);
+  world.talk();
+  CHECK(request->said.size() == std::string_view{"PUT h/later? "}.size() + 8 * window);
+  CHECK_FALSE(world.is_closed());
+}
 
 TEST_CASE("an idle client that answers pings stays, however the two times relate") {
   for (const auto& [interval, timeout] : {std::pair{2000ms, 5000ms}, std::pair{5000ms, 2000ms}}) {

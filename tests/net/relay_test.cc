@@ -39,6 +39,7 @@ struct Socket final : Exchange {
   void take_over() override { said += "taken over"; }
   void limit_body_time() override { said += "soon "; }
   void response_may_last() override { said += "late "; }
+  void hold_body(bool is_held) override { said += is_held ? "held " : "released "; }
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent; }
   [[nodiscard]] bool is_open() const override { return true; }
   [[nodiscard]] TimerWheel& timers() override { return wheel; }
@@ -56,7 +57,8 @@ using SocketPtr = boost::intrusive_ptr<Socket>;
 
 // Records the request. The test responds through `exchange`.
 struct Responding final : Responder {
-  Responding(const RequestHead& head, ExchangePtr x) : exchange{std::move(x)} {
+  Responding(const RequestHead& head, ExchangePtr x)
+      : exchange{std::move(x)}, address{head.peer->address} {
     heard.append(head.method).append(" ").append(head.authority).append(head.path);
     heard.append("?").append(head.query).append(" ").append(head.headers->find("token"));
     heard.append(head.peer->common_name).append(head.peer->is_tls ? " tls" : " plain");
@@ -67,6 +69,7 @@ struct Responding final : Responder {
   void on_cancelled() override { ++cancelled; }
 
   ExchangePtr exchange;
+  std::string address;
   std::string heard;
   int writable = 0;
   int cancelled = 0;
@@ -131,6 +134,7 @@ TEST_CASE("requests and answers arrive on the other loop as they were made") {
   relay.let_application_hear();
   const RespondingPtr answerer = relay.desk.last;
   CHECK(answerer->heard == "POST host/path?q t1cn tls some end");
+  CHECK(answerer->address == "1.2.3.4:5");
   SUBCASE("in one piece") {
     answerer->exchange->respond(404, {{"a", "b"}}, " body");
   }
@@ -144,6 +148,17 @@ TEST_CASE("requests and answers arrive on the other loop as they were made") {
   relay.let_connections_hear();
   CHECK(socket->said == "404 a=b body end");
   CHECK(relay.desk.load().unsent_bytes == 0);
+}
+
+TEST_CASE("the connection hears when the application holds and releases a body") {
+  Relayed relay;
+  const SocketPtr socket{new Socket};
+  const ResponderPtr responder = relay.open("/", socket);
+  relay.let_application_hear();
+  relay.desk.last->exchange->hold_body(true);
+  relay.desk.last->exchange->hold_body(false);
+  relay.let_connections_hear();
+  CHECK(socket->said == "held released ");
 }
 
 TEST_CASE("a writer stops while the client takes nothing, and hears when it may go on") {

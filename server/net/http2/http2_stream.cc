@@ -114,6 +114,19 @@ void Http2Stream::take_over() {
   ENSURE(!"HTTP/2 allows it nobody");
 }
 
+// With a window of zero, the client may use the credit that it has, and gets no more. The other
+// streams of the connection go on.
+void Http2Stream::hold_body(bool is_held) {
+  if (!is_open()) return;
+  nghttp2_session* session = link_->raw();
+  const std::uint32_t window =
+      is_held ? 0
+              : nghttp2_session_get_local_settings(session, NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE);
+  nghttp2_session_set_local_window_size(session, NGHTTP2_FLAG_NONE, id_,
+                                        static_cast<std::int32_t>(window));
+  link_->output_waits();
+}
+
 ssize_t Http2Stream::read(std::uint8_t* out, std::size_t capacity, std::uint32_t& flags) {
   if (is_reset_) return NGHTTP2_ERR_DEFERRED;
   const std::size_t held = unsent_.held_bytes();

@@ -43,6 +43,7 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   void take_over() override;
   void limit_body_time() override {}
   void response_may_last() override {}
+  void hold_body(bool is_held) override;
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent_.size(); }
   [[nodiscard]] bool is_open() const override { return link_ != nullptr && !is_reset_; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }

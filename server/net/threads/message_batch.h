@@ -13,7 +13,7 @@ namespace quorate::net {
 // The calls of http.h as messages. Texts and chunks belong to the message added before them.
 enum class Topic : std::uint8_t {
   // From the connection to the application
-  open,       // number: OpenFlags; texts: method, path, query, authority, common name, then fields
+  open,       // number: flags; texts: method, path, query, authority, address, common name, fields
   body,       // text: bytes
   end,        // of the request
   taken,      // number: bytes that the connection has taken
@@ -22,6 +22,7 @@ enum class Topic : std::uint8_t {
   // From the application to the connection
   limit_body_time,
   response_may_last,
+  hold_body,  // number: 1 to hold, 0 to release
   take_over,
   begin,  // number: status; texts: fields
   write,  // chunk: bytes

@@ -47,6 +47,9 @@ class RelayBack::Request final : public Exchange {
   void response_may_last() override {
     if (is_open()) say(Topic::response_may_last);
   }
+  void hold_body(bool is_held) override {
+    if (is_open()) say(Topic::hold_body, is_held ? 1 : 0);
+  }
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent_; }
   [[nodiscard]] bool is_open() const override { return back_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
@@ -144,9 +147,10 @@ void RelayBack::open(const MessageBatch::Message& message, MessageBatch& batch) 
   head.authority = batch.next_text();
   Peer peer;
   peer.is_tls = (message.number & kIsTls) != 0;
+  peer.address = batch.next_text();
   peer.common_name = batch.next_text();
   head.peer = &peer;
-  constexpr std::uint32_t kTextsBefore = 5;
+  constexpr std::uint32_t kTextsBefore = 6;
   headers_.clear();
   for (std::uint32_t i = kTextsBefore; i < message.texts; i += 2) {
     const auto name = batch.next_text();

@@ -110,6 +110,7 @@ ResponderPtr RelayFront::open(const RequestHead& head, ExchangePtr exchange) {
   batch.add_text(head.path);
   batch.add_text(head.query);
   batch.add_text(head.authority);
+  batch.add_text(head.peer->address);
   batch.add_text(head.peer->common_name);
   for (std::size_t i = 0; i < head.headers->size(); ++i) {
     const auto field = (*head.headers)[i];
@@ -149,6 +150,8 @@ void RelayFront::take(Request& request, const MessageBatch::Message& message, Me
       return exchange->limit_body_time();
     case Topic::response_may_last:
       return exchange->response_may_last();
+    case Topic::hold_body:
+      return exchange->hold_body(message.number != 0);
     case Topic::take_over:
       return exchange->take_over();
     case Topic::begin:

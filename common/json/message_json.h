@@ -50,6 +50,8 @@ class JsonStream {
   // incomplete, and `end` if the stream is finished and has no message left.
   // Errors: those of parse_json(), and resource_exhausted. The stream is unusable after an error.
   Result<Next> next(google::protobuf::Message& out);
+  // The bytes that were appended and not yet consumed.
+  [[nodiscard]] std::size_t buffered_bytes() const;
 
  private:
   struct State;

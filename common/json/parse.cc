@@ -39,6 +39,11 @@ struct JsonStream::State {
   void take(std::size_t bytes) {
     taken += bytes;
     scanner.reset();
+    if (taken <= text.size() / 2) return;  // copying after each value would be quadratic
+    // A waiting stream must not keep the memory of a long value.
+    std::string{rest()}.swap(text);
+    scanner = {};
+    taken = 0;
   }
   // Returns false if more bytes are needed to tell whether the text begins with a mark.
   bool skip_byte_order_mark() {
@@ -64,12 +69,11 @@ JsonStream::JsonStream(JsonStream&&) noexcept = default;
 JsonStream& JsonStream::operator=(JsonStream&&) noexcept = default;
 
 void JsonStream::append(std::string_view chunk) {
-  State& s = *state_;
-  if (s.taken > s.text.size() / 2) {  // erasing after each value would be quadratic
-    s.text.erase(0, s.taken);
-    s.taken = 0;
-  }
-  s.text += chunk;
+  state_->text += chunk;
+}
+
+std::size_t JsonStream::buffered_bytes() const {
+  return state_->rest().size();
 }
 
 void JsonStream::finish() {

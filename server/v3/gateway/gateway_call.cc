@@ -61,10 +61,9 @@ class GatewayResponder final : public net::Responder {
                    const net::ExchangePtr& exchange)
       : context_{context},
         method_{route.method},
-        exchange_{exchange},
         call_{new UnaryCall{route, exchange, gateway_context(head)}},
         timeout_{head.headers->find("grpc-timeout")} {
-    exchange_->timers().arm(body_deadline_, context.body_timeout, [this] { give_up(); });
+    call_->set_body_deadline(context.body_timeout);
   }
   ~GatewayResponder() override { context_.services.request_budget.give_back(body_.size()); }
 
@@ -82,7 +81,7 @@ class GatewayResponder final : public net::Responder {
   }
 
   void on_end() override {
-    body_deadline_.disarm();
+    call_->body_complete();
     if (!call_->is_open()) return;
     if (const Status set = call_->set_deadline(timeout_); !set) return call_->fail(set.error());
     std::unique_ptr<google::protobuf::Message> request{method_.request().New()};
@@ -96,10 +95,7 @@ class GatewayResponder final : public net::Responder {
 
   void on_writable() override { call_->writable(); }
   void on_abandoned() override { call_->withdraw_proposal(); }
-  void on_cancelled() override {
-    body_deadline_.disarm();
-    call_->gone();
-  }
+  void on_cancelled() override { call_->gone(); }
 
  private:
   void refuse_size(std::size_t size) {
@@ -108,17 +104,9 @@ class GatewayResponder final : public net::Responder {
                                                std::to_string(context_.message_bytes_max) + ")"});
   }
 
-  void give_up() {
-    const net::ResponderPtr self{this};
-    exchange_->respond(408, {{"content-type", "text/plain; charset=utf-8"}}, "408 Request Timeout");
-    call_->gone();
-  }
-
   const GrpcContext& context_;
   const Method& method_;
-  net::ExchangePtr exchange_;
   boost::intrusive_ptr<UnaryCall> call_;
-  net::Timer body_deadline_;
   std::string timeout_;  // the header Grpc-Timeout; empty: none
   std::string body_;
 };

@@ -44,6 +44,14 @@ Status GatewayCall::set_deadline(std::string_view timeout) {
   return {};
 }
 
+void GatewayCall::set_body_deadline(std::chrono::nanoseconds after) {
+  exchange_->timers().arm(body_deadline_, after, [this] {
+    const CallPtr self{this};
+    exchange_->respond(408, {{"content-type", "text/plain; charset=utf-8"}}, "408 Request Timeout");
+    gone();
+  });
+}
+
 void GatewayCall::gone() {
   const CallPtr self{this};
   const auto cancel = take_cancelled();
@@ -74,6 +82,7 @@ void GatewayCall::close(Code code) {
   if (std::exchange(is_closed_, true)) return;
   route_.counters.handled(code);
   deadline_.disarm();
+  body_deadline_.disarm();
   close_down();
 }
 

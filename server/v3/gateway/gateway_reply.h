@@ -1,6 +1,7 @@
 // The common base of the JSON gateway's unary and streaming calls.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -37,6 +38,9 @@ class GatewayCall : public Call {
   [[nodiscard]] Status set_deadline(std::string_view timeout);
   void writable() { notify_writable(); }
   void gone();  // the client has disconnected
+  // Responds with 408 unless body_complete() is called in time.
+  void set_body_deadline(std::chrono::nanoseconds after);
+  void body_complete() { body_deadline_.disarm(); }
 
  protected:
   [[nodiscard]] net::Exchange& exchange() { return *exchange_; }
@@ -50,6 +54,7 @@ class GatewayCall : public Call {
   const Route& route_;
   net::ExchangePtr exchange_;
   net::Timer deadline_;
+  net::Timer body_deadline_;
   bool is_closed_ = false;
 };
 

@@ -93,13 +93,17 @@ class StreamResponder final : public net::Responder {
       } else {
         call_->end(served.error());
       }
+    } else {
+      call_->set_body_deadline(context.body_timeout);
     }
   }
+  ~StreamResponder() override { context_.services.request_budget.give_back(buffered_bytes_); }
 
   void on_body(std::string_view bytes) override {
-    if (!call_->is_open()) return;
+    if (!is_reading()) return;
     values_.append(bytes);
     take_values();
+    count_buffered();
   }
   void on_end() override {
     values_.finish();
@@ -109,8 +113,22 @@ class StreamResponder final : public net::Responder {
   void on_cancelled() override { call_->gone(); }
 
  private:
+  [[nodiscard]] bool is_reading() const { return call_->is_open() && !is_ended_; }
+
+  // Charges the incomplete request to the request budget.
+  void count_buffered() {
+    http::RequestBudget& budget = context_.services.request_budget;
+    budget.give_back(std::exchange(buffered_bytes_, 0));
+    if (is_reading() && !budget.has_capacity_for(values_.buffered_bytes())) {
+      call_->end(too_many_requests());
+    }
+    if (!is_reading()) values_ = JsonStream{0};  // frees the memory
+    buffered_bytes_ = values_.buffered_bytes();
+    budget.take(buffered_bytes_);
+  }
+
   void take_values() {
-    while (call_->is_open() && !is_ended_) {
+    while (is_reading()) {
       std::unique_ptr<google::protobuf::Message> request{method_.request().New()};
       const auto next = values_.next(*request);
       if (!next) return refuse(next.error());
@@ -134,6 +152,7 @@ class StreamResponder final : public net::Responder {
   // A server-streaming method takes one request. An empty body stands for an empty request.
   void take(const std::string& message) {
     if (stream_ != nullptr) return stream_->on_message(message);
+    call_->body_complete();
     if (!std::exchange(is_handled_, true)) dispatch(method_, context_.services, call_, message);
   }
   void end_of_values() {
@@ -146,6 +165,7 @@ class StreamResponder final : public net::Responder {
   boost::intrusive_ptr<StreamCall> call_;
   JsonStream values_;
   std::unique_ptr<StreamHandler> stream_;
+  std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
   bool is_handled_ = false;
   bool is_begun_ = false;  // a request was read
   bool is_ended_ = false;  // no further request will be read

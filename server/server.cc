@@ -119,7 +119,7 @@ void Server::Parts::set_up_v2() {
                                  .started = clock.wall()});
   services->v2_users = {
       [this] { return v2::has_authentication(*v2_context); },
-      [this](std::string login, std::string common_name, Callback<void(bool)> done) {
+      [this](std::string login, std::string common_name, Callback<void(Result<bool>)> done) {
         v2::check_root(*v2_context, {std::move(login), std::move(common_name)}, std::move(done));
       }};
   if (!config.http.enable_v2) return;

@@ -11,6 +11,7 @@
 #include "server/net/http2/http2_session.h"
 #include "server/replica/replica.h"
 #include "server/v2/http/handlers.h"
+#include "server/v2/http/login.h"
 #include "server/v3/application.h"
 #include "server/v3/rpc/services.h"
 #include "tests/common/fake_clock.h"
@@ -50,6 +51,10 @@ struct LoneMember::Parts {
     ENSURE(replica.restore_state(state()));
     replica.start([this] { is_ready = true; });
     while (!is_ready) turn();
+    services.v2_users = {[this] { return v2::has_authentication(v2_context); },
+                         [this](std::string login, std::string name, auto done) {
+                           v2::check_root(v2_context, {login, name}, std::move(done));
+                         }};
   }
 
   v3::HandlerSources pages() {
@@ -64,12 +69,15 @@ struct LoneMember::Parts {
     replica.tick();
     do {
       replica.flush();
+      if (!is_worker_stalled) worker.run();
       loop.run();
       replica.flush();
-    } while (!loop.is_idle());
+    } while (!loop.is_idle() || (!is_worker_stalled && !worker.is_idle()));
   }
 
   sim::ManualExecutor loop;
+  sim::ManualExecutor worker;  // hashes passwords
+  bool is_worker_stalled = false;
   Ports ports{loop};
   bool is_ready = false;
   FakeClock clock;
@@ -77,7 +85,7 @@ struct LoneMember::Parts {
   auth::SimpleTokens tokens{clock, secrets, std::chrono::seconds{300}};
   replica::Replica replica{
       config(), {ports, ports, ports, ports, tokens, {}}, restored(), Rng{1}, clock, Log{}};
-  auth::PasswordChecker passwords{{.bcrypt_cost = 4}, secrets, loop, loop};
+  auth::PasswordChecker passwords{{.bcrypt_cost = 4}, secrets, worker, loop};
   metrics::Metrics metrics{metrics::Detail::basic};
   v3::MethodTable methods{metrics.grpc};
   net::Limits limits;
@@ -122,6 +130,13 @@ std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_vi
   if (!owner.is_over) settle();
   if (!owner.is_over) session->on_closed("gone");
   return transport.sent;
+}
+
+void LoneMember::overload_password_checker() {
+  parts_->is_worker_stalled = true;
+  for (std::size_t i = 0; i < auth::PasswordChecker::Options{}.waiting_max; ++i) {
+    parts_->passwords.hash("password", [](const Result<std::string>&) {});
+  }
 }
 
 bool LoneMember::is_quiet() const {

@@ -18,6 +18,8 @@ class LoneMember {
   // Sends these bytes in chunks and closes the connection. Returns all that the server sent.
   std::string serve(Protocol protocol, Reading reading, std::string_view bytes,
                     std::size_t chunk_bytes);
+  // From now on the password checker's queue is full.
+  void overload_password_checker();
   // True if the server holds no streams, bytes or budget for clients.
   [[nodiscard]] bool is_quiet() const;
 

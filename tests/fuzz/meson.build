@@ -22,6 +22,7 @@ test(
   executable(
     'hostile_fuzz_test',
     'hostile_fuzz_test.cc',
+    'overload_test.cc',
     hostile_sources,
     dependencies : [test_dep, hostile_deps],
   ),

@@ -19,9 +19,7 @@ void BodyCall::on_body(std::string_view bytes) {
   if (size > kShortBytes) {
     if (!context_.request_budget.has_capacity_for(size - counted_bytes_)) {
       forget_body();
-      return respond(
-          context_, *exchange_,
-          {v2store::FailureCode::raft_internal, replica::too_many_requests().message, {}});
+      return respond_busy(context_, *exchange_, replica::too_many_requests());
     }
     context_.request_budget.take(size - std::exchange(counted_bytes_, size));
   }

@@ -56,9 +56,10 @@ void require_login_if_closed(Context& context, const Credentials& credentials,
                              net::ExchangePtr exchange, Callback<void()> serve) {
   if (serves_guests(context)) return serve();
   log_in(context, credentials,
-         [exchange = std::move(exchange),
-          serve = std::move(serve)](const std::optional<Visitor>& visitor) mutable {
-           if (visitor && !visitor->is_guest()) return serve();
+         [&context, exchange = std::move(exchange),
+          serve = std::move(serve)](const Login& login) mutable {
+           if (!login) return respond_busy(context, *exchange, login.error());
+           if (*login && !(*login)->is_guest()) return serve();
            refuse(*exchange, 401, kClosedToGuests);
          });
 }

@@ -86,7 +86,9 @@ class KeyCall final : public BodyCall {
   void check_login() {
     if (!v2store::Access{context().v2_store()}.is_enabled() && serves_guests(context()))
       return carry_out();
-    log_in(context(), credentials_, [self = Ptr{this}](const std::optional<Visitor>& visitor) {
+    log_in(context(), credentials_, [self = Ptr{this}](const Login& login) {
+      if (!login) return respond_busy(self->context(), self->exchange(), login.error());
+      const std::optional<Visitor>& visitor = *login;
       if (visitor && self->permits(*visitor)) return self->carry_out();
       const bool is_closed = (!visitor || visitor->is_guest()) && !serves_guests(self->context());
       const std::string cause{is_closed ? kClosedToGuests : "Insufficient credentials"};

@@ -30,9 +30,13 @@ std::optional<NameAndPassword> parse_basic(std::string_view authorization) {
   return NameAndPassword{text.substr(0, colon), text.substr(colon + 1)};
 }
 
+Login wrong_login() {
+  return std::optional<Visitor>{};
+}
+
 void check_password(Context& context, NameAndPassword who, LoggedIn done) {
   const auto user = v2store::Access{context.v2_store()}.find_user(who.name);
-  if (!user) return done({});
+  if (!user) return done(wrong_login());
   // Users of version 3 may have the same names.
   std::string cache_name = "v2/" + who.name;
   std::string password = who.password;
@@ -40,13 +44,14 @@ void check_password(Context& context, NameAndPassword who, LoggedIn done) {
                           [&context, who = std::move(who), hash = user->password,
                            done = std::move(done)](Result<bool> fits) mutable {
                             auto now = v2store::Access{context.v2_store()}.find_user(who.name);
-                            if (!fits || !now) return done({});
+                            if (!fits) return done(fits.error());
+                            if (!now) return done(wrong_login());
                             // The password was changed meanwhile.
                             if (now->password != hash) {
                               return check_password(context, std::move(who), std::move(done));
                             }
-                            if (!*fits) return done({});
-                            done(Visitor{std::move(now)});
+                            if (!*fits) return done(wrong_login());
+                            done(std::optional{Visitor{std::move(now)}});
                           });
 }
 
@@ -55,20 +60,21 @@ bool is_v3_root(const Context& context, std::string_view name) {
   return context.has_v3_authentication() && user != nullptr && user->has_role(auth::kRoot);
 }
 
-Visitor v3_root() {
-  return {std::nullopt, true};
+Login v3_root() {
+  return std::optional{Visitor{std::nullopt, true}};
 }
 
 void check_v3_password(Context& context, const NameAndPassword& who, LoggedIn done) {
   const auth::Store& store = context.replica.access().store();
   const auto hash = store.password_hash_of(who.name);
-  if (!hash || !is_v3_root(context, who.name)) return done({});
+  if (!hash || !is_v3_root(context, who.name)) return done(wrong_login());
   context.passwords.check(who.name, *hash, who.password,
                           [&context, &store, name = who.name, hash = *hash,
                            done = std::move(done)](Result<bool> fits) mutable {
+                            if (!fits) return done(fits.error());
                             const auto now = store.password_hash_of(name);
-                            const bool is_right = fits && *fits && now && *now == hash;
-                            if (!is_right || !is_v3_root(context, name)) return done({});
+                            const bool is_right = *fits && now && *now == hash;
+                            if (!is_right || !is_v3_root(context, name)) return done(wrong_login());
                             done(v3_root());
                           });
 }
@@ -76,7 +82,7 @@ void check_v3_password(Context& context, const NameAndPassword& who, LoggedIn do
 void check_v3_token(const Context& context, std::string_view token, LoggedIn done) {
   const replica::Access& access = context.replica.access();
   const auto who = auth::identify({token, {}, auth::Via::gateway}, access.store(), access.tokens());
-  if (!who || !is_v3_root(context, who->username)) return done({});
+  if (!who || !is_v3_root(context, who->username)) return done(wrong_login());
   done(v3_root());
 }
 
@@ -102,7 +108,7 @@ bool has_authentication(const Context& context) {
 
 void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
   if (credentials.authorization.empty()) {
-    return done(visitor_by_certificate(context, credentials.common_name));
+    return done(std::optional{visitor_by_certificate(context, credentials.common_name)});
   }
   const auto who = parse_basic(credentials.authorization);
   if (!who) return check_v3_token(context, credentials.authorization, std::move(done));
@@ -110,18 +116,21 @@ void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
     return check_v3_password(context, *who, std::move(done));
   }
   check_password(
-      context, *who,
-      [&context, who = *who, done = std::move(done)](std::optional<Visitor> visitor) mutable {
-        if (visitor) return done(std::move(visitor));
-        check_v3_password(context, who, std::move(done));
+      context, *who, [&context, who = *who, done = std::move(done)](Login v2_login) mutable {
+        if (v2_login && *v2_login) return done(std::move(v2_login));
+        check_v3_password(context, who, [v2_login, done = std::move(done)](Login v3_login) mutable {
+          // The login is wrong only if both versions say so.
+          done(v3_login && !*v3_login ? std::move(v2_login) : std::move(v3_login));
+        });
       });
 }
 
-void check_root(Context& context, const Credentials& credentials, Callback<void(bool)> done) {
-  log_in(context, credentials,
-         [done = std::move(done)](const std::optional<Visitor>& visitor) mutable {
-           done(visitor && visitor->may_administer());
-         });
+void check_root(Context& context, const Credentials& credentials,
+                Callback<void(Result<bool>)> done) {
+  log_in(context, credentials, [done = std::move(done)](const Login& login) mutable {
+    if (!login) return done(login.error());
+    done(*login && (*login)->may_administer());
+  });
 }
 
 }  // namespace quorate::v2

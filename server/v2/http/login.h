@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/callback.h"
+#include "common/result.h"
 #include "server/net/http.h"
 #include "server/v2/auth/records.h"
 #include "server/v2/http/context.h"
@@ -31,11 +32,13 @@ struct Visitor {
 
 // Calls back with nothing if the login is wrong; the client is then not served as a guest either. A
 // version's users count only while its authentication is on. Root of version 3 may also send its
-// token.
-using LoggedIn = Callback<void(std::optional<Visitor>)>;
+// token. Calls back with an error if too many passwords wait to be checked.
+using Login = Result<std::optional<Visitor>>;
+using LoggedIn = Callback<void(Login)>;
 void log_in(Context& context, const Credentials& credentials, LoggedIn done);
 [[nodiscard]] bool has_authentication(const Context& context);  // of version 2
 // Calls back with true if the credentials are those of a user with the role root.
-void check_root(Context& context, const Credentials& credentials, Callback<void(bool)> done);
+void check_root(Context& context, const Credentials& credentials,
+                Callback<void(Result<bool>)> done);
 
 }  // namespace quorate::v2

@@ -114,8 +114,9 @@ class MembersCall final : public BodyCall {
   void carry_out() {
     if (method_ == "GET") return show();
     if (!v2store::Access{context().v2_store()}.is_enabled()) return change();
-    check_root(context(), credentials_, [self = Ptr{this}](bool is_root) {
-      if (is_root) return self->change();
+    check_root(context(), credentials_, [self = Ptr{this}](Result<bool> is_root) {
+      if (!is_root) return respond_busy(self->context(), self->exchange(), is_root.error());
+      if (*is_root) return self->change();
       v2::refuse(self->exchange(), 401, "Insufficient credentials");
     });
   }

@@ -84,6 +84,10 @@ void respond(const Context& context, net::Exchange& exchange, const v2store::Fai
                    std::move(body));
 }
 
+void respond_busy(const Context& context, net::Exchange& exchange, const Error& error) {
+  respond(context, exchange, {v2store::FailureCode::raft_internal, error.message, {}});
+}
+
 void refuse(net::Exchange& exchange, int status, std::string_view message,
             const net::HeaderLines& lines) {
   std::string body = R"({"message":)";

@@ -50,6 +50,9 @@ inline constexpr std::size_t kShortBytes = std::size_t{16} << 10;
 // value; if the budget has no capacity for it, the cause is truncated.
 void respond(const Context& context, net::Exchange& exchange, const v2store::Failure& failure);
 
+// Responds with error 300, after which clients try another member.
+void respond_busy(const Context& context, net::Exchange& exchange, const Error& error);
+
 // Responds with {"message":".."}, the error form of /v2/members and /v2/auth.
 void refuse(net::Exchange& exchange, int status, std::string_view message,
             const net::HeaderLines& lines = {kJson});

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/json/base64.h"
+#include "server/auth/errors.h"
 #include "server/http/text_handler.h"
 #include "server/v2/auth/administration.h"
 #include "server/v2/http/body_call.h"
@@ -59,8 +60,9 @@ class UsersCall final : public BodyCall {
   void check_login() {
     const bool has_own_root = Access{context().v2_store()}.is_enabled();
     if (!has_own_root && !context().has_v3_authentication()) return carry_out();
-    check_root(context(), credentials_, [self = Ptr{this}, has_own_root](bool is_root) {
-      if (is_root) return self->carry_out();
+    check_root(context(), credentials_, [self = Ptr{this}, has_own_root](Result<bool> is_root) {
+      if (!is_root) return respond_busy(self->context(), self->exchange(), is_root.error());
+      if (*is_root) return self->carry_out();
       refuse(self->exchange(), 401, has_own_root ? "Insufficient credentials" : kNeedsV3Root);
     });
   }
@@ -97,12 +99,16 @@ class UsersCall final : public BodyCall {
     }
     user_ = std::move(*user);
     if (user_.user.password.empty()) return attempt();
-    context().passwords.hash(user_.user.password,
-                             [self = Ptr{this}](const Result<std::string>& hash) {
-                               if (!hash || json::decode_base64(*hash, self->hash_))
-                                 return self->fail();
-                               self->attempt();
-                             });
+    context().passwords.hash(
+        user_.user.password,
+        [self = Ptr{this}](const Result<std::string>& hash) { self->hashed(hash); });
+  }
+  void hashed(const Result<std::string>& hash) {
+    if (!hash && hash.error() == auth::too_many_requests()) {
+      return respond_busy(context(), exchange(), hash.error());
+    }
+    if (!hash || json::decode_base64(*hash, hash_)) return fail();
+    attempt();
   }
 
   bool read_role() {

@@ -49,7 +49,7 @@ struct ServiceLimits {
 struct V2Users {
   std::function<bool()> has_authentication = [] { return false; };
   // Calls back with true for a user with the role root. `login`: an Authorization header.
-  std::function<void(std::string login, std::string common_name, Callback<void(bool)> done)>
+  std::function<void(std::string login, std::string common_name, Callback<void(Result<bool>)> done)>
       check_root{};
 };
 

@@ -15,8 +15,9 @@ Error needs_v2_root() {
 
 void check_v2_login(Services& services, const CallPtr& call, Callback<void()> go_on) {
   services.v2_users.check_root(call->context().token, call->context().common_name,
-                               [call, go_on = std::move(go_on)](bool is_root) mutable {
-                                 if (!is_root) return call->fail(needs_v2_root());
+                               [call, go_on = std::move(go_on)](Result<bool> is_root) mutable {
+                                 if (!is_root) return call->fail(is_root.error());
+                                 if (!*is_root) return call->fail(needs_v2_root());
                                  if (call->is_open()) go_on();
                                });
 }
@@ -37,11 +38,13 @@ void require_v2_root(Services& services, const CallPtr& call, Callback<void()> g
                      std::string_view password_in_request) {
   if (!has_only_v2_authentication(services)) return go_on();
   if (password_in_request.empty()) return check_v2_login(services, call, std::move(go_on));
-  services.v2_users.check_root(basic_login(auth::kRoot, password_in_request), {},
-                               [&services, call, go_on = std::move(go_on)](bool is_root) mutable {
-                                 if (is_root) return go_on();
-                                 check_v2_login(services, call, std::move(go_on));
-                               });
+  services.v2_users.check_root(
+      basic_login(auth::kRoot, password_in_request), {},
+      [&services, call, go_on = std::move(go_on)](Result<bool> is_root) mutable {
+        if (!is_root) return call->fail(is_root.error());
+        if (*is_root) return go_on();
+        check_v2_login(services, call, std::move(go_on));
+      });
 }
 
 }  // namespace quorate::v3

@@ -48,8 +48,9 @@ class Login : public net::Counted<Login> {
   // authentication is not enabled, and continues without a token.
   void check_v2_root() {
     const std::string login = basic_login(request_.name(), request_.password());
-    services_.v2_users.check_root(login, {}, [self = Ptr{this}, login](bool is_root) {
-      if (!is_root) return self->call_->fail(auth::not_enabled());
+    services_.v2_users.check_root(login, {}, [self = Ptr{this}, login](Result<bool> is_root) {
+      if (!is_root) return self->call_->fail(is_root.error());
+      if (!*is_root) return self->call_->fail(auth::not_enabled());
       etcdserverpb::AuthenticateResponse response;
       fill_header(self->services_.header(), *response.mutable_header());
       response.set_token(login);

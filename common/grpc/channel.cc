@@ -1,9 +1,10 @@
 #include "common/grpc/channel.h"
 
 #include <algorithm>
-#include <deque>
+#include <list>
+#include <optional>
 #include <ostream>
-#include <unordered_set>
+#include <unordered_map>
 #include <utility>
 
 #include "common/grpc/endpoint.h"
@@ -41,7 +42,7 @@ class Channel::State final : public CallState::Host {
   EventLoop& loop() override { return loop_; }
   std::size_t send_bytes_max() const override { return options_.send_bytes_max; }
   void begin_again(const std::shared_ptr<CallState>& call) override;
-  void ended(const std::shared_ptr<CallState>& call) override { calls_.erase(call); }
+  void ended(const std::shared_ptr<CallState>& call) override;
 
   std::shared_ptr<CallState> start(std::string_view method, const CallOptions& options,
                                    CallEvents events);
@@ -72,8 +73,10 @@ class Channel::State final : public CallState::Host {
   std::vector<std::unique_ptr<Link>> retired_;  // got a GOAWAY, but still have running calls
   std::size_t next_target_ = 0;
   bool has_started_ = false;
-  std::deque<std::shared_ptr<CallState>> waiting_;        // for a connection
-  std::unordered_set<std::shared_ptr<CallState>> calls_;  // all that have not ended
+  using Queue = std::list<std::shared_ptr<CallState>>;
+  Queue waiting_;  // for a connection
+  // All calls that have not ended, each with its position in `waiting_` if it is there.
+  std::unordered_map<std::shared_ptr<CallState>, std::optional<Queue::iterator>> calls_;
 };
 
 Channel::State::State(EventLoop& loop, ChannelOptions options, Rng rng)
@@ -86,7 +89,7 @@ Channel::State::State(EventLoop& loop, ChannelOptions options, Rng rng)
 }
 
 Channel::State::~State() {
-  while (!calls_.empty()) (*calls_.begin())->abandon();
+  while (!calls_.empty()) calls_.begin()->first->abandon();
 }
 
 // ---- Connections
@@ -117,8 +120,12 @@ void Channel::State::on_ready(Target& target) {
   target.is_ready = true;
   target.last_error = {};
   target.backoff = options_.backoff_first;
-  for (auto& call : std::exchange(waiting_, {})) {
-    if (!call->is_finished()) place(call);
+  // place() may queue a call again.
+  for (std::size_t left = waiting_.size(); left > 0 && !waiting_.empty(); --left) {
+    const auto call = std::move(waiting_.front());
+    waiting_.pop_front();
+    calls_.at(call).reset();
+    place(call);
   }
 }
 
@@ -180,7 +187,7 @@ std::shared_ptr<CallState> Channel::State::start(std::string_view method,
                                                  const CallOptions& options, CallEvents events) {
   thread_checker_.check();
   auto call = std::make_shared<CallState>(*this, method, options, std::move(events));
-  calls_.insert(call);
+  calls_.emplace(call, std::nullopt);
   call->start_deadline();
   if (!std::exchange(has_started_, true)) {
     for (const auto& target : targets_) connect(*target);
@@ -198,7 +205,12 @@ void Channel::State::place(const std::shared_ptr<CallState>& call) {
     call->finish_soon({Code::unavailable, "too many calls wait for a connection"});
     return;
   }
-  waiting_.push_back(call);
+  calls_.at(call) = waiting_.insert(waiting_.end(), call);
+}
+
+void Channel::State::ended(const std::shared_ptr<CallState>& call) {
+  if (const auto position = calls_.at(call)) waiting_.erase(*position);
+  calls_.erase(call);
 }
 
 bool Channel::State::begin(Target& target, const std::shared_ptr<CallState>& call) {

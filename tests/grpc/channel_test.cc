@@ -154,6 +154,24 @@ TEST_CASE("without a live endpoint a call waits until its deadline") {
   CHECK(channel.troubles().size() == 2);
 }
 
+TEST_CASE("only calls that still wait count against the limit of waiting calls") {
+  Fixture fixture;
+  ChannelOptions options = to({unused_endpoint()});
+  options.waiting_calls_max = 1;
+  Channel channel{fixture.loop, options, fixture.rng};
+  const auto code_of_call = [&] {
+    const CallOptions brief{.deadline = std::chrono::steady_clock::now() + 20ms, .metadata = {}};
+    return call_unary(channel, kMethod, "x", brief).error().code;
+  };
+  CHECK(code_of_call() == Code::deadline_exceeded);
+  CHECK(code_of_call() == Code::deadline_exceeded);
+  {
+    const Call abandoned = channel.start(kMethod, patient(), {});
+    CHECK(fixture.ask(channel, "x").error().code == Code::unavailable);
+  }
+  CHECK(code_of_call() == Code::deadline_exceeded);
+}
+
 TEST_CASE("a call that waits begins as soon as an endpoint comes to life") {
   Fixture fixture;
   ScriptedPeer peer{fixture.loop, ScriptedPeer::Voice::http2};

@@ -165,6 +165,7 @@ CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& ca
   if (!is_in_time || !loop_.run_until([&] { return arrival.end.has_value(); }, until)) {
     return CallError{kTimeIsUp, {}, true};
   }
+  if (call.on_index && arrival.response.status == 200) call.on_index(arrival.response.index);
   if (!*arrival.end) {
     return unsent_unless(asked.may_have_left(),
                          reached_nobody(*server, arrival.end->error().message));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <iosfwd>
 #include <optional>
 #include <string>
@@ -22,6 +23,9 @@ struct Call {
   bool is_wait = false;               // the response may take any length of time
   // True if a repeated call has the same effect and response. A GET always counts as idempotent.
   bool is_idempotent = false;
+  // Gets the X-Etcd-Index of each response with status 200, even if its body never arrives. It may
+  // change the query for the next endpoint.
+  std::function<void(std::uint64_t)> on_index{};
 };
 
 struct Response {

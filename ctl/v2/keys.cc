@@ -1,6 +1,7 @@
 #include "ctl/v2/keys.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -78,16 +79,28 @@ Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant
 
 Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
                                      std::uint64_t& after) {
-  const KeyCall call{"GET",
-                     key,
-                     {{"recursive", is_recursive ? "true" : "false"},
-                      {"wait", "true"},
-                      {"waitIndex", std::to_string(after == 0 ? 0 : after + 1)}},
-                     std::nullopt,
-                     true};
+  const auto query_from = [&](std::uint64_t index) {
+    return encode_form({{"recursive", is_recursive ? "true" : "false"},
+                        {"wait", "true"},
+                        {"waitIndex", std::to_string(index)}});
+  };
+  Call call = to_call({"GET", key, {}, std::nullopt, true});
+  call.query = query_from(after == 0 ? 0 : after + 1);
+  // A wait "from now on" may end without a change. The next one continues where it began.
+  bool is_continued = false;
+  call.on_index = [&](std::uint64_t index) {
+    if (after != 0 || is_continued || index == 0) return;
+    is_continued = true;
+    call.query = query_from(index + 1);
+  };
   for (;;) {
-    const auto response = session.cluster().ask(to_call(call), Cluster::Instant::max());
+    const auto response = session.cluster().ask(call, Cluster::Instant::max());
     if (!response) return failure_of(kExitServerError, response.error());
+    // The history no longer reaches back that far (error 401), so begin anew.
+    if (response->status == 400 && std::exchange(is_continued, false)) {
+      call.query = query_from(0);
+      continue;
+    }
     auto parsed = read_response(*response);
     if (!parsed) return parsed.error();
     if (*parsed) {

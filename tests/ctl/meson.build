@@ -4,7 +4,9 @@ test(
   args : ['-B', files('password_prompt_test.py'), quoratectl],
 )
 
-foreach name : ['data_copy', 'file_hash', 'migrate', 'mirror', 'saved_files', 'utility']
+foreach name : [
+  'data_copy', 'file_hash', 'migrate', 'mirror', 'saved_files', 'utility', 'v2_watch',
+]
   test(
     'ctl_' + name,
     find_program('/usr/bin/python3'),

@@ -1,0 +1,90 @@
+#!/usr/bin/python3 -B
+"""A watch of version 2 misses no change when its first wait ends without one.
+
+    v2_watch_test.py --quoratectl PROGRAM --server PROGRAM
+"""
+
+import argparse
+import http.server
+import os
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))),
+                                "process"))
+from member import WAIT_SECONDS, Member  # noqa: E402
+from v2_client import ask, connect  # noqa: E402
+
+
+class Proxy(http.server.BaseHTTPRequestHandler):
+    """Passes waits on to the member. The first wait gets only its head."""
+
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self):
+        test = self.server.test
+        test.waits += 1
+        connection = connect(test.member)
+        connection.request("GET", self.path)
+        response = connection.getresponse()
+        if test.waits == 1:
+            test.between_waits()
+        else:
+            ask(test.member, "PUT", "/key", value="later")
+        body = b"" if test.waits == 1 else response.read()
+        connection.close()
+        self.send_response(response.status)
+        self.send_header("X-Etcd-Index", response.getheader("X-Etcd-Index"))
+        self.send_header("Content-Length", 1 if test.waits == 1 and test.is_cut else len(body))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+class WatchTest(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory(prefix="quorate-watch-")
+        self.addCleanup(directory.cleanup)
+        self.member = Member(options.server, directory.name, "--enable-v2")
+        self.addCleanup(self.member.kill)
+        self.waits = 0
+        self.is_cut = False
+        self.between_waits = lambda: ask(self.member, "PUT", "/key", value="between")
+
+    def watch(self):
+        with http.server.HTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+            proxy.test = self
+            threading.Thread(target=proxy.serve_forever).start()
+            url = f"http://127.0.0.1:{proxy.server_port}"
+            try:
+                return subprocess.run(
+                    [options.quoratectl, "--v2", "--no-sync", f"--endpoints={url},{url}", "watch",
+                     "/key"], stdout=subprocess.PIPE, text=True, check=True,
+                    timeout=WAIT_SECONDS).stdout
+            finally:
+                proxy.shutdown()
+
+    def test_after_an_empty_response(self):
+        self.assertEqual(self.watch(), "between\n")
+
+    def test_after_a_lost_connection(self):
+        self.is_cut = True
+        self.assertEqual(self.watch(), "between\n")
+
+    def test_a_watch_that_is_older_than_the_history_goes_on(self):
+        self.between_waits = lambda: [ask(self.member, "PUT", "/other") for _ in range(1001)]
+        self.assertEqual(self.watch(), "later\n")
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
+    parser.add_argument("--quoratectl", required=True)
+    parser.add_argument("--server", required=True)
+    options, rest = parser.parse_known_args()
+    unittest.main(argv=[sys.argv[0], *rest], warnings="ignore")

@@ -26,7 +26,6 @@ LONG_HEADER_LINES = 260
 LONG_HEADERS = {
     "server/raft/node.h",
     "server/raft/state.h",
-    "server/replica/replica.h",
     "tests/wal/log_host.h",
 }
 

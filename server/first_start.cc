@@ -55,7 +55,7 @@ std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
                            "the cluster, add it anew, and start it to join"};
 }
 
-datadir::FirstCluster form(const config::Config& config, const InitialCluster& cluster) {
+datadir::FirstCluster bootstrap(const config::Config& config, const InitialCluster& cluster) {
   const datadir::FirstCluster first{cluster, config.member.name,
                                     config.cluster.initial_cluster_token};
   const auto others = others_of(cluster, config.member.name);
@@ -115,7 +115,7 @@ datadir::FirstCluster first_cluster(const config::Config& config) {
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) throw std::runtime_error{cluster.error().message};
   const bool joins = config.cluster.state == config::ClusterState::existing;
-  return joins ? join(config, *cluster) : form(config, *cluster);
+  return joins ? join(config, *cluster) : bootstrap(config, *cluster);
 }
 
 void check_restored_member(const config::Config& config, const datadir::DataDir& data) {

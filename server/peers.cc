@@ -77,7 +77,7 @@ MemberId Peers::heir() const {
   MemberId heir;
   std::optional<EventLoop::Instant> longest;
   for (const auto& peer : transport_.peers()) {
-    const auto* member = replica_->members().find(peer.id);
+    const auto* member = replica_->state().members().find(peer.id);
     if (!peer.active_since || member == nullptr || member->is_learner) continue;
     if (longest && *longest <= *peer.active_since) continue;
     longest = peer.active_since;
@@ -106,12 +106,12 @@ bool Peers::leads() const {
 
 void Peers::renew_lease(LeaseId id, replica::LeaseRenewed done) {
   if (!leads()) return done(Error{Code::failed_precondition, "not a primary lessor"});
-  replica_->renew_lease(id, std::move(done));
+  replica_->leases().renew(id, std::move(done));
 }
 
 void Peers::look_up_lease(LeaseId id, replica::LeaseFound done) {
   if (!leads()) return done(Error{Code::failed_precondition, "not a primary lessor"});
-  replica_->look_up_lease(id, std::move(done));
+  replica_->leases().look_up(id, std::move(done));
 }
 
 void Peers::hash_kv(Revision at, replica::KvHashed done) {
@@ -125,7 +125,7 @@ std::optional<replica::Position> Peers::position() const {
 
 void Peers::promote_member(MemberId id, replica::MembersChanged done) {
   if (!leads()) return done(Error{Code::failed_precondition, "etcdserver: not leader"});
-  replica_->promote_member(id, std::move(done));
+  replica_->members().promote(id, std::move(done));
 }
 
 }  // namespace quorate

@@ -53,7 +53,7 @@ Server::Parts::Parts(const config::Config& c, const Clock& clock_in, Log log_in)
   peers.emplace(config, data.identity, snapshots, loop, clock, log, metrics.network,
                 [this] { removed(); });
   wal_port.emplace(*data.wal, metrics.disk, loop, clock,
-                   [this] { return replica->members().size() == 1; });
+                   [this] { return replica->state().members().size() == 1; });
   snapshot_loader.emplace(data_layout(config.member), *data.backend, loop);
   backups.emplace(config, data, metrics.backup, loop, clock, log);
   replica.emplace(replica_config(config, data.identity),

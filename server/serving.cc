@@ -114,7 +114,7 @@ void Server::Parts::look_at_disks() {
 void Server::Parts::note_disk_space(std::uint64_t free_bytes) {
   is_asking_disks = false;
   const bool is_full = free_bytes < kDiskSpaceMin;
-  replica->set_disk_space(is_full ? 0 : free_bytes);
+  replica->quota().set_disk_space(is_full ? 0 : free_bytes);
   if (is_full) step_down->look_at_disk(wal_port->waits(), is_full);
   if (is_full == std::exchange(is_disk_full, is_full)) return;
   if (is_full) {

@@ -12,51 +12,51 @@ namespace quorate {
 
 class Snapshots::Outgoing final : public peer::OutgoingSnapshot {
  public:
-  Outgoing(Snapshots& owner, replica::SnapshotFormat form)
+  Outgoing(Snapshots& owner, replica::SnapshotFormat format)
       : owner_{owner},
-        copy_{std::make_unique<backend::SnapshotSource>(owner.layout_.backend.string(), form,
-                                                        owner.executor_)} {
+        source_{std::make_unique<backend::SnapshotSource>(owner.layout_.backend.string(), format,
+                                                          owner.executor_)} {
     owner_.outgoing_.insert(this);
   }
   ~Outgoing() override {
-    copy_->cancel();
-    owner_.disposer_.dispose(std::move(copy_));
+    source_->cancel();
+    owner_.disposer_.dispose(std::move(source_));
     owner_.outgoing_.erase(this);
   }
 
-  void stop() { copy_->stop(); }
+  void stop() { source_->stop(); }
 
   // `begun` owns this object.
   void begin(Callback<void(Status)> begun) {
-    copy_->begin([this, begun = std::move(begun)](const Status& status) mutable {
-      begun(status ? read_place() : status);
+    source_->begin([this, begun = std::move(begun)](const Status& status) mutable {
+      begun(status ? read_meta() : status);
     });
   }
 
-  const raft::SnapshotMeta& place() const override { return place_; }
-  std::string document() const override { return copy_->document(); }
-  std::uint64_t bytes() const override { return copy_->bytes(); }
-  void next(Callback<void(Result<std::string>)> done) override { copy_->next(std::move(done)); }
+  const raft::SnapshotMeta& meta() const override { return meta_; }
+  std::string document() const override { return source_->document(); }
+  std::uint64_t bytes() const override { return source_->bytes(); }
+  void next(Callback<void(Result<std::string>)> done) override { source_->next(std::move(done)); }
 
  private:
-  Status read_place() {
-    auto conf = replica::parse_conf_state(copy_->place().conf_state);
+  Status read_meta() {
+    auto conf = replica::parse_conf_state(source_->meta().conf_state);
     if (!conf) return conf.error();
-    place_ = {copy_->place().applied, copy_->place().term, *std::move(conf)};
+    meta_ = {source_->meta().applied, source_->meta().term, *std::move(conf)};
     return {};
   }
 
   Snapshots& owner_;
-  std::unique_ptr<backend::SnapshotSource> copy_;
-  raft::SnapshotMeta place_;
+  std::unique_ptr<backend::SnapshotSource> source_;
+  raft::SnapshotMeta meta_;
 };
 
 class Snapshots::Incoming final : public peer::IncomingSnapshot {
  public:
-  Incoming(Snapshots& owner, const raft::SnapshotMeta& place, replica::SnapshotFormat form,
+  Incoming(Snapshots& owner, const raft::SnapshotMeta& meta, replica::SnapshotFormat format,
            std::string document)
       : owner_{owner},
-        job_{std::make_unique<Job>(owner.layout_, place, form, std::move(document))} {
+        job_{std::make_unique<Job>(owner.layout_, meta, format, std::move(document))} {
     if (owner.replica_ == nullptr) return;
     // Remove snapshots that were received earlier but not installed, because the log had caught up.
     job_->thread.post([layout = owner.layout_, applied = owner.replica_->applied()] {
@@ -79,9 +79,9 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
 
  private:
   struct Job {
-    Job(const datadir::Layout& layout, const raft::SnapshotMeta& place,
-        replica::SnapshotFormat form, std::string document)
-        : receiver{layout, place, form, std::move(document), is_cancelled} {}
+    Job(const datadir::Layout& layout, const raft::SnapshotMeta& meta,
+        replica::SnapshotFormat format, std::string document)
+        : receiver{layout, meta, format, std::move(document), is_cancelled} {}
 
     std::atomic<bool> is_cancelled = false;
     datadir::SnapshotReceiver receiver;
@@ -107,15 +107,15 @@ void Snapshots::stop() {
   replica_ = nullptr;
 }
 
-void Snapshots::open(replica::SnapshotFormat form, Opened done) {
+void Snapshots::open(replica::SnapshotFormat format, Opened done) {
   if (replica_ == nullptr) return done(Error{Code::unavailable, "this member is not ready"});
   // Raft requires that the snapshot holds every entry applied so far, so wait for the backend.
   replica_->when_written(
-      [this, form, done = std::move(done)]() mutable { begin(form, std::move(done)); });
+      [this, format, done = std::move(done)]() mutable { begin(format, std::move(done)); });
 }
 
-void Snapshots::begin(replica::SnapshotFormat form, Opened done) {
-  auto snapshot = std::make_unique<Outgoing>(*this, form);
+void Snapshots::begin(replica::SnapshotFormat format, Opened done) {
+  auto snapshot = std::make_unique<Outgoing>(*this, format);
   Outgoing& begun = *snapshot;
   begun.begin(
       [snapshot = std::move(snapshot), done = std::move(done)](const Status& status) mutable {
@@ -124,10 +124,10 @@ void Snapshots::begin(replica::SnapshotFormat form, Opened done) {
       });
 }
 
-std::unique_ptr<peer::IncomingSnapshot> Snapshots::receive(const raft::SnapshotMeta& place,
-                                                           replica::SnapshotFormat form,
+std::unique_ptr<peer::IncomingSnapshot> Snapshots::receive(const raft::SnapshotMeta& meta,
+                                                           replica::SnapshotFormat format,
                                                            std::string document) {
-  return std::make_unique<Incoming>(*this, place, form, std::move(document));
+  return std::make_unique<Incoming>(*this, meta, format, std::move(document));
 }
 
 }  // namespace quorate

@@ -28,16 +28,16 @@ class Snapshots final : public peer::SnapshotStore {
   // Stops the outgoing snapshots. No snapshot reads the backend afterwards.
   void stop();
 
-  void open(replica::SnapshotFormat form, Opened done) override;
-  std::unique_ptr<peer::IncomingSnapshot> receive(const raft::SnapshotMeta& place,
-                                                  replica::SnapshotFormat form,
+  void open(replica::SnapshotFormat format, Opened done) override;
+  std::unique_ptr<peer::IncomingSnapshot> receive(const raft::SnapshotMeta& meta,
+                                                  replica::SnapshotFormat format,
                                                   std::string document) override;
 
  private:
   class Outgoing;
   class Incoming;
 
-  void begin(replica::SnapshotFormat form, Opened done);
+  void begin(replica::SnapshotFormat format, Opened done);
 
   datadir::Layout layout_;
   Executor& executor_;

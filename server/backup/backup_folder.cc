@@ -119,7 +119,7 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion
   try {
     backend::EtcdSnapshot snapshot{backend_path, is_cancelled};
     // The clock is read second, so that the file holds nothing later than its time.
-    info.point = {snapshot.place().applied, {}, clock.wall()};
+    info.point = {snapshot.meta().applied, {}, clock.wall()};
     const auto bytes =
         write_snapshot(snapshot, make_label(origin_, occasion, info.point.time), **file);
     if (!bytes) return fail(bytes.error());

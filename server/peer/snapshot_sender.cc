@@ -51,7 +51,7 @@ void SnapshotSender::opened(Result<std::unique_ptr<OutgoingSnapshot>> snapshot) 
 }
 
 void SnapshotSender::start() {
-  message_.snapshot = snapshot_->place();
+  message_.snapshot = snapshot_->meta();
   http::Request request{
       .method = "POST", .target = "/raft/snapshot", .headers = peer_headers_of(context_.me)};
   request.headers.push_back(

@@ -19,7 +19,7 @@ class OutgoingSnapshot {
   virtual ~OutgoingSnapshot() = default;
   // The snapshot's position in the log. It is from the moment when the snapshot was made, which may
   // be later than Raft's request.
-  [[nodiscard]] virtual const raft::SnapshotMeta& place() const = 0;
+  [[nodiscard]] virtual const raft::SnapshotMeta& meta() const = 0;
   // The data of raftpb.Snapshot: for etcd, its v2 store, which includes the members.
   [[nodiscard]] virtual std::string document() const = 0;
   // The size of the database file: see peer/handlers/snapshot_handler.h.

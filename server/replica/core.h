@@ -1,21 +1,24 @@
-// The state that the parts of a replica share, and their interface for proposing log entries.
+// What the parts of a replica share: its settings, its state, and the parts that all others call.
 #pragma once
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "common/clock.h"
 #include "common/log/log.h"
+#include "common/thread_checker.h"
 #include "server/raft/node.h"
 #include "server/replica/apply/state_machine.h"
 #include "server/replica/config.h"
 #include "server/replica/propose/pending.h"
 #include "server/replica/propose/request_ids.h"
-#include "server/replica/read/read_index.h"
 
 namespace quorate::replica {
+
+class Consensus;
+class Proposer;
+class Reads;
 
 // Time in heartbeat intervals since the start.
 class Ticks {
@@ -31,51 +34,44 @@ class Ticks {
   std::uint64_t now_ = 0;
 };
 
-// Receives the outcome of a v2 request. The node in it is valid only during the call.
-using V2Done = Callback<void(Result<V2Outcome>)>;
-
-// Thread: main.
-class Consensus {
+// Whether the member serves, was stopped, or has halted. None of the three is ever undone.
+class Lifecycle {
  public:
-  virtual ~Consensus() = default;
+  explicit Lifecycle(TaskPort& tasks) : tasks_{tasks} {}
 
-  // The request becomes a log entry at the end of the turn, or later if there is no leader.
-  // `wire`: the bytes `request` was parsed from; they go into the log as they are.
-  virtual void propose(auth::Identity who, Request request, std::string_view wire,
-                       CommandDone done) = 0;
-  virtual void propose(v2store::Command request, V2Done done) = 0;
-  template <class Message>
-  void propose_own(auth::Identity who, Message request, CommandDone done) {
-    const std::string wire = request.SerializeAsString();
-    propose(std::move(who), std::move(request), wire, std::move(done));
-  }
-  // Proposes a write of the cluster's own nodes in the v2 store: see apply/cluster_keys.h. The
-  // quota never refuses it.
-  virtual void publish(v2store::Command node, CommandDone done) = 0;
-  // Proposes a membership change. `change` is a serialized raftpb.ConfChange.
-  virtual void propose_change(RequestId id, std::string change) = 0;
-  // True if a proposal made now goes to Raft in this turn.
-  [[nodiscard]] virtual bool may_propose() const = 0;
-  // Calls back as soon as a read of the local state is linearizable.
-  virtual void confirm_read(ReadWaiter waiter) = 0;
-
-  [[nodiscard]] virtual const raft::Node& node() const = 0;
-  virtual void step(const raft::Event& event) = 0;
-
-  [[nodiscard]] virtual Position position() const = 0;
+  void begin_serving() { is_serving_ = true; }
+  // New requests fail from now on.
+  void stop() { is_stopped_ = true; }
   // Takes this member out of service for good. See TaskPort::halt().
-  virtual void halt(std::string sentence) = 0;
+  void halt(const std::string& sentence) {
+    if (!std::exchange(is_halted_, true)) tasks_.halt(sentence);
+  }
+
+  [[nodiscard]] bool is_serving() const { return is_serving_; }
+  [[nodiscard]] bool is_stopped() const { return is_stopped_; }
+  [[nodiscard]] bool is_halted() const { return is_halted_; }
+
+ private:
+  TaskPort& tasks_;
+  bool is_serving_ = false;
+  bool is_stopped_ = false;
+  bool is_halted_ = false;
 };
 
-// Everything referenced here must outlive the parts of the replica.
+// The replica owns everything referenced here. The parts call each other in circles, so some of
+// them are built after their users: a constructor must not call `consensus`, `proposer` or `reads`.
 struct Core {
   const Config& config;
   const Clock& clock;
   const Log& log;
   const Ticks& ticks;
+  ThreadChecker& thread;
+  Lifecycle& lifecycle;
   RequestIds& ids;
-  StateMachine& machine;
+  StateMachine& state;
   Consensus& consensus;
+  Proposer& proposer;
+  Reads& reads;
 };
 
 }  // namespace quorate::replica

@@ -4,7 +4,11 @@
 #include <memory>
 #include <utility>
 
+#include "common/ensure.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
+#include "server/replica/propose/proposer.h"
+#include "server/replica/read/reads.h"
 
 namespace quorate::replica {
 namespace {
@@ -52,9 +56,10 @@ void LeaseCoordinator::end_turn() {
   respond_to_renewals();
   give_up_look_ups();
   if (!std::exchange(is_awake_, false) || !expiry().is_primary()) return;
+  ENSURE(core_.consensus.node().role() == raft::Role::leader);
   // A revoke must go to Raft in this turn. If it waited, this member could lose leadership and
   // forward it to a new leader, with which the client has renewed the lease.
-  if (!core_.consensus.may_propose()) return;
+  if (!core_.proposer.may_propose()) return;
   // The earlier revokes are still in the log. Proposing them again would only make the log longer.
   if (stands_still) return;
   const auto due = expiry().poll(core_.clock.now(), kTimersPerTurn);
@@ -66,7 +71,7 @@ void LeaseCoordinator::end_turn() {
 // A key whose lease is gone has expired. The deletion goes through the log as a plain transaction,
 // so members of earlier releases apply it in the same way.
 void LeaseCoordinator::delete_orphans() {
-  const lease::LeaseTable::Orphans& orphans = core_.machine.leases().lease_table().orphans();
+  const lease::LeaseTable::Orphans& orphans = core_.state.leases().lease_table().orphans();
   if (orphans.empty() || orphans_under_way_ > 0 || core_.ticks.now() < orphans_retry_tick_) return;
   std::vector<std::string> keys;
   for (auto it = orphans.begin(); it != orphans.end() && keys.size() < kOrphansPerTick; ++it) {
@@ -79,8 +84,8 @@ void LeaseCoordinator::delete_orphans() {
 
 // The transaction's compare protects a key that a client puts again in the meantime.
 void LeaseCoordinator::delete_orphan(const std::string& key) {
-  const auto state = core_.machine.store().index().find(key);
-  if (!state) return core_.machine.leases().attachments().detach(key);
+  const auto state = core_.state.store().index().find(key);
+  if (!state) return core_.state.leases().attachments().detach(key);
   auto request = std::make_shared<etcdserverpb::TxnRequest>();
   etcdserverpb::Compare& unchanged = *request->add_compare();
   unchanged.set_key(key);
@@ -89,11 +94,11 @@ void LeaseCoordinator::delete_orphan(const std::string& key) {
   request->add_success()->mutable_request_delete_range()->set_key(key);
   const std::string wire = request->SerializeAsString();
   ++orphans_under_way_;
-  core_.consensus.propose(core_.machine.access().root(), TxnPtr{std::move(request)}, wire,
-                          [this](const Command&, const Result<Applied>& result) {
-                            --orphans_under_way_;
-                            if (!result) orphans_retry_tick_ = core_.ticks.deadline();
-                          });
+  core_.proposer.propose(core_.state.access().root(), TxnPtr{std::move(request)}, wire,
+                         [this](const Command&, const Result<Applied>& result) {
+                           --orphans_under_way_;
+                           if (!result) orphans_retry_tick_ = core_.ticks.deadline();
+                         });
 }
 
 bool LeaseCoordinator::is_standing_still() {
@@ -108,14 +113,14 @@ bool LeaseCoordinator::is_standing_still() {
 void LeaseCoordinator::revoke(LeaseId id) {
   etcdserverpb::LeaseRevokeRequest request;
   request.set_id(id.value());
-  core_.consensus.propose_own(core_.machine.access().root(), std::move(request),
-                              [this, id](const Command&, const Result<Applied>& result) {
-                                if (result) {
-                                  ++core_.machine.counters().leases_expired;
-                                } else {
-                                  expiry().revoke_failed(id);
-                                }
-                              });
+  core_.proposer.propose_own(core_.state.access().root(), std::move(request),
+                             [this, id](const Command&, const Result<Applied>& result) {
+                               if (result) {
+                                 ++core_.state.counters().leases_expired;
+                               } else {
+                                 expiry().revoke_failed(id);
+                               }
+                             });
 }
 
 void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoints,
@@ -126,7 +131,7 @@ void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoi
     checkpoint->set_id(each.id.value());
     checkpoint->set_remaining_ttl(each.remaining);
   }
-  core_.consensus.propose_own(
+  core_.proposer.propose_own(
       {}, std::move(request),
       [done = std::move(done), ttl](const Command&, const Result<Applied>& result) mutable {
         if (!done) return;
@@ -138,6 +143,8 @@ void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoi
 // ---- Keep-alives
 
 void LeaseCoordinator::renew(LeaseId id, LeaseRenewed done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
   renew({id, core_.ticks.deadline(), std::move(done)});
 }
 
@@ -158,7 +165,7 @@ void LeaseCoordinator::renew(Renewal renewal) {
     case lease::Renewal::State::renewed:
       break;
   }
-  ++core_.machine.counters().leases_renewed;
+  ++core_.state.counters().leases_renewed;
   if (!renewed.must_clear_checkpoint) return renewal.done(renewed.ttl);
   // Clear the checkpoint, or the next leader would expire the lease too early.
   checkpoint({{renewal.id, 0}}, std::move(renewal.done), renewed.ttl);
@@ -167,11 +174,11 @@ void LeaseCoordinator::renew(Renewal renewal) {
 // The client may know of a grant that this member has not applied yet, or that another leader has
 // committed. So the lease counts as gone only after a read index is confirmed.
 void LeaseCoordinator::confirm_with_read_index(Renewal renewal) {
-  core_.consensus.confirm_read([this, renewal = std::move(renewal)](const Status& status) mutable {
+  core_.reads.confirm([this, renewal = std::move(renewal)](const Status& status) mutable {
     if (!status) return renewals_.push_back(std::move(renewal));  // the next tick tries again
     running_at_ = core_.clock.now();
     const bool is_gone =
-        expiry().is_primary() && !core_.machine.leases().lease_table().find(renewal.id);
+        expiry().is_primary() && !core_.state.leases().lease_table().find(renewal.id);
     if (is_gone) return renewal.done(std::int64_t{0});
     renew(std::move(renewal));
   });
@@ -215,6 +222,8 @@ void LeaseCoordinator::respond_to_renewals() {
 // ---- TTL lookups
 
 void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
   if (expiry().is_primary()) {
     const auto remaining = expiry().remaining(id, core_.clock.now());
     return remaining ? done(view(id, remaining)) : confirm_with_read_index(id, std::move(done));
@@ -230,12 +239,11 @@ void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
 
 // As for renewals, a lease counts as gone only after a read index is confirmed.
 void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done) {
-  core_.consensus.confirm_read(
-      [this, unknown, done = std::move(done)](const Status& status) mutable {
-        if (!status) return done(status.error());
-        if (!expiry().is_primary()) return done(no_leader());
-        done(view(unknown, expiry().remaining(unknown, core_.clock.now())));
-      });
+  core_.reads.confirm([this, unknown, done = std::move(done)](const Status& status) mutable {
+    if (!status) return done(status.error());
+    if (!expiry().is_primary()) return done(no_leader());
+    done(view(unknown, expiry().remaining(unknown, core_.clock.now())));
+  });
 }
 
 void LeaseCoordinator::leader_found(RequestId question, const Result<LeaseView>& lease) {
@@ -257,7 +265,7 @@ void LeaseCoordinator::give_up_look_ups() {
 
 // `remaining` comes from the leader. The granted TTL and the keys come from the local lease table.
 LeaseView LeaseCoordinator::view(LeaseId id, std::optional<std::int64_t> remaining) const {
-  const auto& lease_table = core_.machine.leases().lease_table();
+  const auto& lease_table = core_.state.leases().lease_table();
   LeaseView lease{.remaining = remaining};
   if (const auto record = lease_table.find(id)) lease.granted = record->ttl;
   lease_table.visit_keys(id, [&](std::string_view key) { lease.keys.emplace_back(key); });

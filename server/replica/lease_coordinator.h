@@ -16,9 +16,18 @@ namespace quorate::replica {
 // Thread: main.
 class LeaseCoordinator {
  public:
-  LeaseCoordinator(const Core& core, PeerPort& peers) : core_{core}, peers_{peers} {}
+  LeaseCoordinator(const Core& core, PeerPort& peers, Rng& rng)
+      : core_{core}, peers_{peers}, rng_{rng} {}
 
-  // ---- Events
+  // ---- Requests
+
+  // Resets the lease to its full TTL. `done` gets 0 if the lease does not exist.
+  void renew(LeaseId id, LeaseRenewed done);
+  void look_up(LeaseId id, LeaseFound done);
+  // A random id for a grant that names none.
+  [[nodiscard]] LeaseId unused_id() { return core_.state.leases().lease_table().unused_id(rng_); }
+
+  // ---- For the other parts of the replica
 
   void tick();
   // Makes the end of this turn check what is due. Call after a tick or a revoke.
@@ -30,11 +39,6 @@ class LeaseCoordinator {
   void end_turn();
   // Fails all waiting requests.
   void stop(const Error& error);
-
-  // ---- Requests: see Replica
-
-  void renew(LeaseId id, LeaseRenewed done);
-  void look_up(LeaseId id, LeaseFound done);
 
  private:
   // A keep-alive that waits for the leader, or for the revoke of its expired lease.
@@ -53,7 +57,7 @@ class LeaseCoordinator {
     RequestId question;
   };
 
-  [[nodiscard]] lease::ExpiryTracker& expiry() const { return core_.machine.leases().expiry(); }
+  [[nodiscard]] lease::ExpiryTracker& expiry() const { return core_.state.leases().expiry(); }
   [[nodiscard]] bool is_standing_still();
   [[nodiscard]] bool was_stopped() const;
   void revoke(LeaseId id);
@@ -73,6 +77,7 @@ class LeaseCoordinator {
 
   Core core_;
   PeerPort& peers_;
+  Rng& rng_;
   std::deque<Renewal> renewals_;
   std::deque<LookUp> look_ups_;
   bool is_awake_ = false;

@@ -1,15 +1,18 @@
 #include "server/replica/v2_expiry.h"
 
+#include "server/replica/consensus.h"
+#include "server/replica/propose/proposer.h"
+
 namespace quorate::replica {
 
 void V2Expiry::tick() {
   if (is_expiring_ || core_.consensus.node().role() != raft::Role::leader) return;
-  if (!core_.machine.leases().expiry().is_primary()) return;
-  const auto due = core_.machine.v2_store().expiry_due(core_.clock.wall());
+  if (!core_.state.leases().expiry().is_primary()) return;
+  const auto due = core_.state.v2_store().expiry_due(core_.clock.wall());
   if (!due) return;
   is_expiring_ = true;
-  core_.consensus.propose({.operation = v2store::Operation::expire, .time = *due},
-                          [this](const Result<V2Outcome>&) { is_expiring_ = false; });
+  core_.proposer.propose({.operation = v2store::Operation::expire, .time = *due},
+                         [this](const Result<V2Outcome>&) { is_expiring_ = false; });
 }
 
 }  // namespace quorate::replica

@@ -43,10 +43,11 @@ void AutoCompactor::compact(Revision at) {
   etcdserverpb::CompactionRequest request;
   request.set_revision(at.value());
   const std::string wire = request.SerializeAsString();
-  replica_.propose(std::move(request), wire,
-                   [this, at](const replica::Command&, const Result<replica::Applied>& result) {
-                     done(at, result);
-                   });
+  replica_.proposer().propose(
+      std::move(request), wire,
+      [this, at](const replica::Command&, const Result<replica::Applied>& result) {
+        done(at, result);
+      });
 }
 
 void AutoCompactor::done(Revision at, const Result<replica::Applied>& result) {

@@ -34,7 +34,7 @@ std::optional<backup::Point> settled_state(replica::Replica& replica) {
   const replica::RaftStatus status = replica.raft_status();
   const Index applied = replica.applied();
   if (status.leader == MemberId{} || applied < replica.node().commit_index() ||
-      replica.machine().batch().after != applied || replica.is_installing_snapshot()) {
+      replica.state().batch().after != applied || replica.is_installing_snapshot()) {
     return std::nullopt;
   }
   return backup::Point{applied, replica.store().revision(), {}};

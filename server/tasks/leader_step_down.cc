@@ -24,7 +24,7 @@ bool LeaderStepDown::before_stop() {
   // A transfer that has failed is not repeated.
   timers_.arm(timeout_, election_timeout_,
               [this] { transfers_before_stop_ = kTransfersBeforeStopMax; });
-  replica_.move_leader(heir, [](const Status&) {});
+  replica_.leader_transfer().move_to(heir, [](const Status&) {});
   return false;
 }
 
@@ -38,7 +38,7 @@ void LeaderStepDown::look_at_disk(std::chrono::nanoseconds log_waits, bool is_fu
   log_.warn(stalls ? "the log's disk stands still; another member shall lead"
                    : "the disk of the data directory is nearly full; another member shall lead",
             {{"log-waits", log_waits}, {"transferee", to_hex(heir)}});
-  replica_.move_leader(heir, [log = log_](const Status& moved) {
+  replica_.leader_transfer().move_to(heir, [log = log_](const Status& moved) {
     if (!moved) log.warn("the lead could not be given away", {{"error", moved.error().message}});
   });
 }

@@ -20,18 +20,18 @@ void raise(metrics::Counter& counter, std::uint64_t value) {
 
 void sample_raft(const replica::Replica& replica, metrics::Server& out) {
   const auto raft = replica.raft_status();
-  const auto* self = replica.members().find(replica.config().id);
+  const auto* self = replica.state().members().find(replica.config().id);
   out.has_leader.set(raft.leader == MemberId{} ? 0 : 1);
   out.is_leader.set(raft.role == raft::Role::leader ? 1 : 0);
   out.is_learner.set(self != nullptr && self->is_learner ? 1 : 0);
   out.proposals_committed.set(static_cast<double>(raft.commit.value()));
   out.proposals_applied.set(static_cast<double>(raft.applied.value()));
-  out.proposals_pending.set(static_cast<double>(replica.proposals_pending()));
+  out.proposals_pending.set(static_cast<double>(replica.proposer().pending()));
   raise(out.leader_changes_seen, replica.counters().leader_changes);
   raise(out.proposals_failed, replica.counters().proposals_failed);
   raise(out.slow_apply, replica.counters().slow_applies);
-  raise(out.slow_read_indexes, replica.read_index_queue().retries());
-  raise(out.read_indexes_failed, replica.read_index_queue().timeouts());
+  raise(out.slow_read_indexes, replica.reads().index_queue().retries());
+  raise(out.read_indexes_failed, replica.reads().index_queue().timeouts());
 }
 
 // An alarm that was raised once stays in the metrics, with the value 0 after it is cleared.
@@ -39,7 +39,7 @@ void sample_alarms(const replica::Replica& replica, metrics::Server& out) {
   std::vector<std::vector<std::string>> known;
   out.alarms.for_each([&](const auto& labels, const auto&) { known.push_back(labels); });
   for (const auto& labels : known) out.alarms.with(labels).set(0);
-  for (const auto& alarm : replica.machine().alarms().list(etcdserverpb::NONE)) {
+  for (const auto& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     out.alarms.with({to_hex(alarm.member), etcdserverpb::AlarmType_Name(alarm.type)}).set(1);
   }
 }
@@ -61,7 +61,7 @@ void sample_store(const replica::Replica& replica, metrics::Mvcc& out) {
 }
 
 void sample_watches(const replica::Replica& replica, metrics::Mvcc& out) {
-  const auto stats = replica.watch_stats();
+  const auto stats = replica.watches().hub().stats();
   out.watch_stream.set(static_cast<double>(stats.streams));
   out.watcher.set(static_cast<double>(stats.watchers));
   out.slow_watcher.set(static_cast<double>(stats.slow_watchers));
@@ -147,7 +147,7 @@ void sample(const replica::Replica& replica, metrics::Metrics& metrics) {
   sample_store(replica, metrics.mvcc);
   sample_watches(replica, metrics.mvcc);
   sample_leases(replica.counters(), metrics);
-  sample_v2_store(replica.machine().v2_store(), metrics.v2_store);
+  sample_v2_store(replica.state().v2_store(), metrics.v2_store);
   metrics.server.auth_revision.set(
       static_cast<double>(replica.access().store().revision().value()));
 }

@@ -89,7 +89,7 @@ struct ClusterMember::Parts final : replica::PeerListener {
   void start() {
     ENSURE(replica.restore_state(state_at({.conf = cluster_log().conf})));
     replica.start([] {});
-    transport.set_members(replica.members());
+    transport.set_members(replica.state().members());
     hear({.type = MessageType::append,
           .term = Term{2},
           .entries = {{Term{2}, Index{1}}, {Term{2}, Index{2}}, {Term{2}, Index{3}}},
@@ -125,13 +125,13 @@ struct ClusterMember::Parts final : replica::PeerListener {
   void unreachable(MemberId peer) override { replica.unreachable(peer); }
   void snapshot_reported(MemberId, bool) override {}
   void renew_lease(LeaseId id, replica::LeaseRenewed done) override {
-    leads() ? replica.renew_lease(id, std::move(done)) : done(not_leader());
+    leads() ? replica.leases().renew(id, std::move(done)) : done(not_leader());
   }
   void look_up_lease(LeaseId id, replica::LeaseFound done) override {
-    leads() ? replica.look_up_lease(id, std::move(done)) : done(not_leader());
+    leads() ? replica.leases().look_up(id, std::move(done)) : done(not_leader());
   }
   void promote_member(MemberId id, replica::MembersChanged done) override {
-    leads() ? replica.promote_member(id, std::move(done)) : done(not_leader());
+    leads() ? replica.members().promote(id, std::move(done)) : done(not_leader());
   }
   void hash_kv(Revision at, replica::KvHashed done) override {
     replica.hash_kv(at, std::move(done));

@@ -54,7 +54,7 @@ class MemorySnapshots final : public peer::SnapshotStore {
   class Outgoing final : public peer::OutgoingSnapshot {
    public:
     explicit Outgoing(MemorySnapshots& store) : store_{store} {}
-    const raft::SnapshotMeta& place() const override { return *store_.place; }
+    const raft::SnapshotMeta& meta() const override { return *store_.place; }
     std::string document() const override { return store_.document; }
     std::uint64_t bytes() const override { return store_.image.size(); }
     void next(Callback<void(Result<std::string>)> done) override {

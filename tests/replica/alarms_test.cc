@@ -54,8 +54,8 @@ TEST_CASE("an alarm is answered, listed, kept over a restart, and cleared exactl
 
   member.restart();
   member.run();
-  CHECK(member.replica->machine().alarms().list(etcdserverpb::NONE).size() == 2);
-  CHECK(member.replica->machine().alarms().list(etcdserverpb::NOSPACE) == std::vector{alarm});
+  CHECK(member.replica->state().alarms().list(etcdserverpb::NONE).size() == 2);
+  CHECK(member.replica->state().alarms().list(etcdserverpb::NOSPACE) == std::vector{alarm});
 
   auto wrong = member.alarm(AlarmRequest::DEACTIVATE, etcdserverpb::NOSPACE, MemberId{0});
   auto right = member.alarm(AlarmRequest::DEACTIVATE, etcdserverpb::NOSPACE, MemberId{7});
@@ -64,7 +64,7 @@ TEST_CASE("an alarm is answered, listed, kept over a restart, and cleared exactl
   CHECK(alarms_of(right) == std::vector{alarm});
   member.restart();
   member.run();
-  CHECK(member.replica->machine().alarms().list(etcdserverpb::NOSPACE).empty());
+  CHECK(member.replica->state().alarms().list(etcdserverpb::NOSPACE).empty());
 }
 
 TEST_CASE("without space only what adds to the store is held back") {
@@ -145,7 +145,7 @@ TEST_CASE("what is over the quota is refused once everybody can see the alarm") 
   CHECK(second->error() == kNoSpace);  // the alarm precedes the grant in the log
   CHECK(txn->error() == kNoSpace);
   CHECK(remove->error() == "ok");
-  CHECK(member.replica->machine().alarms().has({etcdserverpb::NOSPACE, MemberId{1}}));
+  CHECK(member.replica->state().alarms().has({etcdserverpb::NOSPACE, MemberId{1}}));
 }
 
 TEST_CASE("rows on their way to the file count; a negative quota is none") {

@@ -36,7 +36,7 @@ std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
     bool is_done = false;
   };
   Hasher hasher{member.replica->store(), Revision{revision}};
-  member.replica->make_history_read({}, hasher)->start();
+  member.replica->reads().make_history_read({}, hasher)->start();
   member.run();
   REQUIRE(hasher.is_done);
   return hasher.hash.value();
@@ -84,11 +84,11 @@ TEST_CASE("rows stay in the file for as long as a read that began before may wan
   consumer.is_greedy = false;
   RangeQuery query = everything();
   query.op.at = Revision{1000};
-  const auto read = member.replica->make_range_read(std::move(query), consumer);
+  const auto read = member.replica->reads().make_range_read(std::move(query), consumer);
   RangeQuery newest = everything();
   Consumer slow;
   slow.is_greedy = false;
-  const auto slow_read = member.replica->make_range_read(std::move(newest), slow);
+  const auto slow_read = member.replica->reads().make_range_read(std::move(newest), slow);
   read->start();
   slow_read->start();
   (void)member.compact(2500);
@@ -100,7 +100,7 @@ TEST_CASE("rows stay in the file for as long as a read that began before may wan
   Consumer late;
   RangeQuery old = everything();
   old.op.at = Revision{1000};
-  member.replica->make_range_read(std::move(old), late)->start();
+  member.replica->reads().make_range_read(std::move(old), late)->start();
   CHECK(late.end == "etcdserver: mvcc: required revision has been compacted");
 
   while (slow.end.empty()) {
@@ -120,7 +120,7 @@ TEST_CASE("a read that ends early lets go of what it held") {
   put_versions(member, "k", 5);
   Consumer consumer;
   {
-    const auto read = member.replica->make_range_read(everything(), consumer);
+    const auto read = member.replica->reads().make_range_read(everything(), consumer);
     read->start();
     (void)member.compact(6);
     member.run_without_backend();

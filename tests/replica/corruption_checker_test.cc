@@ -45,7 +45,7 @@ class Comparing {
   }
   std::vector<Alarm> alarms() {
     settle();
-    return member.replica->machine().alarms().list(etcdserverpb::CORRUPT);
+    return member.replica->state().alarms().list(etcdserverpb::CORRUPT);
   }
 
   HandMember member;

@@ -95,11 +95,11 @@ void HandMember::tick(int times) {
 
 ResponsePtr HandMember::propose(const auth::Identity& who, Request request, std::string_view wire) {
   auto response = std::make_shared<Response>();
-  replica->propose(who, std::move(request), wire,
-                   [response](const Command&, Result<Applied> result) {
-                     ++response->times;
-                     response->result.emplace(std::move(result));
-                   });
+  replica->proposer().propose(who, std::move(request), wire,
+                              [response](const Command&, Result<Applied> result) {
+                                ++response->times;
+                                response->result.emplace(std::move(result));
+                              });
   return response;
 }
 
@@ -151,7 +151,7 @@ ResponsePtr HandMember::alarm(etcdserverpb::AlarmRequest::AlarmAction action,
 
 ReadResponsePtr HandMember::confirm_read() {
   auto response = std::make_shared<ReadResponse>();
-  replica->confirm_read([response](const Status& status) {
+  replica->reads().confirm([response](const Status& status) {
     ++response->times;
     response->error = status ? "ok" : status.error().message;
   });
@@ -160,7 +160,7 @@ ReadResponsePtr HandMember::confirm_read() {
 
 std::string HandMember::read_all() {
   Consumer consumer;
-  const auto read = replica->make_range_read(everything(), consumer);
+  const auto read = replica->reads().make_range_read(everything(), consumer);
   read->start();
   while (consumer.end.empty()) {
     while (!backend.reads.empty()) backend.read_one();

@@ -11,7 +11,7 @@ namespace {
 
 std::shared_ptr<std::int64_t> renew(HandMember& member, std::int64_t id) {
   auto ttl = std::make_shared<std::int64_t>(-1);
-  member.replica->renew_lease(LeaseId{id}, [ttl](const Result<std::int64_t>& renewed) {
+  member.replica->leases().renew(LeaseId{id}, [ttl](const Result<std::int64_t>& renewed) {
     if (renewed) *ttl = *renewed;
   });
   return ttl;

@@ -40,7 +40,7 @@ class Storm {
   }
 
   [[nodiscard]] std::size_t leases() const {
-    return member.replica->machine().leases().lease_table().size();
+    return member.replica->state().leases().lease_table().size();
   }
   [[nodiscard]] std::size_t keys() const { return member.replica->store().index().live_keys(); }
   [[nodiscard]] const Counters& counters() const { return member.replica->counters(); }
@@ -81,7 +81,7 @@ TEST_CASE("while the disk stands still no more is asked for than may be under wa
   storm.pass(10min);
   CHECK(storm.leases() == kLeases);
   CHECK(storm.entries_unsynced() <= 2 * kInFlightMax);
-  CHECK(storm.member.replica->proposals_pending() <= 2 * kInFlightMax);
+  CHECK(storm.member.replica->proposer().pending() <= 2 * kInFlightMax);
 
   // The disk resumes. No revoke is lost, and none happens twice.
   for (int round = 0; storm.leases() > 0 && round < 100; ++round) {
@@ -97,8 +97,8 @@ TEST_CASE("a lease renewed while the disk stands still outlives the others") {
   Storm storm;
   storm.pass(9s);
   std::int64_t ttl = 0;
-  storm.member.replica->renew_lease(LeaseId{7},
-                                    [&](Result<std::int64_t> renewed) { ttl = renewed.value(); });
+  storm.member.replica->leases().renew(
+      LeaseId{7}, [&](Result<std::int64_t> renewed) { ttl = renewed.value(); });
   CHECK(ttl == 10);
   storm.member.clock.advance(2s);
   storm.pass(5s);

@@ -33,7 +33,7 @@ MembersChanged into(const ChangeResponsePtr& response) {
 
 ChangeResponsePtr add(HandMember& member, const char* url, membership::MemberKind kind) {
   auto response = std::make_shared<ChangeResponse>();
-  member.replica->add_member({*Url::parse(url)}, kind, into(response));
+  member.replica->members().add({*Url::parse(url)}, kind, into(response));
   return response;
 }
 ChangeResponsePtr add_learner(HandMember& member, const char* url = "http://b:1") {
@@ -41,23 +41,23 @@ ChangeResponsePtr add_learner(HandMember& member, const char* url = "http://b:1"
 }
 ChangeResponsePtr remove(HandMember& member, MemberId id) {
   auto response = std::make_shared<ChangeResponse>();
-  member.replica->remove_member(id, into(response));
+  member.replica->members().remove(id, into(response));
   return response;
 }
 ChangeResponsePtr promote(HandMember& member, MemberId id) {
   auto response = std::make_shared<ChangeResponse>();
-  member.replica->promote_member(id, into(response));
+  member.replica->members().promote(id, into(response));
   return response;
 }
 ChangeResponsePtr update(HandMember& member, MemberId id, std::vector<std::string> urls) {
   auto response = std::make_shared<ChangeResponse>();
-  member.replica->update_member(id, std::move(urls), into(response));
+  member.replica->members().update(id, std::move(urls), into(response));
   return response;
 }
 
 // The id of the learner that was added.
 MemberId learner_of(const HandMember& member) {
-  for (const auto& each : member.replica->members().list()) {
+  for (const auto& each : member.replica->state().members().list()) {
     if (each.is_learner) return each.id;
   }
   return {};
@@ -65,7 +65,7 @@ MemberId learner_of(const HandMember& member) {
 
 // The proposal with which member `id` publishes that it has started.
 raft::Message publication_of(const HandMember& leader, MemberId id) {
-  membership::Member member = *leader.replica->members().find(id);
+  membership::Member member = *leader.replica->state().members().find(id);
   member.name = "started";
   raft::Message message = from_leader(raft::MessageType::propose, id.value(), 0);
   message.entries.push_back({.data = make_command(published_key(member)).data});
@@ -117,7 +117,7 @@ TEST_CASE("a change that the members refuse is answered with why, and changes no
   const auto unknown = remove(member, MemberId{99});
   member.run();
   CHECK(unknown->error == "etcdserver: member not found");
-  CHECK(member.replica->members().size() == 2);
+  CHECK(member.replica->state().members().size() == 2);
 }
 
 TEST_CASE("the last voter stays, unless nobody checks") {
@@ -133,7 +133,7 @@ TEST_CASE("the last voter stays, unless nobody checks") {
   const auto removed = remove(careless, MemberId{1});
   careless.run();
   CHECK(removed->error == "removed all voters");
-  CHECK(careless.replica->members().size() == 1);
+  CHECK(careless.replica->state().members().size() == 1);
 }
 
 TEST_CASE("a learner that has nothing of the log is not promoted; a voter cannot be") {
@@ -159,7 +159,7 @@ TEST_CASE("a learner that gets another address stays a learner") {
   const auto updated = update(member, id, {"http://c:1", "no url"});
   member.run();
   CHECK(updated->error == "ok");
-  const auto* now = member.replica->members().find(id);
+  const auto* now = member.replica->state().members().find(id);
   CHECK(now->is_learner);
   CHECK(now->peer_urls == std::vector<std::string>{"http://c:1", "no url"});
 }
@@ -212,12 +212,12 @@ TEST_CASE("a change whose caller goes during the roll call is not made") {
   }
   settle(member);
   const auto removed = remove(member, MemberId{3});
-  member.replica->withdraw(member.replica->last_proposed());
+  member.replica->proposer().withdraw(member.replica->proposer().last_proposed());
   member.peers.respond(2, std::optional{member.replica->position()});
   for (int round = 0; round < 3; ++round) settle(member);
   CHECK(removed->error == "etcdserver: request canceled");
   CHECK(removed->times == 1);
-  CHECK(member.replica->members().size() == 3);
+  CHECK(member.replica->state().members().size() == 3);
 }
 
 TEST_CASE("the proposer's limit on learners holds on every member") {
@@ -239,6 +239,6 @@ TEST_CASE("the proposer's limit on learners holds on every member") {
         {Term{2}, append.commit, raft::EntryType::conf_change, take_forwarded(proposer).at(0)}};
     other.replica->receive(append);
     other.run();
-    CHECK(other.replica->members().size() == 3 + limit);
+    CHECK(other.replica->state().members().size() == 3 + limit);
   }
 }

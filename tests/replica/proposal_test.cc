@@ -52,7 +52,7 @@ TEST_CASE("a proposal whose caller no longer waits never leaves") {
     member.clock.advance(std::chrono::seconds{3});
   }
   SUBCASE("its caller has gone") {
-    member.replica->withdraw(member.replica->last_proposed());
+    member.replica->proposer().withdraw(member.replica->proposer().last_proposed());
     error = "etcdserver: request canceled";
   }
   CHECK(forwarded_to_next_leader(member).empty());
@@ -63,7 +63,7 @@ TEST_CASE("a proposal whose caller no longer waits never leaves") {
 TEST_CASE("a change of the members that has timed out never leaves") {
   HandMember member{one_of_three()};
   lose_leader(member);
-  member.replica->update_member(MemberId{3}, {"http://elsewhere:1"}, [](const auto&) {});
+  member.replica->members().update(MemberId{3}, {"http://elsewhere:1"}, [](const auto&) {});
   member.tick(30);
   CHECK(forwarded_to_next_leader(member).empty());
 }
@@ -73,8 +73,8 @@ TEST_CASE("a change of the members whose caller has gone never leaves") {
   lose_leader(member);
   std::string error;
   const auto done = [&](const auto& members) { error += members ? "ok" : members.error().message; };
-  member.replica->update_member(MemberId{3}, {"http://elsewhere:1"}, done);
-  member.replica->withdraw(member.replica->last_proposed());
+  member.replica->members().update(MemberId{3}, {"http://elsewhere:1"}, done);
+  member.replica->proposer().withdraw(member.replica->proposer().last_proposed());
   CHECK(error == "etcdserver: request canceled");
   CHECK(forwarded_to_next_leader(member).empty());
 }
@@ -84,7 +84,7 @@ TEST_CASE("a proposal that has left cannot be withdrawn") {
   follow(member);
   const auto put = member.put("k", "v");
   member.flush();
-  member.replica->withdraw(member.replica->last_proposed());
+  member.replica->proposer().withdraw(member.replica->proposer().last_proposed());
   send_entries(member, take_forwarded(member));
   CHECK(put->error() == "ok");
 }
@@ -95,7 +95,7 @@ TEST_CASE("another member's entry with the id of a pending request is applied as
   const auto put = member.put("mine", "1");
   member.flush();
   const auto own = take_forwarded(member);
-  send_entries(member, {foreign_put(member.replica->last_proposed(), "theirs", "2")});
+  send_entries(member, {foreign_put(member.replica->proposer().last_proposed(), "theirs", "2")});
   CHECK(member.read_all() == "theirs=2@2");
   CHECK(put->times == 0);
   send_entries(member, own);
@@ -105,7 +105,7 @@ TEST_CASE("another member's entry with the id of a pending request is applied as
 TEST_CASE("a transfer of the leadership loses no proposal") {
   HandMember member{one_of_three()};
   lead_and_respond(member);
-  member.replica->move_leader(MemberId{2}, [](const Status&) {});
+  member.replica->leader_transfer().move_to(MemberId{2}, [](const Status&) {});
   const auto own = member.put("own", "v");
   member.replica->receive(forwarded_put("forwarded"));
   member.run();
@@ -142,7 +142,7 @@ TEST_CASE("members with different election timeouts grant the same lease") {
   const auto entries = take_forwarded(proposer);
   for (HandMember* member : {&proposer, &other}) {
     send_entries(*member, entries);
-    CHECK(member->replica->machine().leases().lease_table().find(LeaseId{5})->ttl == 2);
+    CHECK(member->replica->state().leases().lease_table().find(LeaseId{5})->ttl == 2);
   }
 }
 

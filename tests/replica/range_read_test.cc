@@ -29,7 +29,7 @@ struct RangeFixture {
     return std::string(5 - digits.size(), '0') + digits;
   }
   std::shared_ptr<RangeRead> begin(RangeQuery query, Consumer& consumer) {
-    auto read = member.replica->make_range_read(std::move(query), consumer);
+    auto read = member.replica->reads().make_range_read(std::move(query), consumer);
     read->start();
     return read;
   }
@@ -225,7 +225,7 @@ TEST_CASE("many large reads of rows in memory leave turns to others") {
                          [](const Consumer& consumer) { return !consumer.end.empty(); });
   };
   for (Consumer& consumer : consumers) {
-    reads.push_back(member.replica->make_range_read(everything(), consumer));
+    reads.push_back(member.replica->reads().make_range_read(everything(), consumer));
     reads.back()->start();
   }
   CHECK(responded() == 16);

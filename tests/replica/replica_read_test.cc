@@ -69,7 +69,7 @@ TEST_CASE("what a reader proposes when it is answered waits for no tick") {
   HandMember member;
   member.run();
   ResponsePtr put;
-  member.replica->confirm_read([&](const Status& /*status*/) { put = member.put("k", "v"); });
+  member.replica->reads().confirm([&](const Status& /*status*/) { put = member.put("k", "v"); });
   member.flush();
   REQUIRE(put != nullptr);
   CHECK(!member.tasks.waiting.empty());  // another turn, at once
@@ -186,7 +186,7 @@ TEST_CASE("a transaction compares more rows than memory may hold") {
   // Some rows are cached already, and reading the others would evict them.
   std::vector<RowNumber> first;
   for (int i = 1; i <= kRows / 2; ++i) first.emplace_back(i);
-  member.replica->fetch_rows(first, [](const Result<std::vector<mvcc::RowPtr>>&) {});
+  member.replica->reads().fetch_rows(first, [](const Result<std::vector<mvcc::RowPtr>>&) {});
   member.run();
   SUBCASE("and writes") {
     auto* put = txn.add_success()->mutable_request_put();
@@ -199,7 +199,7 @@ TEST_CASE("a transaction compares more rows than memory may hold") {
   SUBCASE("and only reads") {
     const mvcc::TxnOp op = to_op(txn);
     bool has_succeeded = false;
-    member.replica->read_txn(op, [&](Result<mvcc::TxnOutcome> outcome) {
+    member.replica->reads().read_txn(op, [&](Result<mvcc::TxnOutcome> outcome) {
       has_succeeded = outcome && outcome->succeeded;
     });
     member.run();

@@ -29,7 +29,7 @@ TEST_CASE("a lone member leads at once, publishes itself and is ready") {
   member.run();
   CHECK(member.is_ready);
   CHECK(member.replica->raft_status().role == raft::Role::leader);
-  CHECK(member.replica->members().find(MemberId{1})->name == "one");
+  CHECK(member.replica->state().members().find(MemberId{1})->name == "one");
   CHECK(member.replica->cluster_version() == "3.5.0");
   CHECK(member.peers.sent.empty());
 }
@@ -172,7 +172,7 @@ TEST_CASE("a command whose time is up is answered once; it may still be applied"
   CHECK(response->error() == "none yet");
   member.tick();
   CHECK(response->error() == "etcdserver: request timed out");
-  CHECK(member.replica->proposals_pending() == 0);
+  CHECK(member.replica->proposer().pending() == 0);
   member.run();
   CHECK(response->times == 1);
   CHECK(member.read_all() == "k=v@2");
@@ -387,7 +387,7 @@ TEST_CASE("entries that change nothing leave memory and the log, few of them aft
   };
   for (int i = 0; i < 200; ++i) poll(100'000);
   CHECK(member.log.released >= Index{member.replica->applied().value() - 100});
-  CHECK(member.replica->log_bytes() < 10'000'000);
+  CHECK(member.replica->node().log_bytes() < 10'000'000);
 
   poll(10);
   CHECK(member.log.released < member.replica->applied());
@@ -401,13 +401,13 @@ TEST_CASE("on a full disk puts are refused; what takes no room goes on") {
   member.run();
   (void)member.put("k", "v");
   member.run();
-  member.replica->set_disk_space(0);
+  member.replica->quota().set_disk_space(0);
   const auto put = member.put("k", "w");
   const auto remove = member.remove("k");
   member.run();
   CHECK(put->error() == "etcdserver: no room on the disk of the data directory");
   CHECK(remove->error() == "ok");
-  member.replica->set_disk_space(1'000'000);
+  member.replica->quota().set_disk_space(1'000'000);
   const auto again = member.put("k", "w");
   member.run();
   CHECK(again->error() == "ok");
@@ -416,7 +416,7 @@ TEST_CASE("on a full disk puts are refused; what takes no room goes on") {
 TEST_CASE("what is put between two looks at the disk counts against its room") {
   HandMember member;
   member.run();
-  member.replica->set_disk_space(10'000);
+  member.replica->quota().set_disk_space(10'000);
   const std::string value(2'000, 'v');
   const auto first = member.put("a", value);
   const auto second = member.put("b", value);

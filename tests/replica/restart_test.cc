@@ -38,10 +38,11 @@ TEST_CASE("a batch asked for while a command is answered says that it holds the 
   PutView view;
   REQUIRE(parse_put(wire, view));
   bool has_responded = false;
-  member.replica->propose({}, Request{view}, wire, [&](const Command&, const Result<Applied>&) {
-    has_responded = true;
-    member.replica->when_written([] {});
-  });
+  member.replica->proposer().propose({}, Request{view}, wire,
+                                     [&](const Command&, const Result<Applied>&) {
+                                       has_responded = true;
+                                       member.replica->when_written([] {});
+                                     });
   member.run();
   REQUIRE(has_responded);
   member.restart();

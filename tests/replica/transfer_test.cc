@@ -19,7 +19,7 @@ struct Outcome {
 
 std::shared_ptr<Outcome> move_leader(HandMember& member, std::uint64_t to) {
   auto outcome = std::make_shared<Outcome>();
-  member.replica->move_leader(MemberId{to}, [outcome](const Status& status) {
+  member.replica->leader_transfer().move_to(MemberId{to}, [outcome](const Status& status) {
     ++outcome->times;
     outcome->error = status ? "ok" : status.error().message;
   });

@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 // Returns the event, such as "set /1/a@4", the value of a get, or the error.
 std::string response_to(HandMember& member, v2store::Command command) {
   std::string response = "none yet";
-  member.replica->propose(std::move(command), [&](const Result<V2Outcome>& result) {
+  member.replica->proposer().propose(std::move(command), [&](const Result<V2Outcome>& result) {
     if (!result) {
       response = result.error().message;
     } else if (!*result) {
@@ -40,7 +40,7 @@ v2store::Command set(std::string key, std::string_view value, Clock::Wall expire
 }
 
 const v2store::Tree& tree(const HandMember& member) {
-  return member.replica->machine().v2_store().tree();
+  return member.replica->state().v2_store().tree();
 }
 
 }  // namespace
@@ -73,7 +73,7 @@ TEST_CASE("what has a TTL ends by a command in the log") {
   member.run();
   CHECK(tree(member).find("/1/short") == nullptr);
   CHECK(tree(member).find("/1/long") != nullptr);
-  CHECK(member.replica->machine().v2_store().index() == EventIndex{6});
+  CHECK(member.replica->state().v2_store().index() == EventIndex{6});
   const Index applied = member.replica->applied();
   member.clock.advance(1s);
   member.run();
@@ -84,8 +84,8 @@ TEST_CASE("after a crash every answered write is there, however far the file had
   HandMember member;
   member.run();
   CHECK(response_to(member, set("/1/a", "x")) == "set /1/a@4");
-  member.replica->propose(set("/1/a", "y"), [](const auto& /*result*/) {});
-  member.replica->propose(set("/1/b", "z"), [](const auto& /*result*/) {});
+  member.replica->proposer().propose(set("/1/a", "y"), [](const auto& /*result*/) {});
+  member.replica->proposer().propose(set("/1/b", "z"), [](const auto& /*result*/) {});
   SUBCASE("it has the last writes") {
     member.run();
   }
@@ -98,7 +98,7 @@ TEST_CASE("after a crash every answered write is there, however far the file had
     CHECK(tree(member).find("/1/a")->value.view() == "y");
     CHECK(tree(member).find("/1/b")->value.view() == "z");
     // Each start publishes the member once.
-    CHECK(member.replica->machine().v2_store().index() == EventIndex{6 + starts});
+    CHECK(member.replica->state().v2_store().index() == EventIndex{6 + starts});
   }
 }
 
@@ -108,7 +108,8 @@ TEST_CASE("a few changes go to the file with the next tick, and a flood of them 
   const auto ticks_until_written = [&](int sets) {
     member.replica->when_written([] {});
     const std::size_t writes = member.backend.writes.size();
-    for (int i = 0; i < sets; ++i) member.replica->propose(set("/1/a", "x"), [](const auto&) {});
+    for (int i = 0; i < sets; ++i)
+      member.replica->proposer().propose(set("/1/a", "x"), [](const auto&) {});
     int ticks = 0;
     for (; member.backend.writes.size() == writes && ticks < 100; ++ticks) {
       for (member.flush(); !member.log.waiting.empty(); member.flush()) member.log.sync_one();
@@ -162,20 +163,20 @@ TEST_CASE("members of etcd publish themselves by writing nodes") {
 TEST_CASE("whoever joins, changes or leaves is seen in the keyspace") {
   HandMember member;
   member.run();
-  member.replica->add_member({*Url::parse("http://peer-2:2380")}, membership::MemberKind::learner,
-                             [](const auto& /*members*/) {});
+  member.replica->members().add({*Url::parse("http://peer-2:2380")},
+                                membership::MemberKind::learner, [](const auto& /*members*/) {});
   member.run();
-  const auto members = member.replica->members().list();
+  const auto members = member.replica->state().members().list();
   REQUIRE(members.size() == 2);
   const MemberId id = members[0].id == MemberId{1} ? members[1].id : members[0].id;
-  const std::string key = added_key(*member.replica->members().find(id)).key;
+  const std::string key = added_key(*member.replica->state().members().find(id)).key;
   REQUIRE(tree(member).find(key) != nullptr);
   CHECK(tree(member).find(key)->value.view() ==
         R"({"peerURLs":["http://peer-2:2380"],"isLearner":true})");
-  member.replica->remove_member(id, [](const auto& /*members*/) {});
+  member.replica->members().remove(id, [](const auto& /*members*/) {});
   member.run();
   CHECK(tree(member).find(key) == nullptr);
-  CHECK(member.replica->machine().v2_store().index() == EventIndex{6});
+  CHECK(member.replica->state().v2_store().index() == EventIndex{6});
 }
 
 TEST_CASE("with authentication on, version 2 leaves as much of the disk as it takes") {
@@ -190,7 +191,7 @@ TEST_CASE("with authentication on, version 2 leaves as much of the disk as it ta
   (void)member.propose({}, grant);
   const auto response_with_disk_space = [&](const char* key, std::uint64_t space) {
     member.replica->set_backend_size({100'000, 100'000, 60'000, 40'000});
-    member.replica->set_disk_space(space);
+    member.replica->quota().set_disk_space(space);
     return response_to(member, set(key, "x"));
   };
   CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@4");

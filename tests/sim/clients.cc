@@ -90,7 +90,7 @@ void Clients::compact(ReplicaMember& member) {
 void Clients::propose(ReplicaMember& member, replica::Request request, const std::string& wire,
                       Done done) {
   member.turn([&] {
-    member.replica().propose(
+    member.replica().proposer().propose(
         std::move(request), wire,
         [this, &member, asked = known_, done = std::move(done)](
             const replica::Command& command, const Result<replica::Applied>& result) {
@@ -100,9 +100,10 @@ void Clients::propose(ReplicaMember& member, replica::Request request, const std
         });
     if (!rng_.chance(1, 10)) return;
     // This client has a short timeout.
-    member.later(
-        Time{rng_.between(0, 1'000'000)},
-        [&member, id = member.replica().last_proposed()] { member.replica().withdraw(id); });
+    member.later(Time{rng_.between(0, 1'000'000)},
+                 [&member, id = member.replica().proposer().last_proposed()] {
+                   member.replica().proposer().withdraw(id);
+                 });
   });
 }
 

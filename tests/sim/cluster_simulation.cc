@@ -170,7 +170,8 @@ void ClusterSimulation::ask(Member& at) {
 }
 
 void ClusterSimulation::back_up(ReplicaMember& member) {
-  if (member.replica().members().size() == 0) return;  // the member does not know its cluster yet
+  if (member.replica().state().members().size() == 0)
+    return;  // the member does not know its cluster yet
   if (member.replica().is_installing_snapshot()) count("backups during an installation");
   member.turn([&] {
     member.replica().when_written([this, &member, asked = member.replica().applied()] {
@@ -195,7 +196,7 @@ void ClusterSimulation::disturb_watcher(ReplicaMember& member) {
 void ClusterSimulation::demand(Member& leader) {
   ReplicaMember& member = replica_member(leader);
   if (!member.is_serving()) return;
-  member.replica().set_disk_space(kPlenty);
+  member.replica().quota().set_disk_space(kPlenty);
   if (!clients_.is_served()) clients_.demand(member);
   for (const auto& watcher : watchers_) {
     if (!watcher->is_watching()) watcher->watch(member);
@@ -215,7 +216,7 @@ void ClusterSimulation::move_leader() {
   if (leads == nullptr) return;
   ReplicaMember& member = replica_member(*leads);
   const MemberId to = random_member();
-  member.turn([&] { member.replica().move_leader(to, [](const Status&) {}); });
+  member.turn([&] { member.replica().leader_transfer().move_to(to, [](const Status&) {}); });
 }
 
 void ClusterSimulation::change_members() {
@@ -236,7 +237,7 @@ void ClusterSimulation::fill_disk() {
   if (member == nullptr) return;
   const std::uint64_t space = world().rng.chance(1, 2) ? world().rng.below(10'000) : kPlenty;
   ReplicaMember& full = replica_member(*member);
-  full.turn([&] { full.replica().set_disk_space(space); });
+  full.turn([&] { full.replica().quota().set_disk_space(space); });
 }
 
 }  // namespace quorate::sim

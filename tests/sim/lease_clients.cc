@@ -37,8 +37,9 @@ void LeaseClients::renew(ReplicaMember& member, std::size_t place) {
   const std::int64_t id = leases_[place].id;
   const bool was_there = model_.leases().contains(id);
   member.turn([&] {
-    member.replica().renew_lease(LeaseId{id}, [this, &member, place, id, was_there,
-                                               asked = scheduler_.now()](Result<std::int64_t> ttl) {
+    member.replica().leases().renew(LeaseId{id}, [this, &member, place, id, was_there,
+                                                  asked =
+                                                      scheduler_.now()](Result<std::int64_t> ttl) {
       member.show();
       if (!ttl) return;
       if (*ttl > 0) return kept(place, asked, *ttl);

@@ -15,7 +15,7 @@ constexpr std::size_t kMembersMax = 7;
 }  // namespace
 
 void Operators::ask(ReplicaMember& member) {
-  const auto known = member.replica().members().list();
+  const auto known = member.replica().state().members().list();
   if (known.empty()) return;  // the member does not know its cluster yet
   if (known.size() < kMembersMax && rng_.chance(1, 2)) return add(member);
   change(member, known[rng_.below(known.size())].id);
@@ -25,7 +25,8 @@ void Operators::add(ReplicaMember& member) {
   const std::string url = fresh_url();
   const auto kind =
       rng_.chance(1, 2) ? membership::MemberKind::learner : membership::MemberKind::voter;
-  member.turn([&] { member.replica().add_member({*Url::parse(url)}, kind, expect(member, url)); });
+  member.turn(
+      [&] { member.replica().members().add({*Url::parse(url)}, kind, expect(member, url)); });
 }
 
 void Operators::change(ReplicaMember& member, MemberId id) {
@@ -33,10 +34,10 @@ void Operators::change(ReplicaMember& member, MemberId id) {
     const auto drawn = rng_.below(4);
     if (drawn == 0) {
       const std::string url = fresh_url();
-      return member.replica().update_member(id, {url}, expect(member, url));
+      return member.replica().members().update(id, {url}, expect(member, url));
     }
-    if (drawn == 1) return member.replica().promote_member(id, expect(member, {}));
-    member.replica().remove_member(id, expect(member, {}));
+    if (drawn == 1) return member.replica().members().promote(id, expect(member, {}));
+    member.replica().members().remove(id, expect(member, {}));
   });
 }
 

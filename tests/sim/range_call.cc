@@ -10,7 +10,7 @@ RangeCall::~RangeCall() {
 }
 
 void RangeCall::confirm_and_start() {
-  member_.replica().confirm_read([self = weak_from_this()](const Status& status) {
+  member_.replica().reads().confirm([self = weak_from_this()](const Status& status) {
     const auto call = self.lock();
     if (!call) return;
     if (!status) return call->on_failed(status.error());
@@ -23,7 +23,7 @@ void RangeCall::start() {
   query.key = std::string(1, '\0');
   query.range_end = std::string(1, '\0');
   query.op.at = Revision{at_};
-  read_ = member_.replica().make_range_read(std::move(query), *this);
+  read_ = member_.replica().reads().make_range_read(std::move(query), *this);
   read_->start();
 }
 

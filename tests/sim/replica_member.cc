@@ -192,7 +192,7 @@ void ReplicaMember::send(const raft::Message& message) {
   const bool is_sent = host_.send(id(), message.to, copies, [this, message](Member& to) {
     ReplicaMember& other = as_replica(to);
     // The server refuses messages from removed members before raft sees them.
-    if (other.replica().members().is_removed(message.from)) return;
+    if (other.replica().state().members().is_removed(message.from)) return;
     world_.trace.message("recv", message);
     other.turn([&] { other.replica().receive(message); });
   });
@@ -273,7 +273,7 @@ void ReplicaMember::renew_lease(MemberId leader, LeaseId lease, replica::LeaseRe
         if (other.node()->role() != raft::Role::leader) {
           return finish(Error{Code::failed_precondition, "not a primary lessor"});
         }
-        other.replica().renew_lease(lease, std::move(finish));
+        other.replica().leases().renew(lease, std::move(finish));
       },
       std::move(done));
 }
@@ -284,7 +284,7 @@ void ReplicaMember::promote_member(MemberId leader, MemberId learner,
       leader,
       [learner](ReplicaMember& other, replica::MembersChanged finish) {
         if (other.node()->role() != raft::Role::leader) return finish(replica::not_leader());
-        other.replica().promote_member(learner, std::move(finish));
+        other.replica().members().promote(learner, std::move(finish));
       },
       std::move(done));
 }

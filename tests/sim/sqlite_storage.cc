@@ -132,7 +132,7 @@ class SqliteStorage final : public Storage {
   SnapshotPtr make_snapshot(replica::SnapshotFormat form) override {
     backend::SnapshotSource copy{layout_.backend, form, executor_};
     claim_done(executor_.await<Status>([&](auto done) { copy.begin(done); }));
-    const backend::SnapshotMeta& place = copy.place();
+    const backend::SnapshotMeta& place = copy.meta();
     const auto conf = value_of(replica::parse_conf_state(place.conf_state));
     Snapshot snapshot{{place.applied, place.term, conf}, form, {}, {}, copy.document()};
     while (snapshot.bytes.size() < copy.bytes()) {

@@ -33,7 +33,7 @@ void WatchClient::watch(ReplicaMember& member) {
         if (!call->is_over) hear(response);
       }
     };
-    call->stream = member.replica().open_watch(call->port);
+    call->stream = member.replica().watches().open(call->port);
     watch::CreateRequest request;
     request.key = key_.empty() ? std::string(1, '\0') : key_;
     if (key_.empty()) request.range_end = std::string(1, '\0');

@@ -23,7 +23,7 @@ class EtcdSnapshot {
   // The writer fails soon after any thread sets `is_cancelled`. The flag must outlive this object.
   EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled);
 
-  [[nodiscard]] SnapshotMeta place() { return meta_of(database_); }
+  [[nodiscard]] SnapshotMeta meta() { return meta_of(database_); }
   // The v2 store, including the members, in the form that members send to each other.
   [[nodiscard]] Result<std::string> document();
 

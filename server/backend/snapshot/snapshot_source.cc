@@ -28,7 +28,7 @@ auto guarded(Work&& work) -> decltype(work()) {
 class SnapshotSource::Snapshot {
  public:
   virtual ~Snapshot() = default;
-  [[nodiscard]] virtual SnapshotMeta place() = 0;
+  [[nodiscard]] virtual SnapshotMeta meta() = 0;
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
   // Valid until the next call.
   [[nodiscard]] virtual Result<std::string_view> next() = 0;
@@ -47,7 +47,7 @@ class SnapshotSource::EtcdFile final : public Snapshot {
     writer_.emplace(*std::move(writer));
     return document;
   }
-  SnapshotMeta place() override { return snapshot_.place(); }
+  SnapshotMeta meta() override { return snapshot_.meta(); }
   std::uint64_t bytes() const override { return writer_->database_bytes(); }
   Result<std::string_view> next() override { return writer_->next(kCopyChunkBytes); }
 
@@ -59,7 +59,7 @@ class SnapshotSource::EtcdFile final : public Snapshot {
 class SnapshotSource::Backend final : public Snapshot {
  public:
   explicit Backend(const std::string& backend_path) : snapshot_{backend_path} {}
-  SnapshotMeta place() override { return snapshot_.place(); }
+  SnapshotMeta meta() override { return snapshot_.meta(); }
   std::uint64_t bytes() const override { return snapshot_.bytes(); }
   Result<std::string_view> next() override { return snapshot_.next(); }
 
@@ -119,7 +119,7 @@ Status SnapshotSource::open(std::unique_ptr<Snapshot>& snapshot) {
     document_ = *std::move(document);
     snapshot = std::move(file);
   }
-  place_ = snapshot->place();
+  meta_ = snapshot->meta();
   bytes_ = snapshot->bytes();
   return {};
 }

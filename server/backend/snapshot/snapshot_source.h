@@ -31,7 +31,7 @@ class SnapshotSource {
 
   // ---- After begin() has succeeded
 
-  [[nodiscard]] const SnapshotMeta& place() const { return place_; }
+  [[nodiscard]] const SnapshotMeta& meta() const { return meta_; }
   // The v2 store, which etcd's format sends separately. Empty for the SQLite format.
   [[nodiscard]] const std::string& document() const { return document_; }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // the size of the snapshot
@@ -52,7 +52,7 @@ class SnapshotSource {
   replica::SnapshotFormat form_;
   Executor& executor_;
   std::atomic<bool> is_cancelled_ = false;
-  SnapshotMeta place_;
+  SnapshotMeta meta_;
   std::string document_;
   std::uint64_t bytes_ = 0;
   ChunkOutlet outlet_;

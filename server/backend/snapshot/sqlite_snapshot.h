@@ -35,7 +35,7 @@ class SqliteSnapshot {
   SqliteSnapshot(const SqliteSnapshot&) = delete;
   SqliteSnapshot& operator=(const SqliteSnapshot&) = delete;
 
-  [[nodiscard]] SnapshotMeta place() { return meta_of(backend_); }
+  [[nodiscard]] SnapshotMeta meta() { return meta_of(backend_); }
   [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendChecksumBytes; }
   // The next chunk, of about 128 KiB. Valid until the next call. Empty after the end.
   [[nodiscard]] std::string_view next();

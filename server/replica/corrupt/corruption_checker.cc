@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "server/replica/consensus.h"
+#include "server/replica/propose/proposer.h"
 
 namespace quorate::replica {
 
@@ -25,7 +27,7 @@ void CorruptionChecker::tick() {
 }
 
 void CorruptionChecker::check_whole_history() {
-  if (core_.machine.members().size() < 2) return;
+  if (core_.state.members().size() < 2) return;
   hasher_.find(Revision{}, [this](const Result<KvHash>& own) {
     const bool leads = core_.consensus.node().role() == raft::Role::leader;
     if (!own || !leads || round_) return;
@@ -35,11 +37,11 @@ void CorruptionChecker::check_whole_history() {
 }
 
 void CorruptionChecker::begin(const CompactionHash& own, std::uint64_t deadline_tick) {
-  if (core_.machine.members().size() < 2) return;
+  if (core_.state.members().size() < 2) return;
   const RequestId id = core_.ids.next();
-  round_.emplace(Round{id, own, deadline_tick, core_.machine.members().size() - 1, {}});
+  round_.emplace(Round{id, own, deadline_tick, core_.state.members().size() - 1, {}});
   round_->holders[own.value].push_back(core_.config.id);
-  for (const auto& member : core_.machine.members().list()) {
+  for (const auto& member : core_.state.members().list()) {
     if (member.id == core_.config.id) continue;
     peers_.ask_hash(member.id, own.at, [this, id, from = member.id](const Result<KvHash>& theirs) {
       responded(id, from, theirs);
@@ -62,7 +64,7 @@ void CorruptionChecker::finish() {
   // make a member that has restarted read its whole history each time.
   compared_ = round.own.at;
   if (round.holders.size() == 1) return;
-  const std::size_t majority = core_.machine.members().size() / 2 + 1;
+  const std::size_t majority = core_.state.members().size() / 2 + 1;
   const bool has_majority = std::ranges::any_of(
       round.holders, [&](const auto& each) { return each.second.size() >= majority; });
   for (const auto& [value, members] : round.holders) {
@@ -79,14 +81,13 @@ void CorruptionChecker::finish() {
 }
 
 void CorruptionChecker::raise_alarm(MemberId member) {
-  if (core_.machine.alarms().has({etcdserverpb::CORRUPT, member})) return;
+  if (core_.state.alarms().has({etcdserverpb::CORRUPT, member})) return;
   etcdserverpb::AlarmRequest request;
   request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
   request.set_memberid(member.value());
   request.set_alarm(etcdserverpb::CORRUPT);
   // If the proposal is lost, the check after the next compaction finds the same mismatch.
-  core_.consensus.propose_own({}, std::move(request),
-                              [](const Command&, const Result<Applied>&) {});
+  core_.proposer.propose_own({}, std::move(request), [](const Command&, const Result<Applied>&) {});
 }
 
 }  // namespace quorate::replica

@@ -4,6 +4,7 @@
 
 #include "common/text/comma_list.h"
 #include "common/text/hex.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
 
 namespace quorate::replica {
@@ -45,7 +46,7 @@ void HistoryCheck::end_turn() {
 
 void HistoryCheck::follow_members() {
   std::map<MemberId, Voter> before = std::exchange(voters_, {});
-  for (const auto& member : core_.machine.members().list()) {
+  for (const auto& member : core_.state.members().list()) {
     if (!member.is_learner && member.id != core_.config.id) voters_[member.id] = before[member.id];
   }
 }
@@ -53,7 +54,7 @@ void HistoryCheck::follow_members() {
 // ---- The verdict
 
 HistoryCheck::Tally HistoryCheck::tally() const {
-  const auto* const me = core_.machine.members().find(core_.config.id);
+  const auto* const me = core_.state.members().find(core_.config.id);
   Tally out;
   out.same = me != nullptr && !me->is_learner ? 1 : 0;
   out.voters = voters_.size() + out.same;
@@ -96,7 +97,7 @@ void HistoryCheck::pass(const Tally& tally) {
 
 void HistoryCheck::fail() {
   passed_ = nullptr;
-  core_.consensus.halt(
+  core_.lifecycle.halt(
       "found data inconsistency with peers: the history of this member differs from that of " +
       join_commas(names_at(Step::different)) +
       ". Either the members were not restored from the same snapshot, or a data directory is "
@@ -110,7 +111,7 @@ std::vector<std::string> HistoryCheck::names_at(Step step) const {
   std::vector<std::string> names;
   for (const auto& [id, voter] : voters_) {
     if (voter.step != step) continue;
-    const std::string& name = core_.machine.members().find(id)->name;
+    const std::string& name = core_.state.members().find(id)->name;
     names.push_back(name.empty() ? to_hex(id) : name);
   }
   return names;

@@ -16,8 +16,8 @@ class KvHasher::Reading final : public HistoryConsumer {
   Reading(const Reading&) = delete;
   Reading& operator=(const Reading&) = delete;
 
-  void start(std::list<Reading>::iterator place) {
-    place_ = place;
+  void start(std::list<Reading>::iterator self) {
+    self_ = self;
     read_ = owner_.make_read_(*this);
     read_->start();
   }
@@ -37,7 +37,7 @@ class KvHasher::Reading final : public HistoryConsumer {
   void on_failed(const Error& error) override { finish(error); }
   void finish(const Result<KvHash>& hash) {
     KvHashed done = std::move(done_);
-    owner_.readings_.erase(place_);  // destroys this
+    owner_.readings_.erase(self_);  // destroys this
     done(hash);
   }
 
@@ -45,7 +45,7 @@ class KvHasher::Reading final : public HistoryConsumer {
   mvcc::HistoryHash hash_;
   KvHashed done_;
   std::shared_ptr<HistoryRead> read_;
-  std::list<Reading>::iterator place_;
+  std::list<Reading>::iterator self_;
 };
 
 KvHasher::KvHasher(const mvcc::Store& store, CompactionHashes& compactions,
@@ -65,8 +65,8 @@ void KvHasher::find(Revision at, KvHashed done) {
 void KvHasher::read(Revision at, KvHashed done) {
   const Result<Revision> found = store_.read_revision(at);
   if (!found) return done(found.error());
-  const auto place = readings_.emplace(readings_.end(), *this, *found, std::move(done));
-  place->start(place);
+  const auto reading = readings_.emplace(readings_.end(), *this, *found, std::move(done));
+  reading->start(reading);
 }
 
 }  // namespace quorate::replica

@@ -3,13 +3,16 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
 
 namespace quorate::replica {
 
 void LeaderTransfer::move_to(MemberId to, Done done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
   if (core_.consensus.node().role() != raft::Role::leader) return done(not_leader());
-  const auto* member = core_.machine.members().find(to);
+  const auto* member = core_.state.members().find(to);
   if (member == nullptr || member->is_learner) return done(bad_transferee());
   core_.log.info("leadership transfer starting", {{"transferee", to_hex(to)}});
   core_.consensus.step(raft::TransferAsked{to});

@@ -7,7 +7,9 @@
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
 #include "server/membership/reconfiguration.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
+#include "server/replica/propose/proposer.h"
 
 namespace quorate::replica {
 namespace {
@@ -26,8 +28,10 @@ raftpb::ConfChange make_change(raftpb::ConfChangeType type,
 
 }  // namespace
 
-void MemberChanges::add(RequestId call, const std::vector<Url>& peer_urls,
-                        membership::MemberKind kind, Done done) {
+void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
+  const Proposer::Call call{core_.proposer};
   membership::Member member;
   member.id = membership::added_member_id(peer_urls, core_.clock.wall());
   member.peer_urls = url_texts(peer_urls);
@@ -35,18 +39,22 @@ void MemberChanges::add(RequestId call, const std::vector<Url>& peer_urls,
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
     const membership::MemberChange change{member, false, core_.config.learners_max};
-    return propose(call, make_change(raftpb::ConfChangeAddLearnerNode, change), std::move(done));
+    return propose(call.id(), make_change(raftpb::ConfChangeAddLearnerNode, change),
+                   std::move(done));
   }
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_add_voter(members()); !status) return done(status.error());
   }
   propose_if_healthy(
-      call, make_change(raftpb::ConfChangeAddNode, {member, false}),
+      call.id(), make_change(raftpb::ConfChangeAddNode, {member, false}),
       [this](const auto& present) { return membership::has_all_voters(members(), present); },
       std::move(done));
 }
 
-void MemberChanges::remove(RequestId call, MemberId id, Done done) {
+void MemberChanges::remove(MemberId id, Done done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
+  const Proposer::Call call{core_.proposer};
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_remove(members(), id); !status) {
       return done(status.error());
@@ -57,26 +65,31 @@ void MemberChanges::remove(RequestId call, MemberId id, Done done) {
   change.set_node_id(id.value());
   const auto* const known = members().find(id);
   if (known == nullptr || known->is_learner)
-    return propose(call, std::move(change), std::move(done));
+    return propose(call.id(), std::move(change), std::move(done));
   propose_if_healthy(
-      call, std::move(change),
+      call.id(), std::move(change),
       [this, id](const auto& present) {
         return membership::has_quorum_without(members(), id, present);
       },
       std::move(done));
 }
 
-void MemberChanges::update(RequestId call, MemberId id, std::vector<std::string> peer_urls,
-                           Done done) {
+void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
+  const Proposer::Call call{core_.proposer};
   membership::Member member;
   member.id = id;
   member.peer_urls = std::move(peer_urls);
   // Applying an update also overwrites is_learner, so a learner must be sent as a learner.
   if (const auto* known = members().find(id)) member.is_learner = known->is_learner;
-  propose(call, make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
+  propose(call.id(), make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
 }
 
-void MemberChanges::promote(RequestId call, MemberId id, Done done) {
+void MemberChanges::promote(MemberId id, Done done) {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped()) return done(stopped());
+  const Proposer::Call call{core_.proposer};
   if (core_.consensus.node().role() != raft::Role::leader) {
     return ask_leader_to_promote(id, std::move(done));
   }
@@ -88,9 +101,9 @@ void MemberChanges::promote(RequestId call, MemberId id, Done done) {
   raftpb::ConfChange change = make_change(raftpb::ConfChangeAddNode, {member, true});
   const auto* const known = members().find(id);
   if (known == nullptr || !known->is_learner)
-    return propose(call, std::move(change), std::move(done));
+    return propose(call.id(), std::move(change), std::move(done));
   propose_if_healthy(
-      call, std::move(change),
+      call.id(), std::move(change),
       [this, id](const auto& present) {
         return membership::has_quorum_with(members(), id, present);
       },
@@ -156,7 +169,7 @@ void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
   const RequestId id = core_.ids.next();
   change.set_id(id.value());
-  core_.consensus.propose_change(id, change.SerializeAsString());
+  core_.proposer.propose_change(id, change.SerializeAsString());
   pending_.add(id, call, std::move(done), core_.ticks.deadline());
 }
 

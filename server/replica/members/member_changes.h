@@ -26,16 +26,19 @@ class MemberChanges {
   MemberChanges(const Core& core, PeerPort& peers)
       : core_{core}, peers_{peers}, roll_call_{core, peers} {}
 
-  // `done` gets all members once the change is applied. `call` is a new id for withdraw().
-  void add(RequestId call, const std::vector<Url>& peer_urls, membership::MemberKind kind,
-           Done done);
-  void remove(RequestId call, MemberId id, Done done);
-  void update(RequestId call, MemberId id, std::vector<std::string> peer_urls, Done done);
-  void promote(RequestId call, MemberId id, Done done);
+  // ---- Requests
+
+  // `done` gets all members once the change is applied. Proposer::withdraw() cancels a change.
+  void add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done);
+  void remove(MemberId id, Done done);
+  void update(MemberId id, std::vector<std::string> peer_urls, Done done);
+  void promote(MemberId id, Done done);
+
+  // ---- For the other parts of the replica
+
   // The caller has gone. A change that still waits for its roll call fails here. Returns the id
   // under which the change was proposed, or `call` if there is no such proposal.
   [[nodiscard]] RequestId withdraw(RequestId call);
-
   // The change with this id was applied or refused; nothing happens if nobody waits for it here.
   void respond(RequestId id, const Status& status);
   void tick();
@@ -49,7 +52,7 @@ class MemberChanges {
                           Done done);
   void refuse_unhealthy(const RollCall::Present& present, Done done) const;
   void propose(RequestId call, raftpb::ConfChange change, Done done);
-  [[nodiscard]] const membership::Members& members() const { return core_.machine.members(); }
+  [[nodiscard]] const membership::Members& members() const { return core_.state.members(); }
 
   Core core_;
   PeerPort& peers_;

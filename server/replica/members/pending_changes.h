@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/callback.h"
+#include "common/ensure.h"
 #include "common/id.h"
 #include "common/result.h"
 #include "server/membership/members.h"
@@ -21,7 +22,8 @@ class PendingChanges {
   // `done` is called at `deadline_tick` at the latest. `id` names the present step of the change,
   // and `call` the whole change.
   void add(RequestId id, RequestId call, Done done, std::uint64_t deadline_tick) {
-    waiting_.emplace(id, Waiting{call, std::move(done), deadline_tick});
+    const bool is_new = waiting_.emplace(id, Waiting{call, std::move(done), deadline_tick}).second;
+    ENSURE(is_new);
   }
   // The id of the step that this call waits for; `call` itself if it does not wait here.
   [[nodiscard]] RequestId step_of(RequestId call) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/text/hex.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
 
 namespace quorate::replica {
@@ -15,7 +16,7 @@ constexpr std::uint64_t kTimeoutsMax = 4;
 }  // namespace
 
 void StartGuard::tick() {
-  if (core_.consensus.position().is_serving) return;
+  if (core_.lifecycle.is_serving()) return;
   for (const MemberId id : core_.consensus.node().conf_state().voters) {
     if (id != core_.config.id && asked_.insert(id).second) ask(id);
   }
@@ -29,7 +30,7 @@ void StartGuard::ask(MemberId voter) {
     const Position& position = **response;
     // A leader holds every entry that was committed up to its term (Raft §5.4.3).
     if (position.leads != Term{} && position.leads >= own.term && position.last < own.commit) {
-      return core_.consensus.halt(sentence_about(raft::LogConflict::foreign_entries));
+      return core_.lifecycle.halt(sentence_about(raft::LogConflict::foreign_entries));
     }
     if (!position.has_first_entry && core_.consensus.node().is_founding()) found_data(voter);
     if (!position.is_serving) return;
@@ -47,7 +48,7 @@ void StartGuard::found_data(MemberId holder) {
 
 bool StartGuard::must_wait() const {
   const raft::Node& node = core_.consensus.node();
-  if (node.role() == raft::Role::leader || core_.consensus.position().is_serving) return false;
+  if (node.role() == raft::Role::leader || core_.lifecycle.is_serving()) return false;
   return (node.is_founding() && core_.ticks.now() < data_until_tick_) || does_majority_serve();
 }
 

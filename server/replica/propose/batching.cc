@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/ensure.h"
+
 namespace quorate::replica {
 namespace {
 
@@ -13,6 +15,7 @@ constexpr std::size_t kWritesPerPeriod = 32;
 }  // namespace
 
 void Batching::write_ended(std::size_t writers) {
+  ENSURE(writes_under_way_ > 0);
   --writes_under_way_;
   writers_ = std::max(writers_, writers);
   if (++writes_ % kWritesPerPeriod == 0) writers_before_ = std::exchange(writers_, 0);

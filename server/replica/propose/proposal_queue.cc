@@ -9,6 +9,7 @@ namespace quorate::replica {
 
 void ProposalQueue::add(RequestId id, raft::Proposal proposal, Deadline deadline) {
   ENSURE(queued_.empty() || queued_.back().id < id);
+  ENSURE(queued_.empty() || queued_.back().deadline.tick <= deadline.tick);
   ++size_;
   bytes_ += proposal.data.size();
   queued_.push_back({id, deadline, std::move(proposal)});
@@ -49,6 +50,7 @@ ProposalQueue::Batch ProposalQueue::take_all() {
     batch.proposals.push_back(std::move(each.proposal));
     batch.ids.push_back(each.id);
   }
+  ENSURE(batch.ids.size() == size_);
   queued_.clear();
   size_ = bytes_ = 0;
   return batch;

@@ -5,6 +5,7 @@
 
 #include "server/replica/apply/space.h"
 #include "server/replica/errors.h"
+#include "server/replica/propose/proposer.h"
 
 namespace quorate::replica {
 namespace {
@@ -37,14 +38,14 @@ bool Quota::has_space_for(std::uint64_t cost) const {
   if (cost == 0) return true;
   const BackendSize size = flusher_.size();
   const std::int64_t exempt =
-      size.event_bytes + (core_.machine.access().is_on() ? size.node_bytes : 0);
-  return is_below_quota(size.used_bytes - exempt, core_.machine.store().unflushed_bytes() + cost);
+      size.event_bytes + (core_.state.access().is_on() ? size.node_bytes : 0);
+  return is_below_quota(size.used_bytes - exempt, core_.state.store().unflushed_bytes() + cost);
 }
 
 Status Quota::admit(const v2store::Command& request) {
   const std::uint64_t cost = space_cost(request);
   if (cost == 0) return {};
-  const auto grows = [&] { return !fits_in_place(request, core_.machine.v2_store().tree()); };
+  const auto grows = [&] { return !fits_in_place(request, core_.state.v2_store().tree()); };
   const bool has_disk_space = leaves_disk_to_version_3(cost) && take_disk_space(cost);
   if (!has_disk_space && grows()) return no_disk_space();
   const BackendSize size = flusher_.size();
@@ -57,7 +58,7 @@ Status Quota::admit(const v2store::Command& request) {
 // The disk may be smaller than the quota. While authentication is on, the v2 store may grow only as
 // long as it leaves as much space free as it uses.
 bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
-  if (!core_.machine.access().is_on()) return true;
+  if (!core_.state.access().is_on()) return true;
   const BackendSize size = flusher_.size();
   const auto taken = static_cast<std::uint64_t>(size.node_bytes + size.event_bytes);
   return taken + cost * kCopies < disk_space_;
@@ -65,7 +66,7 @@ bool Quota::leaves_disk_to_version_3(std::uint64_t cost) const {
 
 // needs_space() ignores puts in nested transactions, so they are refused here.
 bool Quota::is_held_back(const Request& request) const {
-  return core_.machine.alarms().is_raised(etcdserverpb::NOSPACE) && !needs_space(request) &&
+  return core_.state.alarms().is_raised(etcdserverpb::NOSPACE) && !needs_space(request) &&
          space_cost(request) > 0;
 }
 
@@ -75,20 +76,20 @@ void Quota::refuse(Request refused, CommandDone done) {
   // A PutView points into the caller's bytes, which may be gone by the time of the response.
   if (auto* put = std::get_if<PutView>(&refused)) *put = {};
   Command command{{}, std::move(refused), {}};
-  if (core_.machine.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
+  if (core_.state.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
   refused_.push_back({std::move(command), std::move(done)});
   if (refused_.size() > 1) return;  // the alarm is on its way
   etcdserverpb::AlarmRequest request;
   request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
   request.set_memberid(self.value());
   request.set_alarm(etcdserverpb::NOSPACE);
-  core_.consensus.propose_own({}, std::move(request),
-                              [this](const Command&, const Result<Applied>&) {
-                                // If raising the alarm failed, the next request over the quota
-                                // tries again.
-                                for (auto& each : std::exchange(refused_, {}))
-                                  each.done(each.command, no_space());
-                              });
+  core_.proposer.propose_own({}, std::move(request),
+                             [this](const Command&, const Result<Applied>&) {
+                               // If raising the alarm failed, the next request over the quota
+                               // tries again.
+                               for (auto& each : std::exchange(refused_, {}))
+                                 each.done(each.command, no_space());
+                             });
 }
 
 }  // namespace quorate::replica

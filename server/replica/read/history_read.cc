@@ -58,13 +58,13 @@ std::vector<mvcc::RowPtr> HistoryRead::take_from_memory() {
 
 // Rows up to `last` are no longer in memory, so the backend has them unless they were dropped.
 void HistoryRead::read_from_file(RowNumber last) {
-  context_.file.scan({at_, last, kRowsPerSlice, kBytesPerSlice},
-                     [self = shared_from_this(), last](Result<std::vector<mvcc::RowPtr>> rows) {
-                       if (self->consumer_ == nullptr) return;
-                       if (!rows) return self->fail(rows.error());
-                       self->at_ = rows->empty() ? last : rows->back()->number();
-                       self->deliver(*rows);
-                     });
+  context_.backend.scan({at_, last, kRowsPerSlice, kBytesPerSlice},
+                        [self = shared_from_this(), last](Result<std::vector<mvcc::RowPtr>> rows) {
+                          if (self->consumer_ == nullptr) return;
+                          if (!rows) return self->fail(rows.error());
+                          self->at_ = rows->empty() ? last : rows->back()->number();
+                          self->deliver(*rows);
+                        });
 }
 
 void HistoryRead::fail(const Error& error) {

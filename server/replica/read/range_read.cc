@@ -94,7 +94,7 @@ void RangeRead::fetch_slice() {
   slices_.emplace_back();
   if (!needs_values && known.size() == numbers.size()) return arrived(slice, std::move(known));
   context_.warmer.used();
-  const Rows rows{context_.store, context_.file};
+  const Rows rows{context_.store, context_.backend};
   if (auto found = rows.find_in_memory(numbers, kBytesAtOnce)) {
     arrived(slice, std::move(*found));
   } else {
@@ -107,7 +107,7 @@ void RangeRead::fetch_in_turn(std::size_t slice, std::vector<RowNumber> numbers)
     if (self->pin_.is_void()) self->fail(state_replaced());
     if (self->consumer_ == nullptr || !self->consumer_->has_capacity())
       return self->context_.gate.leave();
-    const Rows rows{self->context_.store, self->context_.file};
+    const Rows rows{self->context_.store, self->context_.backend};
     const std::size_t looked_up =
         rows.fetch(numbers, [self, slice](Result<std::vector<mvcc::RowPtr>> read) {
           self->arrived(slice, std::move(read));

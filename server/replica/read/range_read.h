@@ -42,7 +42,7 @@ class RangeConsumer {
 struct ReadContext {
   mvcc::Store& store;
   ReadPins& pins;
-  BackendPort& file;
+  BackendPort& backend;
   TaskPort& tasks;
   ReadGate& gate;
   RowWarmer& warmer;

@@ -80,8 +80,8 @@ void RowWarmer::scan() {
 }
 
 void RowWarmer::scan(Lane lane) {
-  file_.scan({lane.after, lane.last, kRowsPerScan, kBytesPerScan},
-             [this, lane](Result<std::vector<mvcc::RowPtr>> rows) { take(lane, rows); });
+  backend_.scan({lane.after, lane.last, kRowsPerScan, kBytesPerScan},
+                [this, lane](Result<std::vector<mvcc::RowPtr>> rows) { take(lane, rows); });
 }
 
 void RowWarmer::take(Lane lane, const Result<std::vector<mvcc::RowPtr>>& rows) {

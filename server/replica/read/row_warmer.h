@@ -21,7 +21,7 @@ class RowWarmer {
   RowWarmer(mvcc::Store& store, ReadPins& pins, const Ports& ports, std::size_t looked_up_min)
       : store_{store},
         pins_{pins},
-        file_{ports.backend},
+        backend_{ports.backend},
         tasks_{ports.tasks},
         looked_up_min_{looked_up_min} {}
 
@@ -50,7 +50,7 @@ class RowWarmer {
 
   mvcc::Store& store_;
   ReadPins& pins_;
-  BackendPort& file_;
+  BackendPort& backend_;
   TaskPort& tasks_;
   std::size_t looked_up_min_;
   ReadPin pin_;

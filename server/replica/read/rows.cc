@@ -54,8 +54,8 @@ std::size_t Rows::fetch(const std::vector<RowNumber>& numbers, Done done) const 
   using Read = mvcc::RowCache::Read;
   const Read how = looked_up <= 16 ? Read::alone : Read::in_list;
   // This object may be destroyed before the callback runs, but the cache is not.
-  file_.read(std::move(cold), [&cache = store_.cache(), how, partial = std::move(partial)](
-                                  Result<std::vector<mvcc::RowPtr>> read) mutable {
+  backend_.read(std::move(cold), [&cache = store_.cache(), how, partial = std::move(partial)](
+                                     Result<std::vector<mvcc::RowPtr>> read) mutable {
     if (!read) return partial.done(read.error());
     for (std::size_t i = 0; i < partial.gaps.size(); ++i) {
       cache.add_cold((*read)[i], how);

@@ -15,7 +15,7 @@ namespace quorate::replica {
 // Thread: main.
 class Rows {
  public:
-  Rows(mvcc::Store& store, BackendPort& file) : store_{store}, file_{file} {}
+  Rows(mvcc::Store& store, BackendPort& backend) : store_{store}, backend_{backend} {}
 
   // Returns the rows in the order asked for. Returns nothing if some are only in the backend, or if
   // together they are larger than `bytes_max`.
@@ -31,7 +31,7 @@ class Rows {
   [[nodiscard]] mvcc::RowPtr find(RowNumber number) const;  // null: only in the backend
 
   mvcc::Store& store_;
-  BackendPort& file_;
+  BackendPort& backend_;
 };
 
 }  // namespace quorate::replica

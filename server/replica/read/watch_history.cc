@@ -19,7 +19,7 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
   void start() {
     self_ = shared_from_this();
     if (const auto first = find_in_memory()) return read(*first);
-    context_.file.locate(query_.from, [this](Result<RowNumber> first) {
+    context_.backend.locate(query_.from, [this](Result<RowNumber> first) {
       if (!first) return on_failed(first.error());
       read(*first);
     });

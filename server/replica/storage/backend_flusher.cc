@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/ensure.h"
 #include "server/replica/apply/conf_state_json.h"
+#include "server/replica/consensus.h"
 
 namespace quorate::replica {
 namespace {
@@ -22,9 +24,9 @@ constexpr std::uint64_t kTicksPerBusyTreeWrite = 10;
 BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins,
                                CompactionHashes& hashes)
     : core_{core},
-      log_file_{ports.log},
-      file_{ports.backend},
-      compaction_{core.machine.store(),
+      wal_{ports.log},
+      backend_{ports.backend},
+      compaction_{core.state.store(),
                   hashes,
                   pins,
                   ports.tasks,
@@ -38,31 +40,32 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
 // repeated attempts to take a lock, wait longer. But they too need a write, because the log is kept
 // until the backend records them as applied.
 void BackendFlusher::end_turn() {
-  const StateMachine& machine = core_.machine;
-  const BackendBatch& batch = core_.machine.batch();
+  const StateMachine& state = core_.state;
+  const BackendBatch& batch = core_.state.batch();
   const std::uint64_t now = core_.ticks.now();
   const bool is_long = batch.log_bytes >= kBytesPerWrite ||
                        (batch.log_bytes > 0 && now - written_tick_ >= kTicksPerQuietWrite);
-  if (!machine.has_changes() && !is_long) return;
+  if (!state.has_changes() && !is_long) return;
   const bool is_only_busy_tree =
-      batch.is_empty() && machine.v2_store().changed_bytes() >= kBusyTreeBytes;
+      batch.is_empty() && state.v2_store().changed_bytes() >= kBusyTreeBytes;
   const std::uint64_t pause = is_only_busy_tree ? kTicksPerBusyTreeWrite : 1;
   const bool is_due = is_long || now - written_tick_ >= pause ||
                       batch.rows.size() >= kRowsPerWrite ||
-                      core_.machine.store().cache().unflushed_bytes() >= kBytesPerWrite;
+                      core_.state.store().cache().unflushed_bytes() >= kBytesPerWrite;
   if (!is_due) return;
   write([] {});
 }
 
 void BackendFlusher::write(Callback<void()> written) {
   written_tick_ = core_.ticks.now();
-  BackendBatch batch = core_.machine.take_batch();
+  BackendBatch batch = core_.state.take_batch();
+  ENSURE(batch.after <= batch.applied);
   const std::size_t v2_store_bytes = batch.v2_store.bytes;
   v2_store_bytes_unwritten_ += v2_store_bytes;
   const std::size_t log_bytes = batch.log_bytes;
   log_bytes_unwritten_ += log_bytes;
-  file_.write(std::move(batch), [this, v2_store_bytes, log_bytes,
-                                 written = std::move(written)](const BackendWritten& done) mutable {
+  backend_.write(std::move(batch), [this, v2_store_bytes, log_bytes, written = std::move(written)](
+                                       const BackendWritten& done) mutable {
     v2_store_bytes_unwritten_ -= v2_store_bytes;
     log_bytes_unwritten_ -= log_bytes;
     advanced(done);
@@ -71,18 +74,20 @@ void BackendFlusher::write(Callback<void()> written) {
 }
 
 std::size_t BackendFlusher::unflushed_bytes() const {
-  const StateMachine& machine = core_.machine;
-  return machine.store().unflushed_bytes() + machine.v2_store().changed_bytes() +
+  const StateMachine& state = core_.state;
+  return state.store().unflushed_bytes() + state.v2_store().changed_bytes() +
          v2_store_bytes_unwritten_;
 }
 
 void BackendFlusher::advanced(const BackendWritten& written) {
-  core_.machine.store().cache().flushed(written.last_row);
+  // The log is released up to here, so a larger index would lose entries.
+  ENSURE(written.durable <= core_.state.batch().applied);
+  core_.state.store().cache().flushed(written.last_row);
   size_ = written.size;
   trim_log();
   // Entries that followers may still need must survive a restart too.
   const Index needed = core_.consensus.node().first_index();
-  log_file_.release(is_alone() ? written.durable : std::min(written.durable, needed.prev()));
+  wal_.release(is_alone() ? written.durable : std::min(written.durable, needed.prev()));
 }
 
 void BackendFlusher::when_written(Callback<void()> done) {
@@ -127,20 +132,20 @@ Index BackendFlusher::before_needed_entries() const {
 
 void BackendFlusher::drop_rows(mvcc::RowSet rows, Callback<void()> done) {
   if (rows.is_empty()) return done();
-  core_.machine.counters().rows_compacted += rows.size();
+  core_.state.counters().rows_compacted += rows.size();
   // Write the pending batch first. It may hold some of these rows, and it records the compaction. A
   // backend that lacked the rows without that record would give its history a different hash.
-  if (core_.machine.has_changes()) write([] {});
-  file_.drop(std::move(rows),
-             [this, done = std::move(done)](const BackendWritten& written) mutable {
-               advanced(written);
-               done();
-             });
+  if (core_.state.has_changes()) write([] {});
+  backend_.drop(std::move(rows),
+                [this, done = std::move(done)](const BackendWritten& written) mutable {
+                  advanced(written);
+                  done();
+                });
 }
 
 void BackendFlusher::compacted(Revision at) {
-  core_.machine.change_bucket(Bucket::meta, "finishedCompactRev", encode_revision(at));
-  core_.machine.counters().last_compaction =
+  core_.state.change_bucket(Bucket::meta, "finishedCompactRev", encode_revision(at));
+  core_.state.counters().last_compaction =
       std::chrono::floor<std::chrono::seconds>(core_.clock.wall().time_since_epoch());
   core_.log.info("finished scheduled compaction", {{"compact-revision", at.value()}});
   if (compaction_.has_next()) return;

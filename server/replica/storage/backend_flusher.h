@@ -35,7 +35,7 @@ class BackendFlusher {
   [[nodiscard]] std::size_t unflushed_bytes() const;
   // The size of the applied entries that the backend lacks. The log keeps them in memory.
   [[nodiscard]] std::size_t unwritten_log_bytes() const {
-    return log_bytes_unwritten_ + core_.machine.batch().log_bytes;
+    return log_bytes_unwritten_ + core_.state.batch().log_bytes;
   }
 
  private:
@@ -44,11 +44,11 @@ class BackendFlusher {
   [[nodiscard]] Index before_needed_entries() const;
   void drop_rows(mvcc::RowSet rows, Callback<void()> done);
   void compacted(Revision at);
-  [[nodiscard]] bool is_alone() const { return core_.machine.members().size() <= 1; }
+  [[nodiscard]] bool is_alone() const { return core_.state.members().size() <= 1; }
 
   Core core_;
-  LogPort& log_file_;
-  BackendPort& file_;
+  LogPort& wal_;
+  BackendPort& backend_;
   Compaction compaction_;
   std::vector<Callback<void()>> compaction_waiters_;
   BackendSize size_;

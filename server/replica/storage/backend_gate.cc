@@ -14,6 +14,12 @@ void BackendGate::close(Callback<void()> idle) {
   idle_ = std::move(idle);
 }
 
+void BackendGate::open() {
+  ENSURE(is_closed_);
+  ENSURE(reads_ == 0);
+  is_closed_ = false;
+}
+
 void BackendGate::write(BackendBatch batch, Callback<void(const BackendWritten&)> written) {
   ENSURE(!is_closed_);
   backend_.write(std::move(batch), std::move(written));

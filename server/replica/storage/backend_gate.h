@@ -15,7 +15,7 @@ class BackendGate final : public BackendPort {
   // New reads fail from now on. `idle` is called when the earlier reads have ended.
   // Requires: nothing is written or dropped until open().
   void close(Callback<void()> idle);
-  void open() { is_closed_ = false; }
+  void open();
 
   void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) override;

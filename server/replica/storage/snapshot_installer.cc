@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "common/ensure.h"
+#include "server/replica/consensus.h"
 #include "server/replica/errors.h"
 
 namespace quorate::replica {
@@ -23,6 +25,7 @@ void SnapshotInstaller::load(const raft::SnapshotMeta& snapshot) {
 }
 
 void SnapshotInstaller::finish(const raft::SnapshotMeta& snapshot, const Result<Restored>& loaded) {
+  ENSURE(is_busy_);
   Status status = loaded ? Status{} : Status{loaded.error()};
   if (status && loaded->applied != snapshot.index) {
     status = Error{Code::data_loss, "its file has disappeared"};
@@ -32,7 +35,7 @@ void SnapshotInstaller::finish(const raft::SnapshotMeta& snapshot, const Result<
     status = restore_(*loaded);
   }
   if (!status) {
-    return core_.consensus.halt("the leader's snapshot cannot be used: " + status.error().message +
+    return core_.lifecycle.halt("the leader's snapshot cannot be used: " + status.error().message +
                                 ". " + std::string{kHowToReplaceMember});
   }
   is_busy_ = false;

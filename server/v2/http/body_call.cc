@@ -46,18 +46,18 @@ void BodyCall::propose(v2store::Command command, replica::V2Done done) {
 void BodyCall::propose_now(v2store::Command command, replica::V2Done done) {
   if (!exchange_->is_open()) return;
   const net::ResponderPtr self{this};
-  context_.replica.propose(std::move(command), std::move(done));
+  context_.replica.proposer().propose(std::move(command), std::move(done));
   own_last_proposal();
 }
 
 void BodyCall::own_last_proposal() {
   // A refused proposal has already ended the call. last_proposed() may then belong to another call.
-  if (exchange_->is_open()) proposal_ = context_.replica.last_proposed();
+  if (exchange_->is_open()) proposal_ = context_.replica.proposer().last_proposed();
 }
 
 void BodyCall::withdraw_proposal() {
   const net::ResponderPtr self{this};
-  if (proposal_ != RequestId{}) context_.replica.withdraw(std::exchange(proposal_, {}));
+  if (proposal_ != RequestId{}) context_.replica.proposer().withdraw(std::exchange(proposal_, {}));
 }
 
 void BodyCall::forget_body() {

@@ -25,7 +25,7 @@ struct Context {
   Waits waits{};
   bool had_v3_authentication = false;  // at the last warn_of_guests()
 
-  [[nodiscard]] v2store::Store& v2_store() const { return replica.machine().v2_store(); }
+  [[nodiscard]] v2store::Store& v2_store() const { return replica.state().v2_store(); }
   [[nodiscard]] bool has_v3_authentication() const { return replica.access().is_on(); }
 };
 

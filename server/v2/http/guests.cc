@@ -36,7 +36,7 @@ bool serves_guests(const Context& context) {
 }
 
 bool may_have_missed_auth_enable(const Context& context) {
-  return !context.has_v3_authentication() && context.replica.members().size() > 1;
+  return !context.has_v3_authentication() && context.replica.state().members().size() > 1;
 }
 
 bool would_open_to_guests(const Context& context) {

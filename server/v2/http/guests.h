@@ -21,7 +21,7 @@ inline constexpr std::string_view kClosedToGuests =
 [[nodiscard]] bool serves_guests(const Context& context);
 
 // A follower may not have applied `auth enable` yet, although root has had the response. A guest's
-// first key or user would then open version 2 for good. So such a change waits for confirm_read().
+// first key or user would then open version 2 for good. So such a change waits for a read index.
 [[nodiscard]] bool may_have_missed_auth_enable(const Context& context);
 [[nodiscard]] bool would_open_to_guests(const Context& context);  // if a key were written
 

@@ -76,7 +76,7 @@ class KeyCall final : public BodyCall {
     const bool must_catch_up =
         !reads() && may_have_missed_auth_enable(context()) && would_open_to_guests(context());
     if (!must_catch_up) return check_login();
-    context().replica.confirm_read([self = Ptr{this}](const Status& confirmed) {
+    context().replica.reads().confirm([self = Ptr{this}](const Status& confirmed) {
       confirmed ? self->check_login() : self->fail(confirmed.error().message);
     });
   }

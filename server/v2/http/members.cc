@@ -122,7 +122,7 @@ class MembersCall final : public BodyCall {
   }
 
   void show() {
-    const auto& members = context().replica.members();
+    const auto& members = context().replica.state().members();
     std::string body;
     if (name_.empty()) {
       body = R"({"members":[)";
@@ -160,7 +160,7 @@ class MembersCall final : public BodyCall {
   void add() {
     const auto urls = peer_urls();
     if (!urls) return;
-    context().replica.add_member(
+    context().replica.members().add(
         *urls, membership::MemberKind::voter,
         [self = Ptr{this}, texts = url_texts(*urls)](const MembersResult& members) {
           if (!members) return self->refuse_change(members.error());
@@ -178,18 +178,18 @@ class MembersCall final : public BodyCall {
   void update(MemberId id) {
     const auto urls = peer_urls();
     if (!urls) return;
-    const auto& members = context().replica.members();
+    const auto& members = context().replica.state().members();
     if (members.is_removed(id)) return refuse(500, kInternal);
     if (members.find(id) == nullptr) return refuse_unknown(id);
-    context().replica.update_member(id, url_texts(*urls), when_changed());
+    context().replica.members().update(id, url_texts(*urls), when_changed());
     own_last_proposal();
   }
 
   void remove(MemberId id) {
-    const auto& members = context().replica.members();
+    const auto& members = context().replica.state().members();
     if (members.is_removed(id)) return refuse(410, "Member permanently removed: " + to_hex(id));
     if (members.find(id) == nullptr) return refuse_unknown(id);
-    context().replica.remove_member(id, when_changed());
+    context().replica.members().remove(id, when_changed());
     own_last_proposal();
   }
 
@@ -257,7 +257,7 @@ net::ResponderPtr open_machines(Context& context, const net::RequestHead& head,
     return http::open_wrong_method(std::move(exchange), "GET,HEAD");
   }
   return open_guest_handler(context, head, std::move(exchange), [&context](net::Exchange& client) {
-    client.respond(200, {http::kPlainText}, client_urls_text(context.replica.members()));
+    client.respond(200, {http::kPlainText}, client_urls_text(context.replica.state().members()));
   });
 }
 

@@ -52,7 +52,7 @@ class UsersCall final : public BodyCall {
                                      [self = Ptr{this}] { self->carry_out(); });
     }
     if (method_ == "GET" || !may_have_missed_auth_enable(context())) return check_login();
-    context().replica.confirm_read([self = Ptr{this}](const Status& confirmed) {
+    context().replica.reads().confirm([self = Ptr{this}](const Status& confirmed) {
       confirmed ? self->check_login() : self->fail();
     });
   }

@@ -48,7 +48,7 @@ class CheckHandler : public net::Responder {
  protected:
   // Calls back with the read's error message, or with an empty text on success.
   void check_linearizable_read(std::function<void(std::string)> then) {
-    services_.replica.confirm_read(
+    services_.replica.reads().confirm(
         [self = net::ResponderPtr{this}, then = std::move(then)](Status status) {
           then(status ? std::string{} : status.error().message);
         });
@@ -58,9 +58,7 @@ class CheckHandler : public net::Responder {
     if (services_.phase == Phase::serving) return {};
     return (services_.phase == Phase::starting ? still_starting() : replica::stopped()).message;
   }
-  [[nodiscard]] const replica::Alarms& alarms() const {
-    return services_.replica.machine().alarms();
-  }
+  [[nodiscard]] const replica::Alarms& alarms() const { return services_.replica.state().alarms(); }
   [[nodiscard]] bool asks(std::string_view name, std::string_view value = {}) const {
     return has_parameter(query_, name, value);
   }
@@ -144,7 +142,7 @@ class ProbeHandler final : public CheckHandler {
     if (check == "data_corruption" && alarms().is_raised(etcdserverpb::CORRUPT)) {
       return "alarm activated: CORRUPT";
     }
-    const auto* self = services_.replica.members().find(services_.replica.config().id);
+    const auto* self = services_.replica.state().members().find(services_.replica.config().id);
     const bool is_learner = self != nullptr && self->is_learner;
     return check == "non_learner" && is_learner ? "not supported for learner" : "";
   }

@@ -81,7 +81,7 @@ net::ResponderPtr PeerHandlers::open(const net::RequestHead& head, net::Exchange
     return http::open_handler(std::move(exchange), 200, {kJson}, version_body(services_));
   }
   return http::open_handler(std::move(exchange), 200, {kJson},
-                            members_body(services_.replica.members()),
+                            members_body(services_.replica.state().members()),
                             {"x-etcd-cluster-id", to_hex(services_.replica.config().cluster)});
 }
 

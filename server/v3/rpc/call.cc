@@ -21,11 +21,11 @@ void Call::own_last_proposal(replica::Replica& replica) {
   // A refused proposal has already ended the call. last_proposed() may then belong to another call.
   if (!is_open()) return;
   replica_ = &replica;
-  proposal_ = replica.last_proposed();
+  proposal_ = replica.proposer().last_proposed();
 }
 
 void Call::withdraw_proposal() {
-  if (replica_ != nullptr) std::exchange(replica_, nullptr)->withdraw(proposal_);
+  if (replica_ != nullptr) std::exchange(replica_, nullptr)->proposer().withdraw(proposal_);
 }
 
 }  // namespace quorate::v3

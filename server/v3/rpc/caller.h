@@ -47,7 +47,7 @@ void propose_as(auth::Identity who, Services& services, Call& call, replica::Req
                 std::string_view wire, replica::CommandDone done);
 
 // False if another member may have issued the token in an entry that is not yet applied here. This
-// member knows such a token after the next confirm_read().
+// member knows such a token after the next read index.
 [[nodiscard]] bool knows_caller(const Services& services, const Call& call);
 
 }  // namespace quorate::v3

@@ -29,7 +29,7 @@ void dispatch(const Method& method, Services& services, const CallPtr& call,
     call->stats = std::make_unique<RequestStats>(services, method, message);
   }
   if (knows_caller(services, *call)) return method.handle(services, call, message);
-  services.replica.confirm_read(
+  services.replica.reads().confirm(
       [&method, &services, call, message = std::string{message}](Status status) {
         if (!status) return call->fail(status.error());
         if (call->is_open()) method.handle(services, call, message);

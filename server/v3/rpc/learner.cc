@@ -29,7 +29,7 @@ bool is_for_learners(const Method& method, std::string_view message) {
 
 Status check_learner(const Services& services, const Method& method, const CallContext& context,
                      std::string_view message) {
-  const auto* const self = services.replica.members().find(services.replica.config().id);
+  const auto* const self = services.replica.state().members().find(services.replica.config().id);
   if (self == nullptr || !self->is_learner || is_for_learners(method, message)) return {};
   // etcd's client tries another member only if it gets the code that its own version expects. Its
   // watches and keep-alives try another member after Unavailable in every version.

@@ -22,7 +22,7 @@ class Login : public net::Counted<Login> {
       : services_{services}, call_{std::move(call)}, request_{std::move(request)} {}
 
   void start() {
-    services_.replica.confirm_read([self = Ptr{this}](Status status) {
+    services_.replica.reads().confirm([self = Ptr{this}](Status status) {
       if (!status) return self->call_->fail(status.error());
       self->check();
     });

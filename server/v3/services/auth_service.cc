@@ -125,7 +125,7 @@ template <class Request, class Check>
 void ask(Services& services, const CallPtr& call, std::string_view message, Check check) {
   Request request;
   if (!parse_or_fail(message, *call, request)) return;
-  services.replica.confirm_read(
+  services.replica.reads().confirm(
       [&services, call, request = std::move(request), check](Status status) {
         if (status) {
           status = check_caller(services, *call, [&](const Authorizer& may, const Identity& who) {

@@ -82,7 +82,7 @@ void respond_to_member_list(const Services& services, Call& call) {
   if (!permit(services, call, auth::Action::list_members)) return;
   etcdserverpb::MemberListResponse response;
   fill_cluster_header(services, *response.mutable_header());
-  for (const auto& member : services.replica.members().list()) {
+  for (const auto& member : services.replica.state().members().list()) {
     fill_member(member, *response.add_members());
   }
   call.send(Reply{response});
@@ -100,7 +100,7 @@ void cluster_member_add(Services& services, const CallPtr& call, std::string_vie
       request.islearner() ? membership::MemberKind::learner : membership::MemberKind::voter;
   // The leader sends all data to the new address.
   require_v2_root(services, call, [&services, call, urls = *urls, kind] {
-    services.replica.add_member(
+    services.replica.members().add(
         urls, kind, [&services, call, peer_urls = url_texts(urls)](MembersResult members) {
           if (!members) return call->fail(members.error());
           respond_to_member_add(services, *call, *members, peer_urls);
@@ -113,7 +113,7 @@ void cluster_member_remove(Services& services, const CallPtr& call, std::string_
   etcdserverpb::MemberRemoveRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::change_members)) return;
-  services.replica.remove_member(
+  services.replica.members().remove(
       MemberId{request.id()},
       respond_with_members<etcdserverpb::MemberRemoveResponse>(services, call));
   call->own_last_proposal(services.replica);
@@ -126,7 +126,7 @@ void cluster_member_update(Services& services, const CallPtr& call, std::string_
   const auto urls = parse_peer_urls(request);
   if (!urls) return call->fail(urls.error());
   require_v2_root(services, call, [&services, call, urls = *urls, id = MemberId{request.id()}] {
-    services.replica.update_member(
+    services.replica.members().update(
         id, url_texts(urls),
         respond_with_members<etcdserverpb::MemberUpdateResponse>(services, call));
     call->own_last_proposal(services.replica);
@@ -137,7 +137,7 @@ void cluster_member_promote(Services& services, const CallPtr& call, std::string
   etcdserverpb::MemberPromoteRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::change_members)) return;
-  services.replica.promote_member(
+  services.replica.members().promote(
       MemberId{request.id()},
       respond_with_members<etcdserverpb::MemberPromoteResponse>(services, call));
   call->own_last_proposal(services.replica);
@@ -147,7 +147,7 @@ void cluster_member_list(Services& services, const CallPtr& call, std::string_vi
   etcdserverpb::MemberListRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!request.linearizable()) return respond_to_member_list(services, *call);
-  services.replica.confirm_read([&services, call](Status status) {
+  services.replica.reads().confirm([&services, call](Status status) {
     if (!status) return call->fail(status.error());
     respond_to_member_list(services, *call);
   });

@@ -44,7 +44,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   void start() {
     const boost::intrusive_ptr<RangeResponder> self{this};
     if (is_serializable_) return enter();
-    services_.replica.confirm_read([self](Status status) {
+    services_.replica.reads().confirm([self](Status status) {
       if (!status) return self->on_failed(status.error());
       self->enter();
     });
@@ -97,7 +97,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
       return may.range(who, query_.key, query_.range_end);
     });
     if (!permitted) return on_failed(permitted.error());
-    read_ = services_.replica.make_range_read(std::move(query_), *this);
+    read_ = services_.replica.reads().make_range_read(std::move(query_), *this);
     call_->on_cancelled([self = self_] {
       self->read_->cancel();
       self->end();

@@ -33,7 +33,7 @@ Reply begin_reply(const Services& services, Revision revision) {
 template <class GoOn>
 void with_rows(Services& services, const CallPtr& call, std::vector<RowNumber> rows, GoOn go_on) {
   if (rows.empty()) return go_on(std::vector<mvcc::RowPtr>{});
-  services.replica.fetch_rows(
+  services.replica.reads().fetch_rows(
       rows, [call, go_on = std::move(go_on)](Result<std::vector<mvcc::RowPtr>> fetched) mutable {
         if (!fetched) return call->fail(fetched.error());
         go_on(std::move(*fetched));
@@ -153,7 +153,7 @@ void respond_to_txn(Services& services, const CallPtr& call, const TxnPtr& reque
   RowsByNumber rows{rows_of(outcome)};
   if (rows.to_fetch().empty()) return send_txn(services, call, {request, std::move(outcome), {}});
   const auto to_fetch = rows.to_fetch();
-  services.replica.fetch_rows(
+  services.replica.reads().fetch_rows(
       to_fetch, [&services, call, request, outcome = std::move(outcome),
                  rows = std::move(rows)](Result<std::vector<mvcc::RowPtr>> fetched) mutable {
         if (!fetched) return call->fail(fetched.error());
@@ -224,16 +224,17 @@ class ReadOnlyTxn : public net::Counted<ReadOnlyTxn> {
 
   void start() {
     if (is_serializable(*request_)) return run();
-    services_.replica.confirm_read([self = boost::intrusive_ptr<ReadOnlyTxn>{this}](Status status) {
-      if (!status) return self->call_->fail(status.error());
-      self->run();
-    });
+    services_.replica.reads().confirm(
+        [self = boost::intrusive_ptr<ReadOnlyTxn>{this}](Status status) {
+          if (!status) return self->call_->fail(status.error());
+          self->run();
+        });
   }
 
  private:
   void run() {
     if (!is_permitted()) return;
-    services_.replica.read_txn(
+    services_.replica.reads().read_txn(
         op_, [self = boost::intrusive_ptr<ReadOnlyTxn>{this}](Result<mvcc::TxnOutcome> outcome) {
           if (!outcome) return self->call_->fail(outcome.error());
           // Check again: if rows had to be fetched, the outcome reflects a later state.

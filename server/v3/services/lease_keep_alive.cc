@@ -52,10 +52,11 @@ class KeepAlives : public net::Counted<KeepAlives> {
 
   void renew_for_caller(LeaseId id) {
     if (knows_caller(services_, *call_)) return renew(id);
-    services_.replica.confirm_read([self = boost::intrusive_ptr<KeepAlives>{this}, id](Status s) {
-      if (!s) return self->call_->fail(s.error());
-      self->renew(id);
-    });
+    services_.replica.reads().confirm(
+        [self = boost::intrusive_ptr<KeepAlives>{this}, id](Status s) {
+          if (!s) return self->call_->fail(s.error());
+          self->renew(id);
+        });
   }
 
   void renew(LeaseId id) {
@@ -67,12 +68,12 @@ class KeepAlives : public net::Counted<KeepAlives> {
       return services_.leader_gate.enter(
           call_, [self = boost::intrusive_ptr<KeepAlives>{this}, id] { self->ask_leader(id); });
     }
-    services_.replica.renew_lease(id, [self = boost::intrusive_ptr<KeepAlives>{this},
-                                       id](Result<std::int64_t> ttl) { self->respond(id, ttl); });
+    services_.replica.leases().renew(id, [self = boost::intrusive_ptr<KeepAlives>{this}, id](
+                                             Result<std::int64_t> ttl) { self->respond(id, ttl); });
   }
 
   void ask_leader(LeaseId id) {
-    services_.replica.renew_lease(
+    services_.replica.leases().renew(
         id, [self = boost::intrusive_ptr<KeepAlives>{this}, id](Result<std::int64_t> ttl) {
           self->services_.leave_leader_gate(ttl);
           self->respond(id, ttl);

@@ -35,12 +35,12 @@ void respond_with_time_to_live(Services& services, const CallPtr& call,
   });
   if (!permitted) return call->fail(permitted.error());
   services.leader_gate.enter(call, [&services, call, request, id] {
-    services.replica.look_up_lease(id,
-                                   [&services, call, request](Result<replica::LeaseView> lease) {
-                                     services.leave_leader_gate(lease);
-                                     if (!lease) return call->fail(lease.error());
-                                     send_time_to_live(services, *call, request, *std::move(lease));
-                                   });
+    services.replica.leases().look_up(
+        id, [&services, call, request](Result<replica::LeaseView> lease) {
+          services.leave_leader_gate(lease);
+          if (!lease) return call->fail(lease.error());
+          send_time_to_live(services, *call, request, *std::move(lease));
+        });
   });
 }
 
@@ -50,7 +50,7 @@ void lease_grant(Services& services, const CallPtr& call, std::string_view messa
   etcdserverpb::LeaseGrantRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::grant_lease)) return;
-  if (request.id() == 0) request.set_id(services.replica.unused_lease_id().value());
+  if (request.id() == 0) request.set_id(services.replica.leases().unused_id().value());
   const std::string wire = request.SerializeAsString();
   propose(services, call, std::move(request), wire,
           [&services, call](const Command&, Result<Applied> applied) {
@@ -80,7 +80,7 @@ void lease_revoke(Services& services, const CallPtr& call, std::string_view mess
 void lease_time_to_live(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::LeaseTimeToLiveRequest request;
   if (!parse_or_fail(message, *call, request)) return;
-  services.replica.confirm_read([&services, call, request](Status status) {
+  services.replica.reads().confirm([&services, call, request](Status status) {
     if (!status) return call->fail(status.error());
     respond_with_time_to_live(services, call, request);
   });
@@ -89,14 +89,14 @@ void lease_time_to_live(Services& services, const CallPtr& call, std::string_vie
 void lease_leases(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::LeaseLeasesRequest request;
   if (!parse_or_fail(message, *call, request)) return;
-  services.replica.confirm_read([&services, call](Status status) {
+  services.replica.reads().confirm([&services, call](Status status) {
     if (!status) return call->fail(status.error());
     const Status permitted = check_caller(
         services, *call, [](const auto& may, const auto& who) { return may.lease_list(who); });
     if (!permitted) return call->fail(permitted.error());
     etcdserverpb::LeaseLeasesResponse response;
     fill_header(services.header(), *response.mutable_header());
-    for (const LeaseId id : services.replica.machine().leases().list()) {
+    for (const LeaseId id : services.replica.state().leases().list()) {
       response.add_leases()->set_id(id.value());
     }
     call->send(Reply{response});

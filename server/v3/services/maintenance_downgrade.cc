@@ -35,7 +35,7 @@ Status check_target(const Services& services, const std::string& target) {
   if (target != membership::allowed_downgrade(cluster_version)) {
     return refuse(Code::invalid_argument, "invalid downgrade target version");
   }
-  if (services.replica.machine().downgrade().is_enabled) {
+  if (services.replica.state().downgrade().is_enabled) {
     return refuse(Code::failed_precondition, "cluster has a downgrade job in progress");
   }
   return {};
@@ -56,7 +56,7 @@ void set_downgrade(Services& services, const CallPtr& call, const membership::Do
 void validate_or_enable(Services& services, const CallPtr& call, const DowngradeRequest& request) {
   const auto target = membership::downgrade_target(request.version());
   if (!target) return call->fail(target.error());
-  services.replica.confirm_read(
+  services.replica.reads().confirm(
       [&services, call, target = *target, action = request.action()](Status status) {
         if (status) status = check_target(services, target);
         if (!status) return call->fail(status.error());
@@ -66,9 +66,9 @@ void validate_or_enable(Services& services, const CallPtr& call, const Downgrade
 }
 
 void cancel(Services& services, const CallPtr& call) {
-  services.replica.confirm_read([&services, call](Status status) {
+  services.replica.reads().confirm([&services, call](Status status) {
     if (!status) return call->fail(status.error());
-    if (!services.replica.machine().downgrade().is_enabled) {
+    if (!services.replica.state().downgrade().is_enabled) {
       return call->fail(refuse(Code::failed_precondition, "no inflight downgrade job"));
     }
     set_downgrade(services, call, {});

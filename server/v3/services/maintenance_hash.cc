@@ -25,7 +25,7 @@ class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer
       read_->cancel();
       end();
     });
-    read_ = services_.replica.make_history_read(RowNumber{}, *this);
+    read_ = services_.replica.reads().make_history_read(RowNumber{}, *this);
     read_->start();
   }
 

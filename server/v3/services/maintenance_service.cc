@@ -30,10 +30,11 @@ void maintenance_alarm(Services& services, const CallPtr& call, std::string_view
   // etcd sends this request through the log. A linearizable read is enough.
   if (request.action() == etcdserverpb::AlarmRequest::GET) {
     if (!permit(services, *call, auth::Action::list_alarms)) return;
-    return services.replica.confirm_read([&services, call, type = request.alarm()](Status status) {
-      if (!status) return call->fail(status.error());
-      respond_with_alarms(services, *call, services.replica.machine().alarms().list(type));
-    });
+    return services.replica.reads().confirm(
+        [&services, call, type = request.alarm()](Status status) {
+          if (!status) return call->fail(status.error());
+          respond_with_alarms(services, *call, services.replica.state().alarms().list(type));
+        });
   }
   if (!permit(services, *call, auth::Action::change_alarms)) return;
   propose(services, call, std::move(request), message,
@@ -50,7 +51,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   const auto& replica = services.replica;
   const auto raft = replica.raft_status();
   const auto size = replica.backend_size();
-  const auto* self = replica.members().find(replica.config().id);
+  const auto* self = replica.state().members().find(replica.config().id);
   etcdserverpb::StatusResponse response;
   fill_header(services.header(), *response.mutable_header());
   response.set_version(services.server_version);
@@ -62,12 +63,12 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   response.set_raftappliedindex(raft.applied.value());
   response.set_islearner(self != nullptr && self->is_learner);
   if (raft.leader == MemberId{}) response.add_errors("etcdserver: no leader");
-  for (const Alarm& alarm : replica.machine().alarms().list(etcdserverpb::NONE)) {
+  for (const Alarm& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     response.add_errors(to_text(alarm));
   }
   response.set_storageversion(replica.config().api_version);
   response.set_dbsizequota(replica.config().quota_bytes);
-  const auto& downgrade = replica.machine().downgrade();
+  const auto& downgrade = replica.state().downgrade();
   response.mutable_downgradeinfo()->set_enabled(downgrade.is_enabled);
   response.mutable_downgradeinfo()->set_targetversion(downgrade.target);
   call->send(Reply{response});
@@ -86,7 +87,7 @@ void maintenance_move_leader(Services& services, const CallPtr& call, std::strin
   etcdserverpb::MoveLeaderRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::move_leader)) return;
-  services.replica.move_leader(MemberId{request.targetid()}, [call](Status status) {
+  services.replica.leader_transfer().move_to(MemberId{request.targetid()}, [call](Status status) {
     if (!status) return call->fail(status.error());
     call->send(Reply{etcdserverpb::MoveLeaderResponse{}});
   });

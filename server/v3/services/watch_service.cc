@@ -36,7 +36,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
 
   void start() {
     self_ = this;
-    stream_ = services_.replica.open_watch(*this);
+    stream_ = services_.replica.watches().open(*this);
     call_->on_cancelled([this] { end(); });
     call_->on_writable([this] { stream_->on_writable(); });
   }
@@ -46,7 +46,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     if (stream_ == nullptr) return;
     if (!parse_message(message, request)) return fail(stream_unmarshal_error());
     if (!request.has_create_request() || knows_caller(services_, *call_)) return ask(request);
-    services_.replica.confirm_read(
+    services_.replica.reads().confirm(
         [self = boost::intrusive_ptr<Watching>{this}, request](Status status) {
           if (self->stream_ == nullptr) return;
           status ? self->ask(request) : self->fail(status.error());

@@ -29,10 +29,11 @@ class Observation final : public net::Counted<Observation>, public WatchListener
     call_->on_writable([this] {
       if (watch_ != nullptr) watch_->resume();
     });
-    services_.replica.confirm_read([self = boost::intrusive_ptr<Observation>{this}](Status status) {
-      if (!status) return self->call_->finish();
-      self->run(self->observer_.begin());
-    });
+    services_.replica.reads().confirm(
+        [self = boost::intrusive_ptr<Observation>{this}](Status status) {
+          if (!status) return self->call_->finish();
+          self->run(self->observer_.begin());
+        });
   }
 
   // ---- WatchListener

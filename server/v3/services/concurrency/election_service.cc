@@ -120,7 +120,7 @@ void election_proclaim(Services& services, const CallPtr& call, std::string_view
 void election_leader(Services& services, const CallPtr& call, std::string_view message) {
   v3electionpb::LeaderRequest request;
   if (!parse_or_fail(message, *call, request)) return;
-  services.replica.confirm_read([&services, call, name = request.name()](Status status) {
+  services.replica.reads().confirm([&services, call, name = request.name()](Status status) {
     if (status) status = may_follow(services, *call, name);
     if (!status) return call->fail(as_client_error(status.error()));
     find_leader(services, call, name);

@@ -26,7 +26,7 @@ std::optional<Error> end_of(const etcdserverpb::WatchResponse& response) {
 }  // namespace
 
 void InnerWatch::start(const watch::CreateRequest& request) {
-  stream_ = replica_.open_watch(*this);
+  stream_ = replica_.watches().open(*this);
   stream_->create(request, Status{});
 }
 

@@ -27,10 +27,10 @@ void compare_created(const std::string& key, Revision created, TxnRequest& txn) 
 void grant_session(replica::Replica& replica, const auth::Identity& who,
                    Callback<void(Result<LeaseId>)> done) {
   etcdserverpb::LeaseGrantRequest request;
-  request.set_id(replica.unused_lease_id().value());
+  request.set_id(replica.leases().unused_id().value());
   request.set_ttl(kSessionSeconds);
   const std::string wire = request.SerializeAsString();
-  replica.propose(
+  replica.proposer().propose(
       who, std::move(request), wire,
       [done = std::move(done)](const replica::Command&, Result<replica::Applied> applied) mutable {
         if (!applied) return done(applied.error());
@@ -41,7 +41,7 @@ void grant_session(replica::Replica& replica, const auth::Identity& who,
 void propose_txn(replica::Replica& replica, const auth::Identity& who, TxnRequest txn,
                  TxnDone done) {
   const std::string wire = txn.SerializeAsString();
-  replica.propose(
+  replica.proposer().propose(
       who, std::make_shared<const TxnRequest>(std::move(txn)), wire,
       [done = std::move(done)](const replica::Command&, Result<replica::Applied> applied) mutable {
         done(std::move(applied));
@@ -111,12 +111,12 @@ void fetch_oldest(replica::Replica& replica, std::string name,
                if (!state || state->create_revision != first->created) {
                  return fetch_oldest(replica, std::move(name), std::move(done));
                }
-               replica.fetch_rows({state->row},
-                                  [now = replica.store().revision(), done = std::move(done)](
-                                      Result<std::vector<mvcc::RowPtr>> rows) mutable {
-                                    if (!rows) return done(rows.error());
-                                    done(Oldest{std::move(rows->front()), now});
-                                  });
+               replica.reads().fetch_rows(
+                   {state->row}, [now = replica.store().revision(), done = std::move(done)](
+                                     Result<std::vector<mvcc::RowPtr>> rows) mutable {
+                     if (!rows) return done(rows.error());
+                     done(Oldest{std::move(rows->front()), now});
+                   });
              });
 }
 

@@ -1,0 +1,100 @@
+#include "server/replica/consensus.h"
+
+#include <utility>
+
+#include "server/replica/apply_loop.h"
+#include "server/replica/errors.h"
+#include "server/replica/lease_coordinator.h"
+#include "server/replica/propose/proposer.h"
+#include "server/replica/read/reads.h"
+#include "server/replica/storage/snapshot_installer.h"
+
+namespace quorate::replica {
+namespace {
+
+// Leaders begin with term 2, so a log of term 1 holds only what its member wrote at its first
+// start.
+raft::Restored with_founding(raft::Restored log) {
+  log.is_founding =
+      log.start_index == Index{} && !log.entries.empty() && log.entries.back().term == Term{1};
+  return log;
+}
+
+}  // namespace
+
+Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Restored restored,
+                     Rng rng)
+    : core_{core},
+      wal_{ports.log},
+      peers_{ports.peers},
+      parts_{parts},
+      node_{core.config.raft, rng, with_founding(std::move(restored))} {}
+
+void Consensus::receive(raft::Message message) {
+  const raft::Event event{raft::Received{std::move(message)}};
+  step(event);
+  elections_.heard(std::get<raft::Received>(event).message);
+}
+
+bool Consensus::propose(std::vector<raft::Proposal> proposals) {
+  raft::Actions actions = node_.propose(std::move(proposals));
+  const bool is_dropped = actions.proposals_dropped;
+  carry_out(std::move(actions));
+  return !is_dropped;
+}
+
+void Consensus::carry_out(raft::Actions actions) {
+  if (actions.conflict) core_.lifecycle.halt(sentence_about(*actions.conflict));
+  if (actions.persist) persist(std::move(*actions.persist));
+  if (!actions.send.empty()) peers_.send(std::move(actions.send));
+  if (actions.soft_state) leader_changed(*actions.soft_state);
+  for (const auto& ready : actions.reads) {
+    core_.reads.index_queue().confirmed(ready.context, ready.index);
+  }
+  for (auto& entry : actions.apply) parts_.apply_loop.add(std::move(entry));
+  parts_.apply_loop.run();
+}
+
+void Consensus::persist(raft::Persist batch) {
+  Callback<void()> durable = [this, id = batch.id] {
+    core_.proposer.write_ended();
+    step(raft::Persisted{id});
+  };
+  if (batch.snapshot) {
+    // The snapshot includes the entries that wait to be applied. Raft already has the snapshot's
+    // members, so a change of the members among those entries would be judged wrongly.
+    parts_.apply_loop.drop_waiting();
+    durable = [this, snapshot = *batch.snapshot, durable = std::move(durable)]() mutable {
+      parts_.installer.add(snapshot);
+      durable();
+    };
+  }
+  core_.proposer.write_began();
+  wal_.append(std::move(batch), std::move(durable));
+}
+
+void Consensus::leader_changed(const raft::SoftState& state) {
+  elections_.changed();
+  if (state.role != raft::Role::leader) parts_.leases.leadership_lost();
+  if (state.leader == MemberId{}) return;
+  ++core_.state.counters().leader_changes;
+  core_.state.counters().leader_since = core_.clock.wall().time_since_epoch();
+  core_.reads.index_queue().leader_changed();
+}
+
+RaftStatus Consensus::status() const {
+  return {node_.leader(),       node_.hard_state().vote,     node_.term(),
+          node_.commit_index(), parts_.apply_loop.applied(), node_.role()};
+}
+
+Position Consensus::position() const {
+  return {.applied = parts_.apply_loop.applied(),
+          .revision = core_.state.store().revision(),
+          .compacted = core_.state.store().compacted(),
+          .has_first_entry = node_.first_index() == Index{1},
+          .is_serving = core_.lifecycle.is_serving(),
+          .leads = node_.role() == raft::Role::leader ? node_.term() : Term{},
+          .last = node_.last_index()};
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,54 @@
+// Owns the Raft node, and carries out what the node asks for, like etcd's Ready loop: entries go to
+// the log, messages to the peers, and committed entries to the apply loop.
+#pragma once
+
+#include <vector>
+
+#include "server/replica/core.h"
+#include "server/replica/election_log.h"
+#include "server/replica/lag_log.h"
+
+namespace quorate::replica {
+
+class ApplyLoop;
+class LeaseCoordinator;
+class SnapshotInstaller;
+
+// Thread: main.
+class Consensus {
+ public:
+  struct Parts {
+    ApplyLoop& apply_loop;
+    LeaseCoordinator& leases;
+    SnapshotInstaller& installer;
+  };
+  Consensus(const Core& core, const Ports& ports, Parts parts, raft::Restored restored, Rng rng);
+
+  // These three apply the entries that become committed, so they may run any caller's callback.
+  void step(const raft::Event& event) { carry_out(node_.step(event)); }
+  void receive(raft::Message message);
+  // False if Raft has dropped the proposals.
+  [[nodiscard]] bool propose(std::vector<raft::Proposal> proposals);
+
+  // Logs the followers that lag. Call once per tick.
+  void log_lag() { lag_.tick(); }
+
+  [[nodiscard]] const raft::Node& node() const { return node_; }
+  [[nodiscard]] RaftStatus status() const;
+  [[nodiscard]] Position position() const;
+
+ private:
+  void carry_out(raft::Actions actions);
+  void persist(raft::Persist batch);
+  void leader_changed(const raft::SoftState& state);
+
+  Core core_;
+  LogPort& wal_;
+  PeerPort& peers_;
+  Parts parts_;
+  raft::Node node_;
+  ElectionLog elections_{node_, core_.log};
+  LagLog lag_{node_, core_.log};
+};
+
+}  // namespace quorate::replica

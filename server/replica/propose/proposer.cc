@@ -1,0 +1,215 @@
+#include "server/replica/propose/proposer.h"
+
+#include <utility>
+
+#include "common/ensure.h"
+#include "common/text/hex.h"
+#include "proto/raft.pb.h"
+#include "server/replica/apply/space.h"
+#include "server/replica/apply_loop.h"
+#include "server/replica/consensus.h"
+#include "server/replica/errors.h"
+#include "server/replica/members/member_changes.h"
+#include "server/replica/propose/quota.h"
+#include "server/replica/storage/backend_flusher.h"
+
+namespace quorate::replica {
+namespace {
+
+bool can_decode(const raft::Entry& entry) {
+  if (entry.type == raft::EntryType::normal) {
+    return entry.data.empty() || decode_command(entry.data).has_value();
+  }
+  raftpb::ConfChange change;
+  return decode_change(entry, change);
+}
+
+}  // namespace
+
+// ---- Admission
+
+void Proposer::propose(auth::Identity who, Request request, std::string_view wire,
+                       CommandDone done) {
+  core_.thread.check();
+  const Call call{*this};
+  // The shortest TTL depends on this member's flags, so the entry has to carry it.
+  std::string raised;
+  auto* const grant = std::get_if<etcdserverpb::LeaseGrantRequest>(&request);
+  if (grant != nullptr && grant->ttl() < core_.config.lease_ttl_min) {
+    grant->set_ttl(core_.config.lease_ttl_min);
+    wire = raised = grant->SerializeAsString();
+  }
+  admit({call.id(), std::move(who)}, std::move(request), wire, std::move(done));
+}
+
+void Proposer::admit(CommandHeader header, Request request, std::string_view wire,
+                     CommandDone done) {
+  Quota& quota = parts_.quota;
+  const std::uint64_t cost = space_cost(request);
+  Status admitted =
+      core_.lifecycle.is_stopped() ? Status{stopped()} : check_anonymous(header.who, request);
+  if (admitted && !quota.take_disk_space(cost)) admitted = no_disk_space();
+  if (admitted && !quota.has_space_for(cost)) {
+    return quota.refuse(std::move(request), std::move(done));
+  }
+  const std::size_t entry_bytes = encoded_size(header, request, wire.size());
+  if (admitted && entry_bytes > core_.config.request_bytes_max) admitted = too_large();
+  if (admitted) admitted = has_capacity();
+  if (admitted && quota.is_held_back(request)) admitted = no_space();
+  if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
+  enqueue(make_command(std::move(header), std::move(request), wire), std::move(done));
+  propose_if_full();
+}
+
+void Proposer::propose(v2store::Command request, V2Done done) {
+  core_.thread.check();
+  const Call call{*this};
+  request.id = call.id();
+  Status admitted = core_.lifecycle.is_stopped() ? Status{stopped()} : has_capacity();
+  if (admitted) admitted = parts_.quota.admit(request);
+  if (!admitted) return done(admitted.error());
+  if (request.operation != v2store::Operation::expire) request.time = core_.clock.wall();
+  enqueue(make_command(std::move(request)),
+          [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
+            if (!result) return done(result.error());
+            done(std::get<V2Outcome>(std::move(result->outcome)));
+          });
+  propose_if_full();
+}
+
+// Applying would refuse such a request anyway. Refusing it now keeps anonymous clients from filling
+// the log.
+Status Proposer::check_anonymous(const auth::Identity& who, const Request& request) const {
+  return who.is_nobody() ? core_.state.access().permits(who, request) : Status{};
+}
+
+Status Proposer::has_capacity() const {
+  const raft::Node& node = core_.consensus.node();
+  const Config& config = core_.config;
+  const auto backlog = node.commit_index().value() - parts_.apply_loop.applied().value();
+  const auto unwritten = queue_.bytes() + parts_.flusher.unflushed_bytes();
+  // Besides the entries kept for followers, the log holds entries that wait to be written.
+  const bool is_stuck = node.log_bytes() > 2 * config.unflushed_bytes_max;
+  if (is_stuck || backlog > config.apply_backlog_max || unwritten > config.unflushed_bytes_max) {
+    return too_many_requests();
+  }
+  return {};
+}
+
+// ---- The queue
+
+void Proposer::publish(v2store::Command node, CommandDone done) {
+  node.id = core_.ids.next();
+  enqueue(make_command(std::move(node)), std::move(done));
+}
+
+void Proposer::enqueue(Command command, CommandDone done) {
+  ENSURE(!command.data.empty());  // the apply loop would take it for a leader's first entry
+  queue_.add(command.header.id, {raft::EntryType::normal, command.data}, deadline());
+  pending_.add(std::move(command), std::move(done), core_.ticks.deadline());
+}
+
+void Proposer::propose_change(RequestId id, std::string change) {
+  queue_.add(id, {raft::EntryType::conf_change, SharedBytes{change}}, deadline());
+}
+
+ProposalQueue::Deadline Proposer::deadline() const {
+  return {core_.ticks.deadline(), core_.clock.now() + core_.config.request_timeout()};
+}
+
+void Proposer::withdraw(RequestId id) {
+  core_.thread.check();
+  const RequestId proposal = parts_.members.withdraw(id);
+  if (queue_.remove(proposal)) fail(proposal, withdrawn());
+}
+
+// The queue expires first, so that no proposal leaves after its caller was told of a timeout.
+void Proposer::tick() {
+  expire_queued();
+  pending_.expire(core_.ticks.now(), timed_out());
+}
+
+void Proposer::expire_queued() {
+  const Clock::Steady now = core_.clock.now();
+  held_.drop_expired(now);
+  for (const RequestId id : queue_.remove_expired({core_.ticks.now(), now})) fail(id, timed_out());
+}
+
+void Proposer::fail(RequestId id, const Error& error) {
+  ++core_.state.counters().proposals_failed;
+  if (auto entry = pending_.take(id)) entry->done(entry->command, error);
+  parts_.members.respond(id, error);
+}
+
+void Proposer::stop(const Error& error) {
+  static_cast<void>(queue_.take_all());
+  pending_.fail_all(error);
+}
+
+// ---- Batches
+
+// Raft drops proposals while there is no leader, and during a leadership transfer.
+bool Proposer::has_steady_leader() const {
+  const raft::Node& node = core_.consensus.node();
+  return node.leader() != MemberId{} && node.transferring_to() == MemberId{};
+}
+
+// While the backend is far behind, proposals wait too. That slows down the clients that wait for
+// their responses, and refuses none of them.
+bool Proposer::may_propose() const {
+  return has_steady_leader() &&
+         parts_.flusher.unflushed_bytes() <= core_.config.unflushed_bytes_max / 4 * 3;
+}
+
+void Proposer::write_ended() {
+  // In a cluster no batch waits for this disk: the other members can write it meanwhile.
+  batching_.write_ended(core_.state.members().size() == 1 ? pending_.size() : 0);
+}
+
+// Proposes a full batch at once, so that the disk writes it while this turn reads more requests.
+void Proposer::propose_if_full() {
+  if (batching_.is_full(queue_.size())) propose_batch();
+}
+
+bool Proposer::has_due_batch() const {
+  return queue_.size() > 0 && batching_.is_due() && may_propose();
+}
+
+void Proposer::propose_batch() {
+  if (queue_.size() == 0 || !may_propose()) return;
+  expire_queued();
+  ProposalQueue::Batch batch = queue_.take_all();
+  if (batch.ids.empty()) return;
+  if (core_.consensus.propose(std::move(batch.proposals))) return;
+  for (const RequestId id : batch.ids) fail(id, proposal_dropped());
+}
+
+// ---- The proposals of other members
+
+bool Proposer::may_take_forwarded() const {
+  return has_steady_leader() && !parts_.apply_loop.is_backend_behind();
+}
+
+void Proposer::take_forwarded(raft::Message message) {
+  // Once committed, such an entry would stop every member, and again at each start.
+  const auto is_unknown = [](const raft::Entry& entry) { return !can_decode(entry); };
+  if (std::erase_if(message.entries, is_unknown) > 0) {
+    core_.log.warn("dropped a forwarded proposal that this version cannot apply",
+                   {{"remote-peer-id", to_hex(message.from)}});
+  }
+  if (message.entries.empty()) return;
+  if (may_take_forwarded()) return propose_forwarded(std::move(message));
+  held_.add(std::move(message), core_.clock.now() + core_.config.election_timeout);
+}
+
+void Proposer::propose_held() {
+  if (held_.is_empty() || !may_take_forwarded()) return;
+  held_.drop_expired(core_.clock.now());
+  for (raft::Message& message : held_.take_all()) propose_forwarded(std::move(message));
+}
+
+void Proposer::propose_forwarded(raft::Message message) {
+  core_.consensus.step(raft::Received{std::move(message)});
+}
+
+}  // namespace quorate::replica

@@ -1,10 +1,13 @@
 #include "server/listening.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <string>
 
 #include "server/net/tls/self_signed.h"
+#include "server/part_settings.h"
+#include "server/runtime.h"
 
 namespace quorate {
 namespace {
@@ -51,21 +54,8 @@ void bind_all(net::Port& port, const std::vector<Url>& urls, const net::Accepts&
   }
 }
 
-}  // namespace
-
-net::TlsServerSettings tls_settings(const config::TlsConfig& tls, const config::TlsPolicy& policy) {
-  net::TlsServerSettings out;
-  out.cert_file = tls.cert_file;
-  out.key_file = tls.key_file;
-  out.trusted_ca_file = tls.trusted_ca_file;
-  out.client_cert_auth = tls.client_cert_auth;
-  out.client_rules = {tls.crl_file, tls.allowed_cns, tls.allowed_hostnames};
-  out.oldest = to_net(policy.min_version);
-  out.newest = to_net(policy.max_version);
-  out.cipher_suites = policy.cipher_suites;
-  return out;
-}
-
+// The TLS context for `urls`, or null if neither a certificate nor --auto-tls is configured.
+// `purpose` names the folder of the self-signed certificate that --auto-tls makes.
 std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config,
                                                     const config::TlsConfig& tls,
                                                     const std::vector<Url>& urls,
@@ -86,17 +76,58 @@ std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config
   return net::make_server_tls(settings);
 }
 
-void listen(net::Port& port, const std::vector<Url>& urls,
-            const std::shared_ptr<boost::asio::ssl::context>& tls) {
-  bind_all(port, urls, {.plain = false, .tls = tls});
+}  // namespace
+
+net::TlsServerSettings tls_settings(const config::TlsConfig& tls, const config::TlsPolicy& policy) {
+  net::TlsServerSettings out;
+  out.cert_file = tls.cert_file;
+  out.key_file = tls.key_file;
+  out.trusted_ca_file = tls.trusted_ca_file;
+  out.client_cert_auth = tls.client_cert_auth;
+  out.client_rules = {tls.crl_file, tls.allowed_cns, tls.allowed_hostnames};
+  out.oldest = to_net(policy.min_version);
+  out.newest = to_net(policy.max_version);
+  out.cipher_suites = policy.cipher_suites;
+  return out;
 }
 
-void listen_for_peers(net::Port& port, const config::Config& config) {
-  const std::vector<Url>& urls = config.listen.peer_urls;
-  bind_all(port, urls,
+Listeners::Listeners(Runtime& runtime)
+    : limits{connection_limits(runtime.config.limits)},
+      admission{limits.connections_max, runtime.timers, runtime.log},
+      clients{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::clients},
+      peers{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::members},
+      monitors(runtime.loop, runtime.timers, limits, admission, runtime.log,
+               net::Audience::monitors) {
+  const config::Config& config = runtime.config;
+  const auto& urls = config.listen;
+  // A peer's certificate must also match its address.
+  bind_all(peers, urls.peer_urls,
            {.plain = false,
-            .tls = make_tls(config, config.peer_tls, urls, "peer"),
+            .tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer"),
             .checks_address = !config.peer_tls.skip_client_san_verification});
+  const auto client_side = urls.client_side_urls();
+  // Like etcd, read the certificate files only if a URL uses TLS.
+  const bool has_tls = std::ranges::any_of(client_side, &Url::is_tls);
+  const auto tls = has_tls ? make_tls(config, config.client_tls, client_side, "client") : nullptr;
+  bind_all(clients, urls.client_urls, {.plain = false, .tls = tls});
+  bind_all(clients, urls.client_http_urls, {.plain = false, .tls = tls});
+  bind_all(monitors, urls.metrics_urls, {.plain = false, .tls = tls});
+}
+
+void Listeners::flush_at_turn_end() {
+  for (net::Port* const port : {&clients, &peers, &monitors}) port->flush_at_turn_end();
+}
+
+void Listeners::drain() {
+  for (net::Port* const port : {&clients, &peers, &monitors}) port->drain();
+}
+
+void Listeners::close() {
+  for (net::Port* const port : {&clients, &peers, &monitors}) port->close();
+}
+
+std::size_t Listeners::connections() const {
+  return clients.connections() + peers.connections() + monitors.connections();
 }
 
 }  // namespace quorate

@@ -1,30 +1,35 @@
 // Where the server listens, and with which certificates.
 #pragma once
 
-#include <memory>
-#include <vector>
+#include <cstddef>
 
-#include "common/text/url.h"
 #include "server/config/config.h"
 #include "server/net/port.h"
 #include "server/net/tls/tls_context.h"
 
 namespace quorate {
 
+struct Runtime;
+
 [[nodiscard]] net::TlsServerSettings tls_settings(const config::TlsConfig& tls,
                                                   const config::TlsPolicy& policy);
 
-// The TLS context for `urls`, or null if neither a certificate nor --auto-tls is configured.
-// `purpose` names the folder of the self-signed certificate that --auto-tls makes.
-[[nodiscard]] std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config,
-                                                                  const config::TlsConfig& tls,
-                                                                  const std::vector<Url>& urls,
-                                                                  const char* purpose);
+// The ports of a member, and the limits that their connections share. Thread: main.
+struct Listeners {
+  // Binds all URLs. Throws std::runtime_error with a sentence if one cannot be bound.
+  explicit Listeners(Runtime& runtime);
 
-// Binds all URLs. Throws std::runtime_error with a sentence if one cannot be bound.
-void listen(net::Port& port, const std::vector<Url>& urls,
-            const std::shared_ptr<boost::asio::ssl::context>& tls);
-// Binds the peer URLs. There, a client's certificate must also match the client's address.
-void listen_for_peers(net::Port& port, const config::Config& config);
+  // These do to all three ports what net::Port describes.
+  void flush_at_turn_end();
+  void drain();
+  void close();
+  [[nodiscard]] std::size_t connections() const;
+
+  net::Limits limits;
+  net::Admission admission;
+  net::Port clients;
+  net::Port peers;
+  net::Port monitors;  // --listen-metrics-urls
+};
 
 }  // namespace quorate

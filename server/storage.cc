@@ -1,0 +1,56 @@
+#include "server/storage.h"
+
+#include <utility>
+
+#include "server/first_start.h"
+#include "server/part_settings.h"
+
+namespace quorate {
+namespace {
+
+datadir::DataDir open_data(Runtime& runtime) {
+  datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config), runtime.loop,
+                                                 runtime.clock, runtime.log);
+  check_restored_member(runtime.config, data);
+  return data;
+}
+
+void measure_backend(backend::Backend& backend, metrics::Disk& disk) {
+  backend.on_snapshot(
+      [&disk](std::chrono::nanoseconds took) { disk.backend_snapshot_duration.observe(took); });
+  backend.on_defragmented(
+      [&disk](std::chrono::nanoseconds took) { disk.backend_defrag_duration.observe(took); });
+  backend.on_commit([&disk](const replica::BackendWritten& written) {
+    disk.backend_commit_duration.observe(written.commit_time);
+  });
+}
+
+}  // namespace
+
+Storage::Storage(Runtime& runtime)
+    : loop_{runtime.loop},
+      snapshots_{data_layout(runtime.config.member), loop_},
+      data_{open_data(runtime)},
+      snapshot_loader_{std::make_unique<datadir::SnapshotLoader>(data_layout(runtime.config.member),
+                                                                 backend(), loop_)} {
+  measure_backend(backend(), runtime.metrics.disk);
+}
+
+void Storage::start(std::function<void()> ready) {
+  if (!data_.bootstrap) return loop_.post(std::move(ready));
+  data_.wal->append(*std::exchange(data_.bootstrap, std::nullopt),
+                    [ready = std::move(ready)](const wal::WriteStats&) { ready(); });
+}
+
+void Storage::tick() {
+  data_.backend->tick();
+  data_.wal->tick();
+}
+
+void Storage::close() {
+  snapshots_.stop();
+  snapshot_loader_.reset();
+  data_.backend.reset();
+}
+
+}  // namespace quorate

@@ -44,6 +44,7 @@ replica_lib = static_library(
   'propose/proposer.cc',
   'read/watches.cc',
   'propose/request_ids.cc',
+  'members/member_update.cc',
   'members/roll_call.cc',
   'read/row_warmer.cc',
   'read/rows.cc',

@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "proto/raft.pb.h"
+#include "server/membership/member_json.h"
 #include "server/replica/apply/cluster_keys.h"
 #include "server/replica/replica.h"
 #include "tests/replica/three_members.h"
@@ -78,6 +80,50 @@ void settle(HandMember& leader) {
   leader.run_without_backend();
   respond(leader);
 }
+
+// An update of member `id`, as a member makes it that takes `id` for a learner, or for a voter.
+raft::Entry update_entry(MemberId id, membership::MemberKind taken_for) {
+  membership::Member member;
+  member.id = id;
+  member.peer_urls = {"http://c:1"};
+  member.is_learner = taken_for == membership::MemberKind::learner;
+  raftpb::ConfChange change;
+  change.set_type(raftpb::ConfChangeUpdateNode);
+  change.set_node_id(id.value());
+  change.set_context(membership::to_json(member));
+  return {.type = raft::EntryType::conf_change, .data = SharedBytes{change.SerializeAsString()}};
+}
+
+// The leader of three voters and a learner that has the whole log.
+struct LeaderWithLearner {
+  static HandMember::Options options() {
+    HandMember::Options out = one_of_three();
+    out.config.strict_reconfig_check = false;
+    return out;
+  }
+  LeaderWithLearner() {
+    lead_and_respond(member);
+    add_learner(member);
+    catch_up();
+    id = learner_of(member);
+    REQUIRE(id != MemberId{});
+  }
+  void catch_up() {
+    for (int round = 0; round < 3; ++round) settle(member);
+  }
+  void forward_update(membership::MemberKind taken_for) {
+    raft::Message message = from_leader(raft::MessageType::propose, 2, 0);
+    message.entries = {update_entry(id, taken_for)};
+    member.replica->receive(message);
+    catch_up();
+  }
+  [[nodiscard]] const membership::Member& added() const {
+    return *member.replica->state().members().find(id);
+  }
+
+  HandMember member{options()};
+  MemberId id;
+};
 
 }  // namespace
 
@@ -241,4 +287,49 @@ TEST_CASE("the proposer's limit on learners holds on every member") {
     other.run();
     CHECK(other.replica->state().members().size() == 3 + limit);
   }
+}
+
+TEST_CASE_FIXTURE(LeaderWithLearner, "an update that a promotion overtakes leaves a voter") {
+  const auto promoted = promote(member, id);
+  member.run_without_backend();
+  const auto updated = update(member, id, {"http://c:1"});
+  REQUIRE(added().is_learner);
+  respond(member);  // commits the promotion before the turn ends
+  REQUIRE(promoted->error == "ok");
+  catch_up();
+  CHECK(updated->error == "ok");
+  CHECK(added().peer_urls == std::vector<std::string>{"http://c:1"});
+  CHECK_FALSE(added().is_learner);
+}
+
+TEST_CASE_FIXTURE(LeaderWithLearner,
+                  "an update from a follower that missed a promotion leaves a voter") {
+  const auto promoted = promote(member, id);
+  catch_up();
+  REQUIRE(promoted->error == "ok");
+  forward_update(membership::MemberKind::learner);
+  CHECK(added().peer_urls == std::vector<std::string>{"http://c:1"});
+  CHECK_FALSE(added().is_learner);
+}
+
+TEST_CASE_FIXTURE(LeaderWithLearner,
+                  "an update from a follower that knows no learner leaves a learner") {
+  forward_update(membership::MemberKind::voter);
+  CHECK(added().peer_urls == std::vector<std::string>{"http://c:1"});
+  CHECK(added().is_learner);
+}
+
+TEST_CASE("a committed update is applied as it stands, as etcd and earlier releases apply it") {
+  HandMember member{one_of_three()};
+  follow(member);
+  raft::Message append = from_leader(raft::MessageType::append);
+  append.index = member.replica->node().last_index();
+  append.log_term = Term{2};
+  append.commit = append.index.next();
+  append.entries = {update_entry(MemberId{3}, membership::MemberKind::learner)};
+  append.entries[0].term = Term{2};
+  append.entries[0].index = append.commit;
+  member.replica->receive(append);
+  member.run();
+  CHECK(member.replica->state().members().find(MemberId{3})->is_learner);
 }

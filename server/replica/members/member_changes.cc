@@ -81,8 +81,7 @@ void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done
   membership::Member member;
   member.id = id;
   member.peer_urls = std::move(peer_urls);
-  // Applying an update also overwrites is_learner, so a learner must be sent as a learner.
-  if (const auto* known = members().find(id)) member.is_learner = known->is_learner;
+  // is_learner is set when the proposal leaves: see member_update.h.
   propose(call.id(), make_change(raftpb::ConfChangeUpdateNode, {member, false}), std::move(done));
 }
 

@@ -10,6 +10,7 @@
 #include "server/replica/consensus.h"
 #include "server/replica/errors.h"
 #include "server/replica/members/member_changes.h"
+#include "server/replica/members/member_update.h"
 #include "server/replica/propose/quota.h"
 #include "server/replica/storage/backend_flusher.h"
 
@@ -22,6 +23,15 @@ bool can_decode(const raft::Entry& entry) {
   }
   raftpb::ConfChange change;
   return decode_change(entry, change);
+}
+
+// Call right before Raft gets the proposals.
+template <class Proposal>
+void correct_member_updates(std::vector<Proposal>& proposals, const raft::Node& node) {
+  for (Proposal& each : proposals) {
+    if (each.type != raft::EntryType::conf_change) continue;
+    each.data = with_learner_flag(std::move(each.data), node.conf_state());
+  }
 }
 
 }  // namespace
@@ -180,6 +190,7 @@ void Proposer::propose_batch() {
   expire_queued();
   ProposalQueue::Batch batch = queue_.take_all();
   if (batch.ids.empty()) return;
+  correct_member_updates(batch.proposals, core_.consensus.node());
   if (core_.consensus.propose(std::move(batch.proposals))) return;
   for (const RequestId id : batch.ids) fail(id, proposal_dropped());
 }
@@ -209,6 +220,8 @@ void Proposer::propose_held() {
 }
 
 void Proposer::propose_forwarded(raft::Message message) {
+  const raft::Node& node = core_.consensus.node();
+  if (node.role() == raft::Role::leader) correct_member_updates(message.entries, node);
   core_.consensus.step(raft::Received{std::move(message)});
 }
 

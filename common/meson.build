@@ -108,6 +108,7 @@ event_loop_dep = declare_dependency(
 )
 
 subdir('boltfile')
+subdir('cli')
 subdir('dial')
 subdir('grpc')
 subdir('http')

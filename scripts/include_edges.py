@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterator, Sequence
 FOLDERS = {
     "common": "",
     "common/boltfile": "common",
+    "common/cli": "common",
     "common/dial": "common",
     "common/grpc": "common common/dial",
     "common/http": "common common/dial",
@@ -32,7 +33,7 @@ FOLDERS = {
     "server/backend": "common common/boltfile server/mvcc server/replica server/v2/store",
     "server/backup": "common common/boltfile server/backend server/datadir server/mvcc"
                      " server/replica server/v2/store server/wal",
-    "server/config": "common server/membership",
+    "server/config": "common common/cli server/membership",
     "server/datadir": "common common/boltfile proto server/auth server/backend server/lease"
                       " server/membership server/mvcc server/raft server/replica server/v2/store"
                       " server/wal",
@@ -67,10 +68,11 @@ FOLDERS = {
 
 # For each library, named by the prefix of its headers: the folders whose .cc files may include it.
 LIBRARIES = {
+    "CLI/": "common/cli",
     "boost/asio": "common common/dial common/http server/net",
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
-            " server/config server/membership",
+            " common/cli server/config server/membership",
     "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/v2 server server/auth server/config server/v2/store server/v2/auth"

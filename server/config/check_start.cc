@@ -10,6 +10,7 @@
 #include "server/config/check.h"
 #include "server/config/cipher_suites.h"
 #include "server/config/config_error.h"
+#include "server/config/flags/flag.h"
 #include "server/config/flags/whole_number.h"
 
 namespace quorate::config {
@@ -189,7 +190,10 @@ std::optional<std::int64_t> bare_number(std::string_view text) {
 
 std::chrono::nanoseconds retention_duration(const std::string& text) {
   const auto duration = parse_go_duration(text);
-  if (!duration) refuse("error parsing CompactionRetention: " + duration.error().message);
+  if (!duration) {
+    refuse(fmt::format("error parsing CompactionRetention: {}; write a whole number, or {}",
+                       duration.error().message, kDurationForms));
+  }
   if (duration->count() < 0) {
     refuse(fmt::format("--auto-compaction-retention must not be negative (set to {})", text));
   }

@@ -106,7 +106,7 @@ std::vector<Doubt> read_file(Loaded& to, const std::string& path, const Surround
 std::vector<Doubt> read_values(Loaded& to, const Surroundings& around) {
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
   FlagSet flags{to.config, program};
-  flags.parse(std::span{around.args}.subspan(around.args.empty() ? 0 : 1));
+  if (!around.args.empty()) flags.parse({around.args.begin() + 1, around.args.end()});
   if (flags.wants_version()) throw version_response(program);
 
   std::string file = flags.config_file();

@@ -24,11 +24,11 @@ config_lib = static_library(
   'start_lines.cc',
   'flags/whole_number.cc',
   include_directories : root_inc,
-  dependencies : [common_dep, fmt_dep, json_dep, man_page_dep, membership_dep, yaml_dep],
+  dependencies : [cli_dep, fmt_dep, json_dep, man_page_dep, membership_dep, yaml_dep],
 )
 config_dep = declare_dependency(
   link_with : config_lib,
-  dependencies : [common_dep, man_page_dep, membership_dep, yaml_dep],
+  dependencies : [cli_dep, man_page_dep, membership_dep, yaml_dep],
 )
 
 print_server_manual = executable(

@@ -272,7 +272,9 @@ TEST_CASE("values of the wrong kind are refused with the place and what is expec
   CHECK(error_of("name: {a: b}\n").find("cannot unmarshal object into") != std::string::npos);
   CHECK(error_of("name: [[a]]\n").find("cannot unmarshal array into") != std::string::npos);
   CHECK(error_of("snapshot-count: true\n").find("cannot unmarshal bool into") != std::string::npos);
-  CHECK(error_of("snapshot-count: -5\n") == "invalid value \"-5\" for snapshot-count: parse error");
+  CHECK(error_of("snapshot-count: -5\n")
+            .starts_with(
+                "invalid value \"-5\" for snapshot-count: parse error; write a whole number"));
   CHECK(error_of("client-transport-security: c.pem\n")
             .find("cannot unmarshal string into Go struct field "
                   "configYAML.Config.client-transport-security (line 1: a map is expected)") !=

@@ -22,3 +22,23 @@ TEST_CASE("every refused command line gets its text and its exit status") {
     CHECK((tried.error->is_logged || tried.error->err.starts_with(reason)));
   }
 }
+
+TEST_CASE("the error for a value that cannot be read names the accepted forms") {
+  const std::pair<const char*, const char*> cases[] = {
+      {"--backup-interval=1d", "such as 90s or 1h30m (a day is 24h)"},
+      {"--auto-compaction-retention=1d", "such as 90s or 1h30m (a day is 24h)"},
+      {"--heartbeat-interval=100ms", "write a number of milliseconds"},
+      {"--quota-backend-bytes=8GB", "write a whole number without a unit"},
+      {"--snapshot-count=-1", "write a whole number from 0 up"},
+      {"--max-concurrent-streams=x", "write a whole number from 0 to 4294967295"},
+      {"--pre-vote=yes", "write true or false"},
+      {"--experimental-initial-corrupt-check=yes", "write true or false"},
+      {"--initial-cluster-state=old", "write new or existing"},
+      {"--proxy=on", "write off"}};
+  for (const auto& [word, forms] : cases) {
+    const Tried tried = try_load({word}, {}, DataState::none);
+    REQUIRE_MESSAGE(tried.error.has_value(), word);
+    const std::string reason = tried.error->what();
+    CHECK_MESSAGE(reason.find(forms) != std::string::npos, reason);
+  }
+}

@@ -2,7 +2,9 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "common/cli/command.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "server/config/flags/flag.h"
@@ -11,20 +13,29 @@
 namespace quorate::config {
 namespace {
 
-Error bad(std::string message) {
-  return Error{Code::invalid_argument, std::move(message)};
+constexpr std::string_view kBoolForms = "true or false";
+constexpr std::string_view kIntForms = "a whole number without a unit or a leading zero";
+constexpr std::string_view kUintForms =
+    "a whole number from 0 up, without a unit or a leading zero";
+
+Error bad(std::string_view what, std::string_view forms) {
+  return Error{Code::invalid_argument, fmt::format("{}; write {}", what, forms)};
 }
 
-// Go's flag package words number errors in its own way.
-Error number_error(const Error& error) {
-  return bad(error.message == "value out of range" ? error.message : "parse error");
+// Go's flag package words these errors in its own way.
+Error value_error(const Error& error, std::string_view forms) {
+  return error.message == "value out of range" ? error : bad("parse error", forms);
 }
 
-template <class T, class Parsed>
-Status take(T* to, const Result<Parsed>& value) {
-  if (!value) return number_error(value.error());
-  *to = static_cast<T>(*value);
+template <class T>
+Status take(T* to, const Result<T>& value, std::string_view forms) {
+  if (!value) return value_error(value.error(), forms);
+  *to = *value;
   return {};
+}
+
+std::string one_of(const std::vector<std::string_view>& words) {
+  return fmt::format("{}", fmt::join(words, " or "));
 }
 
 std::vector<std::string> list_items(std::string_view list) {
@@ -47,18 +58,18 @@ bool is_among(std::string_view word, const std::vector<std::string_view>& words)
 struct Assign {
   std::string_view text;
 
-  Status operator()(bool* to) const { return take(to, parse_go_bool(text)); }
+  Status operator()(bool* to) const { return take(to, parse_go_bool(text), kBoolForms); }
   Status operator()(std::int64_t* to) const {
-    return take(to, parse_go_int(without_exponent(text)));
+    return take(to, parse_go_int(without_exponent(text)), kIntForms);
   }
   Status operator()(std::uint64_t* to) const {
-    return take(to, parse_go_uint(without_exponent(text)));
+    return take(to, parse_go_uint(without_exponent(text)), kUintForms);
   }
   Status operator()(std::uint32_t* to) const {
     const auto value = parse_go_uint(without_exponent(text), UINT32_MAX);
     if (!value) {
-      return bad(
-          fmt::format("strconv.ParseUint: parsing {}: {}", go_quoted(text), value.error().message));
+      return bad(cli::strconv_error("ParseUint", text, value.error()).message,
+                 "a whole number from 0 to 4294967295");
     }
     *to = static_cast<std::uint32_t>(*value);
     return {};
@@ -68,14 +79,11 @@ struct Assign {
     return {};
   }
   Status operator()(std::chrono::nanoseconds* to) const {
-    const auto value = parse_go_duration(text);
-    if (!value) return bad("parse error");
-    *to = *value;
-    return {};
+    return take(to, parse_go_duration(text), kDurationForms);
   }
   Status operator()(std::chrono::milliseconds* to) const {
     const auto value = parse_go_uint(without_exponent(text));
-    if (!value) return number_error(value.error());
+    if (!value) return value_error(value.error(), "a number of milliseconds without a unit");
     // Capped at about thirty years, so that nothing computed from it overflows.
     constexpr std::uint64_t kMax = std::uint64_t{1} << 40;
     *to = std::chrono::milliseconds{static_cast<std::int64_t>(std::min(*value, kMax))};
@@ -107,13 +115,15 @@ struct Assign {
     return {};
   }
   Status operator()(const Choice& choice) const {
-    if (!is_among(text, choice.words)) return bad("invalid value");
+    if (!is_among(text, choice.words)) return bad("invalid value", one_of(choice.words));
     *choice.to = text;
     return {};
   }
   Status operator()(const Choices& choices) const {
     for (const std::string& word : split_commas(text)) {
-      if (!is_among(word, choices.words)) return bad("invalid value " + go_quoted(word));
+      if (!is_among(word, choices.words)) {
+        return bad("invalid value " + go_quoted(word), one_of(choices.words));
+      }
       if (choices.to != nullptr) *choices.to = word;
     }
     return {};
@@ -121,7 +131,7 @@ struct Assign {
   Status operator()(FeatureGates* gates) const { return gates->set(text); }
   Status operator()(const Gate& gate) const {
     const auto is_on = parse_go_bool(text);
-    if (!is_on) return number_error(is_on.error());
+    if (!is_on) return value_error(is_on.error(), kBoolForms);
     gate.to->set(gate.feature, *is_on);
     return {};
   }

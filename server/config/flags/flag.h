@@ -2,6 +2,7 @@
 // its value goes. Command line, environment, file and help all read this table (flags.cc).
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -60,6 +61,19 @@ enum class Group {
   old
 };
 
+// The heading of each Group in the help. Group::old has none.
+inline constexpr std::array<std::string_view, 11> kHeadings{"Member",
+                                                            "Cluster",
+                                                            "Discovery",
+                                                            "Limits for clients",
+                                                            "Storage and history",
+                                                            "Security",
+                                                            "Users",
+                                                            "Interfaces and monitoring",
+                                                            "Logging",
+                                                            "Tracing",
+                                                            "Unsafe: these can lose data"};
+
 struct Flag {
   std::string name;
   Target target;
@@ -82,8 +96,12 @@ inline constexpr std::string_view kOnlyInFile = "";
 // True if "-b" alone means "-b=true".
 [[nodiscard]] bool is_boolean(const Target& target);
 
-// Reads `text` into the target. The error says only what is wrong: "parse error".
+// Reads `text` into the target. The error has etcd's words, then the accepted forms:
+// "parse error; write true or false".
 Status assign(const Target& target, std::string_view text);
+
+inline constexpr std::string_view kDurationForms =
+    "a number with the unit ms, s, m or h, such as 90s or 1h30m (a day is 24h)";
 
 // Strips the carriage return that Windows files leave after a value, and the line feed that YAML's
 // block scalars leave.

@@ -7,11 +7,12 @@
 #include "common/text/go_text.h"
 #include "server/config/config_error.h"
 #include "server/config/flags/help.h"
+#include "server/config/no_effect.h"
 
 namespace quorate::config {
 
-FlagSet::FlagSet(Config& config, std::string program)
-    : program_{std::move(program)}, table_{flag_table(config)} {
+FlagSet::FlagSet(Config& config, const std::string& program)
+    : command_{{.use = program}, cli::Syntax::flag}, table_{flag_table(config)} {
   table_.push_back({"config-file",
                     &config_file_,
                     "YAML or JSON file with all settings. Other flags and environment variables "
@@ -26,55 +27,34 @@ FlagSet::FlagSet(Config& config, std::string program)
                     {},
                     std::string{kNotInFile}});
   for (const Flag& flag : table_) {
-    if (flag.name != kOnlyInFile) ENSURE(names_.emplace(flag.name, &flag).second);
-    if (!flag.old_name.empty()) ENSURE(names_.emplace(flag.old_name, &flag).second);
+    if (flag.name != kOnlyInFile) declare(flag.name, flag);
+    if (!flag.old_name.empty()) declare(flag.old_name, flag);
   }
 }
 
-void FlagSet::parse(std::span<const std::string> words) {
-  while (!words.empty() && words[0].size() > 1 && words[0][0] == '-') {
-    if (words[0] == "--") {
-      words = words.subspan(1);
-      break;
-    }
-    parse_one(words);
-  }
-  if (!words.empty()) {
-    throw ConfigError{kExitRefused, fmt::format("{} is not a valid flag", go_quoted(words[0]))};
-  }
+void FlagSet::declare(const std::string& name, const Flag& flag) {
+  names_.emplace(name, &flag);
+  const bool is_listed = name == flag.name && !flag.help.empty();
+  command_.add_flag(
+      {.name = name,
+       .type = is_boolean(flag.target) ? "" : "value",
+       .help = (is_without_effect(name) ? "Has no effect. In etcd: " : "") + flag.help,
+       .default_text = text_of(flag.target),
+       .group = std::string{is_listed ? kHeadings.at(static_cast<std::size_t>(flag.group)) : ""},
+       .set = [this, name](std::string_view text) { return set(name, text); }});
 }
 
-void FlagSet::refuse_syntax(const std::string& reason) const {
-  ConfigError error{kExitSyntax, reason};
-  error.err = reason + "\n" + usage_text(program_);
-  throw error;
-}
-
-void FlagSet::parse_one(std::span<const std::string>& words) {
-  const std::string& word = words[0];
-  const std::string body = word.substr(word.starts_with("--") ? 2 : 1);
-  if (body.empty() || body[0] == '-' || body[0] == '=') refuse_syntax("bad flag syntax: " + word);
-  words = words.subspan(1);
-
-  const auto equals = body.find('=');
-  const std::string name = body.substr(0, equals);
-  const auto found = names_.find(name);
-  if (found == names_.end()) {
-    if (name == "help" || name == "h") throw help_response(*this, program_);
-    refuse_syntax("flag provided but not defined: -" + name);
+void FlagSet::parse(const cli::Words& words) {
+  const auto parsed = command_.parse(words);
+  // Go's flag package stops at --help, whatever its value is and whatever follows.
+  if (command_.find_flag("--help")->was_given) throw help_response(*this, command_.about().use);
+  if (!parsed) {
+    ConfigError error{kExitSyntax, parsed.error().message};
+    error.err = parsed.error().message + "\n" + usage_text(command_.about().use);
+    throw error;
   }
-  const bool boolean = is_boolean(found->second->target);
-  std::string text = "true";
-  if (equals != std::string::npos) {
-    text = body.substr(equals + 1);
-  } else if (!boolean) {
-    if (words.empty()) refuse_syntax("flag needs an argument: -" + name);
-    text = words[0];
-    words = words.subspan(1);
-  }
-  if (const Status done = set(name, text); !done) {
-    refuse_syntax(fmt::format("invalid {}value {} for {}-{}: {}", boolean ? "boolean " : "",
-                              go_quoted(text), boolean ? "" : "flag ", name, done.error().message));
+  if (!parsed->positionals.empty()) {
+    refuse(go_quoted(parsed->positionals[0]) + " is not a valid flag");
   }
 }
 

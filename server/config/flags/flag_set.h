@@ -2,11 +2,11 @@
 #pragma once
 
 #include <map>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/cli/command.h"
 #include "server/config/flags/flag.h"
 
 namespace quorate::config {
@@ -14,15 +14,14 @@ namespace quorate::config {
 class FlagSet {
  public:
   // Requires: `config` outlives this.
-  explicit FlagSet(Config& config, std::string program = "quorate");
+  explicit FlagSet(Config& config, const std::string& program = "quorate");
   FlagSet(const FlagSet&) = delete;  // the table points into it
   FlagSet& operator=(const FlagSet&) = delete;
 
-  // Reads a command line as Go's flag package does: -f and --f are the same, --f v or --f=v,
-  // booleans only --b or --b=v, the last of several wins, "--" or a word ends the flags.
+  // Reads a command line as Go's flag package does.
   // Throws ConfigError: for help, for a flag that is unknown, incomplete or has a bad value, and
   // for a word that is no flag.
-  void parse(std::span<const std::string> words);
+  void parse(const cli::Words& words);
 
   // Sets a flag by its name, wherever the value came from. Requires: a flag of that name.
   Status set(std::string_view name, std::string_view text);
@@ -43,17 +42,16 @@ class FlagSet {
     return names_;
   }
   [[nodiscard]] const std::vector<Flag>& table() const { return table_; }
+  [[nodiscard]] const cli::Command& command() const { return command_; }
 
   [[nodiscard]] const std::string& config_file() const { return config_file_; }
   [[nodiscard]] bool wants_version() const { return wants_version_; }
 
  private:
-  // Parses the first flag, and removes its words from `words`.
-  void parse_one(std::span<const std::string>& words);
+  void declare(const std::string& name, const Flag& flag);
   void check_gate(const Flag& flag, const Gate& gate) const;
-  [[noreturn]] void refuse_syntax(const std::string& reason) const;
 
-  std::string program_;  // its name, for messages
+  cli::Command command_;
   std::string config_file_;
   bool wants_version_ = false;
   std::vector<Flag> table_;

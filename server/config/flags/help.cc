@@ -10,29 +10,9 @@
 #include "server/config/derive.h"
 #include "server/config/flags/feature_gates.h"
 #include "server/config/flags/flag_set.h"
-#include "server/config/no_effect.h"
 
 namespace quorate::config {
 namespace {
-
-struct Heading {
-  Group group;
-  std::string_view text;
-};
-
-constexpr std::array<Heading, 11> kHeadings{{
-    {Group::member, "Member"},
-    {Group::cluster, "Cluster"},
-    {Group::discovery, "Discovery"},
-    {Group::limits, "Limits for clients"},
-    {Group::storage, "Storage and history"},
-    {Group::security, "Security"},
-    {Group::auth, "Users"},
-    {Group::monitoring, "Interfaces and monitoring"},
-    {Group::logging, "Logging"},
-    {Group::tracing, "Tracing"},
-    {Group::unsafe, "Unsafe: these can lose data"},
-}};
 
 struct Form {
   std::string_view words;
@@ -87,25 +67,10 @@ std::string wrapped(std::string_view text) {
   return out + line + '\n';
 }
 
-std::vector<const Flag*> flags_of(const FlagSet& flags, Group group) {
-  std::vector<const Flag*> out;
-  for (const Flag& flag : flags.table()) {
-    if (flag.group == group && !flag.help.empty()) out.push_back(&flag);
-  }
-  return out;
-}
-
-std::string help_of(const Flag& flag) {
-  return is_without_effect(flag.name) ? "Has no effect. In etcd: " + flag.help : flag.help;
-}
-
-std::string group_text(const FlagSet& flags, const Heading& heading) {
-  std::string out = fmt::format("\n{}:\n", heading.text);
-  for (const Flag* flag : flags_of(flags, heading.group)) {
-    fmt::format_to(std::back_inserter(out), "  --{} '{}'\n{}", flag->name, text_of(flag->target),
-                   wrapped(help_of(*flag)));
-  }
-  return out;
+std::vector<cli::Flag> flags_of(const FlagSet& flags, std::string_view heading) {
+  std::vector<cli::Flag> listed = flags.command().own_flags();
+  std::erase_if(listed, [&](const cli::Flag& flag) { return flag.group != heading; });
+  return listed;
 }
 
 std::string feature_text() {
@@ -144,7 +109,13 @@ std::string usage_text(const std::string& program) {
 ConfigError help_response(const FlagSet& flags, const std::string& program) {
   ConfigError response{kExitOk, "help was asked for"};
   response.err = usage_text(program);
-  for (const Heading& heading : kHeadings) response.out += group_text(flags, heading);
+  for (const std::string_view heading : kHeadings) {
+    response.out += fmt::format("\n{}:\n", heading);
+    for (const cli::Flag& flag : flags_of(flags, heading)) {
+      response.out +=
+          fmt::format("  --{} '{}'\n{}", flag.name, flag.default_text, wrapped(flag.help));
+    }
+  }
   response.out += "\nFeatures for --feature-gates:\n" + feature_text();
   response.out += fmt::format("\n{}\n{}", kOldNames, wrapped(old_names(flags)));
   response.out += "\nExamples:\n" + fmt::format(kExamples, program);
@@ -161,10 +132,10 @@ std::string manual_page() {
   for (const Form& form : kForms) page.item(program, form.words, form.text);
   page.section("Flags");
   page.paragraph(kVariables);
-  for (const Heading& heading : kHeadings) {
-    page.subsection(heading.text);
-    for (const Flag* flag : flags_of(flags, heading.group)) {
-      page.item("--" + flag->name, fmt::format("'{}'", text_of(flag->target)), help_of(*flag));
+  for (const std::string_view heading : kHeadings) {
+    page.subsection(heading);
+    for (const cli::Flag& flag : flags_of(flags, heading)) {
+      page.item("--" + flag.name, fmt::format("'{}'", flag.default_text), flag.help);
     }
   }
   page.subsection("Features for --feature-gates");

@@ -1,0 +1,1 @@
+test('cli', executable('cli_test', 'command_test.cc', dependencies : [test_dep, cli_dep]))

@@ -45,9 +45,9 @@ int run_program(const std::string& program, std::vector<std::string> words,
   const auto found = find_command(*root, words);
   if (!found) return report(found.error(), err);
   Command& command = *found->command;
-  auto parsed = parse_words(command.all_flags(), found->rest);
+  auto parsed = command.parse(found->rest);
   if (!parsed) return report(usage_failure(command, parsed.error().message), err);
-  if (parsed->wants_help || !command.is_runnable()) {
+  if (parsed->wants_help) {
     out << help_page(command);
     return 0;
   }

@@ -36,15 +36,15 @@ void add_snapshot_files(Command& group, const v3::OutputFlags& output) {
 }
 
 // etcdutl, which works on files only. etcd has had these commands in that program since 3.5.
-class UtilityRoot final : public Command {
+class UtilityRoot final : public CommandGroup {
  public:
   UtilityRoot()
-      : Command{{.use = kUtilityName,
-                 .summary = "Works on the files of etcd and Quorate. Needs no server.",
-                 .description = "",
-                 .examples = "",
-                 .group = Group::none}} {
-    output_.declare(shared_flags());
+      : CommandGroup{{.use = kUtilityName,
+                      .summary = "Works on the files of etcd and Quorate. Needs no server.",
+                      .description = "",
+                      .examples = "",
+                      .group = Group::none}} {
+    output_.declare(flags());
     auto snapshot = make_group("snapshot <subcommand>", "Restore and inspect snapshots");
     add_snapshot_files(*snapshot, output_);
     add(std::move(snapshot));
@@ -56,11 +56,6 @@ class UtilityRoot final : public Command {
     add(make_options());
     add(make_help());
   }
-
-  Outcome<> run(Invocation&, const std::vector<std::string>&) override {
-    return boost::system::in_place_value;
-  }
-  [[nodiscard]] bool is_runnable() const override { return false; }
 
  private:
   v3::OutputFlags output_;

@@ -55,8 +55,8 @@ FOLDERS = {
               " server/v2/store server/v3 server/wal",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/offline and
     # ctl/v2 include parts of the server, because they create data directories.
-    "ctl/shell": "common common/json",
-    "ctl/v2": "common common/dial common/http common/json ctl/shell server/datadir",
+    "ctl/shell": "common common/cli common/json",
+    "ctl/v2": "common common/cli common/dial common/http common/json ctl/shell server/datadir",
     "ctl/v3/output": "common common/json proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/dial common/grpc proto ctl/shell",
     "ctl/v3": "common common/boltfile common/dial proto ctl/shell ctl/v3/client ctl/v3/output",

@@ -65,7 +65,7 @@ class V2ToV3 final : public v3::ClientCommand {
 
 Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args) {
   if (args.size() > 1) return bad_args("migrate v2-to-v3 takes one directory");
-  if (const Flag* flag = flags().find("prefix"); !flag->was_given) {
+  if (!flags().find("prefix")->was_given) {
     return bad_args("migrate v2-to-v3 needs --prefix; --prefix '' keeps the names");
   }
   const std::string directory = args.empty() ? "/" : args[0];

@@ -15,28 +15,19 @@ struct Choice {
   std::vector<std::string> flags;
 };
 
-std::string path_below_root(const Command& command) {
-  if (command.parent() == nullptr) return {};
-  const std::string above = path_below_root(*command.parent());
-  return above.empty() ? std::string{command.name()} : above + ' ' + std::string{command.name()};
+std::string path_below_root(cli::Command& command) {
+  return command.parent() == nullptr ? "" : command.path().substr(command.root().name().size() + 1);
 }
 
-void collect(Command& command, std::vector<Choice>& choices) {
-  Choice choice;
-  choice.path = path_below_root(command);
-  for (FlagSet* set : command.all_flags()) {
-    for (const auto& [name, flag] : set->all()) choice.flags.push_back("--" + name);
+// For the command and all commands below it.
+std::vector<Choice> choices_of(cli::Command& command) {
+  std::vector<Choice> choices{{path_below_root(command), {}, {"--help"}}};
+  for (const Flag& flag : command.all_flags()) choices[0].flags.push_back("--" + flag.name);
+  std::ranges::sort(choices[0].flags);
+  for (cli::Command* child : command.children()) {
+    choices[0].commands.push_back(child->name());
+    for (Choice& choice : choices_of(*child)) choices.push_back(std::move(choice));
   }
-  choice.flags.emplace_back("--help");
-  std::sort(choice.flags.begin(), choice.flags.end());
-  for (const auto& child : command.children()) choice.commands.emplace_back(child->name());
-  choices.push_back(std::move(choice));
-  for (const auto& child : command.children()) collect(*child, choices);
-}
-
-std::vector<Choice> choices_of(Command& root) {
-  std::vector<Choice> choices;
-  collect(root, choices);
   return choices;
 }
 
@@ -55,7 +46,7 @@ std::string single_quoted(const std::string& text) {
 
 }  // namespace
 
-std::string bash_completion(Command& root) {
+std::string bash_completion(cli::Command& root) {
   const std::string program{root.name()};
   std::string known;
   std::string cases;
@@ -89,14 +80,14 @@ complete -o default -F _{0}_complete {0}
       program, known, cases);
 }
 
-std::string zsh_completion(Command& root) {
+std::string zsh_completion(cli::Command& root) {
   return fmt::format("#compdef {}\nautoload -U +X bashcompinit && bashcompinit\n\n{}", root.name(),
                      bash_completion(root));
 }
 
 namespace {
 
-void add_fish_lines(Command& command, std::string& out) {
+void add_fish_lines(cli::Command& command, std::string& out) {
   const std::string program{command.root().name()};
   const std::string path = path_below_root(command);
   const std::string condition =
@@ -109,23 +100,21 @@ void add_fish_lines(Command& command, std::string& out) {
   for (const auto& child : command.children()) {
     add(fmt::format("-f -a {}", child->name()), child->about().summary);
   }
-  for (FlagSet* set : {&command.flags(), &command.shared_flags()}) {
-    for (const auto& [name, flag] : set->all()) {
-      add(fmt::format("{}-l {}", flag.is_bool() ? "" : "-r ", name), flag.help);
-    }
+  for (const Flag& flag : command.own_flags()) {
+    add(fmt::format("{}-l {}", flag.is_bool() ? "" : "-r ", flag.name), flag.help);
   }
   for (const auto& child : command.children()) add_fish_lines(*child, out);
 }
 
 }  // namespace
 
-std::string fish_completion(Command& root) {
+std::string fish_completion(cli::Command& root) {
   std::string out = fmt::format("# fish completion for {}\n\n", root.name());
   add_fish_lines(root, out);
   return out;
 }
 
-std::string powershell_completion(Command& root) {
+std::string powershell_completion(cli::Command& root) {
   std::string table;
   for (const Choice& choice : choices_of(root)) {
     std::vector<std::string> words = choice.commands;

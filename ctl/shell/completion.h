@@ -8,9 +8,9 @@
 
 namespace quorate::ctl {
 
-[[nodiscard]] std::string bash_completion(Command& root);
-[[nodiscard]] std::string zsh_completion(Command& root);
-[[nodiscard]] std::string fish_completion(Command& root);
-[[nodiscard]] std::string powershell_completion(Command& root);
+[[nodiscard]] std::string bash_completion(cli::Command& root);
+[[nodiscard]] std::string zsh_completion(cli::Command& root);
+[[nodiscard]] std::string fish_completion(cli::Command& root);
+[[nodiscard]] std::string powershell_completion(cli::Command& root);
 
 }  // namespace quorate::ctl

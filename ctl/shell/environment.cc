@@ -1,7 +1,6 @@
 #include "ctl/shell/environment.h"
 
 #include <algorithm>
-#include <map>
 #include <ostream>
 
 #include "common/clock.h"
@@ -16,14 +15,6 @@ void log(std::ostream& err, LogLevel level, const LogMessage& message, LogFields
   err << log_line(LogFormat::json, LogTime::microseconds, SystemClock{}.wall(), level, message,
                   fields)
       << '\n';
-}
-
-std::map<std::string, Flag*> flags_by_variable(const FlagSets& sets) {
-  std::map<std::string, Flag*> flags;
-  for (FlagSet* set : sets) {
-    for (auto& [name, flag] : set->all()) flags.emplace(variable_name(name), &flag);
-  }
-  return flags;
 }
 
 }  // namespace
@@ -45,26 +36,27 @@ std::string variable_value(std::string_view variable) {
   return std::string{variable};
 }
 
-Outcome<> apply_environment(const FlagSets& sets, const std::vector<std::string>& variables,
+Outcome<> apply_environment(const std::vector<Flag>& flags,
+                            const std::vector<std::string>& variables,
                             const std::vector<std::string>& known, std::ostream& err) {
-  const auto flags = flags_by_variable(sets);
   for (const std::string& variable : variables) {
     if (!variable.starts_with(kPrefix)) continue;
     const std::string name = variable.substr(0, variable.find('='));
     const std::string value = variable_value(variable);
-    const auto found = flags.find(name);
+    const auto found =
+        std::ranges::find(flags, name, [](auto& f) { return variable_name(f.name); });
     if (found == flags.end()) {
       if (std::find(known.begin(), known.end(), name) != known.end()) continue;
       log(err, LogLevel::warn, "unrecognized environment variable",
           {{"environment-variable", variable}});
-    } else if (found->second->was_given) {
+    } else if (found->was_given) {
       log(err, LogLevel::fatal,
           "conflicting environment variable is shadowed by corresponding command-line flag "
           "(either unset environment variable or disable flag))",
           {{"environment-variable", name}});
       return Failure{kExitError, {}};
     } else if (!value.empty()) {
-      if (const Status set = found->second->set(value); !set) {
+      if (const Status set = found->set(value); !set) {
         log(err, LogLevel::warn, "environment variable without effect: it cannot be read",
             {{"environment-variable", variable}, {"error", set.error().message}});
       }

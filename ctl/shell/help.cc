@@ -3,80 +3,61 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/format.h>
+
 #include "common/text/man_page.h"
 
 namespace quorate::ctl {
 namespace {
 
-struct Heading {
-  Group group;
-  const char* text;
-};
-constexpr std::array<Heading, 5> kHeadings{{{Group::key_value, "Key-value commands"},
-                                            {Group::maintenance, "Cluster maintenance commands"},
-                                            {Group::concurrency, "Concurrency commands"},
-                                            {Group::auth, "Authentication commands"},
-                                            {Group::utility, "Utility commands"}}};
+constexpr std::array kHeadings{Group::key_value, Group::maintenance, Group::concurrency,
+                               Group::auth, Group::utility};
 
-std::vector<Command*> sorted_children(const Command& command) {
-  std::vector<Command*> children;
-  for (const auto& child : command.children()) children.push_back(child.get());
-  std::sort(children.begin(), children.end(),
-            [](const Command* a, const Command* b) { return a->name() < b->name(); });
+// The subcommands under one heading, sorted by name.
+std::vector<cli::Command*> children_in(const cli::Command& command, std::string_view group) {
+  std::vector<cli::Command*> children = command.children();
+  std::erase_if(children, [&](const cli::Command* child) { return child->about().group != group; });
+  std::ranges::sort(children, {}, &cli::Command::name);
   return children;
 }
 
-std::string child_lines(const Command& command, Group group) {
+std::string children_block(const cli::Command& command, std::string_view group) {
   std::size_t width = 11;
-  for (const auto& child : command.children()) width = std::max(width, child->name().size());
+  for (const auto* child : command.children()) width = std::max(width, child->name().size());
   std::string out;
-  for (const Command* child : sorted_children(command)) {
-    if (child->about().group != group) continue;
-    std::string name{child->name()};
-    name.resize(width, ' ');
-    out += "  " + name + ' ' + child->about().summary + '\n';
+  for (const cli::Command* child : children_in(command, group)) {
+    out += fmt::format("  {:{}} {}\n", child->name(), width, child->about().summary);
   }
-  return out;
+  if (out.empty()) return out;
+  return fmt::format("\n{}\n{}", group.empty() ? "Available Commands:" : group, out);
 }
 
-std::string children_block(const Command& command) {
-  if (command.children().empty()) return {};
-  if (command.parent() != nullptr) {
-    return "\nAvailable Commands:\n" + child_lines(command, Group::none);
-  }
-  std::string out;
-  for (const Heading& heading : kHeadings) {
-    const std::string lines = child_lines(command, heading.group);
-    if (!lines.empty()) out += std::string{"\n"} + heading.text + '\n' + lines;
-  }
-  return out;
+std::string flag_usage(const Flag& flag) {
+  const std::string letter = flag.alias.empty() ? "" : '-' + flag.alias + ", ";
+  return letter + "--" + flag.name + (flag.is_bool() ? "" : ' ' + flag.type);
+}
+
+std::string explanation(const Flag& flag) {
+  return flag.help + (flag.default_text.empty() ? "" : " (default " + flag.default_text + ')');
 }
 
 // Lists the flags of the command and of the groups above it. The flags that every command takes are
 // left out: `options` shows them.
-std::string flag_blocks(Command& command) {
-  FlagSet own;
-  bool help = false;
-  own.add("help,h", help, "help for " + std::string{command.name()});
-  for (FlagSet* set : {&command.flags(), &command.shared_flags()}) {
-    for (auto& [name, flag] : set->all()) own.all().emplace(name, flag);
-  }
-  std::string out = "\nFlags:\n" + own.help();
-  for (Command* above = command.parent(); above != nullptr && above->parent() != nullptr;
-       above = above->parent()) {
-    if (!above->shared_flags().empty()) {
-      out += "\nGlobal Flags:\n" + above->shared_flags().help();
-    }
+std::string flag_blocks(const cli::Command& command) {
+  std::vector<Flag> own = command.own_flags();
+  own.push_back({.name = "help", .alias = "h", .help = "help for " + command.name()});
+  std::string out = "\nFlags:\n" + flag_table(own);
+  for (auto* above = command.parent(); above->parent() != nullptr; above = above->parent()) {
+    if (!above->own_flags().empty()) out += "\nGlobal Flags:\n" + flag_table(above->own_flags());
   }
   return out;
 }
 
-std::string usage_line(Command& command) {
-  const std::string above = command.parent() == nullptr ? "" : command.parent()->path() + ' ';
-  return above + command.about().use + " [flags]\n";
+std::string usage_line(const cli::Command& command) {
+  return command.parent()->path() + ' ' + command.about().use + " [flags]\n";
 }
 
-const std::string& description(const Command& command) {
+const std::string& description(const cli::Command& command) {
   const About& about = command.about();
   return about.description.empty() ? about.summary : about.description;
 }
@@ -91,60 +72,75 @@ std::string with_name(std::string text, std::string_view program) {
   return text;
 }
 
-void add_flags(ManPage& page, FlagSet& flags) {
-  for (const auto& [name, flag] : flags.all()) page.item(flag.usage(), "", flag.explanation());
+void add_flags(ManPage& page, const cli::Command& command) {
+  std::vector<Flag> flags = command.own_flags();
+  std::ranges::sort(flags, {}, &Flag::name);
+  for (const Flag& flag : flags) page.item(flag_usage(flag), "", explanation(flag));
 }
 
 // A subsection for the command, and for each command below it.
-void add_command(ManPage& page, Command& command) {
+void add_command(ManPage& page, const cli::Command& command) {
   page.subsection(command.path());
-  if (command.is_runnable()) page.literal(usage_line(command));
+  if (command.children().empty()) page.literal(usage_line(command));
   page.paragraph(description(command));
-  add_flags(page, command.flags());
-  add_flags(page, command.shared_flags());
+  add_flags(page, command);
   if (!command.about().examples.empty()) page.literal(command.about().examples);
-  for (Command* child : sorted_children(command)) add_command(page, *child);
+  for (const cli::Command* child : children_in(command, Group::none)) add_command(page, *child);
 }
 
 }  // namespace
 
-std::string usage(Command& command) {
-  const bool is_root = command.parent() == nullptr;
-  std::string out = "Usage:\n";
-  if (command.is_runnable()) out += "  " + usage_line(command);
-  if (!command.children().empty()) out += "  " + command.path() + " [command]\n";
-  if (!command.about().examples.empty()) {
-    out += "\nExamples:\n" + with_name(command.about().examples, command.root().name()) + '\n';
-  }
-  out += children_block(command);
-  if (!is_root) out += flag_blocks(command);
-  if (!command.children().empty()) {
-    out +=
-        "\nUse \"" + command.path() + " [command] --help\" for more information about a command.\n";
-  }
+std::string aligned(const Columns& lines, std::size_t gap) {
+  std::size_t width = 0;
+  for (const auto& [left, right] : lines) width = std::max(width, left.size());
+  std::string out;
+  for (const auto& [left, right] : lines) out += fmt::format("{:{}}{}\n", left, width + gap, right);
   return out;
 }
 
-std::string help_page(Command& command) {
+std::string flag_table(std::vector<Flag> flags) {
+  std::ranges::sort(flags, {}, &Flag::name);
+  Columns lines;
+  for (const Flag& flag : flags) {
+    lines.emplace_back((flag.alias.empty() ? "      " : "  ") + flag_usage(flag),
+                       explanation(flag));
+  }
+  return aligned(lines, 3);
+}
+
+std::string usage(cli::Command& command) {
+  const bool is_group = !command.children().empty();
+  std::string out =
+      "Usage:\n  " + (is_group ? command.path() + " [command]\n" : usage_line(command));
+  if (!command.about().examples.empty()) {
+    out += "\nExamples:\n" + with_name(command.about().examples, command.root().name()) + '\n';
+  }
+  for (const char* heading : kHeadings) out += children_block(command, heading);
+  if (command.parent() != nullptr)
+    out += children_block(command, Group::none) + flag_blocks(command);
+  if (!is_group) return out;
+  return out + "\nUse \"" + command.path() +
+         " [command] --help\" for more information about a command.\n";
+}
+
+std::string help_page(cli::Command& command) {
   const std::string_view program = command.root().name();
   return with_name(description(command), program) + "\n\n" + usage(command) + "\nUse \"" +
          std::string{program} +
          " options\" for a list of global command-line options (applies to all commands).\n";
 }
 
-std::string manual_page(Command& root) {
+std::string manual_page(cli::Command& root) {
   ManPage page{root.name(), root.about().summary};
   page.section("Synopsis");
-  page.literal(std::string{root.name()} + " [command] [flags]");
+  page.literal(root.name() + " [command] [flags]");
   page.section("Flags of every command");
   page.paragraph(
       "Each can also be given as an environment variable: --endpoints as ETCDCTL_ENDPOINTS.");
-  add_flags(page, root.shared_flags());
-  for (const Heading& heading : kHeadings) {
-    page.section(heading.text);
-    for (Command* command : sorted_children(root)) {
-      if (command->about().group == heading.group) add_command(page, *command);
-    }
+  add_flags(page, root);
+  for (const char* heading : kHeadings) {
+    page.section(heading);
+    for (const cli::Command* command : children_in(root, heading)) add_command(page, *command);
   }
   page.section("See also");
   page.paragraph("quorate(1)");

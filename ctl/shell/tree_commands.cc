@@ -66,40 +66,19 @@ class Help final : public Command {
   }
 };
 
-class Options final : public Command {
+// A command that only prints a text.
+class TextCommand final : public Command {
  public:
-  Options()
-      : Command{{.use = "options",
-                 .summary = "Show the flags every command takes",
-                 .description = "Shows the flags that every command takes. Each has an environment "
-                                "variable too: ETCDCTL_ENDPOINTS for\n--endpoints, and so on.",
-                 .examples = "",
-                 .group = Group::utility}} {}
+  using Text = std::function<std::string(const cli::Command& root)>;
+  TextCommand(About about, Text text) : Command{std::move(about)}, text_{std::move(text)} {}
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>&) override {
-    invocation.out << "The following options can be passed to any command:\n\n"
-                   << root().shared_flags().help();
-    return {};
-  }
-};
-
-class Version final : public Command {
- public:
-  explicit Version(std::string text)
-      : Command{{.use = "version",
-                 .summary = "Print the version and the matching etcd release",
-                 .description = "",
-                 .examples = "",
-                 .group = Group::utility}},
-        text_{std::move(text)} {}
-
-  Outcome<> run(Invocation& invocation, const std::vector<std::string>&) override {
-    invocation.out << text_;
+    invocation.out << text_(root());
     return {};
   }
 
  private:
-  const std::string text_;
+  Text text_;
 };
 
 }  // namespace
@@ -113,11 +92,22 @@ std::unique_ptr<Command> make_help() {
 }
 
 std::unique_ptr<Command> make_options() {
-  return std::make_unique<Options>();
+  const About about{.use = "options",
+                    .summary = "Show the flags every command takes",
+                    .description =
+                        "Shows the flags that every command takes. Each has an environment "
+                        "variable too: ETCDCTL_ENDPOINTS for\n--endpoints, and so on.",
+                    .group = Group::utility};
+  return std::make_unique<TextCommand>(about, [](const cli::Command& root) {
+    return "The following options can be passed to any command:\n\n" + flag_table(root.own_flags());
+  });
 }
 
 std::unique_ptr<Command> make_version(std::string text) {
-  return std::make_unique<Version>(std::move(text));
+  const About about{.use = "version",
+                    .summary = "Print the version and the matching etcd release",
+                    .group = Group::utility};
+  return std::make_unique<TextCommand>(about, [text = std::move(text)](auto&) { return text; });
 }
 
 }  // namespace quorate::ctl

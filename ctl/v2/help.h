@@ -1,16 +1,11 @@
 // Help pages in the form of etcdctl's for version 2.
 #pragma once
 
-#include <string>
-
-#include "ctl/v2/command.h"
+#include "common/cli/command.h"
 
 namespace quorate::ctl::v2 {
 
-// The program's help page. `flags` are the global flags, which stand before a command's name.
-[[nodiscard]] std::string program_help(const std::string& program,
-                                       const std::vector<Command>& commands, const Flags& flags);
-// A command's help page. `path` is the command's full name: "etcdctl member add".
-[[nodiscard]] std::string command_help(const std::string& path, const Command& command);
+// The page of a command, or of the program if `command` is the root.
+[[nodiscard]] std::string command_help(const cli::Command& command);
 
 }  // namespace quorate::ctl::v2

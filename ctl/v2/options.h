@@ -1,6 +1,5 @@
-// Flags as the commands for version 2 of the API take them. They differ from those of version 3:
-// -name is the same as --name, and letters cannot be joined. The rules, and the texts of errors,
-// are those of Go's package flag and of urfave/cli 1.22, with which etcdctl was made.
+// The flags of the commands for version 2 of the API. The rules, and the texts of errors, are those
+// of Go's package flag and of urfave/cli 1.22, with which etcdctl was made.
 #pragma once
 
 #include <chrono>
@@ -10,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/result.h"
+#include "common/cli/command.h"
 
 namespace quorate::ctl::v2 {
 
@@ -24,11 +23,12 @@ struct Flag {
 };
 using Flags = std::vector<Flag>;
 
-[[nodiscard]] std::vector<std::string> names_of(const Flag& flag);
-
 // The flags that were given, and the words that are left.
 class Options {
  public:
+  // Adds the flags to `command`, which stores their values here when it parses a line.
+  void declare(cli::Command& command, const Flags& flags);
+
   [[nodiscard]] bool is_given(std::string_view name) const;
   [[nodiscard]] bool boolean(std::string_view name) const;
   [[nodiscard]] std::string text(std::string_view name) const;  // the last one; empty if none
@@ -41,18 +41,12 @@ class Options {
   std::vector<std::string> words;
 
  private:
-  friend Result<Options> parse_options(const Flags&, std::vector<std::string>);
   std::map<std::string, std::vector<std::string>, std::less<>> values_;  // validated; by name
 };
 
-// Parses flags up to the first word that is not a flag. Errors:
-// "flag provided but not defined: -x", `invalid value "x" for flag -ttl: parse error`,
-// "flag needs an argument: -ttl", "Cannot use two forms of the same flag: q quorum".
-Result<Options> parse_options(const Flags& flags, std::vector<std::string> words);
-
-// Moves all known flags to the front, where parse_options() finds them. The word after a flag moves
+// Moves all known flags to the front, where Go's rules find them. The word after a flag moves
 // too, even if the flag takes no value: `ls /a --sort /b` lists /b, as in etcdctl.
-[[nodiscard]] std::vector<std::string> flags_first(const Flags& flags,
+[[nodiscard]] std::vector<std::string> flags_first(const cli::Command& command,
                                                    const std::vector<std::string>& words);
 
 }  // namespace quorate::ctl::v2

@@ -81,7 +81,6 @@ const Flags& global_flags() {
       {"username, u", Kind::text, "USER:PASSWORD; without a password, ask for it", {}},
       {"timeout", Kind::duration, "timeout for a server to begin its response", "2s"},
       {"total-timeout", Kind::duration, "time that a command may take, except watch", "5s"},
-      {"help, h", Kind::boolean, "show this help", {}},
       {"version, v", Kind::boolean, "print the version", {}},
   };
   return flags;

@@ -19,14 +19,10 @@ class ClientCommand : public Command {
 };
 
 // The root of a tree of client commands. It owns the global flags.
-class Root final : public Command {
+class Root final : public CommandGroup {
  public:
-  explicit Root(About about) : Command{std::move(about)} { global_flags_.declare(shared_flags()); }
+  explicit Root(About about) : CommandGroup{std::move(about)} { global_flags_.declare(flags()); }
 
-  Outcome<> run(Invocation&, const std::vector<std::string>&) override {
-    return boost::system::in_place_value;
-  }
-  [[nodiscard]] bool is_runnable() const override { return false; }
   [[nodiscard]] GlobalFlags& global_flags() { return global_flags_; }
 
  private:

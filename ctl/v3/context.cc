@@ -1,7 +1,6 @@
 #include "ctl/v3/context.h"
 
 #include <algorithm>
-#include <map>
 #include <ostream>
 #include <utility>
 
@@ -52,7 +51,7 @@ Outcome<std::unique_ptr<Client>> Context::connect_to(const std::string& endpoint
 }
 
 Outcome<> Context::settle() {
-  const FlagSets inherited = command_.inherited_flags();
+  const std::vector<Flag> inherited = command_.parent()->all_flags();
   if (auto applied = apply_environment(inherited, invocation_.variables, kKnownVariables, err());
       !applied) {
     return applied.error();
@@ -106,8 +105,8 @@ Outcome<std::vector<std::string>> Context::endpoints() {
 
 Outcome<dial::TlsSettings> Context::tls_settings() const {
   for (const char* name : {"cert", "key", "cacert"}) {
-    const Flag* flag = find(command_.inherited_flags(), name);
-    if (flag != nullptr && flag->was_given && flag->text().empty()) {
+    const auto flag = command_.root().find_flag(std::string{"--"} + name);
+    if (flag->was_given && flag->text().empty()) {
       return bad_args(fmt::format("empty string is passed to --{} option", name));
     }
   }
@@ -130,12 +129,8 @@ std::optional<Credentials> Context::credentials() {
 
 // One NAME=value a line, sorted by the flags' names.
 void Context::show_settings() {
-  std::map<std::string, const Flag*> flags;
-  for (FlagSet* set : command_.inherited_flags()) {
-    for (const auto& [name, flag] : set->all()) flags.emplace(name, &flag);
-  }
-  for (const auto& [name, flag] : flags) {
-    err() << variable_name(name) << '=' << flag->text() << '\n';
+  for (const Flag& flag : command_.parent()->all_flags()) {
+    err() << variable_name(flag.name) << '=' << flag.text() << '\n';
   }
 }
 
@@ -144,8 +139,7 @@ Deadline Context::deadline() const {
 }
 
 bool Context::has_deadline_flag() const {
-  const Flag* flag = find(command_.inherited_flags(), "command-timeout");
-  return (flag != nullptr && flag->was_given) ||
+  return command_.root().find_flag("--command-timeout")->was_given ||
          !invocation_.variable("ETCDCTL_COMMAND_TIMEOUT").empty();
 }
 

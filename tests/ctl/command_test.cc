@@ -77,14 +77,15 @@ TEST_CASE("an unknown command suggests those with a similar name or beginning") 
 
 TEST_CASE("every command has a summary, and its help names its flags") {
   Tree tree;
-  const std::function<void(Command&)> check = [&](Command& command) {
+  const std::function<void(quorate::cli::Command&)> check = [&](quorate::cli::Command& command) {
     INFO(command.path());
     CHECK(!command.about().summary.empty());
     const std::string page = help_page(command);
     CHECK(page.find("quoratectl") == std::string::npos);  // the program is named etcdctl here
-    for (const auto& [name, flag] : command.flags().all()) {
+    for (const Flag& flag : command.own_flags()) {
       CHECK(!flag.help.empty());
-      CHECK(page.find("--" + name) != std::string::npos);
+      if (command.parent() == nullptr) continue;  // `options` lists the root's flags
+      CHECK(page.find("--" + flag.name) != std::string::npos);
     }
     for (const auto& child : command.children()) check(*child);
   };
@@ -95,12 +96,12 @@ TEST_CASE("the manual page has every command with its flags") {
   Tree tree;
   std::string page = manual_page(*tree.root);
   std::erase(page, '\\');  // "\-\-name"
-  const std::function<void(Command&)> check = [&](Command& command) {
+  const std::function<void(quorate::cli::Command&)> check = [&](quorate::cli::Command& command) {
     const auto begin = page.find(".SS \"" + command.path() + "\"\n");
     REQUIRE_MESSAGE(begin != std::string::npos, command.path());
     const std::string section = page.substr(begin, page.find("\n.SS ", begin) - begin);
-    for (const auto& [name, flag] : command.flags().all()) {
-      CHECK(section.find("--" + name) != std::string::npos);
+    for (const Flag& flag : command.own_flags()) {
+      CHECK(section.find("--" + flag.name) != std::string::npos);
     }
     for (const auto& child : command.children()) check(*child);
   };

@@ -26,16 +26,14 @@ std::string settle_path(const std::string& typed, const Invocation& invocation) 
 
 Outcome<> settle_paths(Command& command, std::vector<std::string>& args,
                        const Invocation& invocation) {
-  const FlagSets sets = command.all_flags();
-  for (FlagSet* set : sets) {
-    for (auto& [name, flag] : set->all()) {
-      if (!flag.was_given || flag.type != "string" || !takes_path(name)) continue;
-      const std::string typed = flag.text();
-      if (typed.starts_with("--") && find(sets, typed.substr(2, typed.find('=') - 2)) != nullptr) {
-        return bad_args(fmt::format("--{} needs a path, but the flag {} follows it", name, typed));
-      }
-      (void)flag.set(settle_path(typed, invocation));  // a text flag takes any text
+  for (const Flag& flag : command.all_flags()) {
+    if (!flag.was_given || flag.type != "string" || !takes_path(flag.name)) continue;
+    const std::string typed = flag.text();
+    if (typed.starts_with("--") && command.find_flag(typed.substr(0, typed.find('=')))) {
+      return bad_args(
+          fmt::format("--{} needs a path, but the flag {} follows it", flag.name, typed));
     }
+    (void)flag.set(settle_path(typed, invocation));  // a text flag takes any text
   }
   if (!args.empty() && command.about().use.find("<filename") != std::string::npos) {
     args[0] = settle_path(args[0], invocation);

@@ -223,23 +223,19 @@ class HashKv final : public ClientCommand {
   std::int64_t revision_ = 0;
 };
 
-class Endpoint final : public ClientCommand {
+class Endpoint final : public CommandGroup {
  public:
   Endpoint()
-      : ClientCommand{{.use = "endpoint <subcommand>",
-                       .summary = "Show the health, status or hash of each endpoint",
-                       .description = "Shows the health, status or hash of each endpoint.",
-                       .examples = "",
-                       .group = Group::maintenance}} {
-    shared_flags().add("cluster", is_cluster_,
-                       "ask all members of the cluster, not only --endpoints");
+      : CommandGroup{{.use = "endpoint <subcommand>",
+                      .summary = "Show the health, status or hash of each endpoint",
+                      .description = "Shows the health, status or hash of each endpoint.",
+                      .examples = "",
+                      .group = Group::maintenance}} {
+    flags().add("cluster", is_cluster_, "ask all members of the cluster, not only --endpoints");
     add(std::make_unique<Health>(is_cluster_));
     add(std::make_unique<EndpointStatusCommand>(is_cluster_));
     add(std::make_unique<HashKv>(is_cluster_));
   }
-
-  Outcome<> run(Context&, const std::vector<std::string>&) override { return {}; }
-  [[nodiscard]] bool is_runnable() const override { return false; }
 
  private:
   bool is_cluster_ = false;

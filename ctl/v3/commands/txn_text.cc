@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/help.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/text/go_literal.h"
 #include "ctl/shell/text/go_number.h"
@@ -166,10 +167,10 @@ struct Line {
 
 // Sets the flags and returns the other words. For a bad flag, prints the error and the usage.
 Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, const Line& line) {
-  auto parsed = parse_words({&flags}, line.words);
+  auto parsed = flags.parse(line.words);
   if (parsed && !parsed->wants_help) return std::move(parsed->positionals);
   if (!parsed) line.err << parsed.error().message << '\n';
-  line.err << "Usage:\n  " << usage << "\n\nFlags:\n" << flags.help() << '\n';
+  line.err << "Usage:\n  " << usage << "\n\nFlags:\n" << flag_table(flags.all()) << '\n';
   return bad_input("invalid txn request: " + line.text);
 }
 

@@ -88,7 +88,7 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
   WatchFlags flags;
   FlagSet set;
   flags.declare(set);
-  const auto parsed = parse_words({&set}, words);
+  const auto parsed = set.parse(words);
   if (!parsed) return bad_args(parsed.error().message);
   if (parsed->wants_help) return bad_args("pflag: help requested");
   if (!parsed->separator && parsed->positionals.empty() && variables.key.empty()) {

@@ -18,7 +18,7 @@ struct Fixture {
 
   Fixture() { flags.declare(set); }
   Outcome<> apply(const std::vector<std::string>& variables) {
-    return apply_environment({&set}, variables, {"ETCDCTL_API"}, err);
+    return apply_environment(set.all(), variables, {"ETCDCTL_API"}, err);
   }
   bool says(const char* text) const { return err.str().find(text) != std::string::npos; }
 };
@@ -63,7 +63,7 @@ TEST_CASE("values from a file with Windows' line ends are read without them") {
 TEST_CASE("a flag and its variable at once are a failure, even when they agree") {
   for (const char* variable : {"ETCDCTL_HEX=true", "ETCDCTL_HEX=false", "ETCDCTL_HEX="}) {
     Fixture fixture;
-    REQUIRE(parse_words({&fixture.set}, {"--hex"}).has_value());
+    REQUIRE(fixture.set.parse({"--hex"}).has_value());
     const auto done = fixture.apply({variable});
     REQUIRE(done.has_error());
     CHECK(done.error().status == 1);

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "ctl/shell/help.h"
+
 using namespace quorate::ctl;
 using namespace std::chrono_literals;
 
@@ -33,7 +35,7 @@ struct Flags {
 
   // The positional words, or the error.
   std::string parse(const std::vector<std::string>& words) {
-    const auto parsed = parse_words({&set}, words);
+    const auto parsed = set.parse(words);
     if (!parsed) return parsed.error().message;
     std::string all = parsed->wants_help ? "(help)" : "";
     for (const auto& word : parsed->positionals) all += '[' + word + ']';
@@ -52,10 +54,10 @@ TEST_CASE("flags stand anywhere among the words, until --") {
 
 TEST_CASE("how many words stand before -- is known") {
   FlagSet flags;
-  CHECK(parse_words({&flags}, {"a", "b", "--", "c", "--"})->separator == 2);
-  CHECK(parse_words({&flags}, {"a", "b", "--", "c", "--"})->positionals.size() == 4);
-  CHECK(parse_words({&flags}, {"--"})->separator == 0);
-  CHECK(!parse_words({&flags}, {"a"})->separator);
+  CHECK(flags.parse({"a", "b", "--", "c", "--"})->separator == 2);
+  CHECK(flags.parse({"a", "b", "--", "c", "--"})->positionals.size() == 4);
+  CHECK(flags.parse({"--"})->separator == 0);
+  CHECK(!flags.parse({"a"})->separator);
 }
 
 TEST_CASE("a value follows its flag, with = or as the next word") {
@@ -148,7 +150,7 @@ TEST_CASE("errors are worded as etcdctl's") {
 }
 
 TEST_CASE("help shows letters, types and defaults, aligned and sorted") {
-  CHECK(Flags{}.set.help() ==
+  CHECK(flag_table(Flags{}.set.all()) ==
         "      --endpoints strings   e (default [127.0.0.1:2379])\n"
         "  -i, --interactive         i\n"
         "  -l, --listen              l\n"

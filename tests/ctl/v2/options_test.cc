@@ -13,15 +13,24 @@ const Flags kFlags{
     {"ttl", Flag::Kind::number, {}, {}},      {"timeout", Flag::Kind::duration, {}, {}},
     {"with-value", Flag::Kind::text, {}, {}}, {"roles", Flag::Kind::list, {}, {}}};
 
+struct Declared {
+  Declared() { options.declare(command, kFlags); }
+
+  quorate::cli::Command command{{}, quorate::cli::Syntax::flag};
+  Options options;
+};
+
 Options parse(const Words& words) {
-  const auto options = parse_options(kFlags, words);
-  REQUIRE(options.has_value());
-  return *options;
+  Declared declared;
+  const auto parsed = declared.command.parse(words);
+  REQUIRE(parsed.has_value());
+  declared.options.words = parsed->positionals;
+  return declared.options;
 }
 
 std::string trouble(const Words& words) {
-  const auto options = parse_options(kFlags, words);
-  return options ? "" : options.error().message;
+  const auto parsed = Declared{}.command.parse(words);
+  return parsed ? "" : parsed.error().message;
 }
 
 }  // namespace
@@ -52,10 +61,13 @@ TEST_CASE("what is wrong with a flag is said in Go's words") {
 
 // As etcdctl 3.4 was seen to do it; see tests/ctl/compare/v2_keys.case.
 TEST_CASE("known flags come to the front, with the word behind them") {
-  CHECK(flags_first(kFlags, {"/a", "--ttl", "5", "-x"}) == Words{"--ttl", "5", "/a", "-x"});
-  CHECK(flags_first(kFlags, {"/a", "--ttl", "-5"}) == Words{"--ttl", "-5", "/a"});
-  CHECK(flags_first(kFlags, {"/a", "--sort", "/b"}) == Words{"--sort", "/b", "/a"});
-  CHECK(flags_first(kFlags, {"/a", "--sort=true", "/b"}) == Words{"--sort=true", "/a", "/b"});
-  CHECK(flags_first(kFlags, {"/a", "--", "--sort"}) == Words{"--", "/a", "--sort"});
-  CHECK(flags_first(kFlags, {"-q", "/a", "--", "sh"}) == Words{"-q", "/a", "--", "sh"});
+  const Declared declared;
+  CHECK(flags_first(declared.command, {"/a", "--ttl", "5", "-x"}) ==
+        Words{"--ttl", "5", "/a", "-x"});
+  CHECK(flags_first(declared.command, {"/a", "--ttl", "-5"}) == Words{"--ttl", "-5", "/a"});
+  CHECK(flags_first(declared.command, {"/a", "--sort", "/b"}) == Words{"--sort", "/b", "/a"});
+  CHECK(flags_first(declared.command, {"/a", "--sort=true", "/b"}) ==
+        Words{"--sort=true", "/a", "/b"});
+  CHECK(flags_first(declared.command, {"/a", "--", "--sort"}) == Words{"--", "/a", "--sort"});
+  CHECK(flags_first(declared.command, {"-q", "/a", "--", "sh"}) == Words{"-q", "/a", "--", "sh"});
 }

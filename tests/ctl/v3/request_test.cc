@@ -19,7 +19,7 @@ struct Parsed {
   explicit Parsed(const std::vector<std::string>& words) {
     FlagSet set;
     flags.declare(set);
-    args = parse_words({&set}, words).value().positionals;
+    args = set.parse(words).value().positionals;
   }
 };
 

@@ -1,7 +1,7 @@
 #include "common/cli/command.h"
 
 #include <algorithm>
-#include <map>
+#include <deque>
 #include <numeric>
 #include <utility>
 
@@ -27,41 +27,52 @@ std::string invalid_value(Syntax syntax, const Flag& flag, const Marked& use, co
 }  // namespace
 
 struct Command::App : CLI::App {
-  // The way to a flag's variable. CLI::Option holds the rest of a Flag.
-  struct Access {
-    decltype(Flag::set) set;
-    decltype(Flag::text) text;
-  };
+  // This constructor leaves out CLI11's --help, which would take --help=false for a request.
+  App(Command& command, const std::string& use)
+      : CLI::App{command.about_.summary, use.substr(0, use.find(' ')), nullptr}, owner{command} {}
 
-  explicit App(Command& command)
-      : CLI::App{command.about_.summary,
-                 command.about_.use.substr(0, command.about_.use.find(' '))},
-        owner{command} {}
+  // Makes the options when they are first needed. A run needs those of a few commands only.
+  App& with_options() {
+    for (; made < flags.size(); ++made) {
+      const Flag& flag = flags[made];
+      const auto on_use = [this, &flag](const CLI::results_t& results) {
+        const Marked use = unmark(results.back());
+        const Status done = flag.set(use.value);
+        if (done) return true;
+        throw CLI::ValidationError{invalid_value(owner.syntax_, flag, use, done.error())};
+      };
+      const char* dashes = flag.alias.empty() ? "" : flag.alias.size() == 1 ? ",-" : ",--";
+      add_option("--" + flag.name + dashes + flag.alias, CLI::callback_t{on_use}, flag.help)
+          ->expected(flag.is_bool() ? 0 : 1)
+          ->trigger_on_parse()
+          ->type_name(flag.type)
+          ->default_str(flag.default_text)
+          ->group(flag.group);
+    }
+    return *this;
+  }
 
-  [[nodiscard]] Flag flag(const CLI::Option& option) const {
-    const Words& names = option.get_lnames();
-    const Words& letters = option.get_snames();
-    return {.name = names[0],
-            .alias = names.size() > 1  ? names[1]
-                     : letters.empty() ? ""
-                                       : letters[0],
+  [[nodiscard]] Flag flag_of(const CLI::Option& option) const {
+    const Flag& declared = *std::ranges::find(flags, option.get_lnames()[0], &Flag::name);
+    return {.name = declared.name,
+            .alias = declared.alias,
             .type = option.get_type_name(),
             .help = option.get_description(),
             .default_text = option.get_default_str(),
             .group = option.get_group(),
-            .set = std::ref(access.at(names[0]).set),
-            .text = std::ref(access.at(names[0]).text),
+            .set = std::ref(declared.set),
+            .text = std::ref(declared.text),
             .was_given = option.count() > 0};
   }
 
   Command& owner;
-  std::map<std::string, Access> access;  // by the flag's name
+  std::deque<Flag> flags;  // as declared; the options point to them
+  std::size_t made = 0;
 };
 
 Command::Command(About about, Syntax syntax)
-    : about_{std::move(about)}, syntax_{syntax}, app_{std::make_shared<App>(*this)} {
+    : about_{std::move(about)}, syntax_{syntax}, app_{std::make_shared<App>(*this, about_.use)} {
   app_->allow_extras()->fallthrough(syntax == Syntax::pflag);
-  app_->set_help_flag();  // CLI11's own would take --help=false for a request
   const auto set_help = [this](std::string_view text) -> Status {
     const auto value = parse_go_bool(text);
     wants_help_ = value && *value;
@@ -102,29 +113,15 @@ void Command::add(std::unique_ptr<Command> child) {
 
 void Command::add_flag(Flag flag) {
   const Words names = split_commas(flag.name);
-  std::string forms = "--" + names[0];
+  flag.name = names[0];
   if (names.size() > 1) flag.alias = trimmed(names[1]);
-  if (!flag.alias.empty()) forms += (flag.alias.size() == 1 ? ",-" : ",--") + flag.alias;
-  app_->access[names[0]] = {std::move(flag.set), std::move(flag.text)};
-  const auto on_use = [this, name = "--" + names[0]](const CLI::results_t& results) {
-    const Flag used = *find_flag(name);
-    const Marked use = unmark(results.back());
-    const Status done = used.set(use.value);
-    if (!done) throw CLI::ValidationError{invalid_value(syntax_, used, use, done.error())};
-    return true;
-  };
-  app_->add_option(forms, CLI::callback_t{on_use}, flag.help)
-      ->expected(flag.is_bool() ? 0 : 1)
-      ->trigger_on_parse()
-      ->type_name(flag.type)
-      ->default_str(flag.default_text)
-      ->group(flag.group);
+  app_->flags.push_back(std::move(flag));
 }
 
 std::vector<Flag> Command::own_flags() const {
   std::vector<Flag> flags;
-  for (const CLI::Option* option : app_->get_options()) {
-    if (!option->get_group().empty()) flags.push_back(app_->flag(*option));
+  for (const CLI::Option* option : app_->with_options().get_options()) {
+    if (!option->get_group().empty()) flags.push_back(app_->flag_of(*option));
   }
   return flags;
 }
@@ -133,7 +130,8 @@ std::vector<Flag> Command::all_flags() const {
   std::vector<Flag> flags = own_flags();
   if (app_->get_fallthrough() && parent() != nullptr) {
     for (Flag& flag : parent()->all_flags()) {
-      if (!app_->access.contains(flag.name)) flags.push_back(std::move(flag));
+      if (std::ranges::count(app_->flags, flag.name, &Flag::name) == 0)
+        flags.push_back(std::move(flag));
     }
   }
   std::ranges::sort(flags, {}, &Flag::name);
@@ -141,7 +139,8 @@ std::vector<Flag> Command::all_flags() const {
 }
 
 std::optional<Flag> Command::find_flag(const std::string& form) const {
-  if (const CLI::Option* option = app_->get_option_no_throw(form)) return app_->flag(*option);
+  if (const CLI::Option* option = app_->with_options().get_option_no_throw(form))
+    return app_->flag_of(*option);
   return app_->get_fallthrough() && parent() != nullptr ? parent()->find_flag(form) : std::nullopt;
 }
 

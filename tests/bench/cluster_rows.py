@@ -1,158 +1,112 @@
-"""A local cluster of three members: write and read rates, the time until writes resume after the
-leader is killed, and the speed at which a new member receives a large store."""
+"""The published rows of three members: rates, latencies, the loss of the leader, a new member."""
 
-import contextlib
-import http.client
-import json
-import subprocess
+import shutil
+import signal
 import time
+from collections.abc import Iterator
 
-from harness import Server, free_port, h2load, is_wanted, load
-from key_rows import KV
+from kv_steps import MEDIUM, SMALL, latency, memory, rate
+from results import Sample
+from scenario import Bench, Scenario, Step
+from servers import PROBE, TIMEOUT, Failure, Member, wait_for
 
-VALUE_BYTES = 10_000
+SECTION = "three members"
+EVENTS = "watch events, 1,000 watchers"
+NEW_MEMBER = "new member catches up, 200 MB"
 
-
-class Member(Server):
-    """One member of a cluster. Its data directory lies inside that of `server`."""
-
-    def __init__(self, server, name):
-        super().__init__(server.name, server.binary, server.client, server.data)
-        self.member, self.data = name, server.data / name
-        self.port, self.peer = free_port(), f"http://127.0.0.1:{free_port()}"
-
-    def spawn(self, members, *flags):
-        client = f"http://127.0.0.1:{self.port}"
-        self.process = subprocess.Popen(
-            [self.binary, f"--name={self.member}", f"--data-dir={self.data}",
-             f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
-             f"--listen-peer-urls={self.peer}", f"--initial-advertise-peer-urls={self.peer}",
-             "--initial-cluster=" + ",".join(f"{each.member}={each.peer}" for each in members),
-             "--log-level=error", *flags],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-    def ask(self, path, request, patience=10):
-        """Returns the decoded response, or None if the request fails."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=patience)
-        with contextlib.closing(connection), contextlib.suppress(OSError,
-                                                                 http.client.HTTPException):
-            connection.request("POST", f"/v3/{path}", json.dumps(request))
-            answer = connection.getresponse()
-            if answer.status == 200:
-                return json.loads(answer.read())
-        return None
-
-    def await_ready(self):
-        """Waits until the member serves a linearizable read."""
-        while self.ask("kv/range", {"key": "YQ=="}) is None:
-            time.sleep(0.005)
-
-    def leads(self):
-        status = self.ask("maintenance/status", {}) or {"header": {}}
-        return status.get("leader") == status["header"].get("member_id")
+# While the leader goes, the client gives up a put after this long and tries the other follower.
+PUT_TIMEOUT = 0.1
+# It writes for this long before the signal, and again once the old leader is gone.
+STEADY_SECONDS = 0.2
 
 
-@contextlib.contextmanager
-def three_members(server):
-    members = [Member(server, name) for name in "abc"]
+def measure_events(bench: Bench) -> Iterator[Sample]:
+    got = bench.load("watch", "--watches=1000", "--keys=100", "--streams=90", "--connections=30",
+                     "--ahead=100", bench.seconds(1.2))
+    yield Sample(EVENTS, got["per_second"], "/s", got.note)
+
+
+def longest_pause(followers: list[Member], leader: Member, how: signal.Signals) -> float:
+    """Writes without a break while the leader gets the signal. Returns the longest time between two
+    successful puts."""
+    turn, deadline = 0, time.monotonic() + TIMEOUT
+
+    def put() -> float:
+        nonlocal turn
+        while followers[turn % 2].call("kv/put", PROBE, PUT_TIMEOUT) is None:
+            if time.monotonic() > deadline:
+                raise Failure(f"no put succeeds after {how.name}")
+            turn += 1
+            time.sleep(0.002)
+        return time.monotonic()
+
+    def put_for_a_while(times: list[float]) -> list[float]:
+        end = times[-1] + STEADY_SECONDS
+        while times[-1] < end:
+            times.append(put())
+        return times
+
+    times = put_for_a_while([put()])[-1:]
+    leader.process.send_signal(how)
+    while leader.process.poll() is None:
+        if times[-1] > deadline:
+            raise Failure(f"the leader does not end after {how.name}")
+        times.append(put())
+    put_for_a_while(times)
+    return max(later - earlier for earlier, later in zip(times, times[1:]))
+
+
+def pause(name: str, how: signal.Signals) -> Step:
+    def measure(bench: Bench) -> Iterator[Sample]:
+        members, leader = bench.cluster.members, bench.cluster.leader()
+        took = longest_pause([each for each in members if each is not leader], leader, how)
+        leader.spawn(members)
+        leader.await_ready()
+        yield Sample(name, took * 1e3, "ms")
+    return Step(name, measure)
+
+
+def measure_new_member(bench: Bench) -> Iterator[Sample]:
+    """Times a fourth member from its first start until it serves a read, then removes it."""
+    cluster, leader = bench.cluster, bench.cluster.leader()
+    new = Member(cluster.contender, cluster.directory, "d")
+    # etcd refuses a change until its members have been connected for five seconds.
+    added = wait_for("the new member to be added", pause=0.2, attempt=lambda: leader.call(
+        "cluster/member/add", {"peerURLs": [new.peer_url]}))
+    for member in cluster.members:  # the new member may ask any of them for the list of members
+        member.await_ready()
     try:
-        for member in members:
-            member.spawn(members)
-        for member in members:
-            member.await_ready()
-        yield members
+        begun = time.monotonic()
+        new.spawn([*cluster.members, new], "--initial-cluster-state=existing")
+        new.await_ready()
+        took = time.monotonic() - begun
+        counted = new.call("kv/range", {"key": "AA==", "range_end": "AA==", "count_only": True})
+        if not counted or int(counted.get("count", 0)) != bench.size(MEDIUM.keys):
+            raise Failure(f"the new member lacks keys: {counted}")
     finally:
-        for member in members:
-            member.process.kill()
-            member.process.wait()
+        new.kill()
+    wait_for("the new member to be removed", pause=0.2, attempt=lambda: leader.call(
+        "cluster/member/remove", {"ID": added["member"]["ID"]}))
+    shutil.rmtree(new.data)
+    yield Sample(NEW_MEMBER, took, "s")
 
 
-def leader_of(members):
-    while True:
-        for member in members:
-            if member.leads():
-                return member
-        time.sleep(0.01)
-
-
-def measure_rates(members, options, figures):
-    server = leader_of(members)
-    requests = 20_000 if options.quick else 200_000
-    h2load(server, "put", KV + "Put", 1, 1, 100, options.bodies)
-    rate, _ = h2load(server, "put", KV + "Put", 10, 100, requests, options.bodies)
-    figures.add("three members: put 10x100", server, rate, "/s", "up")
-    begun = time.monotonic()
-    readers = [subprocess.Popen(
-        ["h2load", "-n", str(requests // 3), "-c", "10", "-m", "100", "-d",
-         str(options.bodies / "range"), "-H", "content-type: application/grpc", "-H",
-         "te: trailers", f"http://127.0.0.1:{member.port}{KV}Range"],
-        stdout=subprocess.DEVNULL) for member in members]
-    for reader in readers:
-        if reader.wait() != 0:
-            raise RuntimeError("h2load failed")
-    figures.add("three members: linearizable range 10x100 at each", server,
-                requests / (time.monotonic() - begun), "/s", "up")
-
-
-def seconds_without_writes(members):
-    leader = leader_of(members)
-    rest = [member for member in members if member is not leader]
-    leader.process.kill()
-    begun = time.monotonic()
-    while all(member.ask("kv/put", {"key": "YQ=="}, patience=0.2) is None for member in rest):
-        pass
-    took = time.monotonic() - begun
-    leader.process.wait()
-    leader.spawn(members)
-    leader.await_ready()
-    return took
-
-
-def measure_kills(members, options, figures):
-    kills = 10 if options.quick else 100
-    took = sorted(seconds_without_writes(members) for _ in range(kills))
-    figures.add("three members: leader killed, writes again after", members[0], took[kills // 2],
-                "s", "down")
-    figures.add("three members: the same in 99 of 100 kills", members[0],
-                took[kills * 99 // 100 - 1], "s", "down")
-
-
-def measure_new_member(members, options, figures):
-    """Times a new member from its first start until it serves a read."""
-    rows = 10_000 if options.quick else 100_000
-    leader = leader_of(members)
-    load(leader, options.load, "fill", f"--keys={rows}", f"--value-bytes={VALUE_BYTES}",
-         "--streams=10")
-    time.sleep(5)  # let the background work after these writes finish
-    fourth = Member(leader, "d")
-    fourth.data = leader.data.parent / "d"
-    leader.ask("cluster/member/add", {"peerURLs": [fourth.peer]})
-    leader.reset_peak()
-    before = leader.memory()
-    begun = time.monotonic()
-    fourth.spawn([*members, fourth], "--initial-cluster-state=existing")
-    members.append(fourth)
-    fourth.await_ready()
-    took = time.monotonic() - begun
-    title = f"{rows * VALUE_BYTES / 1e9:.1g} GB to a new member"
-    figures.add(title, leader, rows * VALUE_BYTES / 1e6 / took, "MB/s", "up")
-    figures.add(f"{title}, leader's extra memory", leader,
-                (leader.memory("VmHWM") - before) / 1e6, "MB", "down")
-    figures.add(f"{title}, its own peak memory", leader, fourth.memory("VmHWM") / 1e6, "MB", "down")
-
-
-GROUPS = [
-    ("three members: rates", measure_rates),
-    ("three members: leader killed", measure_kills),
-    ("three members: 1 GB to a new member", measure_new_member),
+SCENARIOS = [
+    Scenario(SECTION, 3, prepare=SMALL.fill, is_fresh=True, budget_seconds=220, steps=[
+        rate("puts, 1 client", SMALL, "put", 1, 1, is_chief=True),
+        rate("puts, 300 clients", SMALL, "put", 300, 2, is_chief=True),
+        rate("transactions, 300 clients", SMALL, "txn", 300, 1.2),
+        rate("reads, 1 client", SMALL, "get", 1, 0.8),
+        rate("reads, 300 clients", SMALL, "get", 300, 1.5, is_chief=True),
+        Step(EVENTS, measure_events, is_chief=True, writes_freely=True),
+        latency("put latency, p99", SMALL, ["kv", "put"], 2.4),
+        latency("put to watch event, p99", SMALL, ["lag"], 2.4),
+        memory("memory of a member"),
+    ]),
+    Scenario(SECTION, 3, repetitions=7, budget_seconds=70, steps=[
+        pause("pause after kill -9 of the leader", signal.SIGKILL),
+        pause("pause at a planned stop of the leader", signal.SIGTERM),
+    ]),
+    Scenario(SECTION, 3, prepare=MEDIUM.fill, budget_seconds=60,
+             steps=[Step(NEW_MEMBER, measure_new_member)]),
 ]
-
-
-def measure(server, options, figures):
-    """`server` names the program that the members run. It is not started itself."""
-    for words, group in GROUPS:
-        if not is_wanted(options, words):
-            continue
-        with three_members(server) as members:
-            group(members, options, figures)
-        server.wipe()

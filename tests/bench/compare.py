@@ -1,136 +1,197 @@
 #!/usr/bin/python3 -B
-"""Runs etcd and quorate in turn on the same disk, loads both alike, prints both and the ratio.
+"""Runs etcd and Quorate in turn on this machine, loads both alike, and prints both and the ratio.
 
-    compare.py --etcd PATH --etcdctl PATH --quorate PATH --quoratectl PATH --load PATH
-               [--dir DIR] [--only WORD] [--quick] [--write]
-
-Both sync every write. Times come from the load generators (h2load, quorate-load), CPU from the
-kernel's count of the server's user and system time, memory from its VmRSS and VmHWM. The ratios are
-what counts: both servers run within the same minutes on the same machine.
+scripts/bench builds the programs and calls this file. docs/performance.md describes the method.
 """
 
 import argparse
+import dataclasses
+import datetime
+import os
+import re
+import resource
+import signal
+import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
-import auth_rows
 import cluster_rows
+import detail
 import figures_pages
-import key_rows
-import lease_rows
-import read_rows
-import snapshot_rows
-import v2_rows
-import watch_rows
-from harness import Figures, Server, is_wanted, seconds, table_of
+import machine
+import server_rows
+from results import Results
+from scenario import Effort, Runner, Scenario
+from servers import Contender, Failure
 
-# Each group starts with an empty server. --only matches the group's name.
-GROUPS = [
-    ("many keys", key_rows.measure_many_keys),
-    ("watch events", watch_rows.measure_events),
-    ("watch lag", watch_rows.measure_lag),
-    ("watch memory", watch_rows.measure_memory),
-    ("lease keep-alive", lease_rows.measure_keep_alive),
-    ("lease expiry", lease_rows.measure_expiry),
-    ("auth", auth_rows.measure),
-    ("read 1 GB", read_rows.measure),
-    ("snapshot of 1 GB", snapshot_rows.measure_long_values),
-    ("snapshot of short values", snapshot_rows.measure_short_values),
-    ("v2 wake", v2_rows.measure_wake),
-    ("v2 nodes", v2_rows.measure_nodes),
-]
+EXAMPLES = """examples:
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: ten minutes
+  scripts/bench --only "puts, 300" --quick      a first look at some rows
+  scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
+  scripts/bench --from build/bench/published.json --write   draw the pages again
+"""
 
 
-def measure_idle(servers, options, figures):
-    """Measures the CPU use of both idle servers over the same period."""
-    length = seconds(options, 30)
-    begun = [server.run_seconds() for server in servers]
-    time.sleep(length)
-    for server, before in zip(servers, begun):
-        share = (server.run_seconds() - before) / length
-        figures.add("idle, of one processor", server, share * 100, "%", "down")
-
-
-def measure_first(servers, options, figures):
-    """Both run at once and are loaded in turn: the machine's speed may change within minutes."""
-    for server in servers:
-        server.wipe()
-        start = server.start()
-        if is_wanted(options, "empty"):
-            time.sleep(1)  # let the background work after the start finish
-            figures.add("start, empty", server, start, "s", "down")
-            figures.add("idle memory", server, server.memory() / 1e6, "MB", "down")
-            figures.add("empty data directory", server, server.disk() / 1e6, "MB", "down")
-    if is_wanted(options, "empty"):
-        measure_idle(servers, options, figures)
-    key_rows.measure_rates(servers, options, figures)
-    for server in servers:
-        if not options.only:
-            figures.add("memory after load", server, server.memory() / 1e6, "MB", "down")
-        server.stop()
-        server.wipe()
-
-
-def measure_v2_rates(servers, options, figures):
-    for server in servers:
-        server.start()
-    v2_rows.measure_rates(servers, options, figures)
-    for server in servers:
-        server.stop()
-        server.wipe()
-
-
-def measure(servers, options, figures):
-    measure_first(servers, options, figures)
-    if is_wanted(options, "v2 rates"):
-        measure_v2_rates(servers, options, figures)
-    for words, group in GROUPS:
-        if not is_wanted(options, words):
-            continue
-        for server in servers:
-            print(f"  {words}: {server.name}", file=sys.stderr, flush=True)
-            server.start()
-            group(server, options, figures)
-            server.stop()
-            server.wipe()
-    for server in servers:
-        cluster_rows.measure(server, options, figures)
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--etcd", required=True)
-    parser.add_argument("--quorate", required=True)
-    parser.add_argument("--etcdctl", required=True)
-    parser.add_argument("--quoratectl", required=True)
-    parser.add_argument("--load", required=True)
-    parser.add_argument("--dir", default="bench-data")
-    parser.add_argument("--only", help="measure what has this word in its name")
-    parser.add_argument("--quick", action="store_true", help="a tenth of the requests")
-    parser.add_argument("--write", action="store_true",
-                        help="put the figures into docs/performance.md and README.md")
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/bench", description=__doc__.splitlines()[0],
+                                     epilog=EXAMPLES,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("--etcd", metavar="PATH", help="the etcd to compare with; default: Debian's")
+    add("--etcdctl", metavar="PATH", help="default: the one beside that etcd, or else Debian's")
+    add("--baseline", metavar="PATH", help="compare with this quorate instead, on the chief rows")
+    add("--only", metavar="WORDS", help="the rows with these words in their name or section")
+    add("--all", action="store_true", help="also the detailed rows, which are not published")
+    add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
+    add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
+    add("--from", dest="saved", type=Path, metavar="JSON", help="show these earlier results")
+    for name in ("quorate", "quoratectl", "load"):
+        add(f"--{name}", metavar="PATH", required=True, help="default: the one in build/release")
+    add("--dir", type=Path, required=True, help="for data and results; default: build/bench")
     options = parser.parse_args()
-    if options.write and options.quick:
-        parser.error("--write needs figures of the full length: leave out --quick")
-    directory = Path(options.dir).resolve()
-    options.bodies = directory / "bodies"
-    key_rows.write_bodies(options.bodies)
-    figures = Figures()
-    servers = [Server("etcd", options.etcd, options.etcdctl, directory),
-               Server("quorate", options.quorate, options.quoratectl, directory)]
-    try:
-        measure(servers, options, figures)
-    finally:
-        for server in servers:
-            if server.process and server.process.poll() is None:
-                server.process.kill()
-        # Print even if a later measurement failed: a run takes half an hour.
-        print(table_of(figures), end="")
+    if options.write and (options.quick or options.baseline):
+        parser.error("--write needs a full comparison with etcd: leave out --quick and --baseline")
+    if not (options.etcd or options.baseline or options.saved):
+        parser.error("name a server to compare with: --etcd or --baseline")
+    return options
+
+
+def output_of(*command: str) -> str:
+    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
+    return done.stdout + done.stderr
+
+
+def commit() -> str:
+    """The commit of the sources. The pages that --write updates do not count as changes."""
+    git = ["git", "-C", str(figures_pages.ROOT)]
+    found = re.fullmatch(r"([0-9a-f]+)\n", output_of(*git, "rev-parse", "--short", "HEAD"))
+    if not found:
+        return "unknown"
+    changes = output_of(*git, "status", "--porcelain", "--", ":!README.md", ":!docs")
+    return found[1] + (" with changes" if changes else "")
+
+
+def etcd_of(options: argparse.Namespace) -> Contender:
+    version = re.search(r"etcd Version: (\S+)", output_of(options.etcd, "--version"))
+    if not version:
+        sys.exit(f"{options.etcd} does not say which etcd it is: give --etcd the server's path")
+    ctl, utl = (Path(options.etcd).with_name(name) for name in ("etcdctl", "etcdutl"))
+    if not ctl.exists():
+        ctl = Path(os.environ.get("QUORATE_PEERS", "/")) / "usr/bin/etcdctl"
+    client = options.etcdctl or str(ctl)
+    return Contender("etcd", f"etcd {version[1]}", options.etcd, client,
+                     restorer=str(utl) if utl.exists() else client,
+                     has_v2="--enable-v2" in output_of(options.etcd, "--help"))
+
+
+def contenders_of(options: argparse.Namespace) -> list[Contender]:
+    def quorate(name: str, version: str, path: str) -> Contender:
+        return Contender(name, version, path, options.quoratectl, options.quoratectl, has_v2=True)
+
+    if options.baseline:
+        return [quorate("before", options.baseline, options.baseline),
+                quorate("after", options.quorate, options.quorate)]
+    return [etcd_of(options), quorate("Quorate", f"Quorate at commit {commit()}", options.quorate)]
+
+
+def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
+    wanted = []
+    for scenario in cluster_rows.SCENARIOS + server_rows.SCENARIOS + detail.SCENARIOS:
+        if options.only:
+            steps = [s for s in scenario.steps if options.only in f"{scenario.section}: {s.name}"]
+        elif options.baseline and not options.all:
+            steps = [step for step in scenario.steps if step.is_chief]
+        else:
+            steps = list(scenario.steps) if scenario.is_published or options.all else []
+        if steps and (has_v2 or not scenario.needs_v2):
+            repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
+            wanted.append(dataclasses.replace(scenario, steps=steps, repetitions=repetitions))
+    if not wanted:
+        sys.exit(f'no row that both servers can run has "{options.only}" in its name: '
+                 "docs/performance.md lists the rows")
+    return wanted
+
+
+def measure(runner: Runner, scenarios: list[Scenario], file: Path) -> bool:
+    """Tries a scenario that fails once more. Returns true if all gave their figures."""
+    others = machine.OthersShare()
+    begun = deadline = time.monotonic()
+    is_complete = True
+    for scenario in scenarios:
+        deadline += scenario.budget_seconds
+        for _ in range(2):
+            print(f"{time.monotonic() - begun:3.0f} s  {scenario.section}: "
+                  + "; ".join(step.name for step in scenario.steps), file=sys.stderr, flush=True)
+            try:
+                runner.run(scenario, deadline)
+                break
+            except (Failure, OSError, subprocess.SubprocessError) as failure:
+                print(f"  failed: {failure}", file=sys.stderr, flush=True)
+        else:
+            is_complete = False
+        runner.results.others_share = others.read()
+        runner.results.save(file)
+    print(f"{time.monotonic() - begun:3.0f} s  done. Other programs used "
+          f"{runner.results.others_share:.0%} of the processors. The samples are in {file}.",
+          file=sys.stderr)
+    return is_complete
+
+
+def publish(results: Results) -> None:
+    if results.is_quick or results.contenders[0] != "etcd" or not results.published().rows:
+        sys.exit("--write needs the results of a full comparison with etcd")
+    figures_pages.write(results)
+    print("updated README.md, docs/performance.md and docs/performance.svg", file=sys.stderr)
+
+
+def compare(options: argparse.Namespace) -> None:
+    directory = options.dir.resolve()
+    directory.mkdir(parents=True, exist_ok=True)
+    contenders = contenders_of(options)
+    scenarios = scenarios_of(options, all(each.has_v2 for each in contenders))
+    results = Results([each.name for each in contenders], [each.version for each in contenders],
+                      datetime.date.today().isoformat(), machine.hardware(directory),
+                      is_quick=options.quick)
+    published, earlier = directory / "published.json", None
+    if options.write and options.only:
+        earlier = Results.read(published) if published.exists() else None
+        if not (earlier and earlier.has_same_subject(results)):
+            sys.exit("--only with --write renews rows of a run from today with the same programs, "
+                     "and there is none: leave out --only")
+    effort = (Effort(time=0.25, size=0.1) if options.quick
+              else Effort(time=0.6) if options.baseline else Effort())
+    file = directory / time.strftime("results-%Y%m%d-%H%M%S.json")
+    with tempfile.TemporaryDirectory(prefix="data-", dir=directory) as data:
+        runner = Runner(contenders, options.load, Path(data), effort, results)
+        is_complete = measure(runner, scenarios, file)
+    print(figures_pages.report_of(results), end="")
     if options.write:
-        figures_pages.write(table_of(figures), is_whole=not options.only)
-        print("wrote the figures; does docs/performance.md still name the right hardware?",
-              file=sys.stderr)
+        results = earlier.updated(results) if earlier else results
+        results.save(published)
+    if not is_complete:
+        sys.exit("some rows failed, see above. Measure them again with --only")
+    if options.write:
+        publish(results)
+
+
+def main() -> None:
+    options = parse_options()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers end too
+    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    try:
+        if not options.saved:
+            return compare(options)
+        results = Results.read(options.saved)
+        print(figures_pages.report_of(results), end="")
+        if options.write:
+            publish(results)
+    except KeyboardInterrupt:
+        sys.exit("scripts/bench: interrupted")
+    except OSError as error:
+        sys.exit(f"scripts/bench: {error}")
 
 
 if __name__ == "__main__":

@@ -1,52 +1,90 @@
-"""The pages that show the measured figures: docs/performance.md has the whole table, README.md has
-the most important rows under simpler names.
-"""
+"""Shows results as Markdown, and writes them into the pages: docs/performance.md has every
+published row, README.md has a few of them, and both show docs/performance.svg."""
 
 import re
 from pathlib import Path
 
+from chart import chart_of
+from results import OVERLOADED, SATURATED, Results, Row, median_with_spread, verdict_of
+
 ROOT = Path(__file__).resolve().parents[2]
-ALL, SHORT = ROOT / "docs/performance.md", ROOT / "README.md"
+ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
 
 BETWEEN_MARKERS = re.compile(
     r"(?<=<!-- figures: begin \(scripts/bench\) -->\n).*?(?=<!-- figures: end -->)", re.DOTALL)
 
-# Rows of the table, and their names in the README.
-HEADLINES = {
-    "put 1x1": "writes, one at a time",
-    "put 10x100": "writes, 1,000 at a time",
-    "linearizable range 10x100": "reads, 1,000 at a time",
-    "memory after 1000k keys of 64 bytes": "memory with a million keys",
-    "start with 1000k keys of 64 bytes": "start with a million keys",
+# The README shows these rows of the first table.
+HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
+             "pause after kill -9 of the leader", "memory of a member")
+
+MARKS = {SATURATED: "†", OVERLOADED: "‡"}
+FOOTNOTES = {
+    "†": "The load generator was saturated, so the server may be faster than this.",
+    "‡": "The server did not keep up with the fixed rate, so the row has no ratio.",
 }
 
 
-def shown_in(page):
-    """The table between the page's markers."""
-    return BETWEEN_MARKERS.search(page.read_text(encoding="utf-8"))[0]
+def cell_of(row: Row, contender: str) -> str:
+    if contender not in row.values:
+        return ""
+    marks = "".join(mark for note, mark in MARKS.items() if row.has_note(contender, note))
+    return f"{median_with_spread(row.values[contender])} {marks}".rstrip()
 
 
-def headlines(table):
-    """The README's table, made from the whole one."""
-    head, rule, *rows = table.splitlines(keepends=True)
-    row_of = {name_of(row): row for row in rows}
-    return head + rule + "".join(
-        row_of[name].replace(name, short, 1) for name, short in HEADLINES.items())
+def table_of(section: str, rows: list[Row], contenders: list[str]) -> str:
+    old, new = contenders
+    lines = [f"| {section} | unit | {old} | {new} | {new} is | runs |",
+             "|---|---|---:|---:|---|---:|"]
+    for row in rows:
+        runs = min(len(values) for values in row.values.values())
+        lines.append(f"| {row.name} | {row.unit} | {cell_of(row, old)} | {cell_of(row, new)} | "
+                     f"{verdict_of(row, contenders) or ''} | {runs} |")
+    return "\n".join(lines)
 
 
-def name_of(row):
-    return row.split("|")[1].strip()
+def footnotes_of(text: str) -> list[str]:
+    return [f"{mark} {footnote}" for mark, footnote in FOOTNOTES.items() if mark in text]
 
 
-def renewed(table, rows):
-    """Replaces the table's rows that have the same names as `rows`, and appends the others."""
-    lines = {name_of(line): line for line in table.splitlines(keepends=True)}
-    lines.update((name_of(row), row) for row in rows.splitlines(keepends=True))
-    return "".join(lines.values())
+def caption_of(results: Results) -> str:
+    old, new = results.versions
+    caption = (f"{new} beside {old}, measured on {results.date}.\n"
+               f"Hardware: {results.hardware}.\n"
+               "Each figure is a median, with the lowest and highest run in brackets.")
+    if results.is_quick:
+        caption += "\n**This was a quick run: the stores had a tenth of their size.**"
+    if results.is_loaded:
+        caption += (f"\n**The machine was loaded: other programs used {results.others_share:.0%} "
+                    "of its processors. Do not rely on these figures.**")
+    return caption
 
 
-def write(rows, is_whole):
-    table = rows if is_whole else renewed(shown_in(ALL), rows)
-    for page, figures in ((ALL, table), (SHORT, headlines(table))):
-        text = page.read_text(encoding="utf-8")
-        page.write_text(BETWEEN_MARKERS.sub(lambda _, new=figures: new, text), encoding="utf-8")
+def report_of(results: Results) -> str:
+    tables = [table_of(section, rows, results.contenders)
+              for section, rows in results.sections().items()]
+    return "\n\n".join([caption_of(results), *tables, *footnotes_of("".join(tables))]) + "\n"
+
+
+def headlines(report: str) -> str:
+    """The README's part of a report: the caption, and some rows of the first table."""
+    caption, table, *_ = report.split("\n\n")
+    head, rule, *rows = table.splitlines()
+    row_of = {row.split("|")[1].strip(): row for row in rows}
+    short = "\n".join([head, rule, *(row_of[name] for name in HEADLINES if name in row_of)])
+    return "\n\n".join([caption, short, *footnotes_of(short)]) + "\n"
+
+
+def shown_in(page: Path) -> str:
+    """The text between the page's markers."""
+    found = BETWEEN_MARKERS.search(page.read_text(encoding="utf-8"))
+    if found is None:
+        raise ValueError(f"{page} lacks the markers of its figures")
+    return found[0]
+
+
+def write(results: Results) -> None:
+    report = report_of(results.published())
+    for page, figures in ((ALL, report), (SHORT, headlines(report))):
+        before, after = BETWEEN_MARKERS.split(page.read_text(encoding="utf-8"))
+        page.write_text(before + figures + after, encoding="utf-8")
+    CHART.write_text(chart_of(results.published()), encoding="utf-8")

@@ -24,15 +24,19 @@ void Calls::set_limit(std::uint64_t limit) {
 }
 
 void Calls::begin(Pipe& pipe) {
-  pipe.call(load_.method, load_.request(begun_++), load_.token);
+  const std::uint64_t number = begun_++;
+  const StreamNumber stream = pipe.call(load_.method, load_.request(number), load_.token);
+  if (load_.on_done) numbers_[{&pipe, stream}] = number;
 }
 
-void Calls::on_message(Pipe& /*pipe*/, StreamNumber /*stream*/, std::string_view /*message*/) {
+void Calls::on_message(Pipe& /*pipe*/, StreamNumber /*stream*/, std::string_view message) {
+  if (load_.check && !load_.check(message)) give_up(load_.method + " gave a wrong response");
   ++responses_;
 }
 
-void Calls::on_end(Pipe& pipe, StreamNumber /*stream*/) {
+void Calls::on_end(Pipe& pipe, StreamNumber stream) {
   if (responses_ < ++done_) give_up(load_.method + " was refused");
+  if (load_.on_done) load_.on_done(numbers_.extract({&pipe, stream}).mapped());
   if (begun_ < limit_) {
     begin(pipe);
   } else {

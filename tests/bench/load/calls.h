@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/bench/load/loop.h"
@@ -19,6 +21,10 @@ struct CallLoad {
   std::string token{};
   std::size_t connections = 10;
   std::size_t streams = 100;  // concurrent calls per connection
+  // Returns false for a wrong response, which ends the process.
+  std::function<bool(std::string_view)> check{};
+  // Called when the n-th call has succeeded.
+  std::function<void(std::uint64_t)> on_done{};
 };
 
 class Calls final : public Listener {
@@ -41,6 +47,7 @@ class Calls final : public Listener {
 
   CallLoad load_;
   std::vector<Pipe*> idle_;  // one entry for each call that could start now
+  std::map<std::pair<Pipe*, StreamNumber>, std::uint64_t> numbers_;  // kept only for on_done
   std::uint64_t limit_ = 0;
   std::uint64_t begun_ = 0;
   std::uint64_t done_ = 0;

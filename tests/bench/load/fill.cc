@@ -1,4 +1,5 @@
 // fill: puts keys as fast as the server responds. range, count: read all keys in one call.
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -12,8 +13,8 @@
 #include "common/grpc/unary.h"
 #include "common/rng.h"
 #include "proto/rpc.pb.h"
+#include "tests/bench/load/calls.h"
 #include "tests/bench/load/loads.h"
-#include "tests/bench/load/pipe.h"
 #include "tests/bench/load/requests.h"
 
 namespace quorate::bench {
@@ -22,7 +23,8 @@ namespace {
 struct Options {
   std::string endpoint;
   std::uint64_t keys = 1'000'000;
-  std::size_t key_bytes = 64;
+  std::uint64_t overwrites = 0;
+  std::uint64_t ops = 1;
   std::size_t value_bytes = 64;
   std::size_t connections = 10;
   std::size_t streams = 100;
@@ -49,55 +51,34 @@ class Order {
   std::uint64_t step_;
 };
 
-// Keeps `streams` puts under way on each of several connections.
-class Fill {
- public:
-  explicit Fill(const Options& options)
-      : options_{options}, order_{options.keys, options.random_order} {
-    request_.set_value(std::string(options.value_bytes, 'v'));
-    for (std::size_t i = 0; i < options.connections; ++i) {
-      channels_.push_back(
-          std::make_unique<grpc::Channel>(loop_, channel_options(options), Rng{i + 1}));
+void fill_keys(const Options& options) {
+  if (options.ops == 0 || options.ops > options.keys) give_up("--ops must be 1 to --keys");
+  const Order order{options.keys, options.random_order};
+  const Values values{options.value_bytes};
+  const std::uint64_t count = options.keys + options.overwrites;
+  const auto request = [&](std::uint64_t number) {
+    std::vector<std::string> puts;
+    const std::uint64_t first = number * options.ops;
+    for (std::uint64_t i = first; i < std::min(first + options.ops, count); ++i) {
+      puts.push_back(put_request(padded(order.at(i % options.keys), kFillKeyBytes), values.at(i)));
     }
-    calls_.resize(options.connections * options.streams);
-  }
-
-  void run() {
-    const auto start = std::chrono::steady_clock::now();
-    for (std::size_t slot = 0; slot < calls_.size(); ++slot) next(slot);
-    loop_.run_until([&] { return done_ == options_.keys; });
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
-    std::printf("puts=%llu seconds=%.3f per_second=%.0f\n", static_cast<unsigned long long>(done_),
-                took.count(), static_cast<double>(done_) / took.count());
-  }
-
- private:
-  void next(std::size_t slot) {
-    if (begun_ == options_.keys) return;
-    request_.set_key(padded(order_.at(begun_++), options_.key_bytes));
-    calls_[slot] = grpc::start_unary<etcdserverpb::PutResponse>(
-        *channels_[slot % channels_.size()], "/etcdserverpb.KV/Put", request_, {},
-        Callback<void(Result<etcdserverpb::PutResponse>)>{
-            [this, slot](const Result<etcdserverpb::PutResponse>& response) {
-              responded(slot, response);
-            }});
-  }
-
-  void responded(std::size_t slot, const Result<etcdserverpb::PutResponse>& response) {
-    if (!response) give_up("put: " + response.error().message);
-    ++done_;
-    next(slot);
-  }
-
-  const Options& options_;
-  Order order_;
-  EventLoop loop_;
-  std::vector<std::unique_ptr<grpc::Channel>> channels_;
-  std::vector<grpc::Call> calls_;
-  etcdserverpb::PutRequest request_;
-  std::uint64_t begun_ = 0;
-  std::uint64_t done_ = 0;
-};
+    return options.ops == 1 ? puts.front() : txn_of(puts);
+  };
+  Loop loop;
+  Calls calls{loop,
+              options.endpoint,
+              {std::string{options.ops == 1 ? kPutMethod : kTxnMethod},
+               request,
+               {},
+               options.connections,
+               options.streams}};
+  const std::uint64_t requests = (count + options.ops - 1) / options.ops;
+  const auto begin = Steady::now();
+  calls.set_limit(requests);
+  loop.run_until([&] { return calls.done() == requests; });
+  std::printf("per_second=%.0f all=%llu\n", static_cast<double>(count) / seconds_since(begin),
+              static_cast<unsigned long long>(count));
+}
 
 // Reads every key in one range. The response is not parsed, so that parsing is not measured.
 void range_all(const Options& options, bool is_count_only) {
@@ -126,7 +107,8 @@ void add_fill(CLI::App& app, Run& run) {
   const auto options = std::make_shared<Options>();
   auto* fill = app.add_subcommand("fill", "put keys");
   fill->add_option("--keys", options->keys)->capture_default_str();
-  fill->add_option("--key-bytes", options->key_bytes)->capture_default_str();
+  fill->add_option("--overwrites", options->overwrites, "puts of those keys afterwards");
+  fill->add_option("--ops", options->ops, "puts of a request")->capture_default_str();
   fill->add_option("--value-bytes", options->value_bytes)->capture_default_str();
   fill->add_option("--connections", options->connections)->capture_default_str();
   fill->add_option("--streams", options->streams, "of each connection")->capture_default_str();
@@ -139,7 +121,7 @@ void add_fill(CLI::App& app, Run& run) {
       };
     });
   };
-  add(fill, [](const Options& asked) { Fill{asked}.run(); });
+  add(fill, fill_keys);
   add(app.add_subcommand("range", "read every key in one range"),
       [](const Options& asked) { range_all(asked, false); });
   add(app.add_subcommand("count", "count every key"),

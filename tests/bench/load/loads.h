@@ -17,7 +17,7 @@ struct Run {
 };
 
 void add_fill(CLI::App& app, Run& run);    // fill, range, count
-void add_puts(CLI::App& app, Run& run);    // put, lag
+void add_kv(CLI::App& app, Run& run);      // kv, lag
 void add_watch(CLI::App& app, Run& run);   // watch, idle
 void add_leases(CLI::App& app, Run& run);  // expire, keep-alive
 void add_auth(CLI::App& app, Run& run);    // auth-on, login

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <poll.h>
+#include <sstream>
 #include <sys/prctl.h>
 
 namespace quorate::bench {
@@ -12,7 +13,12 @@ Loop::Loop() {
   ::prctl(PR_SET_TIMERSLACK, 1UL);
 }
 
-Pipe& Loop::connect(const std::string& endpoint, Listener& listener) {
+Pipe& Loop::connect(const std::string& endpoints, Listener& listener) {
+  std::vector<std::string> all;
+  std::istringstream list{endpoints};
+  for (std::string each; std::getline(list, each, ',');) all.push_back(each);
+  if (all.empty()) give_up("--endpoint is empty");
+  const std::string& endpoint = all[pipes_.size() % all.size()];
   return *pipes_.emplace_back(std::make_unique<Pipe>(endpoint, listener));
 }
 

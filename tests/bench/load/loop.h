@@ -18,7 +18,8 @@ class Loop {
  public:
   Loop();
 
-  Pipe& connect(const std::string& endpoint, Listener& listener);
+  // `endpoints` is a list with commas. Successive connections go to its entries in turn.
+  Pipe& connect(const std::string& endpoints, Listener& listener);
 
   // Runs until `done` returns true or `deadline` passes. Calls `done` before each round of reads.
   void run_until(const std::function<bool()>& done,

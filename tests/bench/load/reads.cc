@@ -75,9 +75,9 @@ class Read final : public Listener {
  private:
   void begin_next_part() {
     etcdserverpb::RangeRequest request;
-    request.set_key(padded(static_cast<std::uint64_t>(begun_), kKeyBytes));
+    request.set_key(padded(static_cast<std::uint64_t>(begun_), kFillKeyBytes));
     begun_ += limit_;
-    request.set_range_end(padded(static_cast<std::uint64_t>(begun_), kKeyBytes));
+    request.set_range_end(padded(static_cast<std::uint64_t>(begun_), kFillKeyBytes));
     pipe_.call("/etcdserverpb.KV/Range", request.SerializeAsString());
   }
   void begin_from(const std::string& key) {
@@ -94,8 +94,6 @@ class Read final : public Listener {
     has_more_ = page.has_more;
     next_ = std::string{page.last_key} + '\0';
   }
-
-  static constexpr std::size_t kKeyBytes = 64;  // as fill makes them
 
   std::int64_t limit_;      // 0: a stream
   std::int64_t keys_;       // 0: pages with a limit instead of an end

@@ -1,8 +1,23 @@
 #include "tests/bench/load/requests.h"
 
+#include "common/rng.h"
 #include "common/wire.h"
 
 namespace quorate::bench {
+namespace {
+
+constexpr std::size_t kOffsets = 1'000'003;
+
+}  // namespace
+
+Values::Values(std::size_t bytes) : bytes_{bytes}, pool_(kOffsets + bytes, '\0') {
+  Rng rng{1};
+  for (char& byte : pool_) byte = static_cast<char>(rng.next());
+}
+
+std::string_view Values::at(std::uint64_t number) const {
+  return std::string_view{pool_}.substr(number * bytes_ % kOffsets, bytes_);
+}
 
 std::string padded(std::uint64_t number, std::size_t bytes) {
   std::string key = std::to_string(number);

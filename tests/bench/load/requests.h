@@ -10,8 +10,23 @@
 namespace quorate::bench {
 
 inline constexpr std::string_view kPutMethod = "/etcdserverpb.KV/Put";
+inline constexpr std::string_view kRangeMethod = "/etcdserverpb.KV/Range";
 inline constexpr std::string_view kTxnMethod = "/etcdserverpb.KV/Txn";
 inline constexpr std::string_view kWatchMethod = "/etcdserverpb.Watch/Watch";
+
+// The n-th key of fill is padded(n, kFillKeyBytes).
+inline constexpr std::size_t kFillKeyBytes = 64;
+
+// Values of random bytes, so that no server gains by compressing them.
+class Values {
+ public:
+  explicit Values(std::size_t bytes);
+  [[nodiscard]] std::string_view at(std::uint64_t number) const;
+
+ private:
+  std::size_t bytes_;
+  std::string pool_;
+};
 
 // Returns the number in decimal, padded with leading zeros to `bytes`.
 [[nodiscard]] std::string padded(std::uint64_t number, std::size_t bytes);

@@ -1,0 +1,166 @@
+#!/usr/bin/python3 -B
+"""Tests how scripts/bench turns samples into tables and a chart. Starts no server."""
+
+import dataclasses
+import tempfile
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+import cluster_rows
+from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
+from figures_pages import HEADLINES, headlines, report_of
+from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
+                     verdict_of)
+
+SVG = "{http://www.w3.org/2000/svg}"
+
+
+def empty():
+    return Results(["etcd", "Quorate"], ["etcd 3.7.1", "Quorate at commit abc1234"], "2030-01-02",
+                   "2 cores; a write and sync takes 0.2 ms")
+
+
+def add(results, name, unit, etcd, quorate, notes=(), section="three members", is_published=True):
+    """`notes` belong to etcd's first samples."""
+    for index, value in enumerate(etcd):
+        note = notes[index] if index < len(notes) else ""
+        results.add(section, is_published, "etcd", Sample(name, value, unit, note))
+    for value in quorate:
+        results.add(section, is_published, "Quorate", Sample(name, value, unit))
+    return results
+
+
+def verdict(unit, etcd, quorate, notes=()):
+    results = add(empty(), "row", unit, etcd, quorate, notes)
+    return str(verdict_of(results.rows[0], results.contenders))
+
+
+class Numbers(unittest.TestCase):
+    def test_a_number_has_three_significant_digits(self):
+        for value, text in [(165_177, "165,000"), (4378, "4,380"), (999.6, "1,000"),
+                            (70.84, "70.8"), (9.996, "10.0"), (2, "2.00"), (0.0559, "0.0559"), (0, "0")]:
+            self.assertEqual(number(value), text)
+
+    def test_an_outlier_shows_in_the_spread_but_not_in_the_median(self):
+        self.assertEqual(median_with_spread([300, 9000, 100, 200, 250]), "250 (100–9,000)")
+        self.assertEqual(median_with_spread([100, 200]), "150 (100–200)")
+        self.assertEqual(median_with_spread([100]), "100")
+
+
+class Verdicts(unittest.TestCase):
+    def test_more_is_better_for_a_rate_and_worse_for_a_time(self):
+        self.assertEqual(verdict("/s", [9, 10, 11], [24, 25, 90]), "2.5× better")
+        self.assertEqual(verdict("ms", [9, 10, 11], [24, 25, 90]), "2.5× worse")
+        self.assertEqual(verdict("MB", [120], [10]), "12× better")
+
+    def test_overlapping_ranges_are_level(self):
+        self.assertEqual(verdict("/s", [9, 10, 20], [20, 30, 31]), "level (3.0× better)")
+        self.assertEqual(verdict("s", [99, 100, 110], [90, 104, 105]), "level (1.04× worse)")
+
+    def test_an_overloaded_server_gives_no_ratio(self):
+        self.assertEqual(verdict("ms", [7000, 8000, 9], [1, 1, 1], [OVERLOADED] * 2), "None")
+        self.assertEqual(verdict("ms", [7000, 8, 9], [1, 1, 1], [OVERLOADED]), "9.0× better")
+
+    def test_a_missing_or_zero_figure_gives_no_ratio(self):
+        self.assertEqual(verdict("/s", [], [1]), "None")
+        self.assertEqual(verdict("MB", [1], [0]), "None")
+
+
+class Reports(unittest.TestCase):
+    def test_a_report_names_what_was_measured(self):
+        report = report_of(add(empty(), "puts", "/s", [1000, 1200, 1100], [5500, 5000, 6000]))
+        for part in ("etcd 3.7.1", "abc1234", "2030-01-02", "2 cores",
+                     "| puts | /s | 1,100 (1,000–1,200) | 5,500 (5,000–6,000) | 5.0× better | 3 |"):
+            self.assertIn(part, report)
+        for part in ("loaded", "quick", "†", "‡"):
+            self.assertNotIn(part, report)
+
+    def test_a_loaded_machine_shows_everywhere(self):
+        results = dataclasses.replace(add(empty(), "puts", "/s", [1], [2]), others_share=0.4)
+        for text in (report_of(results), headlines(report_of(results)), chart_of(results)):
+            self.assertIn("The machine was loaded", text)
+
+    def test_a_quick_run_says_so(self):
+        self.assertIn("quick run", report_of(dataclasses.replace(empty(), is_quick=True)))
+
+    def test_a_saturated_generator_is_marked_and_explained(self):
+        results = add(empty(), HEADLINES[0], "/s", [1], [2], [SATURATED])
+        for text in (report_of(results), headlines(report_of(results))):
+            self.assertIn("| 1.00 † | 2.00 |", text)
+            self.assertIn("† The load generator was saturated", text)
+        self.assertIn("† The load generator was saturated", chart_of(results))
+
+    def test_headlines_come_from_the_first_table(self):
+        results = add(empty(), HEADLINES[0], "/s", [111], [222])
+        add(results, "another row", "/s", [333], [444], [SATURATED])
+        add(results, HEADLINES[0], "/s", [555], [666], section="one server")
+        short = headlines(report_of(results))
+        self.assertIn("| 111 | 222 |", short)
+        for part in ("333", "555", "†"):
+            self.assertNotIn(part, short)
+
+    def test_every_headline_is_measured(self):
+        names = {step.name for scenario in cluster_rows.SCENARIOS for step in scenario.steps}
+        self.assertEqual(set(HEADLINES) - names, set())
+
+
+class Saved(unittest.TestCase):
+    def test_results_survive_their_file(self):
+        results = add(empty(), "puts", "/s", [1.5, 2], [3, 4], [SATURATED])
+        with tempfile.TemporaryDirectory() as directory:
+            results.save(Path(directory, "results.json"))
+            self.assertEqual(Results.read(Path(directory, "results.json")), results)
+
+    def test_details_are_not_published(self):
+        results = add(add(empty(), "a", "s", [1], [1]), "b", "s", [1], [1], is_published=False)
+        self.assertEqual([row.name for row in results.published().rows], ["a"])
+
+    def test_newer_rows_replace_older_ones_in_place(self):
+        older = add(add(empty(), "a", "s", [1], [1]), "b", "s", [2], [2])
+        rows = older.updated(add(empty(), "a", "s", [3], [3])).rows
+        self.assertEqual([(row.name, row.values["etcd"]) for row in rows], [("a", [3]), ("b", [2])])
+
+    def test_runs_of_other_programs_or_days_do_not_mix(self):
+        def is_same(**changes):
+            return empty().has_same_subject(dataclasses.replace(empty(), **changes))
+        self.assertTrue(is_same(hardware="2 cores; a write and sync takes 0.3 ms"))
+        self.assertFalse(is_same(hardware="4 cores; a write and sync takes 0.2 ms"))
+        self.assertFalse(is_same(date="2030-01-03"))
+        self.assertFalse(is_same(versions=["etcd 3.4.23", "Quorate at commit abc1234"]))
+
+
+class Chart(unittest.TestCase):
+    def setUp(self):
+        results = add(empty(), "16 <&> times", "/s", [1], [16])
+        add(results, "4 times", "ms", [4], [1])
+        add(results, "a quarter", "ms", [1], [4], section="one server")
+        add(results, "level", "s", [1, 3], [1, 2], section="one server")
+        add(results, "no ratio", "s", [], [1], section="one server")
+        self.svg = ElementTree.fromstring(chart_of(results))
+
+    def bars(self, kind):
+        return [(float(bar.get("x")), float(bar.get("x")) + float(bar.get("width")))
+                for bar in self.svg.iter(f"{SVG}rect") if bar.get("class") == kind]
+
+    def test_bars_grow_with_the_logarithm_and_a_loss_points_left(self):
+        (one, sixteen), (_, four) = self.bars("better")
+        (quarter, end), = self.bars("worse")
+        self.assertAlmostEqual(sixteen - one, 2 * (four - one), delta=0.3)
+        self.assertAlmostEqual(end, one, delta=0.2)
+        self.assertAlmostEqual(one - quarter, four - one, delta=0.3)
+        self.assertAlmostEqual(quarter, PLOT_LEFT, delta=0.2)
+        self.assertAlmostEqual(sixteen, PLOT_RIGHT, delta=0.2)
+        self.assertEqual(len(self.bars("level")), 1)
+
+    def test_every_row_has_its_name_inside_the_picture(self):
+        texts = list(self.svg.iter(f"{SVG}text"))
+        self.assertLessEqual({"16 <&> times", "no ratio", "16×", "4.0× worse", "4.00 ms"},
+                             {each.text for each in texts})
+        for each in texts:
+            self.assertLess(float(each.get("x")), WIDTH)
+            self.assertLess(float(each.get("y")), float(self.svg.get("height")))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,14 +1,17 @@
 """The published rows of three members: rates, latencies, the loss of the leader, a new member."""
 
+import http.client
+import re
 import shutil
 import signal
 import time
+import urllib.request
 from collections.abc import Iterator
 
 from kv_steps import MEDIUM, SMALL, latency, memory, rate
 from results import Sample
 from scenario import Bench, Scenario, Step
-from servers import PROBE, TIMEOUT, Failure, Member, wait_for
+from servers import PROBE, TIMEOUT, Failure, Member, free_port, wait_for
 
 SECTION = "three members"
 EVENTS = "watch events, 1,000 watchers"
@@ -18,6 +21,8 @@ NEW_MEMBER = "new member catches up, 200 MB"
 PUT_TIMEOUT = 0.1
 # It writes for this long before the signal, and again once the old leader is gone.
 STEADY_SECONDS = 0.2
+
+LOOPBACK = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # never uses a proxy
 
 
 def measure_events(bench: Bench) -> Iterator[Sample]:
@@ -66,23 +71,42 @@ def pause(name: str, how: signal.Signals) -> Step:
     return Step(name, measure)
 
 
+def has_caught_up(metrics_url: str, index: int, keys: int) -> bool:
+    try:
+        with LOOPBACK.open(f"{metrics_url}/metrics", timeout=10) as response:
+            metrics = dict(re.findall(r"^(\w+) (\S+)$", response.read().decode(), re.MULTILINE))
+    except (OSError, http.client.HTTPException):
+        return False
+    return (float(metrics.get("etcd_server_proposals_applied_total", 0)) >= index
+            and float(metrics.get("etcd_debugging_mvcc_keys_total", 0)) == keys)
+
+
 def measure_new_member(bench: Bench) -> Iterator[Sample]:
-    """Times a fourth member from its first start until it serves a read, then removes it."""
+    """Times a fourth member from its first start until it has all keys, then removes it.
+
+    Its metrics tell when that is. A read would be unfair to etcd, whose new member often waits out
+    a request timeout of seven seconds after the transfer, before it serves clients.
+    """
     cluster, leader = bench.cluster, bench.cluster.leader()
     new = Member(cluster.contender, cluster.directory, "d")
+    metrics_url = f"http://127.0.0.1:{free_port()}"
     # etcd refuses a change until its members have been connected for five seconds.
     added = wait_for("the new member to be added", pause=0.2, attempt=lambda: leader.call(
         "cluster/member/add", {"peerURLs": [new.peer_url]}))
     for member in cluster.members:  # the new member may ask any of them for the list of members
         member.await_ready()
+    index = int(wait_for("a status", lambda: leader.call("maintenance/status", {}))["raftIndex"])
+
+    def attempt() -> bool | None:
+        new.check_alive()
+        return has_caught_up(metrics_url, index, bench.size(MEDIUM.keys)) or None
+
     try:
         begun = time.monotonic()
-        new.spawn([*cluster.members, new], "--initial-cluster-state=existing")
-        new.await_ready()
+        new.spawn([*cluster.members, new], "--initial-cluster-state=existing",
+                  f"--listen-metrics-urls={metrics_url}")
+        wait_for("the new member to catch up", attempt, pause=0.03)
         took = time.monotonic() - begun
-        counted = new.call("kv/range", {"key": "AA==", "range_end": "AA==", "count_only": True})
-        if not counted or int(counted.get("count", 0)) != bench.size(MEDIUM.keys):
-            raise Failure(f"the new member lacks keys: {counted}")
     finally:
         new.kill()
     wait_for("the new member to be removed", pause=0.2, attempt=lambda: leader.call(

@@ -39,7 +39,8 @@ def verdict(unit, etcd, quorate, notes=()):
 class Numbers(unittest.TestCase):
     def test_a_number_has_three_significant_digits(self):
         for value, text in [(165_177, "165,000"), (4378, "4,380"), (999.6, "1,000"),
-                            (70.84, "70.8"), (9.996, "10.0"), (2, "2.00"), (0.0559, "0.0559"), (0, "0")]:
+                            (70.84, "70.8"), (9.996, "10.0"), (2, "2.00"), (0.0559, "0.0559"),
+                            (0, "0")]:
             self.assertEqual(number(value), text)
 
     def test_an_outlier_shows_in_the_spread_but_not_in_the_median(self):

@@ -6,10 +6,10 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <system_error>
-#include <unistd.h>
 
 #include "common/boltfile/bus_guard.h"
 #include "common/ensure.h"
+#include "common/sys/descriptor.h"
 
 namespace quorate::boltfile {
 namespace {
@@ -23,27 +23,17 @@ Error system_error(const char* call, const std::filesystem::path& path) {
 }  // namespace
 
 Result<MappedFile> MappedFile::open(const std::filesystem::path& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return system_error("open", path);
+  const Descriptor file = Descriptor::open(path, O_RDONLY);
+  if (!file.is_open()) return system_error("open", path);
   struct stat status {};
-  if (::fstat(file, &status) != 0) {
-    Error error = system_error("stat", path);
-    ::close(file);
-    return error;
-  }
+  if (::fstat(file.get(), &status) != 0) return system_error("stat", path);
   if (!S_ISREG(status.st_mode)) {
-    ::close(file);
     return Error{Code::invalid_argument, path.string() + " is not a regular file"};
   }
   const auto size = static_cast<std::size_t>(status.st_size);
   void* address = nullptr;
-  if (size > 0) address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file, 0);
-  if (address == MAP_FAILED) {
-    Error error = system_error("mmap", path);
-    ::close(file);
-    return error;
-  }
-  ::close(file);
+  if (size > 0) address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file.get(), 0);
+  if (address == MAP_FAILED) return system_error("mmap", path);
   if (address != nullptr) guard(address, size);
   return MappedFile{address, size};
 }

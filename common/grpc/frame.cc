@@ -4,6 +4,7 @@
 #include <cstring>
 #include <limits>
 
+#include "common/byte_order.h"
 #include "common/ensure.h"
 
 namespace quorate::grpc {
@@ -20,10 +21,8 @@ std::string quoted(std::string_view text) {
 
 void append_frame(std::string& out, std::string_view message) {
   ENSURE(message.size() <= std::numeric_limits<std::uint32_t>::max());
-  const auto size = static_cast<std::uint32_t>(message.size());
-  const char prefix[kFramePrefixBytes] = {0, static_cast<char>(size >> 24),
-                                          static_cast<char>(size >> 16),
-                                          static_cast<char>(size >> 8), static_cast<char>(size)};
+  char prefix[kFramePrefixBytes] = {};
+  put_big_endian(static_cast<std::uint32_t>(message.size()), prefix + 1);
   out.append(prefix, kFramePrefixBytes);
   out.append(message);
 }
@@ -57,8 +56,7 @@ std::string_view FrameSplitter::fill_prefix(std::string_view bytes) {
 }
 
 Status FrameSplitter::read_prefix() {
-  message_bytes_ = std::size_t{prefix_[1]} << 24 | std::size_t{prefix_[2]} << 16 |
-                   std::size_t{prefix_[3]} << 8 | std::size_t{prefix_[4]};
+  message_bytes_ = get_big_endian<std::uint32_t>(reinterpret_cast<const char*>(&prefix_[1]));
   if (message_bytes_ > message_bytes_max_) {
     return Error{Code::resource_exhausted, "grpc: received message larger than max (" +
                                                std::to_string(message_bytes_) + " vs. " +

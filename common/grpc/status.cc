@@ -4,6 +4,8 @@
 #include <charconv>
 #include <limits>
 
+#include "common/text/hex_digit.h"
+
 namespace quorate::grpc {
 namespace {
 
@@ -21,13 +23,6 @@ constexpr std::array<Unit, 6> kUnits{{{'n', 1},
                                       {'S', 1'000'000'000},
                                       {'M', 60'000'000'000},
                                       {'H', 3'600'000'000'000}}};
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 template <class Number>
 std::optional<Number> parse_decimal(std::string_view text) {
@@ -60,16 +55,9 @@ std::string percent_decode(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%' && text.size() - i > 2) {
-      const int high = hex_digit(text[i + 1]);
-      const int low = hex_digit(text[i + 2]);
-      if (high >= 0 && low >= 0) {
-        out += static_cast<char>(high * 16 + low);
-        i += 2;
-        continue;
-      }
-    }
-    out += text[i];
+    const auto byte = text[i] == '%' ? hex_byte(text.substr(i + 1)) : std::nullopt;
+    out += byte.value_or(text[i]);
+    if (byte) i += 2;
   }
   return out;
 }

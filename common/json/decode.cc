@@ -11,9 +11,9 @@
 
 #include "common/ensure.h"
 #include "common/json/base64.h"
-#include "common/json/go_quote.h"
 #include "common/json/integer.h"
 #include "common/json/string_literal.h"
+#include "common/text/go_text.h"
 
 namespace quorate::json {
 
@@ -303,7 +303,7 @@ Status Decoder::enumeration(const Token& token, const Slot& slot) const {
     return {};
   }
   std::string text = "unknown value ";
-  append_quoted(name, text);
+  text += go_quoted(name);
   return invalid(text + " for enum " + go_name(type));
 }
 

@@ -5,12 +5,10 @@ message_json_lib = static_library(
   'decode.cc',
   'encode.cc',
   'gateway_error.cc',
-  'go_quote.cc',
   'integer.cc',
   'parse.cc',
   'scanner.cc',
   'string_literal.cc',
-  'utf8.cc',
   dependencies : [common_dep, protobuf_dep],
 )
 message_json_dep = declare_dependency(

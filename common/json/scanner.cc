@@ -3,18 +3,27 @@
 #include <array>
 
 #include "common/ensure.h"
-#include "common/json/go_quote.h"
+#include "common/text/go_text.h"
+#include "common/text/hex_digit.h"
+#include "common/text/utf8.h"
 
 namespace quorate::json {
 
 namespace {
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
+// One byte, taken as the character of that number, in single quotes: 'a', '\n', '\'', 'ÿ'.
+std::string quote_character(char c) {
+  if (c == '\'') return R"('\'')";
+  if (c == '"') return R"('"')";
+  std::string character;
+  append_utf8(static_cast<unsigned char>(c), character);
+  std::string quoted = go_quoted(character);
+  quoted.front() = quoted.back() = '\'';
+  return quoted;
 }
 
-bool is_hex_digit(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
+bool is_digit(char c) {
+  return c >= '0' && c <= '9';
 }
 
 // Characters of a string that mean nothing but themselves.
@@ -186,7 +195,7 @@ void Scanner::escape_character(char c) {
 }
 
 void Scanner::hex_character(char c) {
-  if (!is_hex_digit(c)) return fail(c, "in \\u hexadecimal character escape");
+  if (hex_digit_value(c) < 0) return fail(c, "in \\u hexadecimal character escape");
   if (++taken_ == 4) expect_ = Expect::in_string;
 }
 

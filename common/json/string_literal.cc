@@ -5,11 +5,25 @@
 #include <cstdint>
 
 #include "common/ensure.h"
-#include "common/json/utf8.h"
+#include "common/text/utf8.h"
 
 namespace quorate::json {
 
 namespace {
+
+struct Utf8Character {
+  char32_t code = kReplacementCharacter;
+  std::size_t bytes = 1;
+  bool is_valid = false;  // otherwise one byte that begins no character
+};
+
+// Requires: `text` is not empty.
+Utf8Character next_character(std::string_view text) {
+  const auto first = static_cast<unsigned char>(text[0]);
+  if (first < 0x80) return {first, 1, true};
+  const std::size_t bytes = utf8_length(text);
+  return bytes == 0 ? Utf8Character{} : Utf8Character{utf8_character(text), bytes, true};
+}
 
 bool is_high_surrogate(char32_t unit) {
   return unit >= 0xd800 && unit <= 0xdbff;

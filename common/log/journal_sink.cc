@@ -6,9 +6,12 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <system_error>
-#include <unistd.h>
+#include <utility>
 
 #include <fmt/format.h>
+
+#include "common/byte_order.h"
+#include "common/sys/descriptor.h"
 
 namespace quorate {
 namespace {
@@ -32,20 +35,20 @@ int priority(LogLevel level) {
 // A field that may hold newlines: name, newline, size in 64 bits little endian, bytes, newline.
 std::string binary_field(std::string_view name, std::string_view value) {
   std::string field = fmt::format("{}\n", name);
-  for (unsigned shift = 0; shift < 64; shift += 8) {
-    field += static_cast<char>((std::uint64_t{value.size()} >> shift) & 0xff);
-  }
+  field.resize(field.size() + sizeof(std::uint64_t));
+  put_little_endian<std::uint64_t>(value.size(), &field[name.size() + 1]);
   return field.append(value) + '\n';
 }
 
 class JournalSink final : public LogOutput {
  public:
-  JournalSink(int socket, const sockaddr_un& address) : socket_{socket}, address_{address} {}
-  ~JournalSink() override { ::close(socket_); }
+  JournalSink(Descriptor socket, const sockaddr_un& address)
+      : socket_{std::move(socket)}, address_{address} {}
 
   // True if the journal listens.
   bool connect() {
-    return ::connect(socket_, reinterpret_cast<const sockaddr*>(&address_), sizeof address_) == 0;
+    return ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&address_),
+                     sizeof address_) == 0;
   }
 
   bool write(LogLevel level, std::string_view line) override {
@@ -62,12 +65,12 @@ class JournalSink final : public LogOutput {
   bool send(const std::string& datagram) const {
     ssize_t sent = -1;
     do {
-      sent = ::send(socket_, datagram.data(), datagram.size(), MSG_NOSIGNAL);
+      sent = ::send(socket_.get(), datagram.data(), datagram.size(), MSG_NOSIGNAL);
     } while (sent < 0 && errno == EINTR);
     return sent >= 0;
   }
 
-  int socket_;  // owned
+  Descriptor socket_;
   sockaddr_un address_;
 };
 
@@ -81,7 +84,7 @@ Result<std::unique_ptr<LogOutput>> make_journal_sink(const std::string& socket_p
   }
   std::memcpy(address.sun_path, socket_path.data(), socket_path.size());
   const int socket = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  auto journal = std::make_unique<JournalSink>(socket, address);
+  auto journal = std::make_unique<JournalSink>(Descriptor{socket}, address);
   if (socket < 0 || !journal->connect()) {
     return Error{Code::unavailable,
                  fmt::format("cannot reach the system journal at {}: {}", socket_path,

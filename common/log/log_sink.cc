@@ -16,6 +16,7 @@
 #include "common/log/line_writer.h"
 #include "common/log/log_queue.h"
 #include "common/log/log_sampler.h"
+#include "common/sys/descriptor.h"
 #include "common/text/go_text.h"
 
 namespace quorate {
@@ -36,14 +37,13 @@ class StandardOutput final : public LogOutput {
 
 class LogFile final : public LogOutput {
  public:
-  explicit LogFile(int file) : file_{file} {}
-  ~LogFile() override { ::close(file_); }
+  explicit LogFile(Descriptor file) : file_{std::move(file)} {}
   bool write(LogLevel /*level*/, std::string_view line) override {
-    return writer_.write(file_, line);
+    return writer_.write(file_.get(), line);
   }
 
  private:
-  const int file_;  // owned
+  const Descriptor file_;
   LineWriter writer_;
 };
 
@@ -52,12 +52,12 @@ Result<std::unique_ptr<LogOutput>> open_file(const std::string& path) {
   const bool is_fifo = ::stat(path.c_str(), &info) == 0 && S_ISFIFO(info.st_mode);
   // A FIFO that is opened for writing alone waits for its reader (fifo(7)).
   const int access = is_fifo ? O_RDWR : O_WRONLY;
-  const int file = ::open(path.c_str(), access | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
-  if (file < 0) {
+  Descriptor file = Descriptor::open(path, access | O_APPEND | O_CREAT, 0666);
+  if (!file.is_open()) {
     return Error{Code::invalid_argument,
                  fmt::format("open sink {}: open {}: {}", go_quoted(path), path, go_errno(errno))};
   }
-  return std::unique_ptr<LogOutput>{std::make_unique<LogFile>(file)};
+  return std::unique_ptr<LogOutput>{std::make_unique<LogFile>(std::move(file))};
 }
 
 Result<std::unique_ptr<LogOutput>> open_output(const std::string& name,

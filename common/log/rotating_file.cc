@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "common/log/line_writer.h"
+#include "common/sys/descriptor.h"
 #include "common/text/go_text.h"
 
 namespace quorate {
@@ -25,31 +26,26 @@ class RotatingFile final : public LogOutput {
       : path_{path}, limits_{limits}, clock_{clock} {
     open();
   }
-  ~RotatingFile() override { close(); }
 
-  [[nodiscard]] bool is_open() const { return file_ >= 0; }
+  [[nodiscard]] bool is_open() const { return file_.is_open(); }
 
   bool write(LogLevel /*level*/, std::string_view line) override {
     if (!is_open()) open();  // the disk may have been full, or the directory away for a while
     if (bytes_ > 0 && bytes_ + line.size() > limits_.bytes_max) rotate();
-    if (!is_open() || !writer_.write(file_, line)) return false;
+    if (!is_open() || !writer_.write(file_.get(), line)) return false;
     bytes_ += line.size();
     return true;
   }
 
  private:
   void open() {
-    file_ = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
-    const off_t end = file_ < 0 ? 0 : ::lseek(file_, 0, SEEK_END);
+    file_ = Descriptor::open(path_, O_WRONLY | O_APPEND | O_CREAT, 0666);
+    const off_t end = is_open() ? ::lseek(file_.get(), 0, SEEK_END) : 0;
     bytes_ = end < 0 ? 0 : static_cast<std::uint64_t>(end);
-  }
-  void close() {
-    if (file_ >= 0) ::close(file_);
-    file_ = -1;
   }
 
   void rotate() {
-    close();
+    file_.close();
     std::error_code ignored;  // if the rename fails, the file goes on growing
     fs::rename(path_, backup_name(clock_.wall()), ignored);
     open();
@@ -116,7 +112,7 @@ class RotatingFile final : public LogOutput {
   const fs::path path_;
   const RotationLimits limits_;
   const Clock& clock_;
-  int file_ = -1;  // owned
+  Descriptor file_;
   std::uint64_t bytes_ = 0;
   LineWriter writer_;
 };

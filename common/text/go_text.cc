@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/hex_digit.h"
 #include "common/text/printable.h"
 #include "common/text/utf8.h"
 
@@ -134,9 +135,8 @@ unsigned take_base(std::string_view& digits) {
 }
 
 unsigned digit_value(char c) {
-  if (is_digit(c)) return static_cast<unsigned>(c - '0');
-  const char lower = static_cast<char>(c | 0x20);
-  return lower >= 'a' && lower <= 'f' ? static_cast<unsigned>(lower - 'a') + 10 : 99;
+  const int value = hex_digit_value(c);
+  return value < 0 ? 99 : static_cast<unsigned>(value);
 }
 
 // An underscore may stand between digits, the base's prefix counting as one.

@@ -7,6 +7,7 @@
 
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
+#include "common/text/hex_digit.h"
 
 namespace quorate {
 namespace {
@@ -20,13 +21,6 @@ bool is_letter(char c) {
 }
 bool is_url_digit(char c) {
   return c >= '0' && c <= '9';
-}
-bool is_hex(char c) {
-  return is_url_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
-unsigned hex_value(char c) {
-  return is_url_digit(c) ? static_cast<unsigned>(c - '0')
-                         : static_cast<unsigned>((c | 0x20) - 'a') + 10;
 }
 
 // Characters that stand for themselves, beside letters and digits (RFC 3986 section 2, with the
@@ -56,13 +50,13 @@ Result<std::string> unescape(std::string_view text, Part part) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     if (c == '%') {
-      const bool is_whole = i + 2 < text.size() && is_hex(text[i + 1]) && is_hex(text[i + 2]);
+      const auto byte = hex_byte(text.substr(i + 1));
       // In a host name, only non-ASCII bytes and the % before an IPv6 zone may be escaped (RFC
       // 6874).
-      const bool is_allowed = is_whole && (part == Part::path || hex_value(text[i + 1]) >= 8 ||
-                                           text.substr(i, 3) == "%25");
+      const bool is_allowed =
+          byte && (part == Part::path || static_cast<unsigned char>(*byte) >= 0x80 || *byte == '%');
       if (!is_allowed) return bad_url("invalid URL escape " + go_quoted(text.substr(i, 3)));
-      out += static_cast<char>(hex_value(text[i + 1]) * 16 + hex_value(text[i + 2]));
+      out += *byte;
       i += 2;
     } else if (part == Part::host && static_cast<unsigned char>(c) < 0x80 &&
                !is_plain(c, kPlainInHost)) {

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "common/byte_order.h"
 #include "common/wire.h"
 
 namespace quorate::ctl::offline {
@@ -52,10 +53,7 @@ Result<mvccpb::KeyValue> parse_key_value(std::string_view record, Values values)
 }  // namespace
 
 std::int64_t main_revision(std::string_view at) {
-  std::uint64_t number = 0;
-  for (const char c : at.substr(0, kNumberBytes))
-    number = number << 8 | static_cast<unsigned char>(c);
-  return static_cast<std::int64_t>(number);
+  return static_cast<std::int64_t>(big_endian_value(at.substr(0, kNumberBytes)));
 }
 
 Result<std::int64_t> last_revision(const boltfile::File& file) {

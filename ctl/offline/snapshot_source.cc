@@ -131,44 +131,33 @@ Result<SnapshotSource> SnapshotSource::open(const std::string& argument,
   return source;
 }
 
-SnapshotSource::~SnapshotSource() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 // The file is unlinked at once, so nothing is left behind however the process ends.
 Status SnapshotSource::create_file(const fs::path& directory) {
   std::string name = (directory / datadir::kScratchPrefix).string() + "XXXXXX";
-  descriptor_ = ::mkostemp(name.data(), O_CLOEXEC);
-  if (descriptor_ < 0) return scratch_failed("create a file in " + directory.string());
+  temporary_ = Descriptor{::mkostemp(name.data(), O_CLOEXEC)};
+  if (!temporary_.is_open()) return scratch_failed("create a file in " + directory.string());
   ::unlink(name.c_str());
-  path_ = fmt::format("/proc/self/fd/{}", descriptor_);
+  path_ = fmt::format("/proc/self/fd/{}", temporary_.get());
   return {};
 }
 
 Status SnapshotSource::append(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
-    if (size < 0 && errno != EINTR) return scratch_failed("write a temporary file");
-    if (size > 0) bytes.remove_prefix(static_cast<std::size_t>(size));
-  }
-  return {};
+  return write_all(temporary_.get(), bytes) ? Status{} : scratch_failed("write a temporary file");
 }
 
 Status SnapshotSource::fill_from(int descriptor) {
   const Status read = unpack(descriptor, [this](std::string_view bytes) { return append(bytes); });
   if (!read) return Error{read.error().code, name_ + ": " + read.error().message};
-  if (::lseek(descriptor_, 0, SEEK_CUR) > 0) return {};
+  if (::lseek(temporary_.get(), 0, SEEK_CUR) > 0) return {};
   return Error{Code::data_loss, name_ + " is empty: check the command that wrote it"};
 }
 
 Status SnapshotSource::fill_from_file() {
-  const int descriptor = ::open(name_.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) {
+  const Descriptor file = Descriptor::open(name_, O_RDONLY);
+  if (!file.is_open()) {
     return Error{Code::unavailable, fmt::format("open {}: {}", name_, go_errno(errno))};
   }
-  Status filled = fill_from(descriptor);
-  ::close(descriptor);
-  return filled;
+  return fill_from(file.get());
 }
 
 // A signal ends the process only after the copy of the member's backend is deleted.

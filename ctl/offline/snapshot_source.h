@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "common/boltfile/file.h"
 #include "common/result.h"
+#include "common/sys/descriptor.h"
 #include "ctl/shell/flag_set.h"
 
 namespace quorate::ctl::offline {
@@ -40,12 +40,6 @@ class SnapshotSource {
  public:
   // If the source is not a plain file, copies all of it into a temporary file.
   static Result<SnapshotSource> open(const std::string& argument, const SourceOptions& options);
-  ~SnapshotSource();
-  SnapshotSource(SnapshotSource&& other) noexcept
-      : name_{std::move(other.name_)},
-        path_{std::move(other.path_)},
-        descriptor_{std::exchange(other.descriptor_, -1)} {}
-  SnapshotSource& operator=(SnapshotSource&&) = delete;
 
   // For messages.
   [[nodiscard]] const std::string& name() const { return name_; }
@@ -68,7 +62,7 @@ class SnapshotSource {
 
   std::string name_;
   std::string path_;
-  int descriptor_ = -1;  // of the temporary file, which has no name in any directory
+  Descriptor temporary_;  // has no name in any directory
 };
 
 // Opens the source for reading its keys, and checks its hash unless the options say otherwise.

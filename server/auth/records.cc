@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "common/byte_order.h"
 #include "common/parse_message.h"
 #include "proto/auth.pb.h"
 
@@ -55,10 +56,8 @@ std::string encode_role(std::string_view name, const Role& role) {
 }
 
 std::string encode_revision(AuthRevision revision) {
-  std::string bytes(kRevisionBytes, '\0');
-  for (std::size_t i = 0; i < kRevisionBytes; ++i) {
-    bytes[kRevisionBytes - 1 - i] = static_cast<char>(revision.value() >> (8 * i));
-  }
+  std::string bytes;
+  append_big_endian(revision.value(), bytes);
   return bytes;
 }
 
@@ -94,8 +93,7 @@ Result<Role> decode_role(std::string_view key, std::string_view value) {
 
 Result<AuthRevision> decode_revision(std::string_view value) {
   if (value.size() != kRevisionBytes) return damaged("value", "authRevision");
-  std::uint64_t number = 0;
-  for (const char byte : value) number = (number << 8) | static_cast<unsigned char>(byte);
+  const auto number = get_big_endian<std::uint64_t>(value.data());
   if (number == 0) return damaged("value", "authRevision");
   return AuthRevision{number};
 }

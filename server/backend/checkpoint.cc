@@ -5,9 +5,10 @@
 #include <string>
 #include <sys/stat.h>
 #include <thread>
-#include <unistd.h>
 
 #include <sqlite3.h>
+
+#include "common/sys/descriptor.h"
 
 namespace quorate::backend {
 namespace {
@@ -39,10 +40,8 @@ void write_back(int file, Clock::time_point deadline) {
 // SQLite holds no locks on the write-ahead file (https://sqlite.org/wal.html, "The WAL-index
 // file"), so closing a descriptor of it is safe.
 void write_back_write_ahead(const std::string& backend_path, Clock::time_point deadline) {
-  const int file = ::open((backend_path + "-wal").c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return;
-  write_back(file, deadline);
-  ::close(file);
+  const Descriptor file = Descriptor::open(backend_path + "-wal", O_RDONLY);
+  if (file.is_open()) write_back(file.get(), deadline);
 }
 
 // `which` is SQLITE_FCNTL_FILE_POINTER or SQLITE_FCNTL_JOURNAL_POINTER.

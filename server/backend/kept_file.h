@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "common/sys/descriptor.h"
+
 namespace quorate::backend {
 
 // Closing ANY descriptor of a file drops all locks that the process holds on it (fcntl(2), "record
@@ -18,14 +20,13 @@ class KeptFile {
   // Creates the file if it is missing; SQLite treats an empty file as a new database. After a
   // failure the descriptor is negative.
   explicit KeptFile(const std::string& path);
-  ~KeptFile();
   KeptFile(const KeptFile&) = delete;
   KeptFile& operator=(const KeptFile&) = delete;
 
-  [[nodiscard]] int descriptor() const { return descriptor_; }  // negative: closed
+  [[nodiscard]] int descriptor() const { return file_.get(); }  // negative: closed
 
  private:
-  int descriptor_;
+  Descriptor file_;
 };
 
 }  // namespace quorate::backend

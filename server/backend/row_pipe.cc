@@ -1,19 +1,20 @@
 #include "server/backend/row_pipe.h"
 
 #include <algorithm>
-#include <cstring>
-#include <endian.h>
+#include <array>
 #include <string_view>
 #include <utility>
+
+#include "common/byte_order.h"
 
 namespace quorate::backend {
 namespace {
 
 // The first eight bytes as a number. If two such numbers differ, they compare as their texts do.
 std::uint64_t head_of(std::string_view text) {
-  std::uint64_t head = 0;
-  std::memcpy(&head, text.data(), std::min(text.size(), sizeof head));
-  return be64toh(head);
+  std::array<char, sizeof(std::uint64_t)> head{};
+  text.copy(head.data(), head.size());
+  return get_big_endian<std::uint64_t>(head.data());
 }
 
 }  // namespace

@@ -2,8 +2,8 @@
 
 #include <fcntl.h>
 #include <system_error>
-#include <unistd.h>
 
+#include "common/sys/descriptor.h"
 #include "common/sys/disk_space.h"
 
 namespace quorate::backend {
@@ -13,11 +13,8 @@ constexpr off_t kBytes = off_t{1} << 20;
 
 // False if the disk is full, or the file system cannot allocate space in advance.
 bool allocate(const std::filesystem::path& path) {
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  if (file < 0) return false;
-  const bool is_allocated = ::posix_fallocate(file, 0, kBytes) == 0;
-  ::close(file);
-  return is_allocated;
+  const Descriptor file = Descriptor::open(path, O_WRONLY | O_CREAT);
+  return file.is_open() && ::posix_fallocate(file.get(), 0, kBytes) == 0;
 }
 
 }  // namespace

@@ -2,20 +2,18 @@
 
 #include <algorithm>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
 #include "common/ensure.h"
 #include "common/wire.h"
 #include "server/backend/schema.h"
 #include "server/v2/store/namespaces.h"
 #include "server/v2/store/stored_node.h"
-#include "server/wal/little_endian.h"
 
 namespace quorate::backup {
 namespace {
 
 using replica::Bucket;
-using wal::get_little_endian;
-using wal::put_little_endian;
 
 constexpr std::string_view kMagic = "QUORARCH";
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "common/boltfile/trailer.h"
+#include "common/sys/descriptor.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
 #include "server/backend/sqlite_error.h"
 #include "server/backup/archive_reader.h"
@@ -25,10 +26,8 @@ constexpr std::size_t kSyncBytes = 8 * kWriteBytes;
 
 // Drops the file from the page cache, so that the next read comes from the disk.
 void forget_cached(const fs::path& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return;
-  ::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
-  ::close(file);
+  const Descriptor file = Descriptor::open(path, O_RDONLY);
+  if (file.is_open()) ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
 }
 
 Result<std::uint64_t> write_snapshot(backend::EtcdSnapshot& snapshot, boltfile::PairList label,

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "common/boltfile/file.h"
+#include "common/byte_order.h"
 #include "common/rng.h"
 #include "common/text/hex.h"
 #include "common/text/rfc3339.h"
@@ -72,9 +73,7 @@ Status read_info(SnapshotInfo& info) {
   if (!revision) return revision.error();
   const auto index = value_of(*file, "meta", "consistent_index");
   if (!index) return index.error();
-  std::uint64_t number = 0;
-  for (const char byte : *index) number = number << 8 | static_cast<unsigned char>(byte);
-  info.point = {Index{number}, *revision, {}};
+  info.point = {Index{big_endian_value(*index)}, *revision, {}};
   return read_label(*file, info);
 }
 

@@ -9,6 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/sys/descriptor.h"
+
 namespace quorate::config {
 namespace {
 
@@ -25,13 +27,13 @@ std::optional<std::string> text_of(const sockaddr* address, socklen_t size) {
 // The targets are set aside for documentation (RFC 5737, RFC 3849), so only the default route leads
 // there.
 std::optional<std::string> own_address_towards(const sockaddr* target, socklen_t size) {
-  const int probe = ::socket(target->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  if (probe < 0) return std::nullopt;
+  const Descriptor probe{::socket(target->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+  if (!probe.is_open()) return std::nullopt;
   sockaddr_storage own{};
   socklen_t own_size = sizeof(own);
-  const bool is_known = ::connect(probe, target, size) == 0 &&
-                        ::getsockname(probe, reinterpret_cast<sockaddr*>(&own), &own_size) == 0;
-  ::close(probe);
+  const bool is_known =
+      ::connect(probe.get(), target, size) == 0 &&
+      ::getsockname(probe.get(), reinterpret_cast<sockaddr*>(&own), &own_size) == 0;
   if (!is_known) return std::nullopt;
   return text_of(reinterpret_cast<const sockaddr*>(&own), own_size);
 }

@@ -3,17 +3,12 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 namespace quorate::datadir {
 
 DirectoryLock::DirectoryLock(const std::filesystem::path& lock_file)
-    : descriptor_{::open(lock_file.c_str(), O_RDONLY | O_CLOEXEC)},
-      is_in_use_{descriptor_ >= 0 && ::flock(descriptor_, LOCK_SH | LOCK_NB) != 0 &&
+    : file_{Descriptor::open(lock_file, O_RDONLY)},
+      is_in_use_{file_.is_open() && ::flock(file_.get(), LOCK_SH | LOCK_NB) != 0 &&
                  errno == EWOULDBLOCK} {}
-
-DirectoryLock::~DirectoryLock() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
 
 }  // namespace quorate::datadir

@@ -3,21 +3,20 @@
 
 #include <filesystem>
 
+#include "common/sys/descriptor.h"
+
 namespace quorate::datadir {
 
 // Creates no file and needs no write permission. If the directory has no LOCK, no server uses it.
 class DirectoryLock {
  public:
   explicit DirectoryLock(const std::filesystem::path& lock_file);
-  ~DirectoryLock();
-  DirectoryLock(const DirectoryLock&) = delete;
-  DirectoryLock& operator=(const DirectoryLock&) = delete;
 
   // True if a server uses the directory. Then this object holds no lock.
   [[nodiscard]] bool is_in_use() const { return is_in_use_; }
 
  private:
-  int descriptor_;
+  const Descriptor file_;
   bool is_in_use_;
 };
 

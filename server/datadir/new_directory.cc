@@ -159,14 +159,13 @@ Status NewDirectory::claim() {
   if (::mkdir(part_.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
     return failed("cannot create directory", part_);
   }
-  const int directory = ::open(part_.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-  if (directory < 0) return failed("cannot open directory", part_);
-  if (::flock(directory, LOCK_EX | LOCK_NB) != 0) {
-    ::close(directory);
+  Descriptor directory = Descriptor::open(part_, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+  if (!directory.is_open()) return failed("cannot open directory", part_);
+  if (::flock(directory.get(), LOCK_EX | LOCK_NB) != 0) {
     return Error{Code::failed_precondition,
                  "another process is making " + whole_.string() + " from a snapshot"};
   }
-  lock_ = directory;
+  lock_ = std::move(directory);
   std::error_code error;
   for (const auto& old : fs::directory_iterator{part_, error}) fs::remove_all(old.path(), error);
   if (const Status claimed = claim_log(); !claimed) return claimed;
@@ -204,13 +203,10 @@ void NewDirectory::give(const fs::path& path) {
 }
 
 NewDirectory::~NewDirectory() {
-  if (lock_ < 0) return;
+  if (!lock_.is_open() || is_finished_) return;
   std::error_code ignored;
-  if (!is_finished_) {
-    if (has_log_apart_) fs::remove_all(parts_.wal, ignored);
-    fs::remove_all(part_, ignored);
-  }
-  ::close(lock_);
+  if (has_log_apart_) fs::remove_all(parts_.wal, ignored);
+  fs::remove_all(part_, ignored);
 }
 
 Status NewDirectory::finish() {

@@ -17,6 +17,7 @@
 #include <string_view>
 
 #include "common/result.h"
+#include "common/sys/descriptor.h"
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/file_owner.h"
 #include "server/datadir/layout.h"
@@ -68,7 +69,7 @@ class NewDirectory {
   std::filesystem::path part_;   // the temporary name
   std::filesystem::path whole_;  // the final name
   bool has_log_apart_ = false;   // the log does not move with part_
-  int lock_ = -1;                // on part_
+  Descriptor lock_;              // on part_
   bool is_finished_ = false;
 };
 

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/sys/descriptor.h"
 #include "common/text/go_text.h"
 #include "server/datadir/new_directory.h"
 
@@ -18,12 +19,8 @@ Error copy_error(const fs::path& path, int number) {
 
 // Syncs a file's content, or a directory's entries (fsync(2)).
 Status bring_to_disk(const fs::path& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return copy_error(path, errno);
-  const int number = ::fsync(descriptor) == 0 ? 0 : errno;
-  ::close(descriptor);
-  if (number != 0) return copy_error(path, number);
-  return {};
+  const Descriptor file = Descriptor::open(path, O_RDONLY);
+  return file.is_open() && ::fsync(file.get()) == 0 ? Status{} : copy_error(path, errno);
 }
 
 // Copies the content of one directory into another. Creates the target if it is missing.

@@ -2,17 +2,9 @@
 
 #include <vector>
 
+#include "common/text/hex_digit.h"
+
 namespace quorate::http {
-namespace {
-
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
-}  // namespace
 
 std::optional<std::string> unescape_path(std::string_view path) {
   if (path.find('%') == std::string_view::npos) return std::string{path};
@@ -23,11 +15,9 @@ std::optional<std::string> unescape_path(std::string_view path) {
       out += path[i];
       continue;
     }
-    if (i + 2 >= path.size()) return {};
-    const int high = hex_value(path[i + 1]);
-    const int low = hex_value(path[i + 2]);
-    if (high < 0 || low < 0) return {};
-    out += static_cast<char>(high * 16 + low);
+    const auto byte = hex_byte(path.substr(i + 1));
+    if (!byte) return {};
+    out += *byte;
     i += 2;
   }
   return out;

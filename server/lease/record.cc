@@ -1,5 +1,6 @@
 #include "server/lease/record.h"
 
+#include "common/byte_order.h"
 #include "common/wire.h"
 
 namespace quorate::lease {
@@ -10,16 +11,13 @@ constexpr std::uint32_t kTtl = 2;
 constexpr std::uint32_t kRemaining = 3;
 
 std::string encode_key(LeaseId id) {
-  const auto bits = static_cast<std::uint64_t>(id.value());
   std::string key;
-  for (int shift = 56; shift >= 0; shift -= 8) key += static_cast<char>((bits >> shift) & 0xff);
+  append_big_endian(static_cast<std::uint64_t>(id.value()), key);
   return key;
 }
 
 LeaseId decode_key(std::string_view key) {
-  std::uint64_t bits = 0;
-  for (const char byte : key) bits = bits << 8 | static_cast<unsigned char>(byte);
-  return LeaseId{static_cast<std::int64_t>(bits)};
+  return LeaseId{static_cast<std::int64_t>(big_endian_value(key))};
 }
 
 Error damaged(const char* what) {

@@ -6,16 +6,11 @@
 
 #include <openssl/evp.h>
 
+#include "common/byte_order.h"
 #include "common/ensure.h"
 
 namespace quorate::membership {
 namespace {
-
-std::uint64_t big_endian(const unsigned char* bytes) {
-  std::uint64_t number = 0;
-  for (int i = 0; i < 8; ++i) number = (number << 8) | bytes[i];
-  return number;
-}
 
 // The first eight bytes of the SHA-1 of `bytes`, most significant first. SHA-1 protects no secret
 // here. It is used only because the ids of existing clusters were made with it.
@@ -26,7 +21,7 @@ std::uint64_t short_hash(std::string_view bytes) {
       EVP_Digest(bytes.data(), bytes.size(), digest.data(), &size, EVP_sha1(), nullptr);
   ENSURE(done == 1);
   ENSURE(size == 20);
-  return big_endian(digest.data());
+  return get_big_endian<std::uint64_t>(reinterpret_cast<const char*>(digest.data()));
 }
 
 std::string joined(std::vector<Url> urls) {
@@ -50,11 +45,7 @@ MemberId added_member_id(std::vector<Url> peer_urls, Clock::Wall now) {
 ClusterId cluster_id(std::vector<MemberId> initial_members) {
   std::sort(initial_members.begin(), initial_members.end());
   std::string bytes;
-  for (const MemberId id : initial_members) {
-    for (int shift = 56; shift >= 0; shift -= 8) {
-      bytes += static_cast<char>((id.value() >> shift) & 0xff);
-    }
-  }
+  for (const MemberId id : initial_members) append_big_endian(id.value(), bytes);
   return ClusterId{short_hash(bytes)};
 }
 

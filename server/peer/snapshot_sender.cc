@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "common/byte_order.h"
 #include "common/text/hex.h"
 #include "server/peer/handlers/snapshot_handler.h"
-#include "server/peer/wire/big_endian.h"
 #include "server/peer/wire/message_codec.h"
 
 namespace quorate::peer {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "common/byte_order.h"
+
 namespace quorate::raft {
 namespace {
 
@@ -13,17 +15,13 @@ constexpr std::size_t kNumberBytes = 8;  // big-endian
 
 SharedBytes encoded(std::uint64_t number) {
   std::array<char, kNumberBytes> bytes;
-  for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, number >>= 8) {
-    *byte = static_cast<char>(number & 0xff);
-  }
+  put_big_endian(number, bytes.data());
   return SharedBytes{std::string_view{bytes.data(), bytes.size()}};
 }
 
 std::optional<std::uint64_t> decoded(std::string_view bytes) {
   if (bytes.size() != kNumberBytes) return std::nullopt;
-  std::uint64_t number = 0;
-  for (const char byte : bytes) number = number << 8 | static_cast<unsigned char>(byte);
-  return number;
+  return get_big_endian<std::uint64_t>(bytes.data());
 }
 
 }  // namespace

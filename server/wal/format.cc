@@ -4,8 +4,8 @@
 #include <limits>
 #include <string>
 
+#include "common/byte_order.h"
 #include "common/ensure.h"
-#include "server/wal/little_endian.h"
 
 namespace quorate::wal {
 namespace {

@@ -4,9 +4,9 @@
 #include <cstring>
 #include <limits>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
 #include "common/ensure.h"
-#include "server/wal/little_endian.h"
 
 namespace quorate::wal {
 namespace {

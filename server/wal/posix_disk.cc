@@ -4,12 +4,13 @@
 #include <cerrno>
 #include <cstdint>
 #include <fcntl.h>
-#include <optional>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
+
+#include "common/sys/descriptor.h"
 
 namespace quorate::wal {
 namespace {
@@ -33,25 +34,10 @@ Error failure(std::string_view what, const fs::path& path, int error) {
           std::string{what} + " " + path.string() + ": " + std::generic_category().message(error)};
 }
 
-// The owner of a descriptor.
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_{fd} {}
-  Descriptor(Descriptor&& other) noexcept : fd_{std::exchange(other.fd_, -1)} {}
-  Descriptor& operator=(Descriptor&&) = delete;
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  [[nodiscard]] int get() const { return fd_; }
-
- private:
-  int fd_;
-};
-
 Result<Descriptor> open_descriptor(const fs::path& path, int flags) {
-  const int fd = ::open(path.c_str(), flags | O_CLOEXEC, S_IRUSR | S_IWUSR);
-  if (fd < 0) return failure("opening", path, errno);
-  return Descriptor{fd};
+  Descriptor fd = Descriptor::open(path, flags);
+  if (!fd.is_open()) return failure("opening", path, errno);
+  return fd;
 }
 
 // The alignment that O_DIRECT needs, on disks with large sectors too.
@@ -69,38 +55,21 @@ class PosixFile final : public DiskFile {
   // After this call, writes of whole pages bypass the page cache, since nobody reads them again. A
   // write and its sync take 160 instead of 210 us, and 34 instead of 55 us of processor time
   // (measured). File systems without O_DIRECT keep using the page cache.
-  void write_directly() {
-    const int fd = ::open(path_.c_str(), O_RDWR | O_DIRECT | O_CLOEXEC);
-    if (fd >= 0) direct_.emplace(fd);
-  }
+  void write_directly() { direct_ = Descriptor::open(path_, O_RDWR | O_DIRECT); }
 
   Result<std::size_t> read(std::uint64_t offset, std::span<char> into) override {
-    std::size_t done = 0;
-    while (done < into.size()) {
-      const auto n = ::pread(fd_.get(), into.data() + done, into.size() - done,
-                             static_cast<off_t>(offset + done));
-      if (n == 0) break;
-      if (n < 0 && errno == EINTR) continue;
-      if (n < 0) return failure("reading", path_, errno);
-      done += static_cast<std::size_t>(n);
-    }
-    return done;
+    const auto size = read_all_at(fd_.get(), offset, into);
+    if (!size) return failure("reading", path_, errno);
+    return *size;
   }
 
   Status write(std::uint64_t offset, std::string_view bytes) override {
-    while (!bytes.empty()) {
-      const bool is_direct = direct_.has_value() && is_whole_pages(offset, bytes);
-      const auto n = ::pwrite(is_direct ? direct_->get() : fd_.get(), bytes.data(), bytes.size(),
-                              static_cast<off_t>(offset));
-      if (n < 0 && errno == EINTR) continue;
-      if (n < 0 && errno == EINVAL && is_direct) {
-        direct_.reset();
-        continue;
-      }
-      if (n < 0) return failure("writing", path_, errno);
-      bytes.remove_prefix(static_cast<std::size_t>(n));
-      offset += static_cast<std::uint64_t>(n);
+    if (direct_.is_open() && is_whole_pages(offset, bytes)) {
+      if (write_all_at(direct_.get(), offset, bytes)) return {};
+      if (errno != EINVAL) return failure("writing", path_, errno);
+      direct_.close();  // the file system needs another alignment; write all the bytes again
     }
+    if (!write_all_at(fd_.get(), offset, bytes)) return failure("writing", path_, errno);
     return {};
   }
 
@@ -113,7 +82,7 @@ class PosixFile final : public DiskFile {
 
  private:
   Descriptor fd_;
-  std::optional<Descriptor> direct_;  // the same file
+  Descriptor direct_;  // the same file
   fs::path path_;
 };
 
@@ -185,10 +154,10 @@ Status PosixDisk::remove(const fs::path& path) {
 }
 
 Status PosixDisk::sync_dir(const fs::path& dir) {
-  auto fd = open_descriptor(dir, O_RDONLY | O_DIRECTORY);
-  if (!fd) return fd.error();
-  if (::fsync(fd->get()) != 0) return failure("syncing directory", dir, errno);
-  return {};
+  const DirectorySync synced = sync_directory(dir);
+  if (synced == DirectorySync::done) return {};
+  return failure(synced == DirectorySync::open_failed ? "opening" : "syncing directory", dir,
+                 errno);
 }
 
 Result<std::unique_ptr<DiskLock>> PosixDisk::lock(const fs::path& path) {

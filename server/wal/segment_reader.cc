@@ -2,8 +2,8 @@
 
 #include <array>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
-#include "server/wal/little_endian.h"
 
 namespace quorate::wal {
 namespace {

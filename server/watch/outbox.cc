@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/byte_order.h"
 #include "common/ensure.h"
 
 namespace quorate::watch {
@@ -27,8 +28,8 @@ void Outbox::add(std::string_view head, std::span<const SharedBytes* const> part
     if (part->size() < kSharedBytesMin) copied += part->size();
   }
   ENSURE(size <= 0xffffffff);
-  const char prefix[5] = {0, static_cast<char>(size >> 24), static_cast<char>(size >> 16),
-                          static_cast<char>(size >> 8), static_cast<char>(size)};
+  char prefix[5] = {};
+  put_big_endian(static_cast<std::uint32_t>(size), prefix + 1);
   make_space(sizeof prefix + head.size() + std::min(copied, kChunkBytes));
   tail_.append(prefix, sizeof prefix).append(head);
   for (const SharedBytes* part : parts) {

@@ -1,9 +1,9 @@
 #include <doctest/doctest.h>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
 #include "server/backup/archive_reader.h"
 #include "server/backup/archive_writer.h"
-#include "server/wal/little_endian.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/sim/fake_disk.h"
 
@@ -158,7 +158,7 @@ TEST_CASE("a segment of a later format is refused with its version") {
   Archive a;
   std::string header = encode_segment_header(Index{});
   header[8] = 2;
-  wal::put_little_endian(crc32c(0, std::string_view{header}.substr(0, 20)), header.data() + 20);
+  put_little_endian(crc32c(0, std::string_view{header}.substr(0, 20)), header.data() + 20);
   a.disk.put(segment_path(kArchive, 1).string(), header);
   CHECK(list_segments(a.disk, kArchive).error().message.find("has format 2") != std::string::npos);
 }

@@ -1,8 +1,8 @@
 // Streams, and requests to the peer port.
 #include <sstream>
 
+#include "common/byte_order.h"
 #include "common/http/response_parser.h"
-#include "server/peer/wire/big_endian.h"
 #include "server/peer/wire/frames.h"
 #include "server/peer/wire/leader_wire.h"
 #include "server/peer/wire/message_codec.h"
@@ -93,7 +93,7 @@ std::string posted_snapshot(Rng& rng) {
   std::string message;
   peer::append_message(random_snapshot_message(rng), "{}", message);
   std::string body;
-  peer::append_big_endian(message.size(), body);
+  append_big_endian(message.size(), body);
   return peer_head("POST /raft/snapshot") + chunked_body(body + message + "image");
 }
 

@@ -3,11 +3,11 @@
 #include <cstdio>
 #include <sstream>
 
+#include "common/byte_order.h"
 #include "common/clock.h"
 #include "common/ensure.h"
 #include "server/wal/dump_log.h"
 #include "server/wal/group_builder.h"
-#include "server/wal/little_endian.h"
 #include "server/wal/wal.h"
 #include "tests/sim/fake_disk.h"
 #include "tests/sim/manual_executor.h"

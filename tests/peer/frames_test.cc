@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "common/byte_order.h"
 #include "common/rng.h"
-#include "server/peer/wire/big_endian.h"
 #include "tests/peer/from_hex.h"
 
 using namespace quorate;

@@ -3,9 +3,9 @@
 #include <optional>
 #include <string>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
 #include "server/wal/group_builder.h"
-#include "server/wal/little_endian.h"
 #include "server/wal/segment_reader.h"
 #include "tests/wal/encoded.h"
 #include "tests/wal/log_host.h"

@@ -3,7 +3,8 @@
 #include <cerrno>
 #include <string_view>
 #include <system_error>
-#include <unistd.h>
+
+#include "common/sys/descriptor.h"
 
 namespace quorate::ctl {
 
@@ -64,14 +65,7 @@ bool DescriptorStream::write_out() {
 }
 
 void DescriptorStream::write_all(std::string_view bytes) {
-  while (error_ == 0 && !bytes.empty()) {
-    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
-    if (size >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(size));
-    } else if (errno != EINTR) {
-      error_ = errno;
-    }
-  }
+  if (error_ == 0 && !quorate::write_all(descriptor_, bytes)) error_ = errno;
 }
 
 }  // namespace quorate::ctl

@@ -11,15 +11,17 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/sys/descriptor.h"
 
 namespace quorate::ctl {
 
 struct InputLines::State {
-  explicit State(EventLoop& to) : loop{to}, stop{::eventfd(0, EFD_CLOEXEC)} { ENSURE(stop >= 0); }
-  ~State() { ::close(stop); }
+  explicit State(EventLoop& to) : loop{to}, stop{::eventfd(0, EFD_CLOEXEC)} {
+    ENSURE(stop.is_open());
+  }
 
   EventLoop& loop;
-  const int stop;                                        // an eventfd that stops the reader
+  const Descriptor stop;                                 // an eventfd that stops the reader
   Callback<void(const std::optional<InputLine>&)> take;  // used on the loop; null once stopped
   std::thread reader;
 };
@@ -55,7 +57,7 @@ InputLines::InputLines(EventLoop& loop, Callback<void(const NextLine&)> take)
       });
     };
     LineCutter cutter;
-    for (std::string bytes; read_some(state->stop, bytes); bytes.clear()) {
+    for (std::string bytes; read_some(state->stop.get(), bytes); bytes.clear()) {
       for (const char byte : bytes) {
         if (auto line = cutter.take(byte)) tell(std::move(line));
       }
@@ -68,7 +70,7 @@ InputLines::InputLines(EventLoop& loop, Callback<void(const NextLine&)> take)
 InputLines::~InputLines() {
   state_->take = nullptr;
   const std::uint64_t one = 1;
-  ENSURE(::write(state_->stop, &one, sizeof one) == sizeof one);
+  ENSURE(::write(state_->stop.get(), &one, sizeof one) == sizeof one);
   state_->reader.join();
 }
 

@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
-#include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -33,12 +32,9 @@ Error failed(const std::string& what) {
 Status sync_folder_of(const std::string& path) {
   const std::filesystem::path folder = std::filesystem::path{path}.parent_path();
   const std::string name = folder.empty() ? "." : folder.string();
-  const int descriptor = ::open(name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return failed("open " + name);
-  const bool is_synced = ::fsync(descriptor) == 0;
-  Status done = is_synced ? Status{} : Status{failed("sync " + name)};
-  ::close(descriptor);
-  return done;
+  const DirectorySync synced = sync_directory(name);
+  if (synced == DirectorySync::done) return {};
+  return failed((synced == DirectorySync::open_failed ? "open " : "sync ") + name);
 }
 
 // True if the descriptor refers to this pipe or file. A character device never counts, because
@@ -51,11 +47,10 @@ bool leads_to(int descriptor, const struct stat& file) {
 
 // A writer locks its file before the first write, so an unlocked file with content is abandoned.
 void remove_if_abandoned(const std::filesystem::path& part) {
-  const int descriptor = ::open(part.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-  if (descriptor < 0) return;
-  const bool is_written = ::lseek(descriptor, 0, SEEK_END) > 0;
-  if (is_written && ::flock(descriptor, LOCK_EX | LOCK_NB) == 0) ::unlink(part.c_str());
-  ::close(descriptor);
+  const Descriptor file = Descriptor::open(part, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
+  if (!file.is_open()) return;
+  const bool is_written = ::lseek(file.get(), 0, SEEK_END) > 0;
+  if (is_written && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0) ::unlink(part.c_str());
 }
 
 void remove_abandoned_parts(const std::filesystem::path& path) {
@@ -89,9 +84,9 @@ Result<PartFile> PartFile::open_standard_output() {
                  "with ssh, docker or kubectl"};
   }
   const std::string name = "standard output";
-  const int descriptor = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
-  if (descriptor < 0) return unopened(name);
-  return PartFile{name, name, descriptor};
+  Descriptor descriptor{::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0)};
+  if (!descriptor.is_open()) return unopened(name);
+  return PartFile{name, name, std::move(descriptor)};
 }
 
 Result<PartFile> PartFile::create(const std::string& name) {
@@ -108,9 +103,9 @@ Result<PartFile> PartFile::create(const std::string& name) {
     return Error{Code::unknown, name + " is a directory or a disk: give the name of a file"};
   }
   if (found == 0 && !S_ISREG(file.st_mode)) {
-    const int descriptor = ::open(name.c_str(), O_WRONLY | O_CLOEXEC);
-    if (descriptor < 0) return unopened(name);
-    return PartFile{name, name, descriptor};
+    Descriptor descriptor = Descriptor::open(name, O_WRONLY);
+    if (!descriptor.is_open()) return unopened(name);
+    return PartFile{name, name, std::move(descriptor)};
   }
   // A symbolic link is kept, and its target is replaced.
   std::error_code ignored;
@@ -119,32 +114,22 @@ Result<PartFile> PartFile::create(const std::string& name) {
   const std::string path = is_link ? target.string() : name;
   remove_abandoned_parts(path);
   std::string part = fmt::format("{}{}{}", path, kRandomPlace, kPartEnding);
-  const int descriptor = ::mkostemps(part.data(), kPartEnding.size(), O_CLOEXEC);
-  if (descriptor < 0) return unopened(path + ".part");  // etcdctl's words
-  (void)::flock(descriptor, LOCK_EX);
-  return PartFile{path, std::move(part), descriptor};
+  Descriptor descriptor{::mkostemps(part.data(), kPartEnding.size(), O_CLOEXEC)};
+  if (!descriptor.is_open()) return unopened(path + ".part");  // etcdctl's words
+  (void)::flock(descriptor.get(), LOCK_EX);
+  return PartFile{path, std::move(part), std::move(descriptor)};
 }
 
 PartFile::~PartFile() {
-  if (descriptor_ < 0) return;
+  if (!file_.is_open()) return;
   if (syncing_.valid()) syncing_.wait();
-  ::close(descriptor_);
+  file_.close();
   if (is_renamed()) ::unlink(part_.c_str());
 }
 
 Status PartFile::append(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t size = ::write(descriptor_, bytes.data(), bytes.size());
-    if (size >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(size));
-      size_ += static_cast<std::uint64_t>(size);
-    } else if (errno == EAGAIN) {
-      pollfd writable{descriptor_, POLLOUT, 0};
-      (void)::poll(&writable, 1, -1);
-    } else if (errno != EINTR) {
-      return failed("write " + part_);
-    }
-  }
+  if (!write_all(file_.get(), bytes)) return failed("write " + part_);
+  size_ += bytes.size();
   return is_renamed() && size_ - synced_ >= kStretchBytes ? sync_behind() : Status{};
 }
 
@@ -157,7 +142,7 @@ Status PartFile::sync_behind() {
     if (const Status synced = syncing_.get(); !synced) return synced;
   }
   synced_ = size_;
-  syncing_ = std::async(std::launch::async, [file = descriptor_, part = part_]() -> Status {
+  syncing_ = std::async(std::launch::async, [file = file_.get(), part = part_]() -> Status {
     if (::fdatasync(file) != 0) return failed("sync " + part);
     (void)::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
     return {};
@@ -167,9 +152,9 @@ Status PartFile::sync_behind() {
 
 // Standard output may be a file. A pipe or a device has nothing to sync.
 Status PartFile::finish_stream() {
-  const bool is_synced = ::fsync(descriptor_) == 0 || errno == EINVAL || errno == EROFS;
+  const bool is_synced = ::fsync(file_.get()) == 0 || errno == EINVAL || errno == EROFS;
   Status done = is_synced ? Status{} : Status{failed("sync " + part_)};
-  ::close(std::exchange(descriptor_, -1));
+  file_.close();
   return done;
 }
 
@@ -178,12 +163,12 @@ Status PartFile::finish() {
   if (syncing_.valid()) {
     if (const Status synced = syncing_.get(); !synced) return synced;
   }
-  if (::fsync(descriptor_) != 0) return failed("sync " + part_);
+  if (::fsync(file_.get()) != 0) return failed("sync " + part_);
   if (::rename(part_.c_str(), path_.c_str()) != 0) {
     return Error{Code::unknown, fmt::format("could not rename {} to {} (rename {} {}: {})", part_,
                                             path_, part_, path_, go_errno(errno))};
   }
-  ::close(std::exchange(descriptor_, -1));
+  file_.close();
   return sync_folder_of(path_);
 }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/result.h"
+#include "common/sys/descriptor.h"
 
 namespace quorate::ctl {
 
@@ -20,13 +21,7 @@ class PartFile {
   // owner can read the file. Error: "could not open F.part (open F.part: permission denied)".
   static Result<PartFile> create(const std::string& name);
   ~PartFile();
-  PartFile(PartFile&& other) noexcept
-      : path_{std::move(other.path_)},
-        part_{std::move(other.part_)},
-        descriptor_{std::exchange(other.descriptor_, -1)},
-        size_{other.size_},
-        synced_{other.synced_},
-        syncing_{std::move(other.syncing_)} {}
+  PartFile(PartFile&&) noexcept = default;
   PartFile& operator=(PartFile&&) = delete;
 
   // True for "-", and for other names of the same pipe or file, such as /dev/stdout.
@@ -39,15 +34,15 @@ class PartFile {
   Status finish();  // syncs the file and renames it
 
  private:
-  PartFile(std::string path, std::string part, int descriptor)
-      : path_{std::move(path)}, part_{std::move(part)}, descriptor_{descriptor} {}
+  PartFile(std::string path, std::string part, Descriptor file)
+      : path_{std::move(path)}, part_{std::move(part)}, file_{std::move(file)} {}
   static Result<PartFile> open_standard_output();
   Status finish_stream();
   Status sync_behind();
 
   std::string path_;
   std::string part_;  // the name being written; equals `path_` unless that is a regular file
-  int descriptor_;    // -1 once finished
+  Descriptor file_;   // closed once finished
   std::uint64_t size_ = 0;
   std::uint64_t synced_ = 0;  // bytes that are on disk once `syncing_` has its result
   std::future<Status> syncing_;

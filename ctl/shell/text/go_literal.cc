@@ -1,24 +1,17 @@
 #include "ctl/shell/text/go_literal.h"
 
+#include "common/text/hex_digit.h"
 #include "common/text/utf8.h"
 
 namespace quorate::ctl {
 namespace {
 
-int digit_value(char c, int base) {
-  int value = 99;
-  if (c >= '0' && c <= '9') value = c - '0';
-  if (c >= 'a' && c <= 'f') value = c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') value = c - 'A' + 10;
-  return value < base ? value : -1;
-}
-
 // Reads exactly `digits` digits from the front of `text`.
 bool take_number(std::string_view& text, int digits, int base, char32_t& value) {
   value = 0;
   for (; digits > 0; --digits) {
-    const int digit = text.empty() ? -1 : digit_value(text.front(), base);
-    if (digit < 0) return false;
+    const int digit = text.empty() ? -1 : hex_digit_value(text.front());
+    if (digit < 0 || digit >= base) return false;
     value = value * static_cast<char32_t>(base) + static_cast<char32_t>(digit);
     text.remove_prefix(1);
   }

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "common/byte_order.h"
 #include "server/backend/row_scan.h"
 #include "server/backend/schema.h"
 #include "server/backend/snapshot/v2_source.h"
@@ -118,7 +119,7 @@ class BucketSource final : public PairSource {
     if (!has_numbers_ || !is_number(statement.bytes(0))) return statement.bytes(1);
     const auto number = static_cast<std::uint64_t>(statement.column(1));
     number_.clear();
-    for (int shift = 56; shift >= 0; shift -= 8) number_ += static_cast<char>(number >> shift);
+    append_big_endian(number, number_);
     return number_;
   }
 

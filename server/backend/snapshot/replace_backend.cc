@@ -2,11 +2,11 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <fcntl.h>
 #include <filesystem>
 #include <system_error>
 #include <unistd.h>
 
+#include "common/sys/descriptor.h"
 #include "server/backend/sqlite.h"
 
 namespace quorate::backend {
@@ -19,11 +19,7 @@ void insist(bool is_done, const std::string& path) {
 
 void sync_folder_of(const std::string& path) {
   const std::string folder = std::filesystem::path{path}.parent_path();
-  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  insist(descriptor >= 0, folder);
-  const bool is_synced = ::fsync(descriptor) == 0;
-  ::close(descriptor);
-  insist(is_synced, folder);
+  insist(sync_directory(folder) == DirectorySync::done, folder);
 }
 
 }  // namespace

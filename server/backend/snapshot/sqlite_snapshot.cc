@@ -5,6 +5,7 @@
 
 #include <sqlite3.h>
 
+#include "common/byte_order.h"
 #include "common/crc32c.h"
 
 namespace quorate::backend {
@@ -40,8 +41,10 @@ std::string_view SqliteSnapshot::next() {
   const bool is_last = copy_ == nullptr;
   if (is_last) add_head();
   hash_ = crc32c(hash_, chunk_);
-  for (int shift = 0; is_last && shift < 32; shift += 8)
-    chunk_ += static_cast<char>(hash_ >> shift);
+  if (is_last) {
+    chunk_.resize(chunk_.size() + sizeof hash_);
+    put_little_endian(hash_, &chunk_[chunk_.size() - sizeof hash_]);
+  }
   return chunk_;
 }
 

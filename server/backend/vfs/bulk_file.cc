@@ -24,8 +24,8 @@ bool is_out_of_space(int error) {
 
 BulkFile::BulkFile(const std::string& path)
     : ring_{"write-table", kStretches, [this](Stretch& stretch) { write_out(stretch); }},
-      descriptor_{::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)} {
-  if (descriptor_ >= 0) return;
+      file_{Descriptor::open(path, O_RDWR | O_CREAT | O_TRUNC)} {
+  if (file_.is_open()) return;
   const int error = errno;
   throw SqliteError{path + ": " + go_errno(error),
                     is_out_of_space(error) ? SqliteError::Cause::full : SqliteError::Cause::other};
@@ -33,7 +33,6 @@ BulkFile::BulkFile(const std::string& path)
 
 BulkFile::~BulkFile() {
   ring_.drain();
-  ::close(descriptor_);
 }
 
 // Rare: the pages that SQLite needs again are mostly in its cache.
@@ -41,8 +40,7 @@ int BulkFile::read(std::uint64_t offset, std::span<char> into) {
   hand_over();
   ring_.drain();
   if (result_ != SQLITE_OK) return result_;
-  const auto got = ::pread(descriptor_, into.data(), into.size(), static_cast<off_t>(offset));
-  return got == std::ssize(into) ? SQLITE_OK : SQLITE_IOERR_READ;
+  return read_all_at(file_.get(), offset, into) == into.size() ? SQLITE_OK : SQLITE_IOERR_READ;
 }
 
 int BulkFile::write(std::uint64_t offset, std::string_view bytes) {
@@ -61,7 +59,7 @@ int BulkFile::write(std::uint64_t offset, std::string_view bytes) {
 int BulkFile::sync() {
   hand_over();
   ring_.drain();
-  if (result_ == SQLITE_OK && ::fdatasync(descriptor_) != 0) fail(SQLITE_IOERR_FSYNC);
+  if (result_ == SQLITE_OK && ::fdatasync(file_.get()) != 0) fail(SQLITE_IOERR_FSYNC);
   return result_;
 }
 
@@ -84,7 +82,7 @@ void BulkFile::write_out(Stretch& stretch) {
   // stretches, because most late pages belong to them.
   constexpr std::uint64_t kLagBytes = 8 * kStretchBytes;
   if (stretch.begin > kLagBytes) {
-    ::sync_file_range(descriptor_, 0, static_cast<off_t>(stretch.begin - kLagBytes),
+    ::sync_file_range(file_.get(), 0, static_cast<off_t>(stretch.begin - kLagBytes),
                       SYNC_FILE_RANGE_WRITE);
   }
   stretch.late.clear();
@@ -92,13 +90,7 @@ void BulkFile::write_out(Stretch& stretch) {
 }
 
 void BulkFile::write_at(std::uint64_t offset, std::string_view bytes) {
-  while (!bytes.empty() && result_ == SQLITE_OK) {
-    const auto done = ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
-    if (done < 0 && errno == EINTR) continue;
-    if (done < 0) return fail(SQLITE_IOERR_WRITE);
-    bytes.remove_prefix(static_cast<std::size_t>(done));
-    offset += static_cast<std::uint64_t>(done);
-  }
+  if (result_ == SQLITE_OK && !write_all_at(file_.get(), offset, bytes)) fail(SQLITE_IOERR_WRITE);
 }
 
 }  // namespace quorate::backend

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "common/sys/descriptor.h"
 #include "server/backend/vfs/virtual_file.h"
 #include "server/backend/work_ring.h"
 
@@ -39,7 +40,7 @@ class BulkFile final : public VirtualFile {
 
   std::atomic<int> result_ = 0;  // SQLite's code
   WorkRing<Stretch> ring_;
-  int descriptor_;
+  Descriptor file_;
 };
 
 }  // namespace quorate::backend

@@ -7,6 +7,7 @@
 #include <string>
 #include <unistd.h>
 
+#include "common/sys/descriptor.h"
 #include "common/text/go_text.h"
 #include "server/backend/schema.h"
 #include "server/backend/snapshot/snapshot_meta.h"
@@ -27,21 +28,6 @@ Error backend_failed(const char* what, const std::filesystem::path& path) {
   return {Code::unavailable, std::string{what} + " " + path.string() + ": " + go_errno(errno)};
 }
 
-class OpenFile {
- public:
-  explicit OpenFile(const std::filesystem::path& path)
-      : descriptor_{::open(path.c_str(), O_RDWR | O_CLOEXEC)} {}
-  ~OpenFile() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  OpenFile(const OpenFile&) = delete;
-  OpenFile& operator=(const OpenFile&) = delete;
-  [[nodiscard]] int descriptor() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
-
 // The stream ends with the file's head and the checksum. Moves the head to the front, and cuts both
 // off the end.
 bool put_head_in_place(int file) {
@@ -50,7 +36,7 @@ bool put_head_in_place(int file) {
   std::string head(std::min(static_cast<std::size_t>(size), kBackendHeadBytes), '\0');
   const auto head_bytes = static_cast<ssize_t>(head.size());
   return ::pread(file, head.data(), head.size(), end - head_bytes) == head_bytes &&
-         ::pwrite(file, head.data(), head.size(), 0) == head_bytes && ::ftruncate(file, size) == 0;
+         write_all_at(file, 0, head) && ::ftruncate(file, size) == 0;
 }
 
 Status check_backend(const std::filesystem::path& path, const raft::SnapshotMeta& snapshot,
@@ -77,12 +63,12 @@ Status finish_backend(const std::filesystem::path& backend, std::uint32_t hash,
                       const raft::SnapshotMeta& snapshot, const std::atomic<bool>& is_cancelled) {
   if (hash != backend::kCrcResidue)
     return damaged_backend("its checksum is not that of the leader");
-  const OpenFile file{backend};
-  if (file.descriptor() < 0) return backend_failed("cannot open", backend);
-  if (!put_head_in_place(file.descriptor())) return backend_failed("cannot write", backend);
+  const Descriptor file = Descriptor::open(backend, O_RDWR);
+  if (!file.is_open()) return backend_failed("cannot open", backend);
+  if (!put_head_in_place(file.get())) return backend_failed("cannot write", backend);
   // Sync on another thread while this thread checks the file.
   auto synced = std::async(std::launch::async, [&]() -> Status {
-    return ::fsync(file.descriptor()) == 0 ? Status{} : backend_failed("cannot sync", backend);
+    return ::fsync(file.get()) == 0 ? Status{} : backend_failed("cannot sync", backend);
   });
   const Status checked = check_backend(backend, snapshot, is_cancelled);
   const Status is_durable = synced.get();

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -39,9 +38,9 @@ std::string go_bytes(const boltfile::Sha256::Digest& bytes) {
 }  // namespace
 
 Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashCheck check) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return unreadable("open", path);
-  SnapshotFile out{path, descriptor};
+  Descriptor descriptor = Descriptor::open(path, O_RDONLY);
+  if (!descriptor.is_open()) return unreadable("open", path);
+  SnapshotFile out{path, std::move(descriptor)};
   if (const Status looked = out.look(); !looked) return looked.error();
   if (const Status locked = out.lock(); !locked) return locked.error();
   if (check == HashCheck::on && !boltfile::has_trailer(out.seen_.bytes)) {
@@ -57,10 +56,6 @@ Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashC
   }
   out.file_ = std::move(*file);
   return out;
-}
-
-SnapshotFile::~SnapshotFile() {
-  if (descriptor_ >= 0) ::close(descriptor_);
 }
 
 std::optional<SnapshotFile::Seen> SnapshotFile::see(const std::filesystem::path& path) {
@@ -80,7 +75,7 @@ Status SnapshotFile::look() {
 
 // A running etcd has its database locked, and writes to it.
 Status SnapshotFile::lock() const {
-  if (::flock(descriptor_, LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK) return {};
+  if (::flock(descriptor_.get(), LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK) return {};
   return Error{Code::failed_precondition,
                path_.string() +
                    " is in use by a running etcd: stop it first, or take a snapshot "
@@ -89,15 +84,9 @@ Status SnapshotFile::lock() const {
 
 // Fills `into`. Requires: the range lies within the size that look() saw.
 Status SnapshotFile::read(std::uint64_t offset, std::span<char> into) const {
-  while (!into.empty()) {
-    const auto size = ::pread(descriptor_, into.data(), into.size(), static_cast<off_t>(offset));
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) return unreadable("read", path_);
-    if (size == 0) return changed(path_);
-    into = into.subspan(static_cast<std::size_t>(size));
-    offset += static_cast<std::uint64_t>(size);
-  }
-  return {};
+  const auto size = read_all_at(descriptor_.get(), offset, into);
+  if (!size) return unreadable("read", path_);
+  return *size == into.size() ? Status{} : changed(path_);
 }
 
 Status SnapshotFile::check_hash(const std::stop_token& stop) const {

@@ -11,6 +11,7 @@
 
 #include "common/boltfile/file.h"
 #include "common/result.h"
+#include "common/sys/descriptor.h"
 
 namespace quorate::datadir {
 
@@ -21,13 +22,6 @@ class SnapshotFile {
   // Errors use etcd's text where etcd has one. HashCheck::on refuses a file without a hash; call
   // check_hash() to verify the hash.
   static Result<SnapshotFile> open(const std::filesystem::path& path, HashCheck check);
-  ~SnapshotFile();
-  SnapshotFile(SnapshotFile&& other) noexcept
-      : path_{std::move(other.path_)},
-        descriptor_{std::exchange(other.descriptor_, -1)},
-        seen_{other.seen_},
-        file_{std::move(other.file_)} {}
-  SnapshotFile& operator=(SnapshotFile&&) = delete;
 
   [[nodiscard]] const boltfile::File& file() const { return *file_; }
   [[nodiscard]] bool has_hash() const;
@@ -47,15 +41,15 @@ class SnapshotFile {
     friend bool operator==(const Seen&, const Seen&) = default;
   };
 
-  SnapshotFile(std::filesystem::path path, int descriptor)
-      : path_{std::move(path)}, descriptor_{descriptor} {}
+  SnapshotFile(std::filesystem::path path, Descriptor descriptor)
+      : path_{std::move(path)}, descriptor_{std::move(descriptor)} {}
   Status look();
   Status lock() const;
   Status read(std::uint64_t offset, std::span<char> into) const;
   [[nodiscard]] static std::optional<Seen> see(const std::filesystem::path& path);
 
   std::filesystem::path path_;
-  int descriptor_;
+  Descriptor descriptor_;
   Seen seen_;
   std::optional<boltfile::File> file_;
 };

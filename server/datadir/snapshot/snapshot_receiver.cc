@@ -66,7 +66,7 @@ SnapshotReceiver::SnapshotReceiver(const Layout& place, raft::SnapshotMeta snaps
       is_cancelled_{is_cancelled} {}
 
 SnapshotReceiver::~SnapshotReceiver() {
-  if (descriptor_ >= 0) ::close(descriptor_);
+  file_.close();
   std::error_code ignored;
   if (!directory_.empty()) fs::remove_all(directory_, ignored);
 }
@@ -77,17 +77,17 @@ Status SnapshotReceiver::begin() {
   if (::mkdtemp(name.data()) == nullptr) return receiving_failed("cannot create directory", name);
   directory_ = name;
   const fs::path path = came_as();
-  descriptor_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (descriptor_ < 0) return receiving_failed("cannot create", path);
+  file_ = Descriptor::open(path, O_WRONLY | O_CREAT | O_EXCL);
+  if (!file_.is_open()) return receiving_failed("cannot create", path);
   // Leave space for the file's head, which arrives last.
   if (form_ == replica::SnapshotFormat::sqlite)
-    ::lseek(descriptor_, backend::kBackendHeadBytes, SEEK_SET);
+    ::lseek(file_.get(), backend::kBackendHeadBytes, SEEK_SET);
   return check_space();
 }
 
 Status SnapshotReceiver::check_space() {
   unchecked_bytes_ = 0;
-  const auto space = disk_space(descriptor_);
+  const auto space = disk_space(file_.get());
   if (!space || space->has(kBytesPerSpaceCheck)) return {};
   return Error{Code::resource_exhausted, "no space left on device"};
 }
@@ -102,16 +102,10 @@ Status SnapshotReceiver::append(std::string_view chunk) {
     if (const Status space = check_space(); !space) return space;
     // Start writing to the disk now, so that the final sync has little left to do.
     if (form_ == replica::SnapshotFormat::sqlite)
-      ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE);
+      ::sync_file_range(file_.get(), 0, 0, SYNC_FILE_RANGE_WRITE);
   }
   hash_ = crc32c(hash_, chunk);
-  while (!chunk.empty()) {
-    const ssize_t written = ::write(descriptor_, chunk.data(), chunk.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return receiving_failed("cannot write", came_as());
-    chunk.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return {};
+  return write_all(file_.get(), chunk) ? Status{} : receiving_failed("cannot write", came_as());
 }
 
 Status SnapshotReceiver::finish() {
@@ -125,7 +119,7 @@ Status SnapshotReceiver::finish() {
     const bool is_full = error.cause() == backend::SqliteError::Cause::full;
     return Error{is_full ? Code::resource_exhausted : Code::unavailable, error.what()};
   }
-  ::close(std::exchange(descriptor_, -1));
+  file_.close();
   wal::PosixDisk disk;
   const fs::path backend = received_backend(place_, snapshot_.index, snapshot_.term);
   if (const Status moved = disk.rename(directory_ / kBackend, backend); !moved) return moved;

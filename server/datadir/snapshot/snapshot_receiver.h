@@ -17,6 +17,7 @@
 
 #include "common/log/log.h"
 #include "common/result.h"
+#include "common/sys/descriptor.h"
 #include "server/datadir/layout.h"
 #include "server/raft/types.h"
 #include "server/replica/snapshot_format.h"
@@ -52,7 +53,7 @@ class SnapshotReceiver {
   std::string document_;
   const std::atomic<bool>& is_cancelled_;
   std::filesystem::path directory_;  // empty: not begun
-  int descriptor_ = -1;
+  Descriptor file_;
   std::uint64_t unchecked_bytes_ = 0;
   std::uint32_t hash_ = 0;  // CRC-32C of all received bytes
 };

@@ -4,10 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "common/byte_order.h"
 #include "common/text/hex.h"
 #include "server/peer/handlers/respond.h"
 #include "server/peer/transfer_count.h"
-#include "server/peer/wire/big_endian.h"
 #include "server/peer/wire/message_codec.h"
 
 namespace quorate::peer {
@@ -33,7 +33,7 @@ class SnapshotHandler final : public net::Responder {
     if (snapshot_ != nullptr) return write(bytes);
     head_ += bytes;
     if (head_.size() < kSizeBytes) return;
-    const std::uint64_t size = get_big_endian(head_.data());
+    const std::uint64_t size = get_big_endian<std::uint64_t>(head_.data());
     if (size > kMessageBytesMax) return fail(400, "failed to decode raft message (malformed)");
     if (head_.size() - kSizeBytes < size) return;
     const std::string head = std::exchange(head_, {});

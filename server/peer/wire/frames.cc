@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/peer/wire/big_endian.h"
+#include "common/byte_order.h"
 #include "server/peer/wire/message_codec.h"
 
 namespace quorate::peer {
@@ -25,7 +25,7 @@ std::string message_frame(std::string start, const raft::Message& message) {
   const std::size_t at = start.size();
   start.append(kNumberBytes, '\0');
   append_message(message, start);
-  put_big_endian(start.size() - at - kNumberBytes, start.data() + at);
+  put_big_endian<std::uint64_t>(start.size() - at - kNumberBytes, start.data() + at);
   return start;
 }
 
@@ -179,7 +179,7 @@ bool FrameReader::read_commit(FunctionRef<void(raft::Message)> take) {
 std::optional<std::uint64_t> FrameReader::number() {
   const auto all = bytes(kNumberBytes);
   if (!all) return {};
-  return get_big_endian(all->data());
+  return get_big_endian<std::uint64_t>(all->data());
 }
 
 std::optional<std::string_view> FrameReader::bytes(std::size_t size) {

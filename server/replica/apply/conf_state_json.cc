@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/byte_order.h"
+
 namespace quorate::replica {
 namespace {
 
@@ -23,10 +25,6 @@ bool take_ids(const Json& object, const char* name, std::vector<MemberId>& out) 
     out.emplace_back(each.get<std::uint64_t>());
   }
   return true;
-}
-
-void append_big_endian(std::uint64_t value, std::string& out) {
-  for (int shift = 56; shift >= 0; shift -= 8) out += static_cast<char>(value >> shift);
 }
 
 }  // namespace
@@ -64,9 +62,7 @@ std::string encode_revision(Revision main) {
 
 std::optional<Revision> decode_revision(std::string_view bytes) {
   if (bytes.size() < 17 || bytes[8] != '_') return {};
-  std::uint64_t value = 0;
-  for (std::size_t i = 0; i < 8; ++i) value = (value << 8) | static_cast<unsigned char>(bytes[i]);
-  return Revision{static_cast<std::int64_t>(value)};
+  return Revision{static_cast<std::int64_t>(get_big_endian<std::uint64_t>(bytes.data()))};
 }
 
 }  // namespace quorate::replica

@@ -4,15 +4,15 @@
 #include <array>
 #include <utility>
 
+#include "common/byte_order.h"
+
 namespace quorate::replica {
 namespace {
 
 // Eight bytes, big-endian: what etcd's members put into a read index message.
 SharedBytes context_of(RequestId id) {
   std::array<char, 8> bytes;
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    bytes[i] = static_cast<char>(id.value() >> (56 - 8 * i));
-  }
+  put_big_endian<std::uint64_t>(id.value(), bytes.data());
   return SharedBytes{std::string_view{bytes.data(), bytes.size()}};
 }
 

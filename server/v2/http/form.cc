@@ -4,7 +4,8 @@
 #include <array>
 #include <optional>
 
-#include "common/json/go_quote.h"
+#include "common/text/go_text.h"
+#include "common/text/hex_digit.h"
 
 namespace quorate::v2 {
 namespace {
@@ -12,13 +13,6 @@ namespace {
 constexpr std::array<std::string_view, 14> kParameterNames{
     "value",     "ttl",    "prevExist", "prevValue", "prevIndex", "refresh", "dir",
     "recursive", "sorted", "quorum",    "wait",      "waitIndex", "stream",  "noValueOnSuccess"};
-
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 // Decodes a form's escapes. An error quotes the invalid escape.
 Result<std::string> unescape(std::string_view text) {
@@ -32,14 +26,9 @@ Result<std::string> unescape(std::string_view text) {
       continue;
     }
     const std::string_view escape = text.substr(at, 3);
-    const int high = escape.size() == 3 ? hex_value(escape[1]) : -1;
-    const int low = escape.size() == 3 ? hex_value(escape[2]) : -1;
-    if (high < 0 || low < 0) {
-      std::string message = "invalid URL escape ";
-      json::append_quoted(escape, message);
-      return Error{Code::invalid_argument, std::move(message)};
-    }
-    out += static_cast<char>(high * 16 + low);
+    const auto byte = hex_byte(escape.substr(1));
+    if (!byte) return Error{Code::invalid_argument, "invalid URL escape " + go_quoted(escape)};
+    out += *byte;
     at += 2;
   }
   return out;

@@ -1,5 +1,6 @@
 #include "server/v2/store/stored_node.h"
 
+#include "common/byte_order.h"
 #include "common/wire.h"
 
 namespace quorate::v2store {
@@ -16,7 +17,7 @@ enum StoredField : std::uint32_t {
 }  // namespace
 
 void append_stored_key(std::uint64_t number, std::string& out) {
-  for (int shift = 56; shift >= 0; shift -= 8) out += static_cast<char>(number >> shift);
+  append_big_endian(number, out);
 }
 
 void append_stored_node(std::string_view path, const NodeState& state, std::string& out) {

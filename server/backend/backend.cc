@@ -36,6 +36,7 @@ struct Backend::State {
   // Runs `ask` on the least busy reader. `ask` takes a RowReader and returns a Response.
   template <class Response, class Ask>
   void read(Ask ask, Callback<void(Result<Response>)> done) {
+    ENSURE(!is_replacing);
     Reader& reader = **std::min_element(
         readers.begin(), readers.end(),
         [](const auto& a, const auto& b) { return a->under_way < b->under_way; });
@@ -43,6 +44,7 @@ struct Backend::State {
     reader.thread.post([this, &reader, ask = std::move(ask), done = std::move(done)]() mutable {
       auto response = guarded_read<Response>([&] { return ask(*reader.rows); });
       executor.post([&reader, response = std::move(response), done = std::move(done)]() mutable {
+        ENSURE(reader.under_way > 0);
         --reader.under_way;
         done(std::move(response));
       });
@@ -61,6 +63,7 @@ struct Backend::State {
 
   Executor& executor;
   std::string path;
+  bool is_replacing = false;  // from take_over() until its `done`
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
   WriterThread writer;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
@@ -78,6 +81,8 @@ Loaded Backend::load() {
 
 void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   State& state = *state_;
+  ENSURE(!state.is_replacing);
+  state.is_replacing = true;
   for (const auto& reader : state.readers) ENSURE(reader->under_way == 0);
   // The readers' threads have nothing to do until `done`.
   state.writer.post([&state] {
@@ -86,7 +91,11 @@ void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   const auto open_again = [&state] {
     for (const auto& reader : state.readers) reader->rows.emplace(state.path);
   };
-  state.writer.take_over(std::move(path), open_again, std::move(done));
+  auto end = [&state, done = std::move(done)](Loaded loaded) mutable {
+    state.is_replacing = false;
+    done(std::move(loaded));
+  };
+  state.writer.take_over(std::move(path), open_again, std::move(end));
 }
 
 void Backend::load_rows(const std::function<void(const mvcc::Row&)>& take) {

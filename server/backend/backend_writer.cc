@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "common/ensure.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/row_insert.h"
 
@@ -169,6 +170,7 @@ void BackendWriter::copy_from(const std::string& path) {
 }
 
 replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendBatch>& batches) {
+  ENSURE(!batches.empty());
   const auto begun = std::chrono::steady_clock::now();
   V2StorePages new_pages = v2_store_pages();
   Transaction transaction{database_, Transaction::Kind::write};
@@ -188,6 +190,7 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
 
 // Deletes each run of consecutive rows with one statement. Row by row would take twice as long.
 replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
+  ENSURE(std::ranges::is_sorted(rows));
   Transaction transaction{database_, Transaction::Kind::write};
   for (std::size_t at = 0; at < rows.size();) {
     const RowNumber first = rows[at];
@@ -236,6 +239,7 @@ void BackendWriter::insert(const std::vector<const mvcc::Row*>& rows) {
 
 void BackendWriter::change(const replica::BucketChange& change) {
   const auto bucket = static_cast<std::size_t>(change.bucket);
+  ENSURE(bucket < statements_->puts.size());
   Statement& statement = change.value ? *statements_->puts[bucket] : *statements_->removals[bucket];
   if (has_byte_keys(change.bucket)) {
     statement.bind_blob(1, change.key);
@@ -259,6 +263,7 @@ void BackendWriter::committed(std::size_t write_ahead_pages) {
 }
 
 std::size_t BackendWriter::uncopied_bytes() const {
+  ENSURE(copied_pages_ <= write_ahead_pages_);
   return (write_ahead_pages_ - copied_pages_) * page_bytes_;
 }
 

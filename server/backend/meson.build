@@ -13,7 +13,6 @@ backend_lib = static_library(
   'row_insert.cc',
   'snapshot/row_loader.cc',
   'snapshot/chunk_outlet.cc',
-  'snapshot/chunk_pipe.cc',
   'row_pipe.cc',
   'row_reader.cc',
   'row_scan.cc',

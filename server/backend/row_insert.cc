@@ -4,6 +4,8 @@
 
 #include <sqlite3.h>
 
+#include "common/ensure.h"
+
 namespace quorate::backend {
 namespace {
 
@@ -57,6 +59,7 @@ void RowInsert::add(std::span<const mvcc::StoredRow> rows) {
 }
 
 void RowInsert::add_run(std::span<const mvcc::StoredRow> rows) {
+  ENSURE(rows.size() == kRunRows);
   int first = 1;
   for (const auto& row : rows) {
     bind_content(run_, first, row);

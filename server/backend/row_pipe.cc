@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 #include <string_view>
 #include <utility>
 
@@ -26,10 +27,9 @@ void RowPipe::push(mvcc::RowPtr row) {
 
 void RowPipe::close(std::exception_ptr failure) {
   if (!filling_.empty()) hand_over();
-  const std::lock_guard lock{mutex_};
-  is_closed_ = true;
   failure_ = std::move(failure);
-  changed_.notify_all();
+  Batch end;
+  (void)full_.push(end);
 }
 
 std::size_t RowPipe::shared_prefix() const {
@@ -56,27 +56,25 @@ void RowPipe::sort() {
 
 void RowPipe::hand_over() {
   sort();
-  std::unique_lock lock{mutex_};
-  changed_.wait(lock, [this] { return full_.size() < kBatchesMax; });
-  full_.push_back(std::exchange(filling_, {}));
+  const Pushed pushed = full_.push(filling_);
+  ENSURE(pushed == Pushed::taken);
+  filling_.clear();
   filling_.reserve(kRowsPerBatch);
-  changed_.notify_all();
 }
 
 RowPipe::Batch RowPipe::next() {
-  std::unique_lock lock{mutex_};
-  changed_.wait(lock, [this] { return is_closed_ || !full_.empty(); });
-  if (full_.empty()) return {};
-  Batch batch = std::move(full_.front());
-  full_.pop_front();
-  changed_.notify_all();
-  return batch;
+  std::promise<Batch> promise;
+  std::future<Batch> next = promise.get_future();
+  full_.take(
+      [promise = std::move(promise)](Batch batch) mutable { promise.set_value(std::move(batch)); });
+  return next.get();
 }
 
 void RowPipe::take_all(const std::function<void(const mvcc::Row&)>& take) {
   for (Batch batch = next(); !batch.empty(); batch = next()) {
     for (const Item& item : batch) take(*item.row);
   }
+  full_.close();  // waits until the producer has left the queue
   if (failure_) std::rethrow_exception(failure_);
 }
 

@@ -3,14 +3,12 @@
 // neighbouring index nodes are in the processor's cache. The rows of one key stay in order.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <exception>
 #include <functional>
-#include <mutex>
 #include <vector>
 
+#include "server/backend/bounded_queue.h"
 #include "server/mvcc/row.h"
 
 namespace quorate::backend {
@@ -41,13 +39,9 @@ class RowPipe {
   void hand_over();
   [[nodiscard]] Batch next();  // empty: closed
 
-  Batch filling_;  // used only by the producer
-
-  std::mutex mutex_;  // guards what follows
-  std::condition_variable changed_;
-  std::deque<Batch> full_;
-  bool is_closed_ = false;
-  std::exception_ptr failure_;
+  Batch filling_;                          // used only by the producer
+  std::exception_ptr failure_;             // set before the empty batch is pushed
+  BoundedQueue<Batch> full_{kBatchesMax};  // an empty batch is the end
 };
 
 }  // namespace quorate::backend

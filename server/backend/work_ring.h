@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/ensure.h"
 #include "common/sys/worker_thread.h"
 
 namespace quorate::backend {
@@ -18,13 +19,16 @@ template <class Buffer>
 class WorkRing {
  public:
   WorkRing(const std::string& thread_name, std::size_t buffers, std::function<void(Buffer&)> work)
-      : work_{std::move(work)}, slots_(buffers), thread_{thread_name} {}
+      : work_{std::move(work)}, slots_(buffers), thread_{thread_name} {
+    ENSURE(buffers > 0);
+  }
 
   // The buffer to fill next. It still holds whatever `work` left in it.
   [[nodiscard]] Buffer& filling() { return slots_[filling_].buffer; }
 
   // Gives that buffer to the thread, and waits until the next one is free.
   void hand_over() {
+    ENSURE(!slots_[filling_].done.valid());
     std::packaged_task<void()> task{[this, &buffer = filling()] {
       if (std::exchange(has_failed_, true)) return;
       work_(buffer);

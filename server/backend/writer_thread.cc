@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/stop_process.h"
 #include "server/backend/lock_holders.h"
 #include "server/backend/snapshot/replace_backend.h"
@@ -169,6 +170,7 @@ void WriterThread::write_waiting() {
     const std::lock_guard lock{mutex_};
     std::swap(now, waiting_);
   }
+  ENSURE(now.callbacks.size() == now.batches.size());
   replica::BackendWritten state;
   if (!insist([&] { state = writer_->write(now.batches); })) return;
   executor_.post([this, callbacks = std::move(now.callbacks), state]() mutable {
@@ -258,6 +260,7 @@ void WriterThread::end_defragment(const Defragmentation& ended) {
   checkpoint();  // the file shrinks only at a checkpoint
   writer_->truncate_write_ahead();
   executor_.post([this, took = Clock::now() - ended.begun] {
+    ENSURE(is_defragmenting_);
     is_defragmenting_ = false;
     log_.info("finished defragment", {{"took", std::chrono::nanoseconds{took}}});
     if (on_defragmented_) on_defragmented_(took);

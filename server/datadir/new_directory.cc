@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/go_text.h"
 #include "server/wal/posix_disk.h"
 #include "server/wal/wal.h"
@@ -155,6 +156,7 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::begin(const Layout& place) {
 }
 
 Status NewDirectory::claim() {
+  ENSURE(!lock_.is_open());
   if (const Status made = make_parents_of(part_); !made) return made;
   if (::mkdir(part_.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
     return failed("cannot create directory", part_);
@@ -210,6 +212,8 @@ NewDirectory::~NewDirectory() {
 }
 
 Status NewDirectory::finish() {
+  ENSURE(lock_.is_open());
+  ENSURE(!is_finished_);
   give(part_);
   if (has_log_apart_) give(parts_.wal);
   wal::PosixDisk disk;

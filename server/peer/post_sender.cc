@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/hex.h"
 #include "server/peer/wire/message_codec.h"
 
@@ -36,6 +37,7 @@ void PostSender::pump() {
 }
 
 void PostSender::post(const raft::Message& message) {
+  ENSURE(posts_.size() + (is_urgent(message) ? 0 : 1) < kPostsMax);
   const auto client = addresses_.pick();
   if (client == nullptr) return context_.reports.lost(peer_);
   http::Request request{
@@ -45,14 +47,14 @@ void PostSender::post(const raft::Message& message) {
   append_message(message, request.body);
   const std::size_t bytes = request.body.size();
   const http::Fetch::Limits limits{.time = timeout_for(bytes), .bytes = 64 * 1024};
-  const auto place = posts_.emplace(posts_.end());
+  const auto slot = posts_.emplace(posts_.end());
   const bool is_append = message.type == raft::MessageType::append;
-  *place = std::make_unique<http::Fetch>(
+  *slot = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
-      [this, place, client, is_append, bytes,
+      [this, slot, client, is_append, bytes,
        begun = std::chrono::steady_clock::now()](const Result<http::Response>& response) {
-        const auto ended = std::move(*place);  // keeps the Fetch alive during this callback
-        posts_.erase(place);
+        const auto ended = std::move(*slot);  // keeps the Fetch alive during this callback
+        posts_.erase(slot);
         if (is_append) note_append(response, std::chrono::steady_clock::now() - begun);
         if (response) status_.count_sent(bytes);
         responded(client, response);

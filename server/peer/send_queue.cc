@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/ensure.h"
 #include "server/raft/entry_log.h"
 
 namespace quorate::peer {
@@ -53,10 +54,12 @@ std::optional<raft::Message> SendQueue::pop() {
   std::optional<raft::Message> message{std::move(others_.front().message)};
   others_.pop_front();
   count_out(*message);
+  ENSURE(others_.empty() == (bytes_ == 0));
   return message;
 }
 
 bool SendQueue::drop_proposals(Instant pushed_before) {
+  ENSURE(proposals_ <= others_.size());
   if (proposals_ == 0 || others_.front().since >= pushed_before) return false;
   const auto is_dropped = [&](const Waiting& each) {
     return each.message.type == raft::MessageType::propose && each.since < pushed_before;
@@ -68,8 +71,12 @@ bool SendQueue::drop_proposals(Instant pushed_before) {
 }
 
 void SendQueue::count_out(const raft::Message& message) {
-  bytes_ -= size_of(message);
-  if (message.type == raft::MessageType::propose) --proposals_;
+  const std::size_t bytes = size_of(message);
+  ENSURE(bytes <= bytes_);
+  bytes_ -= bytes;
+  if (message.type != raft::MessageType::propose) return;
+  ENSURE(proposals_ > 0);
+  --proposals_;
 }
 
 void SendQueue::clear() {

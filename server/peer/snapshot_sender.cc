@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/byte_order.h"
+#include "common/ensure.h"
 #include "common/text/hex.h"
 #include "server/peer/handlers/snapshot_handler.h"
 #include "server/peer/wire/message_codec.h"
@@ -30,19 +31,22 @@ SnapshotSender::~SnapshotSender() {
 }
 
 void SnapshotSender::send(raft::Message message) {
+  ENSURE(message.type == raft::MessageType::snapshot);
   if (std::exchange(is_busy_, true)) return;
   message_ = std::move(message);
   count_.emplace(context_.metrics, TransferCount::Direction::send, peer_);
   begun_ = std::chrono::steady_clock::now();
-  const std::string& format = context_.me.backend_format;
-  const bool takes_sqlite = !format.empty() && status_.backend_format() == format;
-  form_ = takes_sqlite ? replica::SnapshotFormat::sqlite : replica::SnapshotFormat::etcd;
-  store_.open(form_, [alive = alive_](Result<std::unique_ptr<OutgoingSnapshot>> snapshot) {
+  const std::string& own = context_.me.backend_format;
+  const bool takes_sqlite = !own.empty() && status_.backend_format() == own;
+  format_ = takes_sqlite ? replica::SnapshotFormat::sqlite : replica::SnapshotFormat::etcd;
+  store_.open(format_, [alive = alive_](Result<std::unique_ptr<OutgoingSnapshot>> snapshot) {
     if (*alive != nullptr) (*alive)->opened(std::move(snapshot));
   });
 }
 
 void SnapshotSender::opened(Result<std::unique_ptr<OutgoingSnapshot>> snapshot) {
+  ENSURE(is_busy_);
+  ENSURE(!call_.has_value());
   if (!snapshot) return finish(snapshot.error());
   snapshot_ = *std::move(snapshot);
   client_ = addresses_.pick();
@@ -55,7 +59,7 @@ void SnapshotSender::start() {
   http::Request request{
       .method = "POST", .target = "/raft/snapshot", .headers = peer_headers_of(context_.me)};
   request.headers.push_back(
-      {"Content-Type", form_ == replica::SnapshotFormat::sqlite ? kSqliteType : kEtcdType});
+      {"Content-Type", format_ == replica::SnapshotFormat::sqlite ? kSqliteType : kEtcdType});
   std::string message;
   append_message(message_, snapshot_->document(), message);
   append_big_endian(message.size(), request.body);
@@ -81,6 +85,7 @@ void SnapshotSender::start() {
 }
 
 void SnapshotSender::send_next() {
+  ENSURE(snapshot_ != nullptr);
   watch_progress();
   snapshot_->next([alive = alive_](Result<std::string> chunk) {
     SnapshotSender* const self = *alive;

@@ -35,7 +35,7 @@ class SnapshotSender {
   PeerStatus& status_;
   SnapshotStore& store_;
   raft::Message message_;
-  replica::SnapshotFormat form_ = replica::SnapshotFormat::etcd;
+  replica::SnapshotFormat format_ = replica::SnapshotFormat::etcd;
   std::shared_ptr<SnapshotSender*> alive_;  // lets the store's callbacks see whether this exists
   std::unique_ptr<OutgoingSnapshot> snapshot_;
   std::shared_ptr<http::Client> client_;

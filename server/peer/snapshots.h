@@ -43,9 +43,9 @@ class SnapshotStore {
  public:
   virtual ~SnapshotStore() = default;
   using Opened = Callback<void(Result<std::unique_ptr<OutgoingSnapshot>>)>;
-  virtual void open(replica::SnapshotFormat form, Opened done) = 0;
-  [[nodiscard]] virtual std::unique_ptr<IncomingSnapshot> receive(const raft::SnapshotMeta& place,
-                                                                  replica::SnapshotFormat form,
+  virtual void open(replica::SnapshotFormat format, Opened done) = 0;
+  [[nodiscard]] virtual std::unique_ptr<IncomingSnapshot> receive(const raft::SnapshotMeta& meta,
+                                                                  replica::SnapshotFormat format,
                                                                   std::string document) = 0;
 };
 

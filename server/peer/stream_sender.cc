@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/hex.h"
 
 namespace quorate::peer {
@@ -61,6 +62,9 @@ net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
 }
 
 void StreamSender::send(raft::Message message) {
+  ENSURE(is_attached());
+  ENSURE(message.type != raft::MessageType::snapshot);
+  ENSURE(kind_ != StreamKind::append || message.type == raft::MessageType::append);
   const auto now = std::chrono::steady_clock::now();
   if (queue_.is_empty()) next_since_ = now;
   if (!queue_.push(std::move(message), now)) context_.reports.lost(peer_);
@@ -83,6 +87,7 @@ void StreamSender::pump() {
 }
 
 void StreamSender::write(std::string bytes) {
+  ENSURE(is_attached());
   const std::size_t unsent = exchange_->unsent_bytes();
   status_.count_sent(bytes.size());
   exchange_->write(std::move(bytes));
@@ -91,6 +96,7 @@ void StreamSender::write(std::string bytes) {
 
 // Also detects a dead machine, which neither reads the stream nor closes it.
 void StreamSender::give_sign_of_life() {
+  ENSURE(is_attached());
   const std::size_t taken = given_bytes_ - exchange_->unsent_bytes();
   const bool is_stalled = exchange_->unsent_bytes() > 0 && taken == taken_bytes_;
   taken_bytes_ = taken;

@@ -29,6 +29,7 @@ Error given_up() {
 }  // namespace
 
 void ChunkOutlet::begin(std::uint64_t bytes) {
+  ENSURE(sent_ == 0);
   size_ = bytes;
   timeout_ = kHeadStart;
 }
@@ -46,14 +47,14 @@ Result<bool> ChunkOutlet::pass_on(std::string_view chunk) {
   Result<Chunk> part = Chunk{std::string{chunk}, size_ - sent_ - chunk.size()};
   timeout_ = std::min(timeout_ + kTimeoutPerByte * std::ssize(chunk), kTimeoutMax);
   const auto latest = std::chrono::steady_clock::now() + timeout_;
-  auto outcome = pipe_.push(part, latest);
+  auto outcome = queue_.push(part, latest);
   timeout_ = latest - std::chrono::steady_clock::now();
-  while (outcome == ChunkPipe::Outcome::full) {
+  while (outcome == Pushed::full) {
     if (const Status looked = look_at_disk(); !looked) return looked.error();
     if (file_.is_open()) return false;
-    outcome = pipe_.push(part, std::chrono::steady_clock::now() + kLookInterval);
+    outcome = queue_.push(part, std::chrono::steady_clock::now() + kLookInterval);
   }
-  if (outcome == ChunkPipe::Outcome::closed) return given_up();
+  if (outcome == Pushed::closed) return given_up();
   sent_ += chunk.size();
   return true;
 }
@@ -81,9 +82,16 @@ Status ChunkOutlet::finish(std::size_t chunk_bytes) {
     sent_ += chunk.bytes.size();
     chunk.remaining = size_ - sent_;
     Result<Chunk> next = std::move(chunk);
-    if (pipe_.push(next) == ChunkPipe::Outcome::closed) return given_up();
+    if (queue_.push(next) == Pushed::closed) return given_up();
   }
   return {};
+}
+
+void ChunkOutlet::take(Callback<void(Result<Chunk>)> done) {
+  queue_.take([this, done = std::move(done)](Result<Chunk> chunk) mutable {
+    executor_.post(
+        [chunk = std::move(chunk), done = std::move(done)]() mutable { done(std::move(chunk)); });
+  });
 }
 
 }  // namespace quorate::backend

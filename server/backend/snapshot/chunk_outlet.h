@@ -20,8 +20,9 @@
 #include "common/executor.h"
 #include "common/result.h"
 #include "common/sys/disk_space.h"
-#include "server/backend/snapshot/chunk_pipe.h"
+#include "server/backend/bounded_queue.h"
 #include "server/backend/snapshot/unnamed_file.h"
+#include "server/replica/maintenance_port.h"
 
 namespace quorate::backend {
 
@@ -36,7 +37,9 @@ class ChunkOutlet {
   ChunkOutlet(
       std::filesystem::path directory, Executor& taking_executor,
       SpaceOf space_of = [](const std::filesystem::path& path) { return disk_space(path); })
-      : directory_{std::move(directory)}, space_of_{std::move(space_of)}, pipe_{taking_executor} {}
+      : directory_{std::move(directory)},
+        space_of_{std::move(space_of)},
+        executor_{taking_executor} {}
 
   // ---- The producer
 
@@ -46,26 +49,31 @@ class ChunkOutlet {
   // Call after the last add(). Sends the temporary file's content in chunks of `chunk_bytes`.
   [[nodiscard]] Status finish(std::size_t chunk_bytes);
   // Sends data that follows the snapshot, or the error that ends it.
-  void push(Result<Chunk> part) { (void)pipe_.push(part); }
+  void push(Result<Chunk> part) { (void)queue_.push(part); }
 
-  // ---- The consumer: see ChunkPipe
+  // ---- The consumer
 
-  void take(Callback<void(Result<Chunk>)> done) { pipe_.take(std::move(done)); }
-  void close() { pipe_.close(); }
+  // Calls `done` on the consumer's executor with the next chunk. Requires: no call is pending.
+  void take(Callback<void(Result<Chunk>)> done);
+  // The consumer wants no more chunks.
+  void close() { queue_.close(); }
 
  private:
+  static constexpr std::size_t kQueuedChunksMax = 32;
+
   // False: the consumer is slow, and the rest of the snapshot goes to the file.
   [[nodiscard]] Result<bool> pass_on(std::string_view chunk);
   [[nodiscard]] Status look_at_disk();
 
   std::filesystem::path directory_;
   SpaceOf space_of_;
+  Executor& executor_;
   std::optional<DiskSpace> first_space_;  // when the consumer was first found to be slow
   std::chrono::nanoseconds timeout_{};    // how much longer the producer will wait
   std::uint64_t size_ = 0;
   std::uint64_t sent_ = 0;
   UnnamedFile file_;  // the chunks that the consumer was too slow to take
-  ChunkPipe pipe_;
+  BoundedQueue<Result<Chunk>> queue_{kQueuedChunksMax};
 };
 
 }  // namespace quorate::backend

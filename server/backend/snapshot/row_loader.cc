@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "common/ensure.h"
 #include "server/backend/schema.h"
 
 namespace quorate::backend {
@@ -28,6 +29,7 @@ RowLoader::RowLoader(const std::string& path)
 }
 
 void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value) {
+  ENSURE(transaction_.has_value());
   const std::size_t bytes = key.size() + value.size();
   if (bytes > kLoadBytes) {  // insert directly: a copy would only waste memory
     drain();
@@ -42,8 +44,10 @@ void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::
 }
 
 void RowLoader::finish() {
+  ENSURE(transaction_.has_value());
   drain();
   transaction_->commit();
+  transaction_.reset();
 }
 
 // Afterwards the caller's thread may use the connection.
@@ -60,6 +64,7 @@ void RowLoader::insert(Batch& batch) {
 
 std::string_view RowLoader::Batch::keep(std::string_view text) {
   const std::size_t at = bytes.size();
+  ENSURE(at + text.size() <= bytes.capacity());
   bytes.insert(bytes.end(), text.begin(), text.end());
   return {bytes.data() + at, text.size()};
 }

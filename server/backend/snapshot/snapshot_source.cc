@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/ensure.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
 #include "server/backend/snapshot/sqlite_snapshot.h"
 
@@ -67,10 +68,10 @@ class SnapshotSource::Backend final : public Snapshot {
   SqliteSnapshot snapshot_;
 };
 
-SnapshotSource::SnapshotSource(std::string backend_path, replica::SnapshotFormat form,
+SnapshotSource::SnapshotSource(std::string backend_path, replica::SnapshotFormat format,
                                Executor& executor)
     : backend_path_{std::move(backend_path)},
-      form_{form},
+      format_{format},
       executor_{executor},
       outlet_{std::filesystem::path{backend_path_}.parent_path(), executor} {}
 
@@ -90,6 +91,7 @@ void SnapshotSource::begin(Callback<void(Status)> begun) {
 }
 
 void SnapshotSource::next(Callback<void(Result<std::string>)> done) {
+  ENSURE(bytes_ > 0);  // begin() has succeeded
   outlet_.take([done = std::move(done)](Result<ChunkOutlet::Chunk> chunk) mutable {
     if (!chunk) return done(chunk.error());
     done(std::move(chunk->bytes));
@@ -110,7 +112,7 @@ void SnapshotSource::run(Callback<void(Status)> begun) {
 }
 
 Status SnapshotSource::open(std::unique_ptr<Snapshot>& snapshot) {
-  if (form_ == replica::SnapshotFormat::sqlite) {
+  if (format_ == replica::SnapshotFormat::sqlite) {
     snapshot = std::make_unique<Backend>(backend_path_);
   } else {
     auto file = std::make_unique<EtcdFile>(backend_path_, is_cancelled_);

@@ -17,7 +17,7 @@ namespace quorate::backend {
 // Thread: main. The work runs on the source's own thread.
 class SnapshotSource {
  public:
-  SnapshotSource(std::string backend_path, replica::SnapshotFormat form, Executor& executor);
+  SnapshotSource(std::string backend_path, replica::SnapshotFormat format, Executor& executor);
   ~SnapshotSource() { stop(); }
   SnapshotSource(const SnapshotSource&) = delete;
   SnapshotSource& operator=(const SnapshotSource&) = delete;
@@ -49,7 +49,7 @@ class SnapshotSource {
   [[nodiscard]] Status give(Snapshot& snapshot);
 
   std::string backend_path_;
-  replica::SnapshotFormat form_;
+  replica::SnapshotFormat format_;
   Executor& executor_;
   std::atomic<bool> is_cancelled_ = false;
   SnapshotMeta meta_;

@@ -6,6 +6,8 @@
 #include <system_error>
 #include <unistd.h>
 
+#include "common/ensure.h"
+
 namespace quorate::backend {
 namespace {
 
@@ -17,6 +19,7 @@ Error system_error(const char* what) {
 }  // namespace
 
 Status UnnamedFile::create_in(const std::filesystem::path& directory) {
+  ENSURE(!is_open());
   file_ = Descriptor::open(directory, O_TMPFILE | O_RDWR);
   if (is_open()) return {};
   if (errno != EOPNOTSUPP && errno != EISDIR) return system_error("creating");
@@ -29,6 +32,7 @@ Status UnnamedFile::create_in(const std::filesystem::path& directory) {
 }
 
 Status UnnamedFile::append(std::string_view bytes) {
+  ENSURE(is_open());
   return write_all(file_.get(), bytes) ? Status{} : system_error("writing");
 }
 

@@ -46,14 +46,14 @@ bool read_ahead(ScanFile& file, std::uint64_t offset) {
 
 // Reads ahead only while the requested pages lie close together. A scan of sizes skips the pages of
 // long values, and reading those would be wasted.
-int read_scanned(sqlite3_file* base, void* into, int count, sqlite3_int64 place) {
+int read_scanned(sqlite3_file* base, void* into, int count, sqlite3_int64 at) {
   ScanFile& file = scan_file(base);
-  const auto offset = static_cast<std::uint64_t>(place);
+  const auto offset = static_cast<std::uint64_t>(at);
   const auto size = static_cast<std::size_t>(count);
   const bool goes_on = offset >= file.read_end && offset < file.read_end + kScanBytes;
   file.read_end = offset + size;
   if (!file.holds(offset, size) && !(goes_on && size <= kScanBytes && read_ahead(file, offset))) {
-    return file.real()->pMethods->xRead(file.real(), into, count, place);
+    return file.real()->pMethods->xRead(file.real(), into, count, at);
   }
   std::memcpy(into, file.bytes + (offset - file.begin), size);
   return SQLITE_OK;

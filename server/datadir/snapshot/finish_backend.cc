@@ -46,13 +46,13 @@ Status check_backend(const std::filesystem::path& path, const raft::SnapshotMeta
   if (!backend::has_own_format(backend)) return damaged_backend("it has another format");
   const std::string found = backend.text("PRAGMA quick_check(1)");
   if (found != "ok") return damaged_backend(found);
-  const backend::SnapshotMeta place = backend::meta_of(backend);
-  const auto conf = replica::parse_conf_state(place.conf_state);
+  const backend::SnapshotMeta meta = backend::meta_of(backend);
+  const auto conf = replica::parse_conf_state(meta.conf_state);
   if (!conf) return damaged_backend(conf.error().message);
-  if (place.applied == snapshot.index && place.term == snapshot.term && *conf == snapshot.conf) {
+  if (meta.applied == snapshot.index && meta.term == snapshot.term && *conf == snapshot.conf) {
     return {};
   }
-  return damaged_backend("it is of entry " + std::to_string(place.applied.value()) +
+  return damaged_backend("it is of entry " + std::to_string(meta.applied.value()) +
                          ", not of entry " + std::to_string(snapshot.index.value()) +
                          " as the leader says");
 }

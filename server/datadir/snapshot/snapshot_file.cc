@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/boltfile/trailer.h"
+#include "common/ensure.h"
 #include "common/text/go_text.h"
 
 namespace quorate::datadir {
@@ -84,12 +85,14 @@ Status SnapshotFile::lock() const {
 
 // Fills `into`. Requires: the range lies within the size that look() saw.
 Status SnapshotFile::read(std::uint64_t offset, std::span<char> into) const {
+  ENSURE(offset + into.size() <= seen_.bytes);
   const auto size = read_all_at(descriptor_.get(), offset, into);
   if (!size) return unreadable("read", path_);
   return *size == into.size() ? Status{} : changed(path_);
 }
 
 Status SnapshotFile::check_hash(const std::stop_token& stop) const {
+  ENSURE(seen_.bytes >= boltfile::kTrailerBytes);
   const std::uint64_t body = seen_.bytes - boltfile::kTrailerBytes;
   std::vector<char> space(kChunkBytes);
   boltfile::Sha256 hash;

@@ -3,6 +3,7 @@
 #include <exception>
 #include <utility>
 
+#include "common/ensure.h"
 #include "server/datadir/data_dir.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/replica/apply/prepared_rows.h"
@@ -12,12 +13,14 @@ namespace quorate::datadir {
 void SnapshotLoader::load(const raft::SnapshotMeta& snapshot,
                           Callback<void(Result<replica::Restored>)> loaded) {
   auto index = [this, loaded = std::move(loaded)](backend::Loaded buckets) mutable {
+    ENSURE(!thread_.has_value());
     thread_.emplace("index");
-    thread_->post([this, tables = std::move(buckets), loaded = std::move(loaded)]() mutable {
-      executor_.post([this, state = read(std::move(tables)), loaded = std::move(loaded)]() mutable {
-        thread_.reset();
-        loaded(std::move(state));
-      });
+    thread_->post([this, buckets = std::move(buckets), loaded = std::move(loaded)]() mutable {
+      executor_.post(
+          [this, state = read(std::move(buckets)), loaded = std::move(loaded)]() mutable {
+            thread_.reset();
+            loaded(std::move(state));
+          });
     });
   };
   backend_.take_over(received_backend(layout_, snapshot.index, snapshot.term).string(),

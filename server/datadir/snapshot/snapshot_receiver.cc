@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/crc32c.h"
+#include "common/ensure.h"
 #include "common/sys/disk_space.h"
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
@@ -57,11 +58,11 @@ void remove_if(const fs::path& directory, IsUseless is_useless) {
 }  // namespace
 
 SnapshotReceiver::SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot,
-                                   replica::SnapshotFormat form, std::string document,
+                                   replica::SnapshotFormat format, std::string document,
                                    const std::atomic<bool>& is_cancelled)
     : place_{place},
       snapshot_{std::move(snapshot)},
-      form_{form},
+      format_{format},
       document_{std::move(document)},
       is_cancelled_{is_cancelled} {}
 
@@ -72,15 +73,16 @@ SnapshotReceiver::~SnapshotReceiver() {
 }
 
 Status SnapshotReceiver::begin() {
+  ENSURE(!file_.is_open());
   if (const Status made = make_with_parents(place_.received); !made) return made;
   std::string name = place_.received / "XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) return receiving_failed("cannot create directory", name);
   directory_ = name;
-  const fs::path path = came_as();
+  const fs::path path = incoming_file();
   file_ = Descriptor::open(path, O_WRONLY | O_CREAT | O_EXCL);
   if (!file_.is_open()) return receiving_failed("cannot create", path);
   // Leave space for the file's head, which arrives last.
-  if (form_ == replica::SnapshotFormat::sqlite)
+  if (format_ == replica::SnapshotFormat::sqlite)
     ::lseek(file_.get(), backend::kBackendHeadBytes, SEEK_SET);
   return check_space();
 }
@@ -93,6 +95,7 @@ Status SnapshotReceiver::check_space() {
 }
 
 Status SnapshotReceiver::append(std::string_view chunk) {
+  ENSURE(!is_finished_);
   if (const Status still = go_on(); !still) return still;
   if (directory_.empty()) {
     if (const Status begun = begin(); !begun) return begun;
@@ -101,14 +104,17 @@ Status SnapshotReceiver::append(std::string_view chunk) {
   if (unchecked_bytes_ >= kBytesPerSpaceCheck) {
     if (const Status space = check_space(); !space) return space;
     // Start writing to the disk now, so that the final sync has little left to do.
-    if (form_ == replica::SnapshotFormat::sqlite)
+    if (format_ == replica::SnapshotFormat::sqlite)
       ::sync_file_range(file_.get(), 0, 0, SYNC_FILE_RANGE_WRITE);
   }
   hash_ = crc32c(hash_, chunk);
-  return write_all(file_.get(), chunk) ? Status{} : receiving_failed("cannot write", came_as());
+  return write_all(file_.get(), chunk) ? Status{}
+                                       : receiving_failed("cannot write", incoming_file());
 }
 
 Status SnapshotReceiver::finish() {
+  ENSURE(!is_finished_);
+  is_finished_ = true;
   if (directory_.empty()) return Error{Code::data_loss, "the snapshot is empty"};
   // Keep the file open until it is synced: the kernel reports a failed write only to descriptors
   // that were open at the time. Close it before anybody else uses the backend: see
@@ -131,16 +137,17 @@ Status SnapshotReceiver::go_on() const {
   return Error{Code::cancelled, "the snapshot was given up"};
 }
 
-fs::path SnapshotReceiver::came_as() const {
-  return directory_ / (form_ == replica::SnapshotFormat::sqlite ? kBackend : "image");
+fs::path SnapshotReceiver::incoming_file() const {
+  return directory_ / (format_ == replica::SnapshotFormat::sqlite ? kBackend : "image");
 }
 
 Status SnapshotReceiver::make_backend() const {
   const fs::path backend = directory_ / kBackend;
-  if (form_ == replica::SnapshotFormat::sqlite) {
+  if (format_ == replica::SnapshotFormat::sqlite) {
     return finish_backend(backend, hash_, snapshot_, is_cancelled_);
   }
-  return convert_snapshot(came_as(), document_, snapshot_, backend, [this] { return go_on(); });
+  return convert_snapshot(incoming_file(), document_, snapshot_, backend,
+                          [this] { return go_on(); });
 }
 
 fs::path received_backend(const Layout& place, Index index, Term term) {

@@ -29,7 +29,7 @@ class SnapshotReceiver {
  public:
   // `document` is the v2 store that comes with etcd's format; see v2/store/document/document.h.
   // Calls fail soon after any thread sets `is_cancelled`. The flag must outlive this receiver.
-  SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot, replica::SnapshotFormat form,
+  SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot, replica::SnapshotFormat format,
                    std::string document, const std::atomic<bool>& is_cancelled);
   ~SnapshotReceiver();  // removes an unfinished snapshot
   SnapshotReceiver(const SnapshotReceiver&) = delete;
@@ -43,17 +43,18 @@ class SnapshotReceiver {
  private:
   [[nodiscard]] Status begin();
   [[nodiscard]] Status check_space();
-  [[nodiscard]] std::filesystem::path came_as() const;
+  [[nodiscard]] std::filesystem::path incoming_file() const;
   [[nodiscard]] Status make_backend() const;
   [[nodiscard]] Status go_on() const;
 
   Layout place_;
   raft::SnapshotMeta snapshot_;
-  replica::SnapshotFormat form_;
+  replica::SnapshotFormat format_;
   std::string document_;
   const std::atomic<bool>& is_cancelled_;
   std::filesystem::path directory_;  // empty: not begun
   Descriptor file_;
+  bool is_finished_ = false;
   std::uint64_t unchecked_bytes_ = 0;
   std::uint32_t hash_ = 0;  // CRC-32C of all received bytes
 };

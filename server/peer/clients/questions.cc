@@ -8,12 +8,12 @@ void Questions::ask(http::Request request, const http::Fetch::Limits& limits,
                     Callback<void(const Result<http::Response>&)> done) {
   const auto client = addresses_.pick();
   if (client == nullptr) return;
-  const auto place = open_.emplace(open_.end());
-  *place = std::make_unique<http::Fetch>(
+  const auto slot = open_.emplace(open_.end());
+  *slot = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
-      [this, place, done = std::move(done)](const Result<http::Response>& response) mutable {
-        const auto ended = std::move(*place);  // keeps the Fetch alive while it runs this callback
-        open_.erase(place);
+      [this, slot, done = std::move(done)](const Result<http::Response>& response) mutable {
+        const auto ended = std::move(*slot);  // keeps the Fetch alive while it runs this callback
+        open_.erase(slot);
         done(response);
       });
 }

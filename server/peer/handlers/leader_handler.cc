@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/wire.h"
 #include "server/membership/member_json.h"
 #include "server/peer/handlers/respond.h"
@@ -105,6 +106,7 @@ bool is_question(std::string_view path) {
 
 net::ResponderPtr open_question(std::string_view path, net::ExchangePtr exchange,
                                 Transport& transport) {
+  ENSURE(is_question(path));
   if (path == "/leases") return new LeaderQuestion{std::move(exchange), transport, renew, {}};
   if (path == "/leases/internal")
     return new LeaderQuestion{std::move(exchange), transport, look_up, {}};

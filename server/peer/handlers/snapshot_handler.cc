@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/byte_order.h"
+#include "common/ensure.h"
 #include "common/text/hex.h"
 #include "server/peer/handlers/respond.h"
 #include "server/peer/transfer_count.h"
@@ -19,10 +20,10 @@ constexpr std::size_t kUnwrittenBytesMax = std::size_t{4} << 20;
 
 class SnapshotHandler final : public net::Responder {
  public:
-  SnapshotHandler(net::ExchangePtr exchange, Transport& transport, replica::SnapshotFormat form)
+  SnapshotHandler(net::ExchangePtr exchange, Transport& transport, replica::SnapshotFormat format)
       : exchange_{std::move(exchange)},
         transport_{transport},
-        form_{form},
+        format_{format},
         stall_{transport.context().loop} {
     watch_progress();
   }
@@ -75,7 +76,7 @@ class SnapshotHandler final : public net::Responder {
                        {{"snapshot-index", message_.snapshot->index.value()},
                         {"remote-snapshot-sender-id", to_hex(message_.from)}});
     snapshot_ =
-        transport_.snapshots().receive(*message_.snapshot, form_, std::string{parsed->document});
+        transport_.snapshots().receive(*message_.snapshot, format_, std::string{parsed->document});
     return true;
   }
 
@@ -92,6 +93,7 @@ class SnapshotHandler final : public net::Responder {
   void on_written(const Status& written, std::size_t size) {
     if (is_over_) return;
     if (!written) return fail(500, "failed to save KV snapshot (" + written.error().message + ")");
+    ENSURE(size <= unwritten_);
     unwritten_ -= size;
     exchange_->hold_body(unwritten_ > kUnwrittenBytesMax);
   }
@@ -102,6 +104,7 @@ class SnapshotHandler final : public net::Responder {
     context().log.info("received and saved database snapshot",
                        {{"snapshot-index", message_.snapshot->index.value()},
                         {"remote-snapshot-sender-id", to_hex(message_.from)}});
+    ENSURE(count_.has_value());
     count_->succeed();
     context().listener.receive(std::move(message_));
     respond(*exchange_, context().me, 204);
@@ -134,7 +137,7 @@ class SnapshotHandler final : public net::Responder {
 
   net::ExchangePtr exchange_;
   Transport& transport_;
-  replica::SnapshotFormat form_;
+  replica::SnapshotFormat format_;
   Timer stall_;
   std::string head_;  // until the message is complete
   raft::Message message_;
@@ -147,8 +150,8 @@ class SnapshotHandler final : public net::Responder {
 }  // namespace
 
 net::ResponderPtr open_snapshot(net::ExchangePtr exchange, Transport& transport,
-                                replica::SnapshotFormat form) {
-  return new SnapshotHandler{std::move(exchange), transport, form};
+                                replica::SnapshotFormat format) {
+  return new SnapshotHandler{std::move(exchange), transport, format};
 }
 
 }  // namespace quorate::peer

@@ -17,6 +17,6 @@ inline constexpr const char* kEtcdType = "application/octet-stream";
 inline constexpr const char* kSqliteType = "application/vnd.sqlite3";
 
 [[nodiscard]] net::ResponderPtr open_snapshot(net::ExchangePtr exchange, Transport& transport,
-                                              replica::SnapshotFormat form);
+                                              replica::SnapshotFormat format);
 
 }  // namespace quorate::peer

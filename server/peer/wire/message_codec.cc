@@ -55,13 +55,13 @@ std::string conf_bytes(const raft::ConfState& conf) {
 }
 
 std::string snapshot_bytes(const raft::SnapshotMeta& snapshot, std::string_view document) {
-  std::string place;
-  wire::append_bytes(1, conf_bytes(snapshot.conf), place);
-  put(2, snapshot.index.value(), place);
-  put(3, snapshot.term.value(), place);
+  std::string meta;
+  wire::append_bytes(1, conf_bytes(snapshot.conf), meta);
+  put(2, snapshot.index.value(), meta);
+  put(3, snapshot.term.value(), meta);
   std::string out;
   if (!document.empty()) wire::append_bytes(1, document, out);
-  wire::append_bytes(2, place, out);
+  wire::append_bytes(2, meta, out);
   return out;
 }
 
@@ -87,7 +87,7 @@ constexpr std::uint32_t bits(std::initializer_list<std::uint32_t> fields) {
 constexpr Shape kMessageShape{"message", bits({1, 2, 3, 4, 5, 6, 8, 10, 11}), bits({7, 9, 12})};
 constexpr Shape kEntryShape{"entry", bits({1, 2, 3}), bits({4})};
 constexpr Shape kSnapshotShape{"snapshot", 0, bits({1, 2})};
-constexpr Shape kPlaceShape{"snapshot", bits({2, 3}), bits({1})};
+constexpr Shape kMetaShape{"snapshot", bits({2, 3}), bits({1})};
 constexpr Shape kConfShape{"configuration", bits({1, 2, 3, 4, 5}), 0};
 
 // Gives `take` every field that the shape names; newer members may send others.
@@ -119,8 +119,8 @@ Status parse_conf(std::string_view bytes, raft::ConfState& out) {
   });
 }
 
-Status parse_place(std::string_view bytes, raft::SnapshotMeta& out) {
-  return read_fields(bytes, kPlaceShape, [&](const wire::Reader::Field& field) -> Status {
+Status parse_meta(std::string_view bytes, raft::SnapshotMeta& out) {
+  return read_fields(bytes, kMetaShape, [&](const wire::Reader::Field& field) -> Status {
     if (field.number == 1) return parse_conf(field.bytes, out.conf);
     if (field.number == 2) out.index = Index{field.value};
     if (field.number == 3) out.term = Term{field.value};
@@ -131,7 +131,7 @@ Status parse_place(std::string_view bytes, raft::SnapshotMeta& out) {
 Status parse_snapshot(std::string_view bytes, ParsedMessage& out) {
   out.message->snapshot.emplace();
   return read_fields(bytes, kSnapshotShape, [&](const wire::Reader::Field& field) -> Status {
-    if (field.number == 2) return parse_place(field.bytes, *out.message->snapshot);
+    if (field.number == 2) return parse_meta(field.bytes, *out.message->snapshot);
     out.document = field.bytes;
     return {};
   });
@@ -259,9 +259,9 @@ Result<ParsedMessage> parse_raft_message(std::string_view bytes) {
 
 bool is_in_range(const raft::Message& message) {
   constexpr std::uint64_t kMost = std::uint64_t{1} << 62;
-  const auto& place = message.snapshot;
+  const auto& meta = message.snapshot;
   return message.term.value() <= kMost &&
-         (!place || (place->index.value() <= kMost && place->term.value() <= kMost));
+         (!meta || (meta->index.value() <= kMost && meta->term.value() <= kMost));
 }
 
 Result<ParsedMessage> parse_lone_message(std::string_view bytes) {

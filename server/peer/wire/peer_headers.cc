@@ -4,6 +4,7 @@
 #include <charconv>
 #include <tuple>
 
+#include "common/ensure.h"
 #include "common/text/comma_list.h"
 #include "common/text/hex.h"
 #include "common/text/url.h"
@@ -95,6 +96,7 @@ std::string stream_path(StreamKind kind, MemberId me) {
 }
 
 boost::system::result<StreamAsked, Refusal> parse_stream_path(std::string_view path) {
+  ENSURE(path.starts_with(kStreamPath));
   path.remove_prefix(kStreamPath.size());
   const auto slash = path.find('/');
   const auto kind = path.substr(0, slash);

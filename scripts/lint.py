@@ -6,6 +6,7 @@
 Prints file:line: sentence for each problem and exits with 1 if there is any.
 """
 
+import collections
 import os
 import re
 import subprocess
@@ -20,6 +21,7 @@ Problems = Iterator[tuple[int, str]]  # the number of the line, and a sentence
 COLUMNS_MAX = 100
 HEADER_LINES = 150  # exclusive limit
 SOURCE_LINES = 600
+FOLDER_SOURCES_MAX = 35
 
 # These headers may exceed HEADER_LINES until they are split, but must stay below this limit.
 LONG_HEADER_LINES = 260
@@ -107,6 +109,14 @@ def check_file(path: str, text: str) -> Problems:
         yield from check_words(path, text)
 
 
+def check_folders(sources: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Yields (folder, sentence) for every folder that holds too many of the sources."""
+    for folder, count in collections.Counter(map(os.path.dirname, sources)).items():
+        if count > FOLDER_SOURCES_MAX:
+            yield folder or ".", (f"{count} source files; {FOLDER_SOURCES_MAX} at most: "
+                                  "move the files of one job into a subfolder")
+
+
 def files_in(root: str) -> list[str]:
     """Returns the files that git tracks or would add."""
     listed = subprocess.run(
@@ -127,6 +137,9 @@ def main() -> int:
         for number, sentence in check_file(path, text):
             print(f"{path}:{number}: {sentence}")
             problems += 1
+    for folder, sentence in check_folders(files):
+        print(f"{folder}: {sentence}")
+        problems += 1
     print(f"{len(files)} files, {problems} problems")
     return 1 if problems else 0
 

@@ -23,14 +23,14 @@ wal_dep = declare_dependency(link_with : wal_lib, dependencies : [common_dep])
 # The reader tool.
 wal_dump_lib = static_library(
   'wal_dump',
-  'dump_log.cc',
-  'entry_hint.cc',
+  'dump/dump_log.cc',
+  'dump/entry_hint.cc',
   include_directories : root_inc,
   dependencies : [proto_dep, wal_dep],
 )
 wal_dump_dep = declare_dependency(link_with : wal_dump_lib, dependencies : [proto_dep, wal_dep])
 wal_dump = executable(
-  'quorate-wal-dump', 'dump.cc',
+  'quorate-wal-dump', 'dump/dump.cc',
   include_directories : root_inc,
   dependencies : [wal_dump_dep],
   install : true,

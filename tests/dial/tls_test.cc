@@ -1,9 +1,10 @@
 #include "common/dial/tls.h"
 
-#include <filesystem>
 #include <fstream>
 
 #include <doctest/doctest.h>
+
+#include "tests/common/temp_dir.h"
 
 using namespace quorate;
 
@@ -22,9 +23,9 @@ kcyV1inWXpLJSxXpLF5/G7zFRnssuZMG
 )";
 
 struct File {
-  const std::string path = std::filesystem::temp_directory_path() / "quorate-tls-test.pem";
+  const TempDir dir;
+  const std::string path = dir.file("authority.pem");
   explicit File(const std::string& content) { std::ofstream{path, std::ios::binary} << content; }
-  ~File() { std::filesystem::remove(path); }
 };
 
 std::string utf16(const std::string& text) {

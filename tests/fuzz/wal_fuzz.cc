@@ -6,7 +6,7 @@
 #include "common/byte_order.h"
 #include "common/clock.h"
 #include "common/ensure.h"
-#include "server/wal/dump_log.h"
+#include "server/wal/dump/dump_log.h"
 #include "server/wal/group_builder.h"
 #include "server/wal/wal.h"
 #include "tests/sim/fake_disk.h"

@@ -49,8 +49,8 @@ test(
   'raft_golden',
   executable(
     'raft_golden_test',
-    'golden_test.cc',
-    'transcript.cc',
+    'golden/golden_test.cc',
+    'golden/transcript.cc',
     include_directories : root_inc,
     link_with : raft_cluster_lib,
     dependencies : [doctest_dep, raft_testing_dep],

@@ -166,6 +166,14 @@ class WholeProgram(unittest.TestCase):
                                       '"server/wal/wal.h"\n1 files, 1 problems\n')
         self.assertEqual(done.returncode, 1)
 
+    def test_a_folder_holds_35_sources_at_most(self):
+        files = {f"tests/a/{number}.cc": "" for number in range(35)}
+        files.update({"tests/a/b/one.cc": "", "tests/a/data.txt": ""})
+        self.assertEqual(self.run_lint(files).returncode, 0)
+        done = self.run_lint({**files, "tests/a/more.py": ""})
+        self.assertEqual(done.stdout.split(";")[0], "tests/a: 36 source files")
+        self.assertEqual(done.returncode, 1)
+
     def test_passes(self):
         done = self.run_lint({"server/raft/a.h": HEADER + '\n#include "common/id.h"\n'})
         self.assertEqual((done.returncode, done.stdout), (0, "1 files, 0 problems\n"))

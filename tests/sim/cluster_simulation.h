@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "tests/sim/clients.h"
-#include "tests/sim/lease_clients.h"
+#include "tests/sim/clients/clients.h"
+#include "tests/sim/clients/lease_clients.h"
+#include "tests/sim/clients/operators.h"
+#include "tests/sim/clients/watch_client.h"
 #include "tests/sim/model.h"
-#include "tests/sim/operators.h"
 #include "tests/sim/replica_member.h"
 #include "tests/sim/simulation.h"
-#include "tests/sim/watch_client.h"
 
 namespace quorate::sim {
 

@@ -5,8 +5,8 @@
 #include <functional>
 
 #include "server/raft/node.h"
-#include "tests/sim/disk.h"
 #include "tests/sim/network.h"
+#include "tests/sim/storage/disk.h"
 
 namespace quorate::sim {
 

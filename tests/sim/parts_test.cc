@@ -5,12 +5,12 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/sim/client_checker.h"
+#include "tests/sim/clients/client_checker.h"
 #include "tests/sim/cluster_simulation.h"
-#include "tests/sim/disk.h"
 #include "tests/sim/failure.h"
 #include "tests/sim/network.h"
-#include "tests/sim/raft_simulation.h"
+#include "tests/sim/raft/raft_simulation.h"
+#include "tests/sim/storage/disk.h"
 
 using namespace quorate;
 using namespace quorate::sim;

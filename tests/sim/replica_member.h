@@ -9,9 +9,9 @@
 #include "server/replica/replica.h"
 #include "tests/auth/store_world.h"
 #include "tests/raft/durable_log.h"
-#include "tests/sim/backend.h"
 #include "tests/sim/member.h"
-#include "tests/sim/raft_checker.h"
+#include "tests/sim/raft/raft_checker.h"
+#include "tests/sim/storage/backend.h"
 #include "tests/sim/world.h"
 
 namespace quorate::sim {

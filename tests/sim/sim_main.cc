@@ -21,7 +21,7 @@
 
 #include "common/ensure.h"
 #include "tests/sim/cluster_simulation.h"
-#include "tests/sim/raft_simulation.h"
+#include "tests/sim/raft/raft_simulation.h"
 
 namespace {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "tests/sim/member.h"
-#include "tests/sim/raft_checker.h"
+#include "tests/sim/raft/raft_checker.h"
 #include "tests/sim/world.h"
 
 namespace quorate::sim {

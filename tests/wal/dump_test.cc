@@ -3,8 +3,8 @@
 
 #include "proto/raft.pb.h"
 #include "proto/raft_internal.pb.h"
-#include "server/wal/dump_log.h"
-#include "server/wal/entry_hint.h"
+#include "server/wal/dump/dump_log.h"
+#include "server/wal/dump/entry_hint.h"
 #include "tests/wal/log_host.h"
 
 using namespace quorate;

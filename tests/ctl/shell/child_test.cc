@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/common/temp_dir.h"
+
 using namespace quorate;
 using namespace quorate::ctl;
 
@@ -38,12 +40,12 @@ TEST_CASE("a program that cannot be started has ended") {
 }
 
 TEST_CASE("a script saved in a form that the system does not run is explained") {
-  const std::string path = std::filesystem::temp_directory_path() / "quorate-child-test.sh";
+  const quorate::TempDir dir;
+  const std::string path = dir.file("script.sh");
   const auto end_of_script = [&](const std::string& text) {
     std::ofstream{path, std::ios::binary} << text;
     std::filesystem::permissions(path, std::filesystem::perms::owner_all);
     const std::string error = run({path}).error;
-    std::filesystem::remove(path);
     const std::string begin = "fork/exec " + path + ": ";
     return error.starts_with(begin) ? error.substr(begin.size()) : error;
   };

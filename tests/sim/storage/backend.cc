@@ -1,4 +1,4 @@
-#include "tests/sim/backend.h"
+#include "tests/sim/storage/backend.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "tests/sim/raft_simulation.h"
+#include "tests/sim/raft/raft_simulation.h"
 
 #include <array>
 

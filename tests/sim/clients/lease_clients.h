@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "tests/sim/clients.h"
+#include "tests/sim/clients/clients.h"
 
 namespace quorate::sim {
 

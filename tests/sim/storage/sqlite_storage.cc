@@ -18,7 +18,7 @@
 #include "server/replica/apply/conf_state_json.h"
 #include "tests/common/temp_dir.h"
 #include "tests/sim/failure.h"
-#include "tests/sim/storage.h"
+#include "tests/sim/storage/storage.h"
 
 namespace quorate::sim {
 namespace {

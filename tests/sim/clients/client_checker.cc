@@ -1,4 +1,4 @@
-#include "tests/sim/client_checker.h"
+#include "tests/sim/clients/client_checker.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
-#include "tests/sim/clients.h"
+#include "tests/sim/clients/clients.h"
 
 #include <utility>
 
+#include "tests/sim/clients/range_call.h"
 #include "tests/sim/failure.h"
-#include "tests/sim/range_call.h"
 
 namespace quorate::sim {
 namespace {

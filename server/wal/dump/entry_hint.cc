@@ -1,4 +1,4 @@
-#include "server/wal/entry_hint.h"
+#include "server/wal/dump/entry_hint.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "tests/sim/watch_client.h"
+#include "tests/sim/clients/watch_client.h"
 
 #include "tests/sim/failure.h"
 #include "tests/watch/recorder.h"

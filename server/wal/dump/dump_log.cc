@@ -1,10 +1,10 @@
-#include "server/wal/dump_log.h"
+#include "server/wal/dump/dump_log.h"
 
 #include <ostream>
 #include <string>
 #include <utility>
 
-#include "server/wal/entry_hint.h"
+#include "server/wal/dump/entry_hint.h"
 #include "server/wal/log_reader.h"
 #include "server/wal/replay.h"
 

@@ -1,4 +1,4 @@
-#include "tests/raft/transcript.h"
+#include "tests/raft/golden/transcript.h"
 
 #include <fstream>
 #include <optional>

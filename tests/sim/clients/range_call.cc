@@ -1,4 +1,4 @@
-#include "tests/sim/range_call.h"
+#include "tests/sim/clients/range_call.h"
 
 #include "tests/sim/failure.h"
 #include "tests/sim/row_check.h"

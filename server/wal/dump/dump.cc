@@ -2,7 +2,7 @@
 #include <iostream>
 #include <string_view>
 
-#include "server/wal/dump_log.h"
+#include "server/wal/dump/dump_log.h"
 #include "server/wal/posix_disk.h"
 
 namespace {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
-#include "tests/sim/client_checker.h"
-#include "tests/sim/raft_member.h"
+#include "tests/sim/clients/client_checker.h"
+#include "tests/sim/raft/raft_member.h"
 #include "tests/sim/simulation.h"
 
 namespace quorate::sim {

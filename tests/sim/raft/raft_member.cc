@@ -1,4 +1,4 @@
-#include "tests/sim/raft_member.h"
+#include "tests/sim/raft/raft_member.h"
 
 #include <algorithm>
 #include <charconv>

@@ -4,7 +4,7 @@
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/apply/prepared_rows.h"
 #include "tests/sim/failure.h"
-#include "tests/sim/storage.h"
+#include "tests/sim/storage/storage.h"
 
 namespace quorate::sim {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "server/raft/node.h"
 #include "tests/raft/durable_log.h"
-#include "tests/sim/client_checker.h"
+#include "tests/sim/clients/client_checker.h"
 #include "tests/sim/member.h"
-#include "tests/sim/raft_checker.h"
+#include "tests/sim/raft/raft_checker.h"
 #include "tests/sim/world.h"
 
 namespace quorate::sim {

@@ -1,4 +1,4 @@
-#include "tests/sim/raft_checker.h"
+#include "tests/sim/raft/raft_checker.h"
 
 #include <algorithm>
 #include <functional>

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "common/rng.h"
-#include "tests/sim/disk.h"
-#include "tests/sim/storage.h"
+#include "tests/sim/storage/disk.h"
+#include "tests/sim/storage/storage.h"
 
 namespace quorate::sim {
 

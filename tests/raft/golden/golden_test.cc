@@ -27,7 +27,7 @@
 #include "server/raft/describe.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/conf_change_text.h"
-#include "tests/raft/transcript.h"
+#include "tests/raft/golden/transcript.h"
 
 namespace quorate::raft::testing {
 namespace {

@@ -9,11 +9,10 @@
 #include "server/auth/simple_tokens.h"
 #include "server/http/text_handler.h"
 #include "server/membership/member_json.h"
-#include "server/net/http1/http1_session.h"
-#include "server/net/http2/http2_session.h"
 #include "server/peer/handlers/raft_handlers.h"
 #include "server/replica/replica.h"
 #include "tests/common/fake_clock.h"
+#include "tests/fuzz/memory_connection.h"
 #include "tests/fuzz/memory_ports.h"
 #include "tests/peer/memory_snapshots.h"
 
@@ -164,7 +163,7 @@ struct ClusterMember::Parts final : replica::PeerListener {
       network, clock, Log{},     {kFuzzedMember, kFuzzedCluster, "3.5.30", "3.0.0", {}},
       {},      *this, snapshots, network_metrics};
   NoHandlers other_handlers;
-  peer::RaftHandlers pages{transport, other_handlers};
+  peer::RaftHandlers handlers{transport, other_handlers};
 };
 
 ClusterMember::ClusterMember(Scene scene) : parts_{std::make_unique<Parts>()} {
@@ -185,26 +184,10 @@ void ClusterMember::receive(raft::Message message) {
 void ClusterMember::serve(Protocol protocol, Reading reading, std::string_view bytes,
                           std::size_t chunk_bytes) {
   Parts& p = *parts_;
-  Owner owner;
-  Transport transport{reading};
-  const net::Peer peer;
-  const auto make = protocol == Protocol::http1 ? net::make_http1_session : net::make_http2_session;
-  const auto session = make(owner, transport, peer, p.pages, p.limits, p.timers);
-  const auto settle = [&] {
-    do {
-      owner.is_dirty = false;
-      p.settle();
-      session->flush();
-    } while (owner.is_dirty);
-  };
-  while (!bytes.empty() && !owner.is_over && !transport.is_paused) {
-    session->on_bytes(bytes.substr(0, chunk_bytes));
-    bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
-    settle();
-  }
-  if (!owner.is_over) session->on_input_end();
-  if (!owner.is_over) settle();
-  if (!owner.is_over) session->on_closed("gone");
+  MemoryConnection connection{protocol, reading,  p.handlers,
+                              p.limits, p.timers, [&] { p.settle(); }};
+  connection.send(bytes, chunk_bytes);
+  connection.close();
 }
 
 void ClusterMember::restore_state(const replica::Restored& state) {

@@ -7,14 +7,13 @@
 #include "server/auth/simple_tokens.h"
 #include "server/membership/member_json.h"
 #include "server/metrics/metrics.h"
-#include "server/net/http1/http1_session.h"
-#include "server/net/http2/http2_session.h"
 #include "server/replica/replica.h"
 #include "server/v2/http/handlers.h"
 #include "server/v2/http/login.h"
 #include "server/v3/application.h"
 #include "server/v3/rpc/services.h"
 #include "tests/common/fake_clock.h"
+#include "tests/fuzz/memory_connection.h"
 #include "tests/fuzz/memory_ports.h"
 
 namespace quorate::fuzz {
@@ -95,7 +94,6 @@ struct LoneMember::Parts {
   v3::Services services{replica, ports, passwords, space, request_budget, {}, "3.5.0"};
   peer::Traffic traffic;
   v2::Context v2_context{replica, passwords, space, request_budget, clock, traffic};
-  net::Peer peer;
   v3::Application application{
       v3::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
       pages()};
@@ -107,29 +105,14 @@ LoneMember::~LoneMember() = default;
 std::string LoneMember::serve(Protocol protocol, Reading reading, std::string_view bytes,
                               std::size_t chunk_bytes) {
   Parts& p = *parts_;
-  Owner owner;
-  Transport transport{reading};
-  const auto make = protocol == Protocol::http1 ? net::make_http1_session : net::make_http2_session;
-  const auto session = make(owner, transport, p.peer, p.application, p.limits, p.timers);
-  const auto settle = [&] {
-    do {
-      owner.is_dirty = false;
-      p.turn();
-      session->flush();
-    } while (owner.is_dirty);
-  };
-  while (!bytes.empty() && !owner.is_over && !transport.is_paused) {
-    session->on_bytes(bytes.substr(0, chunk_bytes));
-    bytes.remove_prefix(std::min(chunk_bytes, bytes.size()));
-    settle();
-  }
+  MemoryConnection connection{protocol, reading,  p.application,
+                              p.limits, p.timers, [&] { p.turn(); }};
+  connection.send(bytes, chunk_bytes);
   // Long enough for every timeout except those for idle connections.
   p.timers.advance(p.limits.body_timeout / net::TimerWheel::kTick + 10);
-  if (!owner.is_over) settle();
-  if (!owner.is_over) session->on_input_end();
-  if (!owner.is_over) settle();
-  if (!owner.is_over) session->on_closed("gone");
-  return transport.sent;
+  if (!connection.is_over()) connection.settle();
+  connection.close();
+  return connection.received();
 }
 
 void LoneMember::overload_password_checker() {

@@ -87,7 +87,8 @@ v3::Services Frontend::make_services(Storage& storage) {
                               Callback<void(Result<bool>)> done) {
                          v2::check_root(v2_context_, {std::move(login), std::move(common_name)},
                                         std::move(done));
-                       }}};
+                       }},
+          .offload = {compute_worker_, runtime_.loop}};
 }
 
 v3::HandlerSources Frontend::handler_sources(backend::Backend& backend) {
@@ -177,6 +178,7 @@ void Frontend::close() {
   listeners_.close();
   passwords_.reset();
   password_worker_.stop();
+  compute_worker_.stop();
 }
 
 }  // namespace quorate

@@ -28,8 +28,11 @@ class TokenProvider {
   [[nodiscard]] virtual std::string make_prefix() = 0;
 
   // Makes the token for an Authenticate entry. The member with the waiting client always calls
-  // this. The other members call it only if is_kept().
+  // this. The other members call it only if is_kept(). Unless is_kept(), sign() completes the
+  // token.
   [[nodiscard]] virtual Result<std::string> assign(const TokenRequest& request) = 0;
+  // Adds the signature to what assign() has made. May take milliseconds; any thread may call it.
+  [[nodiscard]] virtual Result<std::string> sign(std::string token) const { return token; }
   // True if the provider stores its tokens; false if it verifies signatures.
   [[nodiscard]] virtual bool is_kept() const = 0;
 

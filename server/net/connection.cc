@@ -74,7 +74,8 @@ void Connection::use(WireKind kind) {
   auto wire = kind == WireKind::tls ? make_tls_wire(socket, *accepts_.tls->native_handle())
                                     : make_plain_wire(socket);
   wire_ = wire.get();
-  transport_ = make_transport(std::move(*socket_), std::move(wire), port_.loop);
+  Executor* worker = kind == WireKind::tls ? &next_handshake_thread(*accepts_.tls) : nullptr;
+  transport_ = make_transport(std::move(*socket_), std::move(wire), port_.loop, worker);
   socket_.reset();
   transport_->start(*this);
 }

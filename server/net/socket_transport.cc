@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <utility>
 
+#include "common/sys/blocking_call.h"
 #include "server/net/loop/loop.h"
 #include "server/net/loop/poller.h"
 
@@ -21,13 +22,17 @@ constexpr std::size_t kDiscardedBytesMax = std::size_t{16} << 20;
 // The state that the transport shares with its handlers, which may run after the transport is gone.
 class SocketLine final : public std::enable_shared_from_this<SocketLine>, PolledSocket::User {
  public:
-  SocketLine(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop)
-      : socket_{loop.poller(), socket.release(), *this}, wire_{std::move(wire)}, loop_{loop} {}
+  SocketLine(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop, Executor* worker)
+      : socket_{loop.poller(), socket.release(), *this},
+        wire_{std::move(wire)},
+        loop_{loop},
+        worker_{worker} {}
 
   void set_user(TransportUser* user) { user_ = user; }
 
   void open() {
     const Wire::Outcome done = wire_->open();
+    if (done.stop == Stop::slow_step) return start_slow_step();
     if (is_temporary(done.stop)) return await(input_wait_, done.stop);
     if (done.stop != Stop::nothing) return closed(done.error);
     is_opened_ = true;
@@ -59,7 +64,10 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   }
   [[nodiscard]] bool is_closing() const { return is_closing_ && socket_.is_open(); }
 
-  void close() { socket_.close(); }
+  void close() {
+    slow_step_.reset();
+    socket_.close();
+  }
 
  private:
   static bool is_temporary(Stop stop) {
@@ -88,6 +96,20 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
       if (is_used()) is_opened_ ? read() : open();
     }
     tell_poller();
+  }
+
+  // The worker skips the step if the connection has ended while the step waited.
+  void start_slow_step() {
+    ENSURE(worker_ != nullptr);
+    const auto step = [weak = std::weak_ptr{wire_}]() -> Status {
+      if (const auto wire = weak.lock()) wire->run_slow_step();
+      return {};
+    };
+    slow_step_ = std::make_unique<BlockingCall<void>>(loop_, *worker_, step, [this](const Status&) {
+      const auto self = shared_from_this();
+      slow_step_.reset();
+      if (is_used()) open();
+    });
   }
 
   // ---- Input
@@ -170,8 +192,10 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   }
 
   PolledSocket socket_;
-  std::unique_ptr<Wire> wire_;
+  std::shared_ptr<Wire> wire_;  // shared with the worker during a slow step
   Loop& loop_;
+  Executor* worker_;
+  std::unique_ptr<BlockingCall<void>> slow_step_;
   TransportUser* user_ = nullptr;  // null while nothing may be reported
   // With TLS, either direction may wait for the other.
   Readiness input_wait_ = 0;   // then open() or read() goes on
@@ -188,8 +212,8 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
 class SocketTransport final : public Transport {
  public:
-  SocketTransport(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop)
-      : line_{std::make_shared<SocketLine>(std::move(socket), std::move(wire), loop)} {}
+  SocketTransport(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop, Executor* worker)
+      : line_{std::make_shared<SocketLine>(std::move(socket), std::move(wire), loop, worker)} {}
   ~SocketTransport() override {
     line_->set_user(nullptr);
     line_->close();
@@ -213,8 +237,8 @@ class SocketTransport final : public Transport {
 }  // namespace
 
 std::unique_ptr<Transport> make_transport(StreamSocket socket, std::unique_ptr<Wire> wire,
-                                          Loop& loop) {
-  return std::make_unique<SocketTransport>(std::move(socket), std::move(wire), loop);
+                                          Loop& loop, Executor* worker) {
+  return std::make_unique<SocketTransport>(std::move(socket), std::move(wire), loop, worker);
 }
 
 }  // namespace quorate::net

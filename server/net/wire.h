@@ -28,6 +28,7 @@ class Wire {
     nothing,      // the operation is complete
     no_input,     // goes on once the socket is readable
     no_capacity,  // goes on once the socket is writable
+    slow_step,    // open() goes on once run_slow_step() has returned
     end,          // the client sends no more
     failure,
   };
@@ -41,6 +42,9 @@ class Wire {
 
   // Call this first, and repeat it until it returns Stop::nothing.
   virtual Outcome open() = 0;
+  // Computes a step of the handshake, which may take milliseconds. Does not use the socket, so any
+  // thread may call it. Requires: no other call of this wire runs meanwhile.
+  virtual void run_slow_step() {}
   // The name in the client's certificate, once open; nothing when there is no TLS.
   [[nodiscard]] virtual std::optional<std::string> client_name() const = 0;
   // The certificate that the client has shown, once the handshake has succeeded or refused it.

@@ -16,6 +16,7 @@ v3_lib = static_library(
   'rpc/caller.cc',
   'rpc/dispatch.cc',
   'rpc/grpc_call.cc',
+  'rpc/decompressor.cc',
   'rpc/gunzip.cc',
   'rpc/lasting_calls.cc',
   'rpc/leader_gate.cc',

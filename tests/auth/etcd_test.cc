@@ -406,9 +406,9 @@ TEST_CASE("signed tokens go both ways between etcd and us") {
     REQUIRE(named.has_value());
     CHECK(*named == Identity{"u", revision});
 
-    const std::string ours = *tokens.assign({"u", revision, {}, {}});
+    const std::string ours = *tokens.sign(*tokens.assign({"u", revision, {}, {}}));
     CHECK(etcd.call<pb::RangeResponse>("KV/Range", range, ours).has_value());
-    const std::string old = *tokens.assign({"u", revision.prev(), {}, {}});
+    const std::string old = *tokens.sign(*tokens.assign({"u", revision.prev(), {}, {}}));
     const auto refused = etcd.call<pb::RangeResponse>("KV/Range", range, old);
     REQUIRE_FALSE(refused.has_value());
     CHECK(refused.error() == world.authorizer.range(*tokens.check(old, {}), "k", {}).error());

@@ -23,7 +23,7 @@ struct JwtWorld {
   JwtTokens tokens{clock, load_test_key(kMethod, kKey), 5min};
 
   std::string assign(const char* user = "u", std::uint64_t revision = 7) {
-    return *tokens.assign({user, AuthRevision{revision}, {}, {}});
+    return *tokens.sign(*tokens.assign({user, AuthRevision{revision}, {}, {}}));
   }
   bool is_valid(const std::string& token) { return tokens.check(token, {}).has_value(); }
 
@@ -122,7 +122,7 @@ TEST_CASE("a public key is no secret: a token signed with it by HMAC is refused"
         encode_base64url(header) + '.' + encode_base64url(R"({"username":"root","revision":7})");
     CHECK_FALSE(tokens.check(text + '.' + encode_base64url(*forger->sign(text)), {}).has_value());
   }
-  const std::string good = *tokens.assign({"u", AuthRevision{7}, {}, {}});
+  const std::string good = *tokens.sign(*tokens.assign({"u", AuthRevision{7}, {}, {}}));
   CHECK(tokens.check(good, {}).has_value());
 }
 

@@ -50,7 +50,7 @@ TEST_CASE("the provider is made of the files the options name") {
   CHECK((*make("simple"))->is_kept());
   const auto both = make("jwt,sign-method=ES256,priv-key=priv,pub-key=pub");
   CHECK_FALSE((*both)->is_kept());
-  const std::string token = *(*both)->assign({"u", AuthRevision{3}, {}, {}});
+  const std::string token = *(*both)->sign(*(*both)->assign({"u", AuthRevision{3}, {}, {}}));
   const auto verifier = make("jwt,sign-method=ES256,pub-key=pub");
   CHECK(*(*verifier)->check(token, {}) == Identity{"u", AuthRevision{3}});
   CHECK((*verifier)->assign({"u", AuthRevision{3}, {}, {}}).error() == verify_only());

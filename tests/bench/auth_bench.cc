@@ -70,7 +70,7 @@ void bench_tokens() {
     std::printf("%s\n", name);
     measure("  sign", 500, [&](int i) {
       const AuthRevision revision{static_cast<std::uint64_t>(i) + 1};
-      signed_tokens.push_back(*jwt.assign({"u", revision, {}, {}}));
+      signed_tokens.push_back(*jwt.sign(*jwt.assign({"u", revision, {}, {}})));
     });
     measure("  check, first time", 500, [&](int i) {
       ENSURE(jwt.check(signed_tokens[static_cast<std::size_t>(i)], {}).has_value());

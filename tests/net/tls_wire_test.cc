@@ -2,6 +2,7 @@
 
 #include <array>
 #include <sys/socket.h>
+#include <thread>
 #include <unistd.h>
 
 #include <boost/asio/ssl/context.hpp>
@@ -107,16 +108,24 @@ struct Line {
       if (got > 0) client.hear({chunk.data(), static_cast<std::size_t>(got)});
     }
   }
+  // Runs the slow steps on another thread, as a transport does.
+  Wire::Outcome step() const {
+    Wire::Outcome found = wire->open();
+    for (; found.stop == Stop::slow_step; found = wire->open()) {
+      std::thread{[this] { wire->run_slow_step(); }}.join();
+    }
+    return found;
+  }
   // Runs the handshake. Sends the client's bytes one by one, and calls the server after each.
   Wire::Outcome open() {
-    Wire::Outcome found = wire->open();
+    Wire::Outcome found = step();
     while (found.stop == Stop::no_input || found.stop == Stop::no_capacity) {
       carry_to_client();
       const std::string words = client.talk();
-      if (words.empty()) found = wire->open();
+      if (words.empty()) found = step();
       for (const char byte : words) {
         REQUIRE(::send(ends[1], &byte, 1, 0) == 1);
-        found = wire->open();
+        found = step();
         if (found.stop == Stop::failure) return found;
       }
     }
@@ -143,6 +152,34 @@ TEST_CASE("a handshake may arrive byte by byte, whatever had to be tried to judg
     CHECK(line.wire->client_name() == "client");
     CHECK(Line{settings, all.revoked}.open().stop == Stop::failure);
   }
+}
+
+TEST_CASE("open() leaves the signature of a handshake to the slow step") {
+  Line line{credentials().settings(), credentials().client};
+  const std::string hello = line.client.talk();
+  REQUIRE(::send(line.ends[1], hello.data(), hello.size(), 0) == std::ssize(hello));
+  char byte = 0;
+  CHECK(line.wire->open().stop == Stop::slow_step);
+  line.wire->run_slow_step();
+  CHECK(::recv(line.ends[1], &byte, 1, MSG_PEEK) == -1);  // the step has not used the socket
+  CHECK(line.wire->open().stop == Stop::no_input);
+  CHECK(::recv(line.ends[1], &byte, 1, MSG_PEEK) == 1);
+}
+
+TEST_CASE("a request that arrives with the end of the handshake is read") {
+  Line line{credentials().settings(), credentials().client};
+  const auto send_all = [&](const std::string& bytes) {
+    REQUIRE(::send(line.ends[1], bytes.data(), bytes.size(), 0) == std::ssize(bytes));
+  };
+  send_all(line.client.talk());
+  REQUIRE(line.step().stop == Stop::no_input);
+  line.carry_to_client();
+  const std::string finished = line.client.talk();
+  line.client.say("request");
+  send_all(finished + line.client.talk());
+  REQUIRE(line.step().stop == Stop::nothing);
+  std::array<char, 64> buffer;
+  CHECK(std::string_view{buffer.data(), line.wire->read(buffer).bytes} == "request");
 }
 
 TEST_CASE("what is written comes out whole and in order over a socket that takes little") {

@@ -4,6 +4,10 @@
 
 #include <doctest/doctest.h>
 
+#include "server/v3/rpc/decompressor.h"
+#include "server/v3/rpc/offload.h"
+#include "tests/sim/manual_executor.h"
+
 using namespace quorate;
 using quorate::v3::gunzip;
 
@@ -23,6 +27,27 @@ std::string gzip(std::string_view text) {
   ::deflateEnd(&stream);
   return out;
 }
+
+struct Inflating {
+  void add(const std::string& bytes, bool is_compressed) {
+    decompressor->add({bytes, is_compressed});
+  }
+  void run() {
+    while (!worker.is_idle()) {
+      worker.run();
+      loop.run();
+    }
+  }
+
+  sim::ManualExecutor worker;
+  sim::ManualExecutor loop;
+  v3::Offload offload{worker, loop};
+  std::vector<std::string> got;
+  std::optional<v3::Decompressor> decompressor{
+      std::in_place, offload, 1'000'000, [this](const Result<std::string>& message) {
+        got.push_back(message ? *message : message.error().message);
+      }};
+};
 
 }  // namespace
 
@@ -59,4 +84,33 @@ TEST_CASE("what is cut or damaged anywhere is refused") {
   CHECK_FALSE(gunzip(damaged, text.size()).has_value());
   CHECK_FALSE(gunzip(file + "x", text.size()).has_value());
   CHECK_FALSE(gunzip("no gzip at all", 100).has_value());
+}
+
+TEST_CASE("a large message is decompressed by the worker, and later messages wait for it") {
+  Inflating call;
+  const std::string large(500'000, 'x');
+  call.add(gzip("first"), true);
+  call.add(gzip(large), true);
+  call.add("plain", false);
+  call.add(gzip(large + large + "!"), true);
+  call.add(gzip("last"), true);
+  CHECK(call.got == std::vector<std::string>{"first"});
+  CHECK(call.decompressor->waiting_bytes() > 0);
+  call.run();
+  REQUIRE(call.got.size() == 5);
+  CHECK(call.got[1] == large);
+  CHECK(call.got[2] == "plain");
+  CHECK(call.got[3].find("larger than max (1000001 vs. 1000000)") != std::string::npos);
+  CHECK(call.got[4] == "last");
+  CHECK(call.decompressor->is_idle());
+  CHECK(call.decompressor->waiting_bytes() == 0);
+}
+
+TEST_CASE("a call may end while the worker has its message") {
+  Inflating call;
+  call.add(gzip(std::string(500'000, 'x')), true);
+  call.worker.run();
+  call.decompressor.reset();
+  call.loop.run();
+  CHECK(call.got.empty());
 }

@@ -67,7 +67,10 @@ Result<std::string> JwtTokens::assign(const TokenRequest& request) {
   const auto encoded = [](const Json& json) {
     return encode_base64url(json.dump(-1, ' ', false, Json::error_handler_t::replace));
   };
-  std::string token = encoded(header) + '.' + encoded(claims);
+  return encoded(header) + '.' + encoded(claims);
+}
+
+Result<std::string> JwtTokens::sign(std::string token) const {
   const auto signature = key_.sign(token);
   if (!signature) return Error{Code::internal, "auth: signing a token failed"};
   token += '.';

@@ -23,6 +23,7 @@ class JwtTokens final : public TokenProvider {
 
   [[nodiscard]] std::string make_prefix() override { return {}; }
   [[nodiscard]] Result<std::string> assign(const TokenRequest& request) override;
+  [[nodiscard]] Result<std::string> sign(std::string token) const override;
   [[nodiscard]] bool is_kept() const override { return false; }
   [[nodiscard]] std::optional<Identity> check(std::string_view token,
                                               AuthRevision current) override;

@@ -25,7 +25,7 @@ struct SigningMethod {
 // HS, RS, PS and ES with 256, 384 and 512; EdDSA. Null for any other, "none" included.
 [[nodiscard]] const SigningMethod* find_signing_method(std::string_view name);
 
-// Thread: main.
+// Thread: any.
 class SigningKey {
  public:
   // `private_text`: PEM without a passphrase; for HMAC the secret itself. `public_text`: PEM of a

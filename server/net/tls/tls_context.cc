@@ -1,8 +1,11 @@
 #include "server/net/tls/tls_context.h"
 
 #include <algorithm>
+#include <atomic>
+#include <deque>
 #include <stdexcept>
 #include <string_view>
+#include <thread>
 
 #include <boost/asio/ssl/context.hpp>
 #include <openssl/err.h>
@@ -54,17 +57,30 @@ struct OwnedContext {
   explicit OwnedContext(const TlsServerSettings& settings)
       : certificate{settings.cert_file, settings.key_file},
         client_rules{settings.client_rules},
-        context{ssl::context::tls_server} {}
+        context{ssl::context::tls_server} {
+    // Half of the processors stay free for the clients that are connected already.
+    const unsigned count = std::clamp(std::thread::hardware_concurrency() / 2, 1u, 4u);
+    while (handshake_threads.size() < count) handshake_threads.emplace_back("handshakes");
+  }
   RenewableCertificate certificate;
   CertificateCheck client_rules;
   ssl::context context;
-  WorkerThread thread{"certificates"};  // last, so that it stops before the other members go
+  std::atomic<std::size_t> handshakes = 0;
+  // The threads come last, so that they stop before the other members go.
+  std::deque<WorkerThread> handshake_threads;
+  WorkerThread thread{"certificates"};
 };
 
 // The slot in which a context keeps its OwnedContext.
 int owner_index() {
   static const int index = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
   return index;
+}
+
+OwnedContext& owner_of(ssl::context& context) {
+  void* owned = SSL_CTX_get_ex_data(context.native_handle(), owner_index());
+  ENSURE(owned != nullptr);
+  return *static_cast<OwnedContext*>(owned);
 }
 
 // Tells the connection's wire about a refused certificate, because OpenSSL does not keep it.
@@ -209,14 +225,17 @@ std::shared_ptr<ssl::context> make_server_tls(const TlsServerSettings& settings)
 
 std::unique_ptr<BlockingCall<void>> renew_files(ssl::context& context, Executor& executor,
                                                 Callback<void(Status)> done) {
-  auto* owned =
-      static_cast<OwnedContext*>(SSL_CTX_get_ex_data(context.native_handle(), owner_index()));
-  ENSURE(owned != nullptr);
+  OwnedContext* owned = &owner_of(context);
   const auto renew = [owned] {
     owned->certificate.renew();
     return owned->client_rules.renew();
   };
   return std::make_unique<BlockingCall<void>>(executor, owned->thread, renew, std::move(done));
+}
+
+Executor& next_handshake_thread(ssl::context& context) {
+  OwnedContext& owned = owner_of(context);
+  return owned.handshake_threads[owned.handshakes++ % owned.handshake_threads.size()];
 }
 
 Status limit_protocols(const TlsServerSettings& settings, ssl::context& context) {

@@ -39,6 +39,10 @@ std::shared_ptr<boost::asio::ssl::context> make_server_tls(const TlsServerSettin
                                                               Executor& executor,
                                                               Callback<void(Status)> done);
 
+// One of the context's threads for the slow steps of handshakes, each in turn. Any thread may call
+// this. Requires: make_server_tls() has made the context.
+[[nodiscard]] Executor& next_handshake_thread(boost::asio::ssl::context& context);
+
 // Applies the versions and the cipher suites of the settings, also to the context of a client.
 [[nodiscard]] Status limit_protocols(const TlsServerSettings& settings,
                                      boost::asio::ssl::context& context);

@@ -1,6 +1,7 @@
 #include "server/net/tls/tls_wire.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <sys/socket.h>
 
@@ -15,15 +16,21 @@
 namespace quorate::net {
 namespace {
 
-// The state of the BIO through which OpenSSL reads and writes records. Reads go straight to the
-// socket. Writes collect in `unsent`, so that several records leave at once and OpenSSL never has
-// to retry a write.
+// The state of the BIO through which OpenSSL reads and writes records. Writes collect in `unsent`,
+// so that several records leave at once and OpenSSL never has to retry a write. Reads take from
+// `received` first. Only after the handshake do they go on to the socket.
 struct RecordLine {
   int socket;
-  std::string unsent;
+  std::string received{};
+  std::string unsent{};
   int error = 0;  // of the last read
+  bool is_shaking_hands = true;
   bool has_ended = false;
 };
+
+bool is_worth_retrying(int error) {
+  return error == EAGAIN || error == EWOULDBLOCK || error == EINTR;
+}
 
 RecordLine& line_of(BIO* bio) {
   return *static_cast<RecordLine*>(BIO_get_data(bio));
@@ -32,12 +39,20 @@ RecordLine& line_of(BIO* bio) {
 int read_records(BIO* bio, char* out, int capacity) {
   RecordLine& line = line_of(bio);
   BIO_clear_retry_flags(bio);
+  if (!line.received.empty()) {
+    const std::size_t size = line.received.copy(out, static_cast<std::size_t>(capacity));
+    line.received.erase(0, size);
+    line.received.shrink_to_fit();
+    return static_cast<int>(size);
+  }
+  if (line.is_shaking_hands) {
+    BIO_set_retry_read(bio);
+    return -1;
+  }
   const auto got = ::recv(line.socket, out, static_cast<std::size_t>(capacity), 0);
   line.error = got < 0 ? errno : 0;
   line.has_ended = got == 0;
-  if (line.error == EAGAIN || line.error == EWOULDBLOCK || line.error == EINTR) {
-    BIO_set_retry_read(bio);
-  }
+  if (is_worth_retrying(line.error)) BIO_set_retry_read(bio);
   return static_cast<int>(got);
 }
 
@@ -66,7 +81,7 @@ const BIO_METHOD* line_method() {
 
 class TlsWire final : public Wire {
  public:
-  TlsWire(int socket, SSL_CTX& context) : line_{socket, {}}, tls_{SSL_new(&context)} {
+  TlsWire(int socket, SSL_CTX& context) : line_{socket}, tls_{SSL_new(&context)} {
     ENSURE(tls_ != nullptr);
     BIO* bio = BIO_new(line_method());
     ENSURE(bio != nullptr);
@@ -78,12 +93,18 @@ class TlsWire final : public Wire {
   }
 
   Outcome open() override {
+    // Send first, so that a refused client is told why.
+    const Outcome sent = flush();
+    if (last_step_.stop == Stop::failure) return last_step_;
+    if (sent.stop != Stop::nothing) return sent;
+    return last_step_.stop == Stop::no_input ? receive_handshake() : last_step_;
+  }
+
+  void run_slow_step() override {
     ERR_clear_error();
     const int result = SSL_do_handshake(tls_.get());
-    Outcome out = result == 1 ? Outcome{} : stopped(result, 0);
-    // A refused client is told why.
-    if (const Outcome sent = flush(); out.stop != Stop::failure) out = first(sent, out);
-    return out;
+    last_step_ = result == 1 ? Outcome{} : stopped(result, 0);
+    line_.is_shaking_hands = result != 1;
   }
 
   [[nodiscard]] std::optional<std::string> client_name() const override {
@@ -145,6 +166,19 @@ class TlsWire final : public Wire {
   // Memory that stays for the next records.
   static constexpr std::size_t kKeptBytes = 2 * 1024;
 
+  Outcome receive_handshake() {
+    std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> bytes;
+    const auto got = ::recv(line_.socket, bytes.data(), bytes.size(), 0);
+    if (got > 0) {
+      line_.received.append(bytes.data(), static_cast<std::size_t>(got));
+      return {0, Stop::slow_step};
+    }
+    const int error = got < 0 ? errno : 0;
+    if (is_worth_retrying(error)) return {0, Stop::no_input};
+    has_failed_ = true;
+    return {0, Stop::failure, {error, boost::system::system_category()}};
+  }
+
   // Encrypts the beginning of `bytes`. The outcome's count starts at `before`.
   Outcome encrypt(std::string_view bytes, std::size_t before) {
     Outcome out{before};
@@ -199,13 +233,10 @@ class TlsWire final : public Wire {
     return {bytes, Stop::failure, {line_.error, boost::system::system_category()}};
   }
 
-  static Outcome first(const Outcome& one, const Outcome& other) {
-    return one.stop != Stop::nothing ? one : other;
-  }
-
   RecordLine line_;
   ClientCertificate refused_;  // set by the context's verify callback
   std::unique_ptr<SSL, Free> tls_;
+  Outcome last_step_{0, Stop::no_input};  // of the handshake
   bool has_failed_ = false;
 };
 

@@ -8,8 +8,8 @@
 #include "common/grpc/frame.h"
 #include "common/grpc/status.h"
 #include "server/metrics/metrics.h"
+#include "server/v3/rpc/decompressor.h"
 #include "server/v3/rpc/dispatch.h"
-#include "server/v3/rpc/gunzip.h"
 #include "server/v3/rpc/services.h"
 
 namespace quorate::v3 {
@@ -233,29 +233,29 @@ class GrpcResponder final : public net::Responder {
     context_.metrics.network.client_grpc_received_bytes.add(bytes.size());
     const Status status = splitter_.feed(bytes, [this](const grpc::Frame& frame) { take(frame); });
     if (!status) return call_->end(status.error());
-    count_buffered(splitter_.buffered_bytes());
+    count_buffered(waiting_bytes());
     if (!context_.services.request_budget.has_capacity_for(0)) {
       count_buffered(0);
       splitter_ = grpc::FrameSplitter{context_.message_bytes_max};
+      decompressor_.reset();
       call_->end(too_many_requests());
     }
   }
 
   void on_end() override {
     call_->body_complete();
-    if (!call_->is_open()) return;
-    if (const Status whole = splitter_.finish(); !whole) return call_->end(whole.error());
-    if (stream_ != nullptr) {
-      stream_->on_half_close();
-    } else if (!is_handled_) {
-      call_->end({Code::internal, "EOF"});  // no message at all
-    }
+    is_end_waiting_ = decompressor_ != nullptr && !decompressor_->is_idle();
+    if (!is_end_waiting_) take_end();
   }
 
   void on_writable() override { call_->writable(); }
   void on_cancelled() override { call_->gone(); }
 
  private:
+  [[nodiscard]] std::size_t waiting_bytes() const {
+    return splitter_.buffered_bytes() + (decompressor_ ? decompressor_->waiting_bytes() : 0);
+  }
+
   void count_buffered(std::size_t bytes) {
     context_.services.request_budget.give_back(std::exchange(buffered_bytes_, bytes));
     context_.services.request_budget.take(bytes);
@@ -276,12 +276,37 @@ class GrpcResponder final : public net::Responder {
   }
 
   void take(const grpc::Frame& frame) {
-    if (!frame.is_compressed) return take(frame.message);
-    const Status known =
-        grpc::check_compression(encoding_, encoding_ == "gzip", grpc::Receiver::server);
-    if (!known) return call_->end(known.error());
-    const auto message = gunzip(frame.message, context_.message_bytes_max);
+    if (frame.is_compressed) {
+      const Status known =
+          grpc::check_compression(encoding_, encoding_ == "gzip", grpc::Receiver::server);
+      if (!known) return call_->end(known.error());
+    } else if (decompressor_ == nullptr) {
+      return take(frame.message);
+    }
+    if (decompressor_ == nullptr) {
+      decompressor_ = std::make_unique<Decompressor>(
+          context_.services.offload, context_.message_bytes_max,
+          [this](const Result<std::string>& message) { take_decompressed(message); });
+    }
+    decompressor_->add(frame);
+  }
+
+  void take_decompressed(const Result<std::string>& message) {
+    const net::ResponderPtr self{this};  // the end of the call may drop the last other reference
+    count_buffered(waiting_bytes());
+    if (!call_->is_open()) return;
     message ? take(*message) : call_->end(message.error());
+    if (is_end_waiting_ && decompressor_->is_idle()) take_end();
+  }
+
+  void take_end() {
+    if (!call_->is_open()) return;
+    if (const Status whole = splitter_.finish(); !whole) return call_->end(whole.error());
+    if (stream_ != nullptr) {
+      stream_->on_half_close();
+    } else if (!is_handled_) {
+      call_->end({Code::internal, "EOF"});  // no message at all
+    }
   }
 
   void take(std::string_view message) {
@@ -298,9 +323,11 @@ class GrpcResponder final : public net::Responder {
   boost::intrusive_ptr<GrpcCall> call_;
   grpc::FrameSplitter splitter_;
   std::string encoding_;
+  std::unique_ptr<Decompressor> decompressor_;  // from the first compressed message on
   std::unique_ptr<StreamHandler> stream_;
   std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
   bool is_handled_ = false;
+  bool is_end_waiting_ = false;  // the request has ended behind messages that are still compressed
 };
 
 // Responds without a call: the request is not gRPC, or names an unknown method.

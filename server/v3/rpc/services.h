@@ -15,6 +15,7 @@
 #include "server/v3/rpc/call.h"
 #include "server/v3/rpc/lasting_calls.h"
 #include "server/v3/rpc/leader_gate.h"
+#include "server/v3/rpc/offload.h"
 #include "server/v3/rpc/respond.h"
 
 namespace quorate::v3 {
@@ -69,6 +70,7 @@ struct Services {
   Phase phase = Phase::serving;
   LeaderGate leader_gate{};
   V2Users v2_users{};
+  Offload offload{};
 
   // Call with the leader's response to each call that has passed the gate.
   template <class Value>

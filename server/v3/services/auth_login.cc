@@ -78,9 +78,21 @@ class Login : public net::Counted<Login> {
     if (!applied) return call_->fail(applied.error());
     // The auth store changed during the check, so the password may have changed.
     if (store().revision() != checked_at) return check();
+    std::string token = std::move(std::get<replica::Token>(applied->outcome).text);
+    const auth::TokenProvider& tokens = services_.replica.access().tokens();
+    if (tokens.is_kept()) return send(std::move(token), applied->revision);
+    services_.offload.run(
+        [&tokens, token = std::move(token)] { return tokens.sign(token); },
+        [self = Ptr{this}, revision = applied->revision](Result<std::string> with_signature) {
+          if (!with_signature) return self->call_->fail(with_signature.error());
+          self->send(*std::move(with_signature), revision);
+        });
+  }
+
+  void send(std::string token, Revision revision) {
     etcdserverpb::AuthenticateResponse response;
-    fill_header(services_.header_at(applied->revision), *response.mutable_header());
-    response.set_token(std::move(std::get<replica::Token>(applied->outcome).text));
+    fill_header(services_.header_at(revision), *response.mutable_header());
+    response.set_token(std::move(token));
     call_->send(Reply{response});
   }
 

@@ -198,8 +198,8 @@ TEST_CASE("signed tokens outlive the server, and end with the next change of use
   // A token that is signed with another key, and a token without a signature.
   const SystemClock clock;
   auth::JwtTokens strangers{clock, auth::load_test_key(method, auth::make_test_key(method)), 5min};
-  CHECK(server.put(*strangers.assign({"root", auth::AuthRevision{99}, {}, {}}), "mine") ==
-        kInvalid);
+  CHECK(server.put(*strangers.sign(*strangers.assign({"root", auth::AuthRevision{99}, {}, {}})),
+                   "mine") == kInvalid);
   const std::string unsigned_token = u.substr(0, u.rfind('.') + 1);
   CHECK(server.put(unsigned_token, "mine") == kInvalid);
 

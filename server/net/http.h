@@ -82,16 +82,16 @@ class Exchange : public Counted<Exchange> {
   // has left. Requires: the head allows it, and no response has begun.
   virtual void take_over() = 0;
 
-  // ---- Hints that an HTTP/1.1 connection needs from the application
+  // ---- Hints from the application; only HTTP/1.1 needs the first two
 
   // The response needs the complete request, so the body must arrive within the body timeout.
   virtual void limit_body_time() = 0;
   // The response may take any time. If the client closes its sending side, the session assumes that
   // the client has gone, because nothing else would show it.
   virtual void response_may_last() = 0;
-  // While the body is held, the session stops reading it. Chunks that have already arrived may
-  // still be delivered.
-  virtual void hold_body(bool /*is_held*/) {}
+  // While the body is held, the client must wait. Chunks that are on their way may still be
+  // delivered: over HTTP/2, up to the stream's window. Has no effect after take_over().
+  virtual void hold_body(bool is_held) = 0;
 
   // Bytes given to write() and not yet taken by the connection. The writer of a long response stops
   // at kBacklogBytes, and continues when Responder::on_writable() is called.

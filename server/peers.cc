@@ -63,14 +63,14 @@ http::ClientOptions peer_client_options(const config::Config& config) {
 Peers::Peers(const config::Config& config, const wal::Identity& me, peer::SnapshotStore& snapshots,
              net::Loop& loop, const Clock& clock, const Log& log, metrics::Network& metrics,
              std::function<void()> removed)
-    : events_{loop.context()}, removed_{std::move(removed)}, transport_{events_,
-                                                                        clock,
-                                                                        log,
-                                                                        identity_of(config, me),
-                                                                        options_of(config),
-                                                                        *this,
-                                                                        snapshots,
-                                                                        metrics} {}
+    : events_{loop.event_loop()}, removed_{std::move(removed)}, transport_{events_,
+                                                                           clock,
+                                                                           log,
+                                                                           identity_of(config, me),
+                                                                           options_of(config),
+                                                                           *this,
+                                                                           snapshots,
+                                                                           metrics} {}
 
 MemberId Peers::heir() const {
   if (!leads()) return {};

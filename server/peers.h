@@ -47,7 +47,7 @@ class Peers final : private replica::PeerListener {
   [[nodiscard]] std::optional<replica::Position> position() const override;
   void removed() override { removed_(); }
 
-  EventLoop events_;
+  EventLoop& events_;
   std::function<void()> removed_;
   replica::Replica* replica_ = nullptr;
   peer::Transport transport_;

@@ -31,7 +31,6 @@ class WalPort final : public replica::LogPort {
 
   void append(raft::Persist batch, Callback<void()> durable) override {
     if (under_way_++ == 0) progressed_ = clock_.now();
-    expect_writers(batch.entries.size());
     const wal::WrittenBy by = writer_of(batch);
     wal_.append(
         std::move(batch),
@@ -62,14 +61,6 @@ class WalPort final : public replica::LogPort {
     const bool is_one_change = batch.entries.size() == 1 && !batch.snapshot;
     return is_one_client && is_one_change && is_only_member_() ? wal::WrittenBy::caller
                                                                : wal::WrittenBy::log;
-  }
-
-  // Keeps the loop awake after a large batch, because its clients will soon send again. In a
-  // cluster the clients also wait for the network, so the pauses are too long to stay awake.
-  void expect_writers(std::size_t count) {
-    constexpr std::size_t kLargeBatch = 16;
-    constexpr std::chrono::microseconds kAwakeForEach{24};
-    if (count >= kLargeBatch && is_only_member_()) loop_.stay_awake(count * kAwakeForEach);
   }
 
   void count(const wal::WriteStats& stats) {

@@ -2,9 +2,11 @@
 
 #include <chrono>
 #include <csignal>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 
+#include "common/sys/event_loop.h"
 #include "common/text/hex.h"
 #include "common/version.h"
 #include "server/cluster.h"
@@ -44,6 +46,7 @@ struct Server::Parts {
 
   // Each part is built from those before it, and destroyed before them.
   Runtime runtime;
+  std::optional<SignalWatch> signal_watch;        // from start() until the storage is closed
   v3::MethodTable methods{runtime.metrics.grpc};  // outlives the calls that the replica holds
   Listeners listeners{runtime};  // before the storage: a port in use must leave no data directory
   Storage storage{runtime};
@@ -89,8 +92,9 @@ void Server::Parts::start() {
   });
   auto signals = requests_to_end();
   signals.push_back(SIGUSR1);
-  loop.on_signals(signals,
-                  [this](int signal) { signal == SIGUSR1 ? cluster.dump_to_log() : stop(signal); });
+  signal_watch.emplace(loop.event_loop(), signals, [this](int signal) {
+    signal == SIGUSR1 ? cluster.dump_to_log() : stop(signal);
+  });
   frontend.open();  // probes get a response before there is a quorum
 }
 

@@ -13,18 +13,12 @@ namespace quorate {
 namespace asio = boost::asio;
 
 struct EventLoop::State {
-  std::unique_ptr<asio::io_context> own;  // null if another owner runs the context
-  asio::io_context& context;
+  asio::io_context context{1};  // one thread runs it
   asio::executor_work_guard<asio::io_context::executor_type> guard{context.get_executor()};
   bool is_running = false;
-
-  State() : own{std::make_unique<asio::io_context>(1)}, context{*own} {}  // one thread runs it
-  explicit State(asio::io_context& c) : context{c} {}
 };
 
 EventLoop::EventLoop() : state_{std::make_unique<State>()} {}
-
-EventLoop::EventLoop(asio::io_context& context) : state_{std::make_unique<State>(context)} {}
 
 EventLoop::~EventLoop() = default;
 
@@ -37,7 +31,6 @@ void EventLoop::run_until(const std::function<bool()>& done) {
 }
 
 bool EventLoop::run_until(const std::function<bool()>& done, Instant deadline) {
-  ENSURE(state_->own != nullptr);
   ENSURE(!state_->is_running);
   state_->is_running = true;
   bool is_done = done();
@@ -52,7 +45,6 @@ bool EventLoop::run_until(const std::function<bool()>& done, Instant deadline) {
 }
 
 void EventLoop::run() {
-  ENSURE(state_->own != nullptr);
   ENSURE(!state_->is_running);
   state_->is_running = true;
   state_->context.restart();
@@ -133,7 +125,7 @@ struct SignalWatch::State {
   }
 };
 
-SignalWatch::SignalWatch(EventLoop& loop, std::initializer_list<int> signals,
+SignalWatch::SignalWatch(EventLoop& loop, const std::vector<int>& signals,
                          Callback<void(int)> on_signal)
     : state_{std::make_shared<State>(loop.context())} {
   for (const int number : signals) state_->signals.add(number);

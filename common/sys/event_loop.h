@@ -4,8 +4,8 @@
 
 #include <chrono>
 #include <functional>
-#include <initializer_list>
 #include <memory>
+#include <vector>
 
 #include "common/callback.h"
 #include "common/executor.h"
@@ -22,9 +22,6 @@ class EventLoop final : public Executor {
   using Instant = std::chrono::steady_clock::time_point;
 
   EventLoop();
-  // Wraps a context that another owner runs. The context must outlive this loop. Do not call run(),
-  // run_until() or stop() on such a loop.
-  explicit EventLoop(boost::asio::io_context& context);
   ~EventLoop() override;
 
   void post(Callback<void()> work) override;
@@ -67,7 +64,7 @@ class Timer {
 // Handles the given signals on the loop, instead of their default action, while it exists.
 class SignalWatch {
  public:
-  SignalWatch(EventLoop& loop, std::initializer_list<int> signals, Callback<void(int)> on_signal);
+  SignalWatch(EventLoop& loop, const std::vector<int>& signals, Callback<void(int)> on_signal);
   ~SignalWatch();
 
  private:

@@ -22,7 +22,6 @@ net_lib = static_library(
   'threads/message_batch.cc',
   'threads/channel.cc',
   'plain_wire.cc',
-  'loop/poller.cc',
   'port.cc',
   'probe_filter.cc',
   'threads/relay_back.cc',

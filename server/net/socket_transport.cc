@@ -8,7 +8,6 @@
 
 #include "common/sys/blocking_call.h"
 #include "server/net/loop/loop.h"
-#include "server/net/loop/poller.h"
 
 namespace quorate::net {
 namespace {
@@ -20,28 +19,24 @@ using Stop = Wire::Stop;
 constexpr std::size_t kDiscardedBytesMax = std::size_t{16} << 20;
 
 // The state that the transport shares with its handlers, which may run after the transport is gone.
-class SocketLine final : public std::enable_shared_from_this<SocketLine>, PolledSocket::User {
+class SocketLine final : public std::enable_shared_from_this<SocketLine> {
  public:
   SocketLine(StreamSocket socket, std::unique_ptr<Wire> wire, Loop& loop, Executor* worker)
-      : socket_{loop.poller(), socket.release(), *this},
-        wire_{std::move(wire)},
-        loop_{loop},
-        worker_{worker} {}
+      : socket_{std::move(socket)}, wire_{std::move(wire)}, loop_{loop}, worker_{worker} {}
 
   void set_user(TransportUser* user) { user_ = user; }
 
   void open() {
     const Wire::Outcome done = wire_->open();
     if (done.stop == Stop::slow_step) return start_slow_step();
-    if (is_temporary(done.stop)) return await(input_wait_, done.stop);
+    if (is_temporary(done.stop)) return await(done.stop, &SocketLine::open);
     if (done.stop != Stop::nothing) return closed(done.error);
-    is_opened_ = true;
     if (auto name = wire_->client_name()) user_->on_secured(*std::move(name));
     read_later();
   }
 
   std::size_t write(std::string_view bytes) {
-    if (output_wait_ != 0 || is_closing_ || !socket_.is_open()) return 0;
+    if (is_output_blocked_ || is_closing_ || !socket_.is_open()) return 0;
     const Wire::Outcome done = wire_->write(bytes);
     if (is_temporary(done.stop)) await_capacity(done.stop);
     if (done.stop == Stop::failure) fail_later(done.error);
@@ -66,7 +61,8 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   void close() {
     slow_step_.reset();
-    socket_.close();
+    error_code ignored;
+    socket_.close(ignored);
   }
 
  private:
@@ -76,26 +72,13 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   [[nodiscard]] bool is_used() const { return user_ != nullptr && socket_.is_open(); }
 
-  void await(Readiness& wait, Stop stop) {
-    wait = stop == Stop::no_capacity ? kWritable : kReadable;
-    tell_poller();
-  }
-  void tell_poller() {
-    if (const error_code error = socket_.wait_for(input_wait_ | output_wait_)) fail_later(error);
-  }
-
-  // A read usually ends by waiting for input again, so the poller has nothing to change.
-  void on_ready(Readiness ready) override {
-    const auto self = shared_from_this();
-    if ((output_wait_ & ready) != 0) {
-      output_wait_ = 0;
-      if (is_used()) on_capacity();
-    }
-    if ((input_wait_ & ready) != 0) {
-      input_wait_ = 0;
-      if (is_used()) is_opened_ ? read() : open();
-    }
-    tell_poller();
+  // With TLS, either direction may wait for the other.
+  void await(Stop stop, void (SocketLine::*next)()) {
+    const auto wanted = stop == Stop::no_input ? StreamSocket::wait_read : StreamSocket::wait_write;
+    socket_.async_wait(wanted, [self = shared_from_this(), next](error_code error) {
+      if (!self->is_used()) return;
+      error ? self->closed(error) : (*self.*next)();
+    });
   }
 
   // The worker skips the step if the connection has ended while the step waited.
@@ -124,7 +107,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   }
   void await_input(Stop stop) {
     is_reading_ = true;
-    await(input_wait_, stop);
+    await(stop, &SocketLine::read);
   }
 
   void read() {
@@ -147,7 +130,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
   // transport limits the wait.
   void discard() {
     const auto scratch = loop_.scratch();
-    const auto got = ::recv(socket_.descriptor(), scratch.data(), scratch.size(), 0);
+    const auto got = ::recv(socket_.native_handle(), scratch.data(), scratch.size(), 0);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return await_input(Stop::no_input);
     if (got <= 0) return closed({});
     discarded_ += static_cast<std::size_t>(got);
@@ -156,8 +139,11 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
 
   // ---- Output
 
-  void await_capacity(Stop stop) { await(output_wait_, stop); }
+  void await_capacity(Stop stop) {
+    if (!std::exchange(is_output_blocked_, true)) await(stop, &SocketLine::on_capacity);
+  }
   void on_capacity() {
+    is_output_blocked_ = false;
     if (is_closing_) return end_output();
     const Wire::Outcome done = wire_->write({});
     if (is_temporary(done.stop)) return await_capacity(done.stop);
@@ -168,13 +154,13 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
     const Wire::Outcome done = wire_->say_goodbye();
     if (is_temporary(done.stop)) return await_capacity(done.stop);
     const bool is_waiting = !is_input_ended_ && (client_may_send_ || is_output_under_way());
-    const bool is_shut = ::shutdown(socket_.descriptor(), SHUT_WR) == 0;
+    const bool is_shut = ::shutdown(socket_.native_handle(), SHUT_WR) == 0;
     if (done.stop != Stop::nothing || !is_shut || !is_waiting) closed({});
   }
 
   [[nodiscard]] bool is_output_under_way() {
     int bytes = 0;
-    return ::ioctl(socket_.descriptor(), SIOCOUTQ, &bytes) == 0 && bytes > 0;
+    return ::ioctl(socket_.native_handle(), SIOCOUTQ, &bytes) == 0 && bytes > 0;
   }
 
   // ---- The end
@@ -191,17 +177,14 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine>, Polled
     std::exchange(user_, nullptr)->on_closed(error ? error.message() : std::string{});
   }
 
-  PolledSocket socket_;
+  StreamSocket socket_;
   std::shared_ptr<Wire> wire_;  // shared with the worker during a slow step
   Loop& loop_;
   Executor* worker_;
   std::unique_ptr<BlockingCall<void>> slow_step_;
-  TransportUser* user_ = nullptr;  // null while nothing may be reported
-  // With TLS, either direction may wait for the other.
-  Readiness input_wait_ = 0;   // then open() or read() goes on
-  Readiness output_wait_ = 0;  // then on_capacity() is called
-  bool is_opened_ = false;     // the wire's open() has completed
-  bool is_reading_ = false;    // read() will be called
+  TransportUser* user_ = nullptr;   // null while nothing may be reported
+  bool is_reading_ = false;         // read() will be called
+  bool is_output_blocked_ = false;  // on_capacity() will be called
   bool is_paused_ = false;
   bool is_input_ended_ = false;
   bool is_failing_ = false;

@@ -48,7 +48,7 @@ class LocalLoop {
  private:
   net::TimerWheel timers_;
   net::Loop loop_;
-  EventLoop events_{loop_.context()};
+  EventLoop& events_ = loop_.event_loop();
   std::vector<std::shared_ptr<void>> kept_;
   std::function<bool()> done_;
 };

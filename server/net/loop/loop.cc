@@ -1,20 +1,15 @@
 #include "server/net/loop/loop.h"
 
-#include <algorithm>
 #include <list>
 #include <mutex>
-#include <sched.h>
 #include <utility>
 #include <vector>
 
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "server/net/loop/awake_budget.h"
-#include "server/net/loop/poller.h"
+#include "common/sys/event_loop.h"
 
 namespace quorate::net {
 namespace asio = boost::asio;
@@ -35,11 +30,6 @@ using Steady = std::chrono::steady_clock::time_point;
 Steady newest_end(std::chrono::milliseconds time) {
   const auto now = std::chrono::steady_clock::now();
   return now - now.time_since_epoch() % time;
-}
-
-bool has_one_processor() {
-  cpu_set_t allowed;
-  return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_COUNT(&allowed) == 1;
 }
 
 struct Ticker {
@@ -71,48 +61,17 @@ struct Ticker {
 }  // namespace
 
 struct Loop::State {
-  asio::io_context context{1};
-  asio::executor_work_guard<asio::io_context::executor_type> guard{context.get_executor()};
-  Poller poller{context};
+  EventLoop event_loop;
+  asio::io_context& context = event_loop.context();
   std::vector<Callback<void()>> deferred;  // until after the present event
   std::list<std::function<void()>> hooks;  // a hook may add another
-  AwakeBudget awake;
-  // On one processor, polling would delay the threads that the loop waits for.
-  bool may_stay_awake = !has_one_processor();
   std::uint64_t events = 0;
   std::list<Ticker> tickers;
-  asio::signal_set signals{context};
-  std::function<void(int)> on_signal;
   std::unique_ptr<char[]> scratch = std::make_unique_for_overwrite<char[]>(kScratchBytes);
 
   std::mutex mutex;  // guards `posted`, which other threads add to
   std::vector<Callback<void()>> posted;
   std::vector<Callback<void()>> running;
-
-  void await_signal() {
-    signals.async_wait([this](boost::system::error_code error, int signal) {
-      if (error) return;
-      on_signal(signal);
-      await_signal();
-    });
-  }
-
-  // These three handle one event. False if none came, or if the loop was stopped.
-  bool poll_event() { return poller.serve_one() || context.poll_one() > 0; }
-  bool await_event() {
-    return !context.stopped() && (poller.serve_one() || await_awake() || context.run_one() > 0);
-  }
-  bool await_awake() {
-    if (awake.allowance().count() == 0) return false;
-    Steady now = std::chrono::steady_clock::now();
-    for (const Steady end = now + awake.allowance(); now < end;) {
-      if (poll_event()) return true;
-      ::sched_yield();  // the log's thread or a client may be waiting for this processor
-      const Steady before = std::exchange(now, std::chrono::steady_clock::now());
-      awake.spend(before, now);
-    }
-    return false;
-  }
 
   void run_deferred() {
     while (!deferred.empty()) {
@@ -160,10 +119,6 @@ void Loop::after_event(Callback<void()> work) {
   state_->deferred.push_back(std::move(work));
 }
 
-void Loop::stay_awake(std::chrono::nanoseconds time) {
-  if (state_->may_stay_awake) state_->awake.earn(time, std::chrono::steady_clock::now());
-}
-
 std::uint64_t Loop::events() const {
   return state_->events;
 }
@@ -180,19 +135,13 @@ void Loop::at_pace(std::chrono::milliseconds period,
   state_->tickers.emplace_back(state_->context, period, std::move(tick)).arm(1);
 }
 
-void Loop::on_signals(const std::vector<int>& signals, std::function<void(int)> callback) {
-  for (const int signal : signals) state_->signals.add(signal);
-  state_->on_signal = std::move(callback);
-  state_->await_signal();
-}
-
 void Loop::run() {
   State& state = *state_;
-  while (state.await_event()) {
+  while (state.context.run_one() > 0) {
     const auto end = std::chrono::steady_clock::now() + kTurnMax;
     ++state.events;
     state.run_deferred();
-    for (int i = 1; i < kHandlersPerTurn && state.poll_event(); ++i) {
+    for (int i = 1; i < kHandlersPerTurn && state.context.poll_one() > 0; ++i) {
       ++state.events;
       state.run_deferred();
       if (std::chrono::steady_clock::now() >= end) break;
@@ -210,8 +159,8 @@ boost::asio::io_context& Loop::context() {
   return state_->context;
 }
 
-Poller& Loop::poller() {
-  return state_->poller;
+EventLoop& Loop::event_loop() {
+  return state_->event_loop;
 }
 
 std::span<char> Loop::scratch() {

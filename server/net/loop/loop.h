@@ -1,4 +1,4 @@
-// The event loop of the main thread. Work that arrives together is handled together: one turn runs
+// Runs an EventLoop in turns. Work that arrives together is handled together: one turn runs
 // everything that is ready, then the turn's end hooks (propose a batch, send what was written).
 #pragma once
 
@@ -15,9 +15,11 @@ namespace boost::asio {
 class io_context;
 }
 
-namespace quorate::net {
+namespace quorate {
+class EventLoop;
+}
 
-class Poller;
+namespace quorate::net {
 
 // Thread: the thread that calls run(); post() and stop() may be called from any.
 class Loop final : public Executor {
@@ -35,10 +37,6 @@ class Loop final : public Executor {
   // after the last hook. Only on the loop's thread.
   void after_event(Callback<void()> work);
 
-  // Announces that events will come in quick succession. The loop may poll instead of sleeping for
-  // a total of `time`, because a wake-up costs more than a short pause. Only on the loop's thread.
-  void stay_awake(std::chrono::nanoseconds time);
-
   // The number of events so far: ready sockets, timers, posted work. Only on the loop's thread.
   [[nodiscard]] std::uint64_t events() const;
 
@@ -49,9 +47,6 @@ class Loop final : public Executor {
   void at_pace(std::chrono::milliseconds period,
                std::function<std::uint64_t(std::uint64_t periods)> tick);
 
-  // Calls back on the loop when the process gets one of these signals.
-  void on_signals(const std::vector<int>& signals, std::function<void(int)> callback);
-
   // Drops the posted work that has not run. Requires: the loop is stopped.
   void discard();
 
@@ -60,7 +55,8 @@ class Loop final : public Executor {
   void stop();
 
   [[nodiscard]] boost::asio::io_context& context();
-  [[nodiscard]] Poller& poller();
+  // For timers, signals and outgoing connections. Only this class may run it.
+  [[nodiscard]] EventLoop& event_loop();
   // A buffer for one read of any connection. Its content is valid until the handler returns.
   [[nodiscard]] std::span<char> scratch();
 

@@ -16,6 +16,15 @@ namespace {
 
 constexpr const char* kTimeIsUp = "context deadline exceeded";
 
+// etcd's client takes every status 5xx for a missing leader.
+CallError server_error(const std::string& endpoint, const Response& response) {
+  const bool is_busy = response.body.find("too many requests") != std::string::npos;
+  return {fmt::format("client: etcd member {} has {}", endpoint,
+                      is_busy ? "too many requests" : "no leader"),
+          {},
+          false};
+}
+
 // Words the error as Go's net package does: "dial tcp 127.0.0.1:2379: connect: connection refused".
 CallError reached_nobody(const Url& server, const std::string& reason) {
   const bool is_lookup = reason.starts_with("lookup ");
@@ -124,10 +133,7 @@ CallResult<Response> Cluster::ask(const Call& call, Instant until, Tries tries) 
       first_ = at;
       return response;
     }
-    CallError trouble =
-        response
-            ? CallError{fmt::format("client: etcd member {} has no leader", endpoint), {}, false}
-            : response.error();
+    CallError trouble = response ? server_error(endpoint, *response) : response.error();
     if (trouble.text == kTimeIsUp) return trouble;
     const bool may_repeat = trouble.is_unsent || call.is_idempotent || call.method == "GET";
     const bool is_last = i + 1 == count;

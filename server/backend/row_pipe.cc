@@ -71,10 +71,17 @@ RowPipe::Batch RowPipe::next() {
 }
 
 void RowPipe::take_all(const std::function<void(const mvcc::Row&)>& take) {
+  std::exception_ptr refusal;
   for (Batch batch = next(); !batch.empty(); batch = next()) {
-    for (const Item& item : batch) take(*item.row);
+    if (refusal) continue;  // the producer uses this pipe until its last batch
+    try {
+      for (const Item& item : batch) take(*item.row);
+    } catch (...) {
+      refusal = std::current_exception();
+    }
   }
   full_.close();  // waits until the producer has left the queue
+  if (refusal) std::rethrow_exception(refusal);
   if (failure_) std::rethrow_exception(failure_);
 }
 

@@ -22,7 +22,8 @@ class RowPipe {
 
   // ---- The consumer
 
-  // Returns after the producer has called close(). Rethrows the producer's failure.
+  // Ends only after the producer has called close(). Rethrows the failure of `take` or of the
+  // producer.
   void take_all(const std::function<void(const mvcc::Row&)>& take);
 
  private:

@@ -1,5 +1,6 @@
 #include "server/net/connection.h"
 
+#include <cerrno>
 #include <sys/socket.h>
 
 #include <boost/asio/ssl/context.hpp>
@@ -54,6 +55,8 @@ void Connection::await_first_byte() {
     if (self == nullptr || self->socket_ == nullptr) return;
     char first = 0;
     const auto got = ::recv(self->socket_->native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+    // Asio may report an event of a closed socket for the next new one.
+    if (!error && got < 0 && errno == EAGAIN) return self->await_first_byte();
     if (error || got != 1) return self->give_up();
     const bool is_tls = first == kTlsHandshake;
     if (!is_tls && !self->accepts_.plain) return self->give_up();

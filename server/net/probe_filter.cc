@@ -1,6 +1,7 @@
 #include "server/net/probe_filter.h"
 
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <sys/socket.h>
 #include <utility>
@@ -38,13 +39,22 @@ void ProbeFilter::add(StreamSocket socket, const Endpoint& from) {
   if (candidates_.size() == kCandidatesMax) decide(*candidates_.front());
   const auto candidate = std::make_shared<Candidate>(std::move(socket), from);
   candidates_.push_back(candidate);
-  const auto decide_if_waiting = [this, weak = std::weak_ptr{candidate}] {
+  timers_.arm(candidate->deadline, kFirstBytesTimeout, [this, weak = std::weak_ptr{candidate}] {
     if (const auto waiting = weak.lock()) decide(*waiting);
+  });
+  await_bytes(candidate);
+}
+
+void ProbeFilter::await_bytes(const std::shared_ptr<Candidate>& candidate) {
+  const auto on_event = [this, weak = std::weak_ptr{candidate}](boost::system::error_code error) {
+    const auto waiting = weak.lock();
+    if (waiting == nullptr) return;
+    // Asio may report an event of a closed socket for the next new one.
+    char first = 0;
+    const auto got = ::recv(waiting->socket.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+    !error&& got < 0 && errno == EAGAIN ? await_bytes(waiting) : decide(*waiting);
   };
-  timers_.arm(candidate->deadline, kFirstBytesTimeout, decide_if_waiting);
-  candidate->socket.async_wait(
-      StreamSocket::wait_read,
-      [decide_if_waiting](boost::system::error_code) { decide_if_waiting(); });
+  candidate->socket.async_wait(StreamSocket::wait_read, on_event);
 }
 
 void ProbeFilter::decide(Candidate& candidate) {

@@ -31,6 +31,7 @@ class ProbeFilter {
 
  private:
   struct Candidate;
+  void await_bytes(const std::shared_ptr<Candidate>& candidate);
   void decide(Candidate& candidate);
 
   TimerWheel& timers_;

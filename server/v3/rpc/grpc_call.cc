@@ -289,12 +289,20 @@ class GrpcResponder final : public net::Responder {
           [this](const Result<std::string>& message) { take_decompressed(message); });
     }
     decompressor_->add(frame);
+    pace_client();
+  }
+
+  // A stream must not send faster than the worker decompresses.
+  void pace_client() {
+    const bool is_behind = stream_ != nullptr && !decompressor_->is_idle();
+    if (std::exchange(is_held_, is_behind) != is_behind) exchange_->hold_body(is_behind);
   }
 
   void take_decompressed(const Result<std::string>& message) {
     const net::ResponderPtr self{this};  // the end of the call may drop the last other reference
     count_buffered(waiting_bytes());
     if (!call_->is_open()) return;
+    pace_client();
     message ? take(*message) : call_->end(message.error());
     if (is_end_waiting_ && decompressor_->is_idle()) take_end();
   }
@@ -327,6 +335,7 @@ class GrpcResponder final : public net::Responder {
   std::unique_ptr<StreamHandler> stream_;
   std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
   bool is_handled_ = false;
+  bool is_held_ = false;
   bool is_end_waiting_ = false;  // the request has ended behind messages that are still compressed
 };
 

@@ -17,7 +17,7 @@ namespace quorate::v3 {
 // Thread: main. The worker must stop before the loop is destroyed.
 class Offload {
  public:
-  static constexpr std::size_t kWaitingMax = 16384;  // more fail with "too many requests"
+  static constexpr std::size_t kWaitingMax = 1024;  // more fail with "too many requests"
 
   // Runs each computation inside run(), for programs without threads.
   Offload() = default;

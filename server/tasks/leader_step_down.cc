@@ -9,6 +9,9 @@ namespace {
 constexpr std::chrono::minutes kPause{1};
 // Members that stop together may hand the leadership back and forth.
 constexpr int kTransfersBeforeStopMax = 2;
+// A former leader stays this long before it stops. It still has to pass on the proposals that
+// followers forwarded during the transfer, or before they had heard of the new leader.
+constexpr std::chrono::milliseconds kForwardingTime{300};
 
 }  // namespace
 
@@ -17,9 +20,12 @@ bool LeaderStepDown::before_stop() {
     const MemberId leader = replica_.raft_status().leader;
     if (leader == MemberId{} || leader == replica_.config().id) return false;
     timeout_.disarm();
+    forwards_until_ = clock_.now() + kForwardingTime;
   }
   const MemberId heir = peers_.heir();
-  if (heir == MemberId{} || transfers_before_stop_ == kTransfersBeforeStopMax) return true;
+  if (heir == MemberId{} || transfers_before_stop_ == kTransfersBeforeStopMax) {
+    return clock_.now() >= forwards_until_;
+  }
   ++transfers_before_stop_;
   // A transfer that has failed is not repeated.
   timers_.arm(timeout_, election_timeout_,

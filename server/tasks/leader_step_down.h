@@ -28,7 +28,8 @@ class LeaderStepDown {
         log_{std::move(log)} {}
 
   // Call repeatedly while this member stops, because it may become the leader meanwhile. Returns
-  // false while a leadership transfer is under way, for at most one election timeout.
+  // false while a leadership transfer is under way, for at most one election timeout, and for a
+  // moment after it.
   [[nodiscard]] bool before_stop();
   // Call from time to time. `log_waits` is how long the log's disk has had pending writes without
   // finishing one. A full disk refuses puts: see docs/limits.md.
@@ -43,6 +44,7 @@ class LeaderStepDown {
   Log log_;
   net::Timer timeout_;  // armed during a transfer that before_stop() started
   int transfers_before_stop_ = 0;
+  Clock::Steady forwards_until_{};
   std::optional<Clock::Steady> last_transfer_;
 };
 

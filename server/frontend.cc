@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/sys/heap.h"
-#include "common/version.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
 #include "server/process.h"
@@ -78,7 +77,6 @@ v3::Services Frontend::make_services(Storage& storage) {
           .limits = {.txn_ops_max = static_cast<int>(config.limits.max_txn_ops),
                      .slow_request = config.checks.warning_unary_request_duration,
                      .response_timeout = listeners_.limits.response_timeout},
-          .server_version = std::string{kApiVersion},
           .has_certificate_users = config.client_tls.client_cert_auth,
           .log = runtime_.log,
           .phase = v3::Phase::starting,

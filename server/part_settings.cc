@@ -15,11 +15,6 @@ namespace {
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
-// "3.5.30" -> "3.5.0": clusters agree on minor versions only.
-std::string cluster_version_of(std::string_view version) {
-  return std::string{version.substr(0, version.rfind('.'))} + ".0";
-}
-
 std::size_t reader_count(const config::StorageConfig& storage) {
   if (storage.reader_threads > 0) return static_cast<std::size_t>(storage.reader_threads);
   return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, 4);
@@ -73,6 +68,8 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.raft.id = identity.member;
   out.raft.election_ticks = static_cast<std::uint32_t>(config.raft.election_ticks());
   out.raft.pre_vote = config.raft.pre_vote;
+  // The new member may be an etcd, and old entries may be of a version that it cannot apply.
+  out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;
   out.learners_max =
       static_cast<std::size_t>(std::max<std::int64_t>(0, config.cluster.max_learners));

@@ -26,7 +26,11 @@ constexpr std::chrono::milliseconds kLastWords{500};
 constexpr std::chrono::milliseconds kStopStep{10};
 
 void set_constant_metrics(const config::Config& config, MemberId id, metrics::Server& server) {
-  server.version.with({std::string{kApiVersion}}).set(1);
+  server.quorate_version.with({std::string{project_version()}}).set(1);
+  for (const config::FeatureInfo& each : config::all_features()) {
+    server.feature_enabled.with({std::string{each.name}, std::string{stage_name(each.stage)}})
+        .set(config.features.enabled(each.feature) ? 1 : 0);
+  }
   server.go_version.with({std::string{kGoVersion}}).set(1);
   server.id.with({to_hex(id)}).set(1);
   server.quota_backend_bytes.set(static_cast<double>(config.storage.quota_backend_bytes));

@@ -74,7 +74,16 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
          std::move(done));
   }
   void finish(Callback<void(Status)> done) override {
-    work([&to = job_->receiver] { return to.finish(); }, std::move(done));
+    work([&to = job_->receiver] { return to.finish(); },
+         [&owner = owner_, begun = begun_, arrived = std::chrono::steady_clock::now(),
+          done = std::move(done)](const Status& status) mutable {
+           if (status && owner.replica_ != nullptr) {
+             replica::Counters& counters = owner.replica_->state().counters();
+             counters.snapshots_received.add(std::chrono::steady_clock::now() - begun);
+             counters.snapshots_finished.add(std::chrono::steady_clock::now() - arrived);
+           }
+           done(status);
+         });
   }
 
  private:
@@ -99,6 +108,7 @@ class Snapshots::Incoming final : public peer::IncomingSnapshot {
 
   Snapshots& owner_;
   std::unique_ptr<Job> job_;
+  const Clock::Steady begun_ = std::chrono::steady_clock::now();
 };
 
 void Snapshots::stop() {

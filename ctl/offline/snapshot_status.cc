@@ -39,14 +39,18 @@ Status add_keys(const boltfile::File& file, SnapshotStatus& status) {
   return {};
 }
 
-// Servers before 3.6 do not write the storage version.
+// Clusters before 3.6 do not write the storage version. etcd has it in `meta`, Quorate in
+// `cluster`.
 Result<std::string> storage_version(const boltfile::File& file) {
-  const auto bucket = file.bucket("meta");
-  if (!bucket) return bucket.error();
-  if (!*bucket) return std::string{};
-  const auto version = (*bucket)->find("storageVersion");
-  if (!version) return version.error();
-  return std::string{version->value_or("")};
+  for (const char* name : {"meta", "cluster"}) {
+    const auto bucket = file.bucket(name);
+    if (!bucket) return bucket.error();
+    if (!*bucket) continue;
+    const auto version = (*bucket)->find("storageVersion");
+    if (!version) return version.error();
+    if (*version) return std::string{**version};
+  }
+  return std::string{};
 }
 
 }  // namespace

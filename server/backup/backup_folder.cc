@@ -116,7 +116,7 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion
 
   SnapshotInfo info{.path = {}, .origin = origin_, .occasion = occasion};
   try {
-    backend::EtcdSnapshot snapshot{backend_path, is_cancelled};
+    backend::EtcdSnapshot snapshot{backend_path, is_cancelled, backend::EtcdSnapshot::Use::backup};
     // The clock is read second, so that the file holds nothing later than its time.
     info.point = {snapshot.meta().applied, {}, clock.wall()};
     const auto bytes =

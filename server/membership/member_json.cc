@@ -53,6 +53,7 @@ std::string to_json(const MemberChange& change) {
   if (member.is_learner) json["isLearner"] = true;
   if (!member.name.empty()) json["name"] = member.name;
   if (!member.client_urls.empty()) json["clientURLs"] = member.client_urls;
+  if (member.command_level > 0) json["commandLevel"] = member.command_level;
   if (change.is_promotion) json["isPromote"] = true;
   if (change.learners_max) json["maxLearners"] = *change.learners_max;
   return escape_html(json.dump(-1, ' ', false, Json::error_handler_t::replace));
@@ -74,6 +75,10 @@ Result<MemberChange> parse_member(std::string_view json) {
   if (const auto most = object.find("maxLearners");
       most != object.end() && most->is_number_unsigned()) {
     change.learners_max = most->get<std::size_t>();
+  }
+  if (const auto level = object.find("commandLevel");
+      level != object.end() && level->is_number_unsigned()) {
+    change.member.command_level = level->get<unsigned>();
   }
   if (const auto name = object.find("name"); name != object.end() && name->is_string()) {
     change.member.name = name->get<std::string>();

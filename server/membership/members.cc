@@ -83,12 +83,27 @@ Status Members::remove(MemberId id) {
   return {};
 }
 
-bool Members::set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls) {
+bool Members::set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls,
+                             unsigned command_level) {
   const auto found = members_.find(id);
   if (found == members_.end()) return false;
   found->second.name = std::move(name);
   found->second.client_urls = std::move(client_urls);
+  found->second.command_level = command_level;
   return true;
+}
+
+bool Members::all_know(unsigned level) const {
+  return std::ranges::all_of(
+      members_, [level](const auto& each) { return each.second.command_level >= level; });
+}
+
+std::vector<MemberId> Members::without_level() const {
+  std::vector<MemberId> ids;
+  for (const auto& [id, member] : members_) {
+    if (member.command_level == 0 && !member.client_urls.empty()) ids.push_back(id);
+  }
+  return ids;
 }
 
 void Members::restore(Member member) {

@@ -14,12 +14,22 @@
 
 namespace quorate::membership {
 
+// Numbers the sets of commands that releases of Quorate can apply. Each member publishes its level.
+// A release that adds a kind of command raises this number, and proposes that kind only while
+// Members::all_know() the new level.
+//
+//   0  etcd of the cluster's version, or a release of Quorate that publishes no level
+//   1  the commands of etcd 3.4 to 3.7, and version 2's at any cluster version
+inline constexpr unsigned kCommandLevel = 1;
+
 struct Member {
   MemberId id;
   std::string name;                      // empty until the member has started
   std::vector<std::string> peer_urls;    // sorted
   std::vector<std::string> client_urls;  // empty until the member has started
   bool is_learner = false;
+  // Decides only what is proposed, never what an entry does: snapshots from etcd lack it.
+  unsigned command_level = 0;
 
   friend bool operator==(const Member&, const Member&) = default;
 };
@@ -33,6 +43,10 @@ class Members {
   [[nodiscard]] bool is_removed(MemberId id) const { return removed_.contains(id); }
   [[nodiscard]] std::vector<Member> list() const;  // by id
   [[nodiscard]] std::size_t size() const { return members_.size(); }
+  // True if every member has published at least this command level.
+  [[nodiscard]] bool all_know(unsigned level) const;
+  // The members that have started without publishing a command level, by id.
+  [[nodiscard]] std::vector<MemberId> without_level() const;
 
   // These apply committed changes. After an error nothing has changed, and the change must be a
   // no-op for Raft too.
@@ -43,7 +57,8 @@ class Members {
   [[nodiscard]] Status update(MemberId id, std::vector<std::string> peer_urls, bool is_learner);
   [[nodiscard]] Status remove(MemberId id);
   // Sets the attributes that a member publishes once it runs. False if `id` is not a member.
-  bool set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls);
+  bool set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls,
+                      unsigned command_level = 0);
 
   // For start-up: restores the members that the backend holds.
   void restore(Member member);

@@ -40,7 +40,7 @@ struct Network {
 };
 
 // How long sending to watchers takes. Names: etcd_debugging_server_watch_send_loop_<field>_seconds.
-// Nothing updates these; they exist because etcd has them.
+// Updated by the main thread before a scrape.
 struct WatchSendLoop {
   explicit WatchSendLoop(Registry& registry);
 

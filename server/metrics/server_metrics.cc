@@ -118,7 +118,12 @@ Server::Server(Registry& r)
       feature_enabled{r,
                       "etcd_server_feature_enabled",
                       "Whether or not a feature is enabled. 1 is enabled, 0 is not.",
-                      {"name", "stage"}} {}
+                      {"name", "stage"}},
+      quorate_version{
+          r,
+          "quorate_version",
+          "Which release of Quorate is running. 1 for 'version' label with current release.",
+          {"version"}} {}
 
 void Server::count_request(RequestType type, std::string_view client_version) {
   if (client_version != recent_version_) {

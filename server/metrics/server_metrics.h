@@ -53,6 +53,7 @@ struct Server {
   Family<Gauge> id;               // server_id, hexadecimal
   Family<Gauge> cluster_version;  // etcd_cluster_version: cluster_version; earlier ones are 0
   Family<Gauge> feature_enabled;  // name, stage
+  Family<Gauge> quorate_version;  // quorate_version: version; etcd has none
 
   // `client_version` comes from the client, so it may be any text. Thread: main.
   void count_request(RequestType type, std::string_view client_version);

@@ -28,7 +28,7 @@ struct Disk {
 struct Snap {
   explicit Snap(Registry& registry);
 
-  // ---- Nothing updates these; they exist because etcd has them.
+  // The two of `db` time received snapshots. The others time etcd's .snap files, and stay empty.
   Histogram fsync_duration;
   Histogram db_fsync_duration;
   Histogram db_save_total_duration;
@@ -65,20 +65,18 @@ struct Mvcc {
   Gauge slow_watcher;  // not caught up
   Gauge pending_events;
   Counter events;                    // (d) .._total, sent to watchers
-  Histogram index_compaction_pause;  // (d) .._duration_milliseconds; never updated
+  Histogram index_compaction_pause;  // (d) .._duration_milliseconds
 
-  // ---- Updated by the main thread before a scrape, except the two histograms, which stay empty.
-  Gauge db_total_size;            // .._in_bytes: the file; also (d)
-  Gauge db_total_size_in_use;     // .._in_bytes
-  Gauge db_compaction_last;       // (d), Unix seconds
-  Counter db_compaction_keys;     // (d) .._total
-  Histogram db_compaction_pause;  // (d) .._duration_milliseconds
-  Histogram db_compaction_total;  // (d) .._duration_milliseconds
-
-  // ---- Nothing updates these; they exist because etcd has them.
-  Gauge db_open_read_transactions;
-  Histogram hash_duration;      // .._seconds
-  Histogram hash_rev_duration;  // .._seconds
+  // ---- Updated by the main thread before a scrape.
+  Gauge db_total_size;              // .._in_bytes: the file; also (d)
+  Gauge db_total_size_in_use;       // .._in_bytes
+  Gauge db_compaction_last;         // (d), Unix seconds
+  Counter db_compaction_keys;       // (d) .._total
+  Histogram db_compaction_pause;    // (d) .._duration_milliseconds
+  Histogram db_compaction_total;    // (d) .._duration_milliseconds
+  Gauge db_open_read_transactions;  // of bbolt; stays 0
+  Histogram hash_duration;          // .._seconds
+  Histogram hash_rev_duration;      // .._seconds
 };
 
 // Names: etcd_debugging_lease_<field>_total. Updated by the main thread.

@@ -31,6 +31,7 @@ void Transport::set_members(const membership::Members& members) {
   }
   std::map<MemberId, std::unique_ptr<Peer>> before = std::exchange(peers_, {});
   for (const membership::Member& member : members.list()) {
+    show_as_known(member.id, 1);  // as in etcd, this member too
     if (member.id == context_.me.member) continue;
     auto& peer = peers_[member.id];
     peer = std::move(before[member.id]);
@@ -39,7 +40,6 @@ void Transport::set_members(const membership::Members& members) {
       continue;
     }
     traffic_.followers[member.id];
-    show_as_known(member.id, 1);
     peer = std::make_unique<Peer>(context_, member.id, member.peer_urls, snapshots_);
     context_.log.info("added remote peer", {{"local-member-id", to_hex(context_.me.member)},
                                             {"remote-peer-id", to_hex(member.id)},

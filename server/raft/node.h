@@ -28,6 +28,7 @@ struct Config {
   std::uint32_t heartbeat_ticks = 1;
   bool pre_vote = true;
   bool check_quorum = true;
+  bool sends_snapshot_to_empty = false;  // a follower without entries never gets the whole log
   std::size_t append_bytes_max = std::size_t{1} << 20;  // entries of one message, at least one
   std::uint32_t inflight_messages_max = 512;            // unacknowledged appends per follower
   // Limits the size of uncommitted proposals, and so the log's memory. Further ones are dropped.

@@ -11,7 +11,8 @@ bool Node::State::try_send_append(Tracker::Peer& peer, IfEmpty if_empty) {
   if (progress.is_paused()) return false;
   const Index previous = progress.next().prev();
   const std::optional<Term> previous_term = log.term_of(previous);
-  if (!previous_term) return try_send_snapshot(peer);
+  const bool is_empty = previous == Index{} && config.sends_snapshot_to_empty;
+  if (!previous_term || is_empty) return try_send_snapshot(peer);
 
   Message append{.type = MessageType::append,
                  .to = peer.id,

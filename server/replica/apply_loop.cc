@@ -46,7 +46,9 @@ void ApplyLoop::run() {
   is_running_ = false;
   if (applied_ != before) {
     ENSURE(applied_ <= core_.consensus.node().commit_index());
-    if (core_.clock.now() - begun > kSlowApply) ++core_.state.counters().slow_applies;
+    const auto took = core_.clock.now() - begun;
+    core_.state.counters().applies.took(took);
+    if (took > kSlowApply) ++core_.state.counters().slow_applies;
     core_.consensus.step(raft::Applied{applied_});
   }
   core_.reads.index_queue().applied(applied_);

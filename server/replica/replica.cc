@@ -167,10 +167,10 @@ void Replica::hash_kv(Revision at, KvHashed done) {
   hasher_.find(at, std::move(done));
 }
 
-void Replica::set_cluster_version(std::string_view version) {
+void Replica::set_cluster_version(std::string_view version, CommandDone done) {
   thread_checker_.check();
-  if (lifecycle_.is_stopped()) return;
-  proposer_.publish(version_key(version), [](const Command&, const Result<Applied>&) {});
+  if (lifecycle_.is_stopped()) return done(Command{}, stopped());
+  proposer_.publish(version_key(version), std::move(done));
 }
 
 // ---- The backend

@@ -51,8 +51,8 @@ class Replica final {
   [[nodiscard]] bool is_at_rest() const;
   void flush();  // call at the end of every turn: proposes and writes what has accumulated
   void backend_advanced(const BackendWritten& written);  // more of the backend is durable
-  // Proposes the version that all members understand. The leader calls this.
-  void set_cluster_version(std::string_view version);
+  // Proposes a cluster version. Requires: all members understand it.
+  void set_cluster_version(std::string_view version, CommandDone done);
   // Fails all waiting requests with "server stopped".
   void stop();
 

@@ -6,8 +6,12 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
 
 #include "server/raft/node.h"
+#include "server/replica/durations.h"
 
 namespace quorate::replica {
 
@@ -51,7 +55,30 @@ struct Counters {
   std::uint64_t leases_renewed = 0;
   std::uint64_t leases_expired = 0;
   TtlCounts lease_ttls;
-  std::chrono::seconds last_compaction{0};  // since 1970
+  std::chrono::seconds last_compaction{0};                 // since 1970
+  std::uint64_t promotions = 0;                            // of learners, while this member leads
+  std::map<std::string, std::uint64_t> failed_promotions;  // by the error's text
+
+  ApplyTimes applies;
+  // Unary calls, by the index of their method. `type` is empty until the first call.
+  struct Requests {
+    std::string_view type;
+    DurationsBySuccess<1000> times;
+  };
+  std::array<Requests, 64> requests{};
+  DurationsBySuccess<100> range_reads;
+  std::chrono::nanoseconds last_key_read{};  // the last timed read of a single key
+  HashTimes hashes;
+  HashTimes kv_hashes;
+  Durations<500> index_compaction_slices;
+  Durations<1000> backend_compactions;  // the deletion of the rows
+  Durations<100'000> compactions;
+  Durations<100'000> snapshots_received;
+  Durations<1000> snapshots_finished;  // from the last byte until the file is durable
+  Durations<1000> watch_sends;         // of the events of one turn
+  Durations<1000> watch_sends_per_event;
+  Durations<1000> watch_requests;
+  Durations<1000> watch_progress;
 };
 
 }  // namespace quorate::replica

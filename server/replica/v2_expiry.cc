@@ -1,6 +1,7 @@
 #include "server/replica/v2_expiry.h"
 
 #include "server/replica/consensus.h"
+#include "server/replica/members/dialect.h"
 #include "server/replica/propose/proposer.h"
 
 namespace quorate::replica {
@@ -9,7 +10,7 @@ void V2Expiry::tick() {
   if (is_expiring_ || core_.consensus.node().role() != raft::Role::leader) return;
   if (!core_.state.leases().expiry().is_primary()) return;
   const auto due = core_.state.v2_store().expiry_due(core_.clock.wall());
-  if (!due) return;
+  if (!due || !may_propose_v2(core_.state)) return;
   is_expiring_ = true;
   core_.proposer.propose({.operation = v2store::Operation::expire, .time = *due},
                          [this](const Result<V2Outcome>&) { is_expiring_ = false; });

@@ -1,5 +1,5 @@
-// Sets the cluster version, which is the version of the oldest member. The leader proposes it, and
-// raises it once all members have been upgraded.
+// The leader gives a new cluster the version of its oldest member, and carries out a downgrade. It
+// never raises a version that is decided: only the operator closes the way back to an older member.
 #pragma once
 
 #include <optional>
@@ -20,6 +20,8 @@ class ClusterVersionMonitor {
   void tick();  // about once a second
 
  private:
+  void decide();
+  void continue_downgrade();
   // The oldest version among the members. Nothing while a peer is inactive or its version is
   // unknown.
   [[nodiscard]] std::optional<std::string> oldest() const;

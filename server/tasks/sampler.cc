@@ -1,13 +1,18 @@
 #include "server/tasks/sampler.h"
 
+#include <algorithm>
+#include <cmath>
 #include <fstream>
+#include <numeric>
 #include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "common/ensure.h"
 #include "common/sys/heap.h"
 #include "common/text/hex.h"
+#include "common/version.h"
 #include "server/config/machine.h"
 
 namespace quorate {
@@ -34,11 +39,80 @@ void sample_raft(const replica::Replica& replica, metrics::Server& out) {
   raise(out.read_indexes_failed, replica.reads().index_queue().timeouts());
 }
 
+void set_all_to_zero(metrics::Family<metrics::Gauge>& family) {
+  std::vector<std::vector<std::string>> known;
+  family.for_each([&](const auto& labels, const auto&) { known.push_back(labels); });
+  for (const auto& labels : known) family.with(labels).set(0);
+}
+
+void sample_versions(const std::string& cluster_version, metrics::Server& out) {
+  set_all_to_zero(out.version);
+  out.version.with({std::string{spoken_version(cluster_version)}}).set(1);
+  if (cluster_version.empty()) return;
+  set_all_to_zero(out.cluster_version);
+  // "3.5.0" shows as "3.5".
+  out.cluster_version.with({cluster_version.substr(0, cluster_version.rfind('.'))}).set(1);
+}
+
+void sample_promotions(const replica::Counters& counters, metrics::Server& out) {
+  raise(out.learner_promote_successes, counters.promotions);
+  for (const auto& [reason, count] : counters.failed_promotions) {
+    raise(out.learner_promote_failures.with({reason}), count);
+  }
+}
+
+// `Unit` is that of the metric.
+template <class Unit = std::ratio<1>, std::uint64_t First>
+void mirror(const replica::Durations<First>& from, metrics::Histogram& to) {
+  using Amount = std::chrono::duration<double, Unit>;
+  ENSURE(std::abs(Amount{from.kFirst}.count() / to.buckets().bounds[0] - 1) < 1e-9);
+  const auto overflow = from.counts.begin() + to.buckets().count;
+  std::vector<std::uint64_t> counts{from.counts.begin(), overflow};
+  counts.push_back(std::accumulate(overflow, from.counts.end(), std::uint64_t{}));
+  to.mirror(counts, Amount{from.total}.count());
+}
+
+// The label `success` follows the given ones. As in etcd, a series appears with its first value.
+template <std::uint64_t First>
+void mirror(const replica::DurationsBySuccess<First>& from, metrics::Family<metrics::Histogram>& to,
+            const std::vector<std::string>& labels) {
+  for (const bool is_success : {false, true}) {
+    const auto& times = from[is_success ? 1 : 0];
+    if (std::ranges::max(times.counts) == 0) continue;
+    auto all = labels;
+    all.emplace_back(is_success ? "true" : "false");
+    mirror(times, to.with(all));
+  }
+}
+
+void sample_requests(const replica::Counters& counters, metrics::Server& out) {
+  for (std::size_t kind = 0; kind < std::variant_size_v<replica::Request>; ++kind) {
+    const std::string op{replica::kind_name(kind)};
+    mirror(counters.applies.of(kind), out.apply_duration, {op == "V2" ? "v2" : "v3", op});
+  }
+  for (const auto& each : counters.requests) {
+    if (!each.type.empty()) mirror(each.times, out.request_duration, {std::string{each.type}});
+  }
+  mirror(counters.range_reads, out.range_duration, {});
+}
+
+void sample_durations(const replica::Counters& counters, metrics::Metrics& out) {
+  mirror(counters.hashes, out.mvcc.hash_duration);
+  mirror(counters.kv_hashes, out.mvcc.hash_rev_duration);
+  mirror<std::milli>(counters.index_compaction_slices, out.mvcc.index_compaction_pause);
+  mirror<std::milli>(counters.backend_compactions, out.mvcc.db_compaction_pause);
+  mirror<std::milli>(counters.compactions, out.mvcc.db_compaction_total);
+  mirror(counters.snapshots_received, out.snap.db_save_total_duration);
+  mirror(counters.snapshots_finished, out.snap.db_fsync_duration);
+  mirror(counters.watch_sends, out.watch_send_loop.watch_stream_duration);
+  mirror(counters.watch_sends_per_event, out.watch_send_loop.watch_stream_duration_per_event);
+  mirror(counters.watch_requests, out.watch_send_loop.control_stream_duration);
+  mirror(counters.watch_progress, out.watch_send_loop.progress_duration);
+}
+
 // An alarm that was raised once stays in the metrics, with the value 0 after it is cleared.
 void sample_alarms(const replica::Replica& replica, metrics::Server& out) {
-  std::vector<std::vector<std::string>> known;
-  out.alarms.for_each([&](const auto& labels, const auto&) { known.push_back(labels); });
-  for (const auto& labels : known) out.alarms.with(labels).set(0);
+  set_all_to_zero(out.alarms);
   for (const auto& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     out.alarms.with({to_hex(alarm.member), etcdserverpb::AlarmType_Name(alarm.type)}).set(1);
   }
@@ -137,11 +211,10 @@ nlohmann::ordered_json command_line() {
 }  // namespace
 
 void sample(const replica::Replica& replica, metrics::Metrics& metrics) {
-  // "3.5.0" shows as "3.5".
-  const std::string& version = replica.cluster_version();
-  if (!version.empty()) {
-    metrics.server.cluster_version.with({version.substr(0, version.rfind('.'))}).set(1);
-  }
+  sample_versions(replica.cluster_version(), metrics.server);
+  sample_promotions(replica.counters(), metrics.server);
+  sample_requests(replica.counters(), metrics.server);
+  sample_durations(replica.counters(), metrics);
   sample_raft(replica, metrics.server);
   sample_alarms(replica, metrics.server);
   sample_store(replica, metrics.mvcc);

@@ -97,6 +97,10 @@ bool Hub::flush() {
   return has_more;
 }
 
+std::uint64_t Hub::events_sent() const {
+  return context_->events_sent;
+}
+
 Stats Hub::stats() const {
   std::size_t parked = 0;
   std::size_t pending = 0;

@@ -62,7 +62,8 @@ class Hub {
   // without waiting: then call it again in a later turn.
   bool flush();
 
-  [[nodiscard]] Stats stats() const;
+  [[nodiscard]] Stats stats() const;  // visits every stream
+  [[nodiscard]] std::uint64_t events_sent() const;
   void dump(std::ostream& out) const;
 
  private:

@@ -15,12 +15,12 @@ def cases(prefix, names, path, reason, **options):
 
 # ---- The version we speak
 
-VERSION = "we speak the API of 3.5, and clients probe features by the version"
+VERSION = "a new cluster speaks the API of 3.7, and clients probe features by the version"
 VERSIONS = [
-    Accepted("*", "messages[0].version", VERSION, etcd="3.4.23", quorate="3.5.*"),
-    Accepted("*", "*body.version", VERSION, etcd="3.4.23", quorate="3.5.*"),
-    Accepted("*", "*body.etcdserver", VERSION, etcd="3.4.23", quorate="3.5.*"),
-    Accepted("*", "*body.etcdcluster", VERSION, etcd="3.4.0", quorate="3.5.0"),
+    Accepted("*", "messages[0].version", VERSION, etcd="3.4.23", quorate="3.7.*"),
+    Accepted("*", "*body.version", VERSION, etcd="3.4.23", quorate="3.7.*"),
+    Accepted("*", "*body.etcdserver", VERSION, etcd="3.4.23", quorate="3.7.*"),
+    Accepted("*", "*body.etcdcluster", VERSION, etcd="3.4.0", quorate="3.7.0"),
 ]
 
 # ---- Where 3.5 responds differently from 3.4
@@ -67,6 +67,7 @@ SINCE_3_5 = [
         "body.*",
         "editors put a byte-order mark in front of the JSON that curl sends",
     ),
+    Accepted("*", "*.hash_revision", "told since 3.6", etcd=ABSENT),
     Accepted("gateway/*/maintenance/hashkv*", "*", "a path since 3.5"),
     Accepted(
         "kv_compact/Maintenance/HashKV revision=5",

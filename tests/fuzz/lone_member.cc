@@ -91,7 +91,7 @@ struct LoneMember::Parts {
   net::TimerWheel timers;
   http::ResponseBudget space{4 << 20, limits.response_timeout, timers};
   http::RequestBudget request_budget{space.bytes_max()};
-  v3::Services services{replica, ports, passwords, space, request_budget, {}, "3.5.0"};
+  v3::Services services{replica, ports, passwords, space, request_budget, {}};
   peer::Traffic traffic;
   v2::Context v2_context{replica, passwords, space, request_budget, clock, traffic};
   v3::Application application{

@@ -23,8 +23,8 @@ std::optional<etcdserverpb::InternalRaftRequest> request_in(const raft::Entry& e
   if (entry.type != raft::EntryType::normal || entry.data.empty()) return {};
   etcdserverpb::InternalRaftRequest request;
   const auto data = entry.data.view();
-  const bool is_one =
-      request.ParseFromArray(data.data(), static_cast<int>(data.size())) && request.has_header();
+  const bool is_one = request.ParseFromArray(data.data(), static_cast<int>(data.size())) &&
+                      !request.has_v2() && request.has_header();
   if (!is_one) return {};  // a v2 request
   return request;
 }

@@ -75,7 +75,7 @@ struct World {
   net::TimerWheel timers;
   http::ResponseBudget budget{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
   http::RequestBudget request_budget{budget.bytes_max()};
-  Services services{*member.replica, maintenance, passwords, budget, request_budget, {}, "3.5.0"};
+  Services services{*member.replica, maintenance, passwords, budget, request_budget, {}};
   Method method;
 };
 

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "common/byte_order.h"
+#include "common/version.h"
 #include "server/backend/row_scan.h"
 #include "server/backend/schema.h"
 #include "server/backend/snapshot/v2_source.h"
@@ -139,10 +140,23 @@ std::unique_ptr<PairSource> source_of(Database& database, std::string_view bucke
   return std::make_unique<boltfile::PairList>();  // a bucket that this version does not have
 }
 
+std::unique_ptr<PairSource> versions_of_backup(Database& database) {
+  auto pairs = std::make_unique<boltfile::PairList>();
+  Statement row{database, "SELECT value FROM cluster WHERE CAST(key AS TEXT) = 'clusterVersion'"};
+  if (!row.step()) return pairs;
+  const std::string version{row.bytes(0)};
+  const bool is_newer = minor_of(version) > 5;
+  pairs->add("clusterVersion", is_newer ? "3.5.0" : version);
+  if (is_newer) pairs->add("storageVersion", version);
+  return pairs;
+}
+
 }  // namespace
 
-EtcdSnapshot::EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled)
+EtcdSnapshot::EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled,
+                           Use use)
     : is_cancelled_{is_cancelled},
+      use_{use},
       database_{backend_path, Database::Access::scan},
       transaction_{database_} {
   // A transaction sees the state at its first read, so read now.
@@ -161,7 +175,9 @@ Result<boltfile::FileWriter> EtcdSnapshot::plan(
     std::vector<boltfile::FileWriter::BucketSource> extra) {
   auto buckets = std::move(extra);
   for (const char* bucket : kEtcdBuckets) {
-    sources_.push_back(source_of(database_, bucket, is_cancelled_));
+    const bool is_versions = use_ == Use::backup && std::string_view{bucket} == "cluster";
+    sources_.push_back(is_versions ? versions_of_backup(database_)
+                                   : source_of(database_, bucket, is_cancelled_));
     buckets.push_back({bucket, sources_.back().get()});
   }
   if (V2Source::has_nodes(database_)) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,8 +21,14 @@ namespace quorate::backend {
 // Sees the backend as it was at construction. Thread: one thread. Failures throw SqliteError.
 class EtcdSnapshot {
  public:
+  // etcd keeps the cluster version of a file that it restores, and refuses to start if that version
+  // is above its own. So a backup says at most 3.5 there, and has no downgrade. From 3.6 on, the
+  // real version is under `storageVersion` in the bucket `cluster`, where etcd does not look.
+  enum class Use : std::uint8_t { member, backup };
+
   // The writer fails soon after any thread sets `is_cancelled`. The flag must outlive this object.
-  EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled);
+  EtcdSnapshot(const std::string& backend_path, const std::atomic<bool>& is_cancelled,
+               Use use = Use::member);
 
   [[nodiscard]] SnapshotMeta meta() { return meta_of(database_); }
   // The v2 store, including the members, in the form that members send to each other.
@@ -34,6 +41,7 @@ class EtcdSnapshot {
 
  private:
   const std::atomic<bool>& is_cancelled_;
+  Use use_;
   Database database_;
   Transaction transaction_;
   std::vector<std::unique_ptr<boltfile::PairSource>> sources_;

@@ -73,7 +73,7 @@ void SnapshotSpool::run() {
 
 Status SnapshotSpool::make() {
   try {
-    EtcdSnapshot snapshot{backend_path_, is_dropped_};
+    EtcdSnapshot snapshot{backend_path_, is_dropped_, EtcdSnapshot::Use::backup};
     auto writer = snapshot.plan();
     if (!writer) return writer.error();
     outlet_.begin(writer->database_bytes());

@@ -1,6 +1,7 @@
 // Users and roles as replicated state, and the tokens that logins create.
 #include <utility>
 
+#include "common/version.h"
 #include "server/replica/apply/state_machine.h"
 
 namespace quorate::replica {
@@ -25,9 +26,10 @@ std::optional<auth::Bucket> auth_bucket(Bucket bucket) {
   return std::nullopt;
 }
 
-// Since 3.5, etcd numbers a token with the index of the entry before the login's own.
-Index token_number(Index entry) {
-  return Index{entry.value() - 1};
+// etcd 3.4 numbers a token with the index of the login's entry, and later versions with the index
+// before. A token is valid on other members only if they number it alike.
+Index token_number(Index entry, std::string_view cluster_version) {
+  return minor_of(cluster_version) == 4 ? entry : entry.prev();
 }
 
 }  // namespace
@@ -35,9 +37,9 @@ Index token_number(Index entry) {
 Result<Applied> StateMachine::run(const Work& work,
                                   const etcdserverpb::InternalAuthenticateRequest& request) {
   auth::Store& store = access_.store();
-  auto token = store.authenticate(
-      {request.name(), store.revision(), request.simple_token(), token_number(work.index)},
-      work.waiting);
+  auto token = store.authenticate({request.name(), store.revision(), request.simple_token(),
+                                   token_number(work.index, cluster_version_)},
+                                  work.waiting);
   if (!token) return token.error();
   return applied(Token{std::move(*token)});
 }

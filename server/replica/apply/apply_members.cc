@@ -45,11 +45,13 @@ void StateMachine::say_capabilities() const {
 }
 
 Result<Applied> StateMachine::run(const Work& /*work*/,
-                                  const membershippb::ClusterMemberAttrSetRequest& request) {
+                                  const membershippb::ClusterMemberAttrSetRequest& request,
+                                  unsigned command_level) {
   const MemberId id{request.member_id()};
   const auto& attributes = request.member_attributes();
   const bool is_member = members_.set_attributes(
-      id, attributes.name(), {attributes.client_urls().begin(), attributes.client_urls().end()});
+      id, attributes.name(), {attributes.client_urls().begin(), attributes.client_urls().end()},
+      command_level);
   if (is_member) {
     save_member(id);
     enter({published_key(*members_.find(id))});

@@ -8,12 +8,16 @@
 namespace quorate::replica {
 
 Result<Applied> StateMachine::run(const Work& work, const V2CommandPtr& request) {
-  if (const auto published = published_by(*request)) {
-    return std::visit([&](const auto& each) { return run(work, each); }, *published);
+  const auto published = published_by(*request);
+  if (!published) return applied(v2_store_.apply(*request));
+  if (const auto* const member = std::get_if<PublishedMember>(&*published)) {
+    return run(work, member->request, member->command_level);
   }
-  return applied(v2_store_.apply(*request));
+  return run(work, std::get<membershippb::ClusterVersionSetRequest>(*published));
 }
 
+// Adds the members and the cluster version to the v2 store if they are missing. They are missing if
+// an older version wrote the backend, or if it came from a snapshot.
 void StateMachine::complete_v2_store() {
   if (v2_store_.tree().find("/0/members") != nullptr) return;
   for (const auto& member : members_.list()) {

@@ -69,7 +69,9 @@ std::optional<Published> published_member(std::string_view hex_id, std::string_v
       if (url.is_string()) attributes.add_client_urls(url.get<std::string>());
     }
   }
-  return request;
+  const auto level = object.find("commandLevel");
+  const bool has_level = level != object.end() && level->is_number_unsigned();
+  return PublishedMember{std::move(request), has_level ? level->get<unsigned>() : 0};
 }
 
 }  // namespace
@@ -84,6 +86,14 @@ v2store::Command changed_key(const membership::Member& member) {
 
 v2store::Command published_key(const membership::Member& member) {
   return write(Operation::set, member_key(member.id, kAttributes), attributes(member));
+}
+
+v2store::Command publication(const membership::Member& member) {
+  std::string json = attributes(member);
+  json.pop_back();
+  if (json != "{") json += ',';
+  json += R"("commandLevel":)" + std::to_string(member.command_level) + '}';
+  return write(Operation::set, member_key(member.id, kAttributes), json);
 }
 
 std::vector<v2store::Command> keys_of_removal(MemberId id) {

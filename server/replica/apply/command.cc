@@ -1,5 +1,6 @@
 #include "server/replica/apply/command.h"
 
+#include <algorithm>
 #include <array>
 #include <type_traits>
 #include <utility>
@@ -8,19 +9,24 @@
 #include "common/parse_message.h"
 #include "common/wire.h"
 #include "proto/raft.pb.h"
+#include "server/replica/apply/cluster_keys.h"
 
 namespace quorate::replica {
 namespace {
 
 constexpr std::uint32_t kHeaderField = 100;
 
-// Field numbers of InternalRaftRequest, in the order of the variant's alternatives. The last
-// alternative, the v2 request, is encoded separately and has no number here.
-constexpr std::size_t kKinds = std::variant_size_v<Request> - 1;
+// Field numbers of InternalRaftRequest, in the order of the variant's alternatives. The last two
+// alternatives have no number here.
+constexpr std::size_t kKinds = std::variant_size_v<Request> - 2;
 constexpr std::array<std::uint32_t, kKinds> kFields{
     4,    5,    6,    7,    8,    9,    10,   11,                            // keys, leases, alarms
     1000, 1011, 1012, 1100, 1101, 1103, 1104, 1105, 1200, 1201, 1203, 1204,  // users and roles
     1300, 1301, 1302};                                                       // the cluster
+
+// range, auth_status, user_get, user_list, role_list, role_get, and downgrade_version_test, which
+// etcd's tests propose.
+constexpr std::array<std::uint32_t, 7> kLoggedReadFields{3, 1013, 1102, 1106, 1107, 1202, 9900};
 
 std::size_t header_size(const CommandHeader& header) {
   return wire::number_size(1, header.id.value()) +
@@ -73,6 +79,24 @@ std::size_t kind_of_field(std::uint32_t number) {
   return kind;
 }
 
+// etcd 3.4 knows only the v2 request, and 3.7 only the newer one. Each crashes on an entry with
+// just the other, and a member that has not started yet may be either. So the entry holds both: up
+// to 3.6 etcd applies the field `v2` and looks no further, and 3.7 skips that field.
+std::string in_both_forms(const v2store::Command& command, const Published& published) {
+  constexpr std::uint32_t kV2Field = 2;
+  etcdserverpb::InternalRaftRequest newer;
+  newer.mutable_header()->set_id(command.id.value());
+  if (const auto* const member = std::get_if<PublishedMember>(&published)) {
+    *newer.mutable_cluster_member_attr_set() = member->request;
+  } else {
+    *newer.mutable_cluster_version_set() =
+        std::get<membershippb::ClusterVersionSetRequest>(published);
+  }
+  std::string data;
+  wire::append_bytes(kV2Field, v2store::encode_command(command), data);
+  return data + newer.SerializeAsString();
+}
+
 raft::ConfChangeType raft_type_of(raftpb::ConfChangeType type) {
   switch (type) {
     case raftpb::ConfChangeRemoveNode:
@@ -117,9 +141,41 @@ Command make_command(CommandHeader header, Request request, std::string_view wir
 Command make_command(v2store::Command request) {
   Command command;
   command.header.id = request.id;
-  command.data = SharedBytes{v2store::encode_command(request)};
+  const auto published = published_by(request);
+  command.data = SharedBytes{published ? in_both_forms(request, *published)
+                                       : v2store::encode_command(request)};
   command.request = std::make_shared<const v2store::Command>(std::move(request));
   return command;
+}
+
+std::string_view kind_name(std::size_t index) {
+  static constexpr auto kNames = std::to_array<std::string_view>({"Put",
+                                                                  "DeleteRange",
+                                                                  "Txn",
+                                                                  "Compaction",
+                                                                  "LeaseGrant",
+                                                                  "LeaseRevoke",
+                                                                  "Alarm",
+                                                                  "LeaseCheckpoint",
+                                                                  "AuthEnable",
+                                                                  "AuthDisable",
+                                                                  "Authenticate",
+                                                                  "AuthUserAdd",
+                                                                  "AuthUserDelete",
+                                                                  "AuthUserChangePassword",
+                                                                  "AuthUserGrantRole",
+                                                                  "AuthUserRevokeRole",
+                                                                  "AuthRoleAdd",
+                                                                  "AuthRoleDelete",
+                                                                  "AuthRoleGrantPermission",
+                                                                  "AuthRoleRevokePermission",
+                                                                  "ClusterVersionSet",
+                                                                  "ClusterMemberAttrSet",
+                                                                  "DowngradeInfoSet",
+                                                                  "V2",
+                                                                  "unknown"});
+  static_assert(kNames.size() == std::variant_size_v<Request>);
+  return kNames[index];
 }
 
 RequestId command_id(std::string_view data) {
@@ -151,7 +207,12 @@ Result<Command> decode_command(SharedBytes data, Clock::Wall now) {
       return Error{Code::data_loss, "the header of an entry of the log cannot be parsed"};
     }
     const std::size_t kind = kind_of_field(field->number);
-    if (kind == kFields.size()) continue;
+    if (kind == kFields.size()) {
+      if (std::ranges::count(kLoggedReadFields, field->number) == 0) continue;
+      command.request = LoggedRead{};
+      is_known = true;
+      continue;
+    }
     if (!parse_kind(kind, field->bytes, command.request, std::make_index_sequence<kKinds>{})) {
       return Error{Code::data_loss, "a request in the log cannot be parsed"};
     }

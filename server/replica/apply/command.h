@@ -35,18 +35,25 @@ struct CommandHeader {
 // A v2 request, shared by the waiting caller and the state machine.
 using V2CommandPtr = std::shared_ptr<const v2store::Command>;
 
-// One alternative for each kind of entry, in the order of kFields in command.cc.
-using Request = std::variant<
-    PutView, etcdserverpb::DeleteRangeRequest, TxnPtr, etcdserverpb::CompactionRequest,
-    etcdserverpb::LeaseGrantRequest, etcdserverpb::LeaseRevokeRequest, etcdserverpb::AlarmRequest,
-    etcdserverpb::LeaseCheckpointRequest, etcdserverpb::AuthEnableRequest,
-    etcdserverpb::AuthDisableRequest, etcdserverpb::InternalAuthenticateRequest,
-    etcdserverpb::AuthUserAddRequest, etcdserverpb::AuthUserDeleteRequest,
-    etcdserverpb::AuthUserChangePasswordRequest, etcdserverpb::AuthUserGrantRoleRequest,
-    etcdserverpb::AuthUserRevokeRoleRequest, etcdserverpb::AuthRoleAddRequest,
-    etcdserverpb::AuthRoleDeleteRequest, etcdserverpb::AuthRoleGrantPermissionRequest,
-    etcdserverpb::AuthRoleRevokePermissionRequest, membershippb::ClusterVersionSetRequest,
-    membershippb::ClusterMemberAttrSetRequest, membershippb::DowngradeInfoSetRequest, V2CommandPtr>;
+// etcd sends some reads through the log, such as the list of users. Only the member that proposed
+// one needs its result, so applying it does nothing. Quorate never proposes one.
+struct LoggedRead {};
+
+// One alternative for each kind of entry, in the order of kFields in command.cc. Before you add
+// one, see membership::kCommandLevel.
+using Request =
+    std::variant<PutView, etcdserverpb::DeleteRangeRequest, TxnPtr, etcdserverpb::CompactionRequest,
+                 etcdserverpb::LeaseGrantRequest, etcdserverpb::LeaseRevokeRequest,
+                 etcdserverpb::AlarmRequest, etcdserverpb::LeaseCheckpointRequest,
+                 etcdserverpb::AuthEnableRequest, etcdserverpb::AuthDisableRequest,
+                 etcdserverpb::InternalAuthenticateRequest, etcdserverpb::AuthUserAddRequest,
+                 etcdserverpb::AuthUserDeleteRequest, etcdserverpb::AuthUserChangePasswordRequest,
+                 etcdserverpb::AuthUserGrantRoleRequest, etcdserverpb::AuthUserRevokeRoleRequest,
+                 etcdserverpb::AuthRoleAddRequest, etcdserverpb::AuthRoleDeleteRequest,
+                 etcdserverpb::AuthRoleGrantPermissionRequest,
+                 etcdserverpb::AuthRoleRevokePermissionRequest,
+                 membershippb::ClusterVersionSetRequest, membershippb::ClusterMemberAttrSetRequest,
+                 membershippb::DowngradeInfoSetRequest, V2CommandPtr, LoggedRead>;
 
 struct Command {
   CommandHeader header;
@@ -58,11 +65,15 @@ struct Command {
 // bytes. The fields are in ascending order, as other members write them.
 // Requires: `wire` is what `request` was parsed from.
 [[nodiscard]] Command make_command(CommandHeader header, Request request, std::string_view wire);
-// The same for a v2 request.
+// The same for a v2 request. A write of the cluster's own nodes gets a form that every etcd
+// from 3.4 to 3.7 applies.
 [[nodiscard]] Command make_command(v2store::Command request);
 // The size of the data that make_command() would build.
 [[nodiscard]] std::size_t encoded_size(const CommandHeader& header, const Request& request,
                                        std::size_t wire_size);
+
+// etcd's name for the alternative of Request with this index, for metrics: "Put".
+[[nodiscard]] std::string_view kind_name(std::size_t index);
 
 // Returns the request id in an entry's data, or 0 if there is none. Cheap.
 [[nodiscard]] RequestId command_id(std::string_view data);

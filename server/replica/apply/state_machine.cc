@@ -10,6 +10,8 @@ namespace quorate::replica {
 using etcdserverpb::CompactionRequest;
 using etcdserverpb::DeleteRangeRequest;
 
+static_assert(std::variant_size_v<Request> <= ApplyTimes::kKindsMax);
+
 StateMachine::StateMachine(Options options, auth::TokenProvider& tokens, const Clock& clock,
                            Log log)
     : options_{std::move(options)},
@@ -39,9 +41,12 @@ Result<Applied> StateMachine::apply(const Work& work) {
   const Command& command = work.command;
   Status allowed = access_.permits(command.header.who, command.request);
   if (allowed) allowed = check_alarms(command.request);
-  if (!allowed) return allowed.error();
-  if (options_.marks_entries) mark(work);
-  return std::visit([&](const auto& request) { return run(work, request); }, command.request);
+  if (allowed && options_.marks_entries) mark(work);
+  const auto run_it = [&](const auto& request) { return run(work, request); };
+  Result<Applied> result =
+      allowed ? std::visit(run_it, command.request) : Result<Applied>{allowed.error()};
+  counters_.applies.count(command.request.index(), result.has_value());
+  return result;
 }
 
 void StateMachine::mark(const Work& work) {

@@ -106,9 +106,11 @@ class StateMachine {
     return applied();
   }
   Result<Applied> run(const Work& work, const membershippb::ClusterVersionSetRequest& request);
-  Result<Applied> run(const Work& work, const membershippb::ClusterMemberAttrSetRequest& request);
+  Result<Applied> run(const Work& work, const membershippb::ClusterMemberAttrSetRequest& request,
+                      unsigned command_level = 0);
   Result<Applied> run(const Work& work, const membershippb::DowngradeInfoSetRequest& request);
   Result<Applied> run(const Work& work, const V2CommandPtr& request);
+  Result<Applied> run(const Work& /*work*/, const LoggedRead& /*request*/) { return applied(); }
   [[nodiscard]] Status check_alarms(const Request& request) const;
   void mark(const Work& work);
   void raise(const Alarm& alarm);
@@ -123,8 +125,6 @@ class StateMachine {
   void restore(const mvcc::Row& row);
   void take(PreparedRows& prepared);
   [[nodiscard]] Status restore_access(const std::vector<BucketChange>& rows);
-  // Adds the members and the cluster version to the v2 store if they are missing. They are missing
-  // if an older version wrote the backend, or if it came from a snapshot.
   void complete_v2_store();
   void save(lease::RecordChange change);
   void save_access();

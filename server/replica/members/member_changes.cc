@@ -9,6 +9,7 @@
 #include "server/membership/reconfiguration.h"
 #include "server/replica/consensus.h"
 #include "server/replica/errors.h"
+#include "server/replica/members/dialect.h"
 #include "server/replica/propose/proposer.h"
 
 namespace quorate::replica {
@@ -38,7 +39,8 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
   member.is_learner = kind == membership::MemberKind::learner;
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
-    const membership::MemberChange change{member, false, core_.config.learners_max};
+    const membership::MemberChange change{member, false,
+                                          learner_limit(core_.state, core_.config.learners_max)};
     return propose(call.id(), make_change(raftpb::ConfChangeAddLearnerNode, change),
                    std::move(done));
   }
@@ -92,6 +94,11 @@ void MemberChanges::promote(MemberId id, Done done) {
   if (core_.consensus.node().role() != raft::Role::leader) {
     return ask_leader_to_promote(id, std::move(done));
   }
+  done = [&counters = core_.state.counters(),
+          done = std::move(done)](Result<std::vector<membership::Member>> all) mutable {
+    ++(all ? counters.promotions : counters.failed_promotions[all.error().message]);
+    done(std::move(all));
+  };
   Status status = check_in_sync(id);
   if (status && core_.config.strict_reconfig_check) status = membership::may_promote(members());
   if (!status) return done(status.error());

@@ -1,5 +1,6 @@
 #include "server/replica/members/publication.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/text/hex.h"
@@ -9,26 +10,39 @@
 
 namespace quorate::replica {
 
-// Publishes with a v2 request, because members of etcd before 3.5 crash on the newer request.
 void Publication::end_turn() {
-  if (!ready_ || is_asked_ || core_.consensus.node().leader() == MemberId{}) return;
+  if (!is_started_ || is_asked_) return;
+  if (std::exchange(looked_at_tick_, core_.ticks.now()) != core_.ticks.now()) look_at_members();
+  if (!is_due_ || core_.consensus.node().leader() == MemberId{}) return;
   const Config& config = core_.config;
   const auto* const known = core_.state.members().find(config.id);
   if (known == nullptr) return;  // the entry that adds this member is not applied yet
+  is_due_ = false;
   is_asked_ = true;
+  without_level_ = core_.state.members().without_level();
+  std::erase(without_level_, config.id);
   membership::Member member = *known;
   member.name = config.name;
   member.client_urls = config.client_urls;
+  member.command_level = membership::kCommandLevel;
   core_.proposer.publish(
-      published_key(member),
+      publication(member),
       [this](const Command&, const Result<Applied>& result) { published(result); });
 }
 
+void Publication::look_at_members() {
+  const auto before = std::exchange(without_level_, core_.state.members().without_level());
+  if (!std::ranges::includes(without_level_, before)) is_due_ = true;
+  // A snapshot has dropped this member's own level.
+  if (std::ranges::binary_search(without_level_, core_.config.id)) is_due_ = true;
+}
+
 void Publication::published(const Result<Applied>& result) {
+  is_asked_ = false;
   if (!result) {
     core_.log.warn("failed to publish local member to cluster through raft",
                    {{"error", result.error().message}});
-    is_asked_ = false;  // the next turn tries again
+    is_due_ = true;  // the next turn tries again
     return;
   }
   core_.log.info(

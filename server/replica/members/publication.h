@@ -1,8 +1,14 @@
 // After every start, a member publishes its name and client URLs through the log. It serves clients
 // only after that.
+//
+// It also publishes its command level. etcd and earlier releases drop the levels from their state,
+// so a member that took its state from one of them lacks the levels of the others. Therefore all
+// members publish again when a member without a level has been replaced or removed.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <vector>
 
 #include "server/replica/core.h"
 
@@ -14,18 +20,26 @@ class Publication {
   explicit Publication(const Core& core) : core_{core} {}
 
   // `ready` is called once, after the publication has been applied.
-  void start(std::function<void()> ready) { ready_ = std::move(ready); }
+  void start(std::function<void()> ready) {
+    ready_ = std::move(ready);
+    is_started_ = true;
+  }
   [[nodiscard]] bool is_under_way() const { return ready_ != nullptr; }
   void end_turn();
 
  private:
+  void look_at_members();
   void published(const Result<Applied>& result);
   void set_version();
   void become_ready();
 
   Core core_;
   std::function<void()> ready_;
-  bool is_asked_ = false;
+  bool is_started_ = false;
+  bool is_due_ = true;
+  bool is_asked_ = false;  // the proposal is under way
+  std::uint64_t looked_at_tick_ = 0;
+  std::vector<MemberId> without_level_;  // as of that tick
 };
 
 }  // namespace quorate::replica

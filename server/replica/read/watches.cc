@@ -47,8 +47,28 @@ void Watches::applied(std::size_t first_row) {
 }
 
 void Watches::end_turn() {
-  hub_.on_time();
-  if (hub_.flush()) tasks_.later([] {});  // starts another turn, which calls this again
+  const bool has_more = hub_.has_streams() ? timed_flush() : hub_.flush();
+  if (has_more) tasks_.later([] {});  // starts another turn, which calls this again
+}
+
+// Sends the due progress notifications and the queued responses, and times that for the metrics.
+bool Watches::timed_flush() {
+  Counters& counters = core_.state.counters();
+  Clock::Steady begun = core_.clock.now();
+  if (const auto due = hub_.next_deadline(); due && *due <= begun) {
+    hub_.on_time();
+    const Clock::Steady now = core_.clock.now();
+    counters.watch_progress.add(now - begun);
+    begun = now;
+  }
+  const bool has_more = hub_.flush();
+  const std::uint64_t events = hub_.events_sent() - events_timed_;
+  if (events == 0) return has_more;
+  events_timed_ += events;
+  const auto took = core_.clock.now() - begun;
+  counters.watch_sends.add(took);
+  counters.watch_sends_per_event.add(took / static_cast<std::int64_t>(events));
+  return has_more;
 }
 
 }  // namespace quorate::replica

@@ -1,6 +1,7 @@
 // Connects the replica to the watch hub, which gets the rows of every applied command.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 
 #include "server/replica/core.h"
@@ -27,10 +28,13 @@ class Watches {
   void end_turn();
 
  private:
+  [[nodiscard]] bool timed_flush();
+
   Core core_;
   TaskPort& tasks_;
   WatchHistory history_;
   watch::Hub hub_;
+  std::uint64_t events_timed_ = 0;
 };
 
 }  // namespace quorate::replica

@@ -33,7 +33,9 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
                   [this](mvcc::RowSet rows, Callback<void()> done) {
                     drop_rows(std::move(rows), std::move(done));
                   },
-                  [this](Revision at) { compacted(at); }} {}
+                  [this](Revision at) { compacted(at); },
+                  core.clock,
+                  core.state.counters()} {}
 
 // A transaction costs as much as a hundred rows, and the log already makes the rows durable. So
 // rows wait for the next tick, or until there are many. Entries that changed nothing, such as

@@ -9,13 +9,16 @@ constexpr std::size_t kWorkPerSlice = 1000;
 }  // namespace
 
 Compaction::Compaction(mvcc::Store& store, CompactionHashes& hashes, ReadPins& pins,
-                       TaskPort& tasks, Drop drop, Finished finished)
+                       TaskPort& tasks, Drop drop, Finished finished, const Clock& clock,
+                       Counters& counters)
     : store_{store},
       hashes_{hashes},
       pins_{pins},
       tasks_{tasks},
       drop_{std::move(drop)},
-      finished_{std::move(finished)} {
+      finished_{std::move(finished)},
+      clock_{clock},
+      counters_{counters} {
   pins_.on_cleared([this] {
     if (is_waiting_) tasks_.later([this] { wait_or_walk(); });
   });
@@ -37,6 +40,7 @@ void Compaction::add(const Task& task) {
 void Compaction::begin_next() {
   current_ = std::exchange(next_, std::nullopt);
   if (!current_) return;
+  begun_ = clock_.now();
   epoch_ = pins_.begin_epoch();
   from_.clear();
   const auto wait = [this] {
@@ -54,13 +58,18 @@ void Compaction::wait_or_walk() {
 }
 
 void Compaction::walk() {
+  const Clock::Steady slice_begun = clock_.now();
   auto rest = store_.index().compact_slice(from_, current_->at, kWorkPerSlice, dropped_);
+  const Clock::Steady walked = clock_.now();
+  counters_.index_compaction_slices.add(walked - slice_begun);
   if (rest) {
     from_ = std::move(*rest);
     tasks_.later([this] { walk(); });
     return;
   }
-  drop_(std::exchange(dropped_, {}), [this] {
+  drop_(std::exchange(dropped_, {}), [this, walked] {
+    counters_.backend_compactions.add(clock_.now() - walked);
+    counters_.compactions.add(clock_.now() - begun_);
     finished_(current_->at);
     begin_next();
   });

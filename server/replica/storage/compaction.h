@@ -6,11 +6,13 @@
 #include <optional>
 #include <string>
 
+#include "common/clock.h"
 #include "server/mvcc/row_set.h"
 #include "server/mvcc/store.h"
 #include "server/replica/corrupt/compaction_hashes.h"
 #include "server/replica/ports.h"
 #include "server/replica/read/read_pins.h"
+#include "server/replica/status.h"
 
 namespace quorate::replica {
 
@@ -24,7 +26,7 @@ class Compaction {
   using Finished = std::function<void(Revision)>;
 
   Compaction(mvcc::Store& store, CompactionHashes& hashes, ReadPins& pins, TaskPort& tasks,
-             Drop drop, Finished finished);
+             Drop drop, Finished finished, const Clock& clock, Counters& counters);
   ~Compaction() { pins_.on_cleared({}); }
   Compaction(const Compaction&) = delete;
   Compaction& operator=(const Compaction&) = delete;
@@ -54,6 +56,9 @@ class Compaction {
   TaskPort& tasks_;
   Drop drop_;
   Finished finished_;
+  const Clock& clock_;
+  Counters& counters_;
+  Clock::Steady begun_;  // of the current compaction
   std::optional<Task> current_;
   std::optional<Task> next_;
   std::uint64_t epoch_ = 0;  // reads of earlier epochs may still need the rows to drop

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "server/replica/errors.h"
+#include "server/replica/members/dialect.h"
 #include "server/v2/http/guests.h"
 #include "server/v2/http/respond.h"
 
@@ -46,6 +47,8 @@ void BodyCall::propose(v2store::Command command, replica::V2Done done) {
 void BodyCall::propose_now(v2store::Command command, replica::V2Done done) {
   if (!exchange_->is_open()) return;
   const net::ResponderPtr self{this};
+  const Status allowed = replica::may_propose_v2(context_.replica.state());
+  if (!allowed) return done(allowed.error());
   context_.replica.proposer().propose(std::move(command), std::move(done));
   own_last_proposal();
 }

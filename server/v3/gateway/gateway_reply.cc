@@ -81,6 +81,7 @@ void GatewayCall::respond_error(const Error& error, std::string body) {
 void GatewayCall::close(Code code) {
   if (std::exchange(is_closed_, true)) return;
   route_.counters.handled(code);
+  if (stats != nullptr) stats->is_success = code == Code::ok;
   deadline_.disarm();
   body_deadline_.disarm();
   close_down();

@@ -227,7 +227,7 @@ bool is_monitor_path(std::string_view path) {
 
 std::string version_body(const Services& services) {
   const auto& cluster = services.replica.cluster_version();
-  return R"({"etcdserver":")" + services.server_version + R"(","etcdcluster":")" +
+  return R"({"etcdserver":")" + std::string{services.version()} + R"(","etcdcluster":")" +
          (cluster.empty() ? "not_decided" : cluster) + R"("})";
 }
 

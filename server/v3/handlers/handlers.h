@@ -26,7 +26,7 @@ struct HandlerSources {
   std::function<net::ResponderPtr(const net::RequestHead&, net::ExchangePtr)> more{};
 };
 
-// {"etcdserver":"3.5.30","etcdcluster":"3.5.0"}
+// {"etcdserver":"3.7.1","etcdcluster":"3.7.0"}
 [[nodiscard]] std::string version_body(const Services& services);
 
 // True for /metrics and the probes, which a starting member serves too.

@@ -46,6 +46,13 @@ std::string members_body(const membership::Members& members) {
   return out + "]\n";
 }
 
+// An etcd asks before it joins. After "true" it joins only a cluster that is one version above its
+// own, so the response is "false" as soon as the cluster has the target version.
+bool awaits_downgrade(const replica::Replica& replica) {
+  const membership::Downgrade& downgrade = replica.state().downgrade();
+  return downgrade.is_enabled && downgrade.target != replica.cluster_version();
+}
+
 // RFC 3339 without trailing zeros in the fraction of a second, as Go writes times.
 std::string time_text(Clock::Wall time) {
   const auto nanoseconds = time.time_since_epoch().count();
@@ -73,10 +80,14 @@ net::ResponderPtr PeerHandlers::open(const net::RequestHead& head, net::Exchange
     return http::open_handler(std::move(exchange), 200, {http::kPlainText},
                               "{\"OK\":true,\"Now\":\"" + time_text(clock_.wall()) + "\"}\n");
   }
-  if (*path != "/version" && *path != "/members") {
+  if (*path != "/version" && *path != "/members" && *path != "/downgrade/enabled") {
     return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
   }
   if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
+  if (*path == "/downgrade/enabled") {
+    return http::open_handler(std::move(exchange), 200, {http::kPlainText},
+                              awaits_downgrade(services_.replica) ? "true" : "false");
+  }
   if (*path == "/version") {
     return http::open_handler(std::move(exchange), 200, {kJson}, version_body(services_));
   }

@@ -183,6 +183,7 @@ class GrpcCall final : public Call {
   void close(Code code) {
     if (std::exchange(is_closed_, true)) return;
     route_.counters.handled(code);
+    if (stats != nullptr) stats->is_success = code == Code::ok;
     if (route_.counters.handling != nullptr) {
       route_.counters.handling->observe(std::chrono::steady_clock::now() - begun_at_);
     }

@@ -5,6 +5,7 @@
 #include <google/protobuf/message.h>
 #include <google/protobuf/text_format.h>
 
+#include "common/ensure.h"
 #include "common/text/go_text.h"
 #include "common/wire.h"
 #include "proto/rpc.pb.h"
@@ -41,6 +42,11 @@ std::string text_of(const google::protobuf::Message& message) {
   return text;
 }
 
+// etcd's label for the method's requests.
+std::string_view type_of(const Method& method) {
+  return method.name == "Compact" ? "Compaction" : method.name;
+}
+
 bool is_about_keys(const Method& method) {
   return method.service == "etcdserverpb.KV" && method.name != "Compact";
 }
@@ -67,8 +73,18 @@ RequestStats::RequestStats(const Services& services, const Method& method, std::
       message_bytes_{message.size()},
       message_{message.substr(0, kKeptBytes)} {}
 
+void RequestStats::count(std::chrono::nanoseconds spent) const {
+  auto& all = services_.counters().requests;
+  const auto method = static_cast<std::size_t>(&method_ - methods().data());
+  ENSURE(method < all.size() - 1);
+  auto& requests = is_read_only_txn ? all.back() : all[method];
+  if (requests.type.empty()) requests.type = is_read_only_txn ? "ReadonlyTxn" : type_of(method_);
+  requests.times[is_success ? 1 : 0].add(spent);
+}
+
 void RequestStats::finish(std::string_view remote) const {
   const std::chrono::nanoseconds spent = std::chrono::steady_clock::now() - begun_;
+  count(spent);
   const Log& log = services_.log;
   const bool is_slow = spent > services_.limits.slow_request;
   if (!is_slow && !log.says(LogLevel::debug)) return;

@@ -1,4 +1,4 @@
-// Logs slow requests and their content: --warning-unary-request-duration.
+// Times requests for the metrics, and logs the slow ones: --warning-unary-request-duration.
 #pragma once
 
 #include <chrono>
@@ -19,11 +19,15 @@ class RequestStats {
 
   std::size_t response_bytes = 0;
   std::int64_t response_count = 0;  // of keys that were found or deleted
+  bool is_success = false;
+  bool is_read_only_txn = false;
 
   // Logs the request if it was slow, or if debug logging is on. `remote` is the client's address.
   void finish(std::string_view remote) const;
 
  private:
+  void count(std::chrono::nanoseconds spent) const;
+
   const Services& services_;
   const Method& method_;
   const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();

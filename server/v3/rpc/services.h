@@ -6,6 +6,7 @@
 #include <string>
 
 #include "common/log/log.h"
+#include "common/version.h"
 #include "server/auth/password/password_checker.h"
 #include "server/http/request_budget.h"
 #include "server/http/response_budget.h"
@@ -62,7 +63,6 @@ struct Services {
   http::ResponseBudget& budget;
   http::RequestBudget& request_budget;
   ServiceLimits limits;
-  std::string server_version;          // what Status reports: the API level served
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
   LastingCalls lasting{};
   std::size_t snapshots = 0;  // snapshots being sent to clients
@@ -78,6 +78,13 @@ struct Services {
     if (!response && !has_leader()) leader_gate.fail_waiting(response.error());
     leader_gate.leave();
   }
+  // The etcd release that this member reports. A starting member may be replaying entries from
+  // before an upgrade. It reports the newest release, because etcd 3.5 would lower the cluster
+  // version to an older one.
+  [[nodiscard]] std::string_view version() const {
+    return phase == Phase::starting ? kApiVersion : spoken_version(replica.cluster_version());
+  }
+  [[nodiscard]] replica::Counters& counters() const { return replica.state().counters(); }
   [[nodiscard]] bool is_leader() const { return replica.node().role() == raft::Role::leader; }
   [[nodiscard]] bool has_leader() const { return replica.node().leader() != MemberId{}; }
   [[nodiscard]] Header header() const { return header_at(replica.store().revision()); }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "server/replica/members/dialect.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
@@ -69,15 +70,16 @@ void propose_hashed(Services& services, const CallPtr& call, Request request) {
   propose_change<Response>(services, call, std::move(request), wire);
 }
 
-// The log holds the hash of a password, never the password; a hash that a client sent is not used.
+// The log holds the hash of a password, and the password only for etcd 3.4. A hash that a client
+// sent is not used.
 template <class Response, class Request>
 void hash_and_propose(Services& services, const CallPtr& call, Request request) {
-  std::string password;
-  password.swap(*request.mutable_password());
+  std::string password = request.password();
   services.passwords.hash(std::move(password), [&services, call, request = std::move(request)](
                                                    Result<std::string> hash) mutable {
     if (!hash) return call->fail(hash.error());
     request.set_hashedpassword(*std::move(hash));
+    if (!replica::needs_plain_passwords(services.replica.state())) request.clear_password();
     propose_hashed<Response>(services, call, std::move(request));
   });
 }

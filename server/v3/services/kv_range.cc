@@ -1,4 +1,5 @@
 // The reading half of etcdserverpb.KV.
+#include <chrono>
 #include <utility>
 
 #include "common/ensure.h"
@@ -53,6 +54,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
  protected:
   [[nodiscard]] bool has_capacity() override { return true; }
   void end() {
+    if (read_ != nullptr) count_read();
     call_->on_cancelled(nullptr);
     call_->on_writable(nullptr);
     read_ = nullptr;
@@ -61,6 +63,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   }
   void on_failed(const Error& error) override {
     call_->fail(error);
+    is_success_ = false;
     end();
   }
   // Discards the rows read so far, and restarts the read once the budget has `bytes` free.
@@ -97,9 +100,13 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
       return may.range(who, query_.key, query_.range_end);
     });
     if (!permitted) return on_failed(permitted.error());
+    is_one_key_ = query_.range_end.empty();
+    const bool is_timed = !is_one_key_ || services_.counters().ranges % kTimedEach == 0;
+    begun_ = is_timed ? std::chrono::steady_clock::now() : Clock::Steady{};
     read_ = services_.replica.reads().make_range_read(std::move(query_), *this);
     call_->on_cancelled([self = self_] {
       self->read_->cancel();
+      self->is_success_ = false;
       self->end();
     });
     begin();
@@ -107,6 +114,20 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   }
   virtual void begin() = 0;
 
+  void count_read() {
+    replica::Counters& counters = services_.counters();
+    auto took = counters.last_key_read;
+    if (begun_ != Clock::Steady{}) took = std::chrono::steady_clock::now() - begun_;
+    if (is_one_key_) counters.last_key_read = took;
+    counters.range_reads[is_success_ ? 1 : 0].add(took);
+  }
+
+  // Reading the clock twice would slow the read of one key noticeably. So only one in so many is
+  // timed, and the next ones count with its time.
+  static constexpr std::uint64_t kTimedEach = 16;
+  Clock::Steady begun_;  // the epoch: this read is not timed
+  bool is_one_key_ = false;
+  bool is_success_ = true;
   bool is_serializable_;
   boost::intrusive_ptr<RangeResponder> self_;  // while it reads
 };

@@ -6,6 +6,7 @@
 #include "common/wire.h"
 #include "server/mvcc/range_scan.h"
 #include "server/replica/apply/translate.h"
+#include "server/replica/members/dialect.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
@@ -258,17 +259,60 @@ class ReadOnlyTxn : public net::Counted<ReadOnlyTxn> {
   mvcc::TxnOp op_;  // views into the request
 };
 
-void begin_txn(Services& services, const CallPtr& call, TxnPtr request, std::string_view message) {
-  if (is_read_only(*request)) {
-    boost::intrusive_ptr<ReadOnlyTxn> txn{new ReadOnlyTxn{services, call, std::move(request)}};
-    return txn->start();
+// The client gets the response to its own request, without that of the guard.
+void propose_guarded(Services& services, const CallPtr& call, TxnPtr request, TxnRequest guarded) {
+  const std::string wire = guarded.SerializeAsString();
+  propose(services, call, TxnPtr{std::make_shared<TxnRequest>(std::move(guarded))}, wire,
+          [&services, call, request = std::move(request)](const Command&, Result<Applied> applied) {
+            if (!applied) return call->fail(applied.error());
+            auto outcome = std::get<mvcc::TxnOutcome>(std::move(applied->outcome));
+            const int asked = outcome.succeeded ? request->success_size() : request->failure_size();
+            outcome.responses.resize(static_cast<std::size_t>(asked));
+            respond_to_txn(services, call, request, std::move(outcome));
+          });
+}
+
+void propose_txn(Services& services, const CallPtr& call, TxnPtr request, std::string_view wire) {
+  if (replica::may_drop_ranges(services.replica.state())) {
+    if (auto guarded = replica::with_range_guards(*request)) {
+      return propose_guarded(services, call, std::move(request), *std::move(guarded));
+    }
   }
-  propose(services, call, std::move(request), message,
+  propose(services, call, std::move(request), wire,
           [&services, call](const Command& command, Result<Applied> applied) {
             if (!applied) return call->fail(applied.error());
             respond_to_txn(services, call, std::get<TxnPtr>(command.request),
                            std::get<mvcc::TxnOutcome>(std::move(applied->outcome)));
           });
+}
+
+// If a permission is revoked after this check, every member refuses the entry for its old auth
+// revision. A refusal is checked again on the current state, because a grant may be under way here.
+void propose_if_permitted(Services& services, const CallPtr& call, TxnPtr request,
+                          std::string_view wire) {
+  const auto check_now = [&services](const Call& caller, const TxnRequest& txn) {
+    return check_caller(services, caller,
+                        [&](const auto& may, const auto& who) { return may.txn(who, txn); });
+  };
+  if (check_now(*call, *request)) return propose_txn(services, call, std::move(request), wire);
+  services.replica.reads().confirm(
+      [&services, call, check_now, request, wire = std::string{wire}](Status status) {
+        if (status) status = check_now(*call, *request);
+        if (!status) return call->fail(status.error());
+        propose_txn(services, call, request, wire);
+      });
+}
+
+void begin_txn(Services& services, const CallPtr& call, TxnPtr request, std::string_view message) {
+  if (is_read_only(*request)) {
+    if (call->stats != nullptr) call->stats->is_read_only_txn = true;
+    boost::intrusive_ptr<ReadOnlyTxn> txn{new ReadOnlyTxn{services, call, std::move(request)}};
+    return txn->start();
+  }
+  if (replica::may_drop_ranges(services.replica.state())) {
+    return propose_if_permitted(services, call, std::move(request), message);
+  }
+  propose_txn(services, call, std::move(request), message);
 }
 
 }  // namespace

@@ -1,7 +1,15 @@
-// Downgrade of etcdserverpb.Maintenance, as in 3.5: 3.4 has none.
+// Downgrade of etcdserverpb.Maintenance: the operator's changes of the cluster version.
+//
+// A downgrade is a record in the replicated state, and a cluster version that is one lower. In a
+// cluster with etcds the leader lowers the version, and ends the downgrade when they have been
+// replaced. A member of Quorate needs no replacing, so in a cluster of those the version is lower
+// when the call returns. The record then stays, so that the operator can cancel.
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "common/text/hex.h"
+#include "common/version.h"
 #include "server/membership/downgrade.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
@@ -12,67 +20,108 @@ namespace quorate::v3 {
 namespace {
 
 using etcdserverpb::DowngradeRequest;
+using membership::Downgrade;
 using replica::Applied;
 using replica::Command;
 
-Error refuse(Code code, const char* text) {
-  return {code, std::string{"etcdserver: "} + text};
+constexpr int kOldestMinor = 4;  // which has no record of a downgrade
+
+Error refuse(Code code, const std::string& text) {
+  return {code, "etcdserver: " + text};
 }
 
-void respond(const Services& services, Call& call) {
-  etcdserverpb::DowngradeResponse response;
-  fill_header(services.header(), *response.mutable_header());
-  response.set_version(services.replica.cluster_version());
-  call.send(Reply{response});
-}
+// What a call changes, in this order.
+struct VersionChange {
+  std::optional<Downgrade> downgrade{};
+  std::string version{};  // empty: it stays
+};
 
-// Requires: the state is current.
-Status check_target(const Services& services, const std::string& target) {
-  const auto& cluster_version = services.replica.cluster_version();
-  if (cluster_version.empty()) {
-    return refuse(Code::unavailable, "cluster version not found during downgrade");
-  }
-  if (target != membership::allowed_downgrade(cluster_version)) {
-    return refuse(Code::invalid_argument, "invalid downgrade target version");
-  }
-  if (services.replica.state().downgrade().is_enabled) {
-    return refuse(Code::failed_precondition, "cluster has a downgrade job in progress");
+Status check_only_quorate(const replica::Replica& replica) {
+  for (const membership::Member& member : replica.state().members().list()) {
+    if (member.command_level >= membership::kCommandLevel) continue;
+    return refuse(Code::failed_precondition,
+                  "member " + to_hex(member.id) +
+                      " runs etcd or an earlier Quorate, or has not started; start it with this "
+                      "release of Quorate, or remove it");
   }
   return {};
 }
 
-void set_downgrade(Services& services, const CallPtr& call, const membership::Downgrade& wanted) {
-  membershippb::DowngradeInfoSetRequest request;
-  request.set_enabled(wanted.is_enabled);
-  request.set_ver(wanted.target);
-  const std::string wire = request.SerializeAsString();
-  propose(services, call, std::move(request), wire,
-          [&services, call](const Command&, Result<Applied> applied) {
-            if (!applied) return call->fail(applied.error());
-            respond(services, *call);
-          });
+Result<VersionChange> plan_downgrade(const replica::Replica& replica, const std::string& target) {
+  const std::string& present = replica.cluster_version();
+  if (present.empty()) {
+    return refuse(Code::unavailable, "cluster version not found during downgrade");
+  }
+  if (target != membership::allowed_downgrade(present) || minor_of(target) < kOldestMinor) {
+    return refuse(Code::invalid_argument, "invalid downgrade target version");
+  }
+  const bool is_under_way = replica.state().downgrade().is_enabled;
+  const Status only_quorate = check_only_quorate(replica);
+  if (is_under_way && !only_quorate) {
+    return refuse(Code::failed_precondition, "cluster has a downgrade job in progress");
+  }
+  if (minor_of(target) > kOldestMinor) {
+    return VersionChange{Downgrade{true, target}, only_quorate ? target : ""};
+  }
+  // etcd 3.5 exits when its cluster is downgraded, and an earlier Quorate raises the version again.
+  if (!only_quorate) return only_quorate.error();
+  return VersionChange{is_under_way ? std::optional{Downgrade{}} : std::nullopt, target};
 }
 
-void validate_or_enable(Services& services, const CallPtr& call, const DowngradeRequest& request) {
-  const auto target = membership::downgrade_target(request.version());
-  if (!target) return call->fail(target.error());
-  services.replica.reads().confirm(
-      [&services, call, target = *target, action = request.action()](Status status) {
-        if (status) status = check_target(services, target);
-        if (!status) return call->fail(status.error());
-        if (action == DowngradeRequest::VALIDATE) return respond(services, *call);
-        set_downgrade(services, call, {true, target});
-      });
+// With etcds in the cluster the version stays as it is: some may have been replaced already.
+Result<VersionChange> plan_cancel(const replica::Replica& replica) {
+  const Downgrade& downgrade = replica.state().downgrade();
+  if (!downgrade.is_enabled) return refuse(Code::failed_precondition, "no inflight downgrade job");
+  const Status only_quorate = check_only_quorate(replica);
+  const int minor = minor_of(replica.cluster_version());
+  if (minor <= kOldestMinor && !only_quorate) return only_quorate.error();
+  const bool goes_back = only_quorate && minor == minor_of(downgrade.target);
+  return VersionChange{Downgrade{}, goes_back ? "3." + std::to_string(minor + 1) + ".0" : ""};
 }
 
-void cancel(Services& services, const CallPtr& call) {
-  services.replica.reads().confirm([&services, call](Status status) {
-    if (!status) return call->fail(status.error());
-    if (!services.replica.state().downgrade().is_enabled) {
-      return call->fail(refuse(Code::failed_precondition, "no inflight downgrade job"));
-    }
-    set_downgrade(services, call, {});
-  });
+Result<VersionChange> plan_raise(const replica::Replica& replica) {
+  if (const Status only_quorate = check_only_quorate(replica); !only_quorate) {
+    return only_quorate.error();
+  }
+  VersionChange change;
+  if (replica.state().downgrade().is_enabled) change.downgrade = Downgrade{};
+  const std::string newest = cluster_version_of(kApiVersion);
+  if (minor_of(replica.cluster_version()) < minor_of(newest)) change.version = newest;
+  return change;
+}
+
+// Requires: the state is current.
+Result<VersionChange> plan_change(const replica::Replica& replica, int action,
+                                  const std::string& target) {
+  if (action == kRaiseVersionAction) return plan_raise(replica);
+  if (action == DowngradeRequest::CANCEL) return plan_cancel(replica);
+  auto change = plan_downgrade(replica, target);
+  return change && action == DowngradeRequest::VALIDATE ? VersionChange{} : change;
+}
+
+// As in etcd, the response has the version from before the call.
+void change_version(Services& services, const CallPtr& call, VersionChange change,
+                    const std::string& before) {
+  const auto then = [&services, call, before](VersionChange rest) {
+    return [&services, call, before, rest](const Command&, const Result<Applied>& applied) {
+      if (!applied) return call->fail(applied.error());
+      change_version(services, call, rest, before);
+    };
+  };
+  if (change.downgrade) {
+    membershippb::DowngradeInfoSetRequest request;
+    request.set_enabled(change.downgrade->is_enabled);
+    request.set_ver(change.downgrade->target);
+    const std::string wire = request.SerializeAsString();
+    return propose(services, call, std::move(request), wire, then({{}, change.version}));
+  }
+  if (!change.version.empty()) {
+    return services.replica.set_cluster_version(change.version, then({}));
+  }
+  etcdserverpb::DowngradeResponse response;
+  fill_header(services.header(), *response.mutable_header());
+  response.set_version(before);
+  call->send(Reply{response});
 }
 
 }  // namespace
@@ -81,15 +130,21 @@ void maintenance_downgrade(Services& services, const CallPtr& call, std::string_
   DowngradeRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::downgrade)) return;
-  switch (request.action()) {
-    case DowngradeRequest::VALIDATE:
-    case DowngradeRequest::ENABLE:
-      return validate_or_enable(services, call, request);
-    case DowngradeRequest::CANCEL:
-      return cancel(services, call);
-    default:
-      return call->fail(refuse(Code::unknown, "unknown method"));
+  const int action = request.action();
+  Result<std::string> target{std::string{}};
+  if (action == DowngradeRequest::VALIDATE || action == DowngradeRequest::ENABLE) {
+    target = membership::downgrade_target(request.version());
+  } else if (action != DowngradeRequest::CANCEL && action != kRaiseVersionAction) {
+    target = refuse(Code::unknown, "unknown method");
   }
+  if (!target) return call->fail(target.error());
+  services.replica.reads().confirm([&services, call, action, target = *target](Status status) {
+    if (!status) return call->fail(status.error());
+    auto change = plan_change(services.replica, action, target);
+    if (!change) return call->fail(change.error());
+    change_version(services, call, *std::move(change),
+                   std::string{services.replica.cluster_version()});
+  });
 }
 
 }  // namespace quorate::v3

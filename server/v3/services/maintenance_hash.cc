@@ -1,4 +1,5 @@
 // Hash and HashKV of etcdserverpb.Maintenance.
+#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -16,8 +17,11 @@ using replica::HistoryConsumer;
 // Hashes the whole history. Keeps itself alive until it has responded or is cancelled.
 class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer {
  public:
-  HashResponder(Services& services, CallPtr call, Revision at)
-      : services_{services}, call_{std::move(call)}, hash_{services.replica.store(), at} {}
+  HashResponder(Services& services, CallPtr call, Revision at, replica::HashTimes& times)
+      : services_{services},
+        call_{std::move(call)},
+        hash_{services.replica.store(), at},
+        times_{times} {}
 
   void start() {
     self_ = this;
@@ -45,6 +49,7 @@ class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer
     return Wants::more;
   }
   void on_end() override {
+    times_.add(std::chrono::steady_clock::now() - begun_);
     call_->send(reply());
     end();
   }
@@ -60,6 +65,8 @@ class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer
   Services& services_;
   CallPtr call_;
   mvcc::HistoryHash hash_;
+  replica::HashTimes& times_;
+  const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
   std::shared_ptr<replica::HistoryRead> read_;
   boost::intrusive_ptr<HashResponder> self_;  // while it runs
 };
@@ -74,6 +81,7 @@ class HashKvResponder final : public HashResponder {
     fill_header(services().header(), *response.mutable_header());
     response.set_hash(hash().value());
     response.set_compact_revision(hash().compacted().value());
+    response.set_hash_revision(hash().at().value());
     return Reply{response};
   }
 };
@@ -101,12 +109,13 @@ void respond_with_kept(Services& services, const CallPtr& call,
   fill_header(services.header(), *response.mutable_header());
   response.set_hash(kept.value);
   response.set_compact_revision(kept.before.value());
+  response.set_hash_revision(kept.at.value());
   call->send(Reply{response});
 }
 
 template <class Response>
-void start_hash(Services& services, const CallPtr& call, Revision at) {
-  const boost::intrusive_ptr<Response> response{new Response{services, call, at}};
+void start_hash(Services& services, const CallPtr& call, Revision at, replica::HashTimes& times) {
+  const boost::intrusive_ptr<Response> response{new Response{services, call, at, times}};
   response->start();
 }
 
@@ -116,7 +125,8 @@ void maintenance_hash(Services& services, const CallPtr& call, std::string_view 
   etcdserverpb::HashRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::hash)) return;
-  start_hash<PlainHashResponder>(services, call, services.replica.store().revision());
+  start_hash<PlainHashResponder>(services, call, services.replica.store().revision(),
+                                 services.counters().hashes);
 }
 
 void maintenance_hash_kv(Services& services, const CallPtr& call, std::string_view message) {
@@ -129,7 +139,8 @@ void maintenance_hash_kv(Services& services, const CallPtr& call, std::string_vi
     const auto at = services.replica.store().read_revision(asked);
     if (!at) return call->fail(at.error());
     // As in etcd, a negative revision is not an error: it hashes no rows.
-    start_hash<HashKvResponder>(services, call, asked < Revision{} ? asked : *at);
+    start_hash<HashKvResponder>(services, call, asked < Revision{} ? asked : *at,
+                                services.counters().kv_hashes);
   };
   const bool wants_newest = asked == Revision{};
   if (wants_newest) return finish(std::optional<replica::CompactionHash>{});

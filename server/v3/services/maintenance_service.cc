@@ -54,7 +54,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   const auto* self = replica.state().members().find(replica.config().id);
   etcdserverpb::StatusResponse response;
   fill_header(services.header(), *response.mutable_header());
-  response.set_version(services.server_version);
+  response.set_version(std::string{services.version()});
   response.set_dbsize(size.allocated_bytes);
   response.set_dbsizeinuse(size.used_bytes);
   response.set_leader(raft.leader.value());
@@ -66,7 +66,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   for (const Alarm& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     response.add_errors(to_text(alarm));
   }
-  response.set_storageversion(replica.config().api_version);
+  response.set_storageversion(cluster_version_of(services.version()));
   response.set_dbsizequota(replica.config().quota_bytes);
   const auto& downgrade = replica.state().downgrade();
   response.mutable_downgradeinfo()->set_enabled(downgrade.is_enabled);

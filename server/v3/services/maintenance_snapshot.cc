@@ -65,7 +65,7 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
   }
 
   void send(const SnapshotStream::Chunk& chunk) {
-    const std::string_view version = services_.replica.config().api_version;
+    const std::string version = cluster_version_of(services_.version());
     for (std::string_view rest = chunk.bytes; !rest.empty();) {
       const std::string_view blob = rest.substr(0, kBlobBytes);
       rest.remove_prefix(blob.size());

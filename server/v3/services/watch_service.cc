@@ -1,5 +1,6 @@
 #include "server/v3/services/watch_service.h"
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -77,7 +78,10 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
 
  private:
   void ask(const etcdserverpb::WatchRequest& request) {
+    replica::Counters& counters = services_.counters();
+    const auto begun = std::chrono::steady_clock::now();
     std::visit([this](const auto& asked) { ask(asked); }, watch::to_request(request));
+    counters.watch_requests.add(std::chrono::steady_clock::now() - begun);
   }
   void ask(std::monostate) {}
   // As in etcd, a watch continues even if its permission is revoked later.

@@ -40,7 +40,7 @@ def check_traffic(leader, follower):
                    f'From="{leader.id():x}"')
     await_at_least(1, leader, "network_peer_round_trip_time_seconds_count")
     await_at_least(2, leader, "network_active_peers")
-    expect("known members", metric(leader, "network_known_peers"), 2)
+    expect("known members", metric(leader, "network_known_peers"), 3)
 
 
 def check_version_3(member):
@@ -49,6 +49,36 @@ def check_version_3(member):
     expect("ranges", metric(member, "mvcc_range_total"), ranges + 1)
     member.ask("kv/compaction", {"revision": member.put("long", ""), "physical": True})
     await_at_least(begun, member, "debugging_mvcc_db_compaction_last")
+    await_at_least(1, member, "debugging_mvcc_db_compaction_total_duration_milliseconds_count")
+
+
+def check_durations(member):
+    """Each request counts once, under its type and its outcome."""
+    series = [("server_apply_duration_seconds_count", 'op="Put"', 'success="true"'),
+              ("server_apply_duration_seconds_count", 'op="Put"', 'success="false"'),
+              ("server_request_duration_seconds_count", 'type="Put"', 'success="true"'),
+              ("server_request_duration_seconds_count", 'type="Put"', 'success="false"'),
+              ("server_range_duration_seconds_count", 'success="true"'),
+              ("mvcc_hash_rev_duration_seconds_count",)]
+    before = [metric(member, *each) or 0 for each in series]
+    for _ in range(3):
+        member.put("a", "b")
+    with contextlib.suppress(Wrong):
+        member.ask("kv/put", {"key": "YQ==", "lease": 404})
+    for _ in range(20):
+        member.get("a")
+    member.ask("maintenance/hashkv", {})
+    expect("the counts", [metric(member, *each) - old for each, old in zip(series, before)],
+           [3, 1, 3, 1, 20, 1])
+    expect("a put takes time", 0 < metric(member, "server_request_duration_seconds_sum") < 60, True)
+    expect("a gate", metric(member, "server_feature_enabled", "InitialCorruptCheck"), 1)
+
+
+def check_cluster_version(member):
+    await_at_least(1, member, "cluster_version", '"3.7"')
+    member.ask("maintenance/downgrade", {"action": "ENABLE", "version": "3.6"})
+    shown = [metric(member, "cluster_version", label) for label in ('"3.6"', '"3.7"')]
+    expect("the versions", shown, [1, 0])
 
 
 def check_version_2(member):
@@ -78,6 +108,7 @@ def check_absence(leader, away):
     away.start()
     await_at_least(1, leader, "network_snapshot_send_success", number)
     await_at_least(1, away, "network_snapshot_receive_total_duration_seconds_count")
+    await_at_least(1, away, "snap_db_save_total_duration_seconds_count")
     wait_for("no snapshot is under way",
              lambda: metric(leader, "network_snapshot_send_inflights_total") == 0)
 
@@ -103,6 +134,8 @@ def main():
             followers = [member for member in members if member is not leader]
             check_traffic(leader, followers[0])
             check_version_3(leader)
+            check_durations(leader)
+            check_cluster_version(leader)
             check_version_2(leader)
             check_absence(leader, followers[0])
             check_no_majority(leader, followers)

@@ -21,6 +21,7 @@ from cluster_member import (await_same_hash, change_members, kept_in_sight, lead
 from member import WAIT_SECONDS, Wrong
 
 RELEASE = "dadbfc6"
+RAISE_VERSION = 1000  # the action of `migrate finish`
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
 
 
@@ -83,6 +84,13 @@ def run(members, old, new, seed):
     restart(second, new, crowd)  # the leader
     lead(third, members)
     restart(third, new, crowd)
+    lead(first, members)
+    restart(third, old, crowd)  # the way back is still open
+    restart(third, new, crowd)
+    raised = first.another_connection().ask("maintenance/downgrade", {"action": RAISE_VERSION})
+    if raised["version"] != "3.5.0":
+        raise Wrong(f"the cluster version rose by itself to {raised['version']}")
+    crowd.await_writes()
     count = crowd.finish(lambda: stored_keys(first))
     await_same_hash(members)
     for member in members:

@@ -221,7 +221,7 @@ class AwaitedLines(unittest.TestCase):
             last = "serving client traffic insecurely; this is strongly discouraged!"
             server.line(last)
             capabilities = server.line("enabled capabilities for version")
-            self.assertEqual(capabilities["cluster-version"], "3.5")
+            self.assertEqual(capabilities["cluster-version"], "3.7")
             said = messages(server.lines())
             order = [said.index(message) for message in (
                 "Running: ", "starting an etcd server", "Skipping defragmentation",

@@ -28,8 +28,8 @@ def alarms(server):
 def downgrades(server):
     expect("a target out of reach", server.refusal("Maintenance/Downgrade", version="3.1"),
            "etcdserver: invalid downgrade target version")
-    for action, target in (("VALIDATE", None), ("ENABLE", "3.4.0"), ("CANCEL", None)):
-        server.call("Maintenance/Downgrade", action=action, version="3.4")
+    for action, target in (("VALIDATE", None), ("ENABLE", "3.6.0"), ("CANCEL", None)):
+        server.call("Maintenance/Downgrade", action=action, version="3.6")
         downgrade = server.call("Maintenance/Status")["downgradeInfo"]
         expect(action, downgrade.get("targetVersion"), target)
 

@@ -4,6 +4,7 @@
 
 #include "common/rng.h"
 #include "proto/raft_internal.pb.h"
+#include "server/replica/apply/cluster_keys.h"
 #include "tests/common/test_seed.h"
 #include "tests/replica/request_of.h"
 
@@ -210,4 +211,33 @@ TEST_CASE("whatever happens to an entry's bytes, what is taken is what protobuf 
     }
   }
   CHECK(taken > 100);
+}
+
+TEST_CASE("the reads that etcd sends through the log are entries without effect") {
+  const auto is_logged_read = [](auto set_request) {
+    auto entry = entry_of(kWithUser);
+    (entry.*set_request)();
+    const auto decoded = decode_command(SharedBytes{entry.SerializeAsString()});
+    return decoded && std::holds_alternative<LoggedRead>(decoded->request);
+  };
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_range));
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_auth_status));
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_auth_user_get));
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_auth_user_list));
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_auth_role_get));
+  CHECK(is_logged_read(&InternalRaftRequest::mutable_auth_role_list));
+  CHECK_FALSE(is_logged_read(&InternalRaftRequest::mutable_auth_user_add));
+}
+
+TEST_CASE("a change of the cluster version has the form of etcd 3.4 and that of 3.7") {
+  v2store::Command write = version_key("3.6.0");
+  write.id = RequestId{9};
+  const Command command = make_command(write);
+  InternalRaftRequest entry;
+  REQUIRE(entry.ParseFromString(std::string{command.data.view()}));
+  CHECK(entry.v2().path() == "/0/version");
+  CHECK(entry.v2().val() == "3.6.0");
+  CHECK(entry.header().id() == 9);
+  CHECK(entry.cluster_version_set().ver() == "3.6.0");
+  CHECK(command_id(command.data.view()) == RequestId{9});
 }

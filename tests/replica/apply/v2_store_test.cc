@@ -146,7 +146,7 @@ TEST_CASE("members of etcd publish themselves by writing nodes") {
   member.client_urls = {"http://a:1", "http://a:2"};
   const auto published = published_by(published_key(member));
   REQUIRE(published.has_value());
-  const auto& request = std::get<membershippb::ClusterMemberAttrSetRequest>(*published);
+  const auto& request = std::get<PublishedMember>(*published).request;
   CHECK(request.member_id() == 0xabc);
   CHECK(request.member_attributes().name() == member.name);
   CHECK(request.member_attributes().client_urls_size() == 2);

@@ -1,0 +1,36 @@
+// What a member may propose, so that every member applies it alike. The other members may be etcds
+// of the cluster's version, now or after the operator has gone back to etcd.
+//
+// These rules hold before a proposal. What an entry does never depends on the kinds of the members.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "server/replica/apply/state_machine.h"
+
+namespace quorate::replica {
+
+// etcd 3.6 and later crash on a v2 request in the log. An error if such an etcd may be a member.
+[[nodiscard]] Status may_propose_v2(const StateMachine& state);
+
+// etcd 3.4 ignores the hash of a password, and would give the user the empty password. True if the
+// entry must hold the password beside its hash.
+[[nodiscard]] bool needs_plain_passwords(const StateMachine& state);
+
+// The limit for a new learner. Before 3.6, etcd refuses a second learner whatever the entry says.
+[[nodiscard]] std::size_t learner_limit(const StateMachine& state, std::size_t configured);
+
+// Before 3.7, an etcd that has not proposed a transaction drops the ranges of its two branches
+// unchecked. It then applies writes that the proposer refuses because of such a range. True if the
+// proposer must check the permissions itself, and add with_range_guards().
+[[nodiscard]] bool may_drop_ranges(const StateMachine& state);
+
+// Repeats the ranges at a given revision in a nested transaction at the end of their branch, where
+// every etcd checks them. Nothing if the request has no such range.
+//
+//   put k; get j at 99   becomes   put k; get j at 99; txn { count j at 99 }
+[[nodiscard]] std::optional<etcdserverpb::TxnRequest> with_range_guards(
+    const etcdserverpb::TxnRequest& request);
+
+}  // namespace quorate::replica

@@ -98,9 +98,12 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(v3::make_check());
   root->add(make_completion());
   root->add(v3::make_downgrade());
-  auto from_v2 = make_group("migrate <subcommand>", "Copy keys from the v2 store to the v3 store");
-  from_v2->add(migrate::make_v2_to_v3());
-  root->add(std::move(from_v2));
+  auto moves = make_group("migrate <subcommand>", "Move from etcd and back, or from v2 to v3");
+  moves->add(migrate::make_check());
+  moves->add(migrate::make_status());
+  moves->add(migrate::make_finish());
+  moves->add(migrate::make_v2_to_v3());
+  root->add(std::move(moves));
   root->add(make_options());
   root->add(make_help());
   return root;

@@ -62,7 +62,7 @@ FOLDERS = {
     "ctl/v3": "common common/boltfile common/dial proto ctl/shell ctl/v3/client ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " server/datadir server/membership",
-    "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client",
+    "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config",
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
 }
 
@@ -75,8 +75,8 @@ LIBRARIES = {
             " common/cli server/config server/membership",
     "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
-    "nlohmann/": "ctl/v2 server server/auth server/config server/v2/store server/v2/auth"
-                 " server/membership server/peer server/replica server/v2/http",
+    "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
+                 " server/v2/auth server/membership server/peer server/replica server/v2/http",
     "openssl/": "common/boltfile common/dial server/auth server/membership server/net",
     "prometheus/": "server/metrics",
     "sqlite3": "server/backend",

@@ -7,6 +7,10 @@
 
 namespace quorate::ctl::migrate {
 
+// `migrate check`, `migrate status` and `migrate finish`
+[[nodiscard]] std::unique_ptr<Command> make_check();
+[[nodiscard]] std::unique_ptr<Command> make_status();
+[[nodiscard]] std::unique_ptr<Command> make_finish();
 // `migrate v2-to-v3`
 [[nodiscard]] std::unique_ptr<Command> make_v2_to_v3();
 

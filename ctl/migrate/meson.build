@@ -1,11 +1,14 @@
 # Commands that move data to another place or format.
 ctl_migrate_lib = static_library(
   'ctl_migrate',
+  'findings.cc',
+  'guide_commands.cc',
+  'survey.cc',
   'v2_keys.cc',
   'v2_to_v3.cc',
   'writer.cc',
   include_directories : root_inc,
-  dependencies : [ctl_v2_dep, ctl_v3_dep, fmt_dep],
+  dependencies : [ctl_v2_dep, ctl_v3_dep, fmt_dep, json_dep],
 )
 ctl_migrate_dep = declare_dependency(
   link_with : ctl_migrate_lib,

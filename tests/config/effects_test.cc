@@ -110,7 +110,7 @@ TEST_CASE("every setting has a test of its effect or stands in the table, and ne
   for (EffectTest& test : effect_tests()) tested.merge(test.settings);
   for (const auto& [setting, spellings] : all_spellings()) {
     CHECK_MESSAGE(tested.contains(setting) != is_without_effect(setting), setting,
-                  " belongs in either tests/config/effects.txt or server/config/no_effect.cc");
+                  " belongs in either tests/config/effects.txt or server/config/no_effect_table.h");
   }
 }
 

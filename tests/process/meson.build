@@ -96,6 +96,7 @@ process_tests = {
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/rolling_restart' : {},
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
+  'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},
   'faults/beside' : {'timeout' : 300, 'suite' : 'release'},
   'faults/full_disk' : {},

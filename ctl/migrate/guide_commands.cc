@@ -1,0 +1,125 @@
+// The commands that guide the operator through a move from etcd: check, status and finish.
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "common/version.h"
+#include "ctl/migrate/commands.h"
+#include "ctl/migrate/findings.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::migrate {
+namespace {
+
+// A command that takes a survey, and then does something with it.
+class GuideCommand final : public v3::ClientCommand {
+ public:
+  using Action = Outcome<> (*)(v3::Context& context, const Survey& survey);
+  GuideCommand(About about, Action action) : ClientCommand{std::move(about)}, action_{action} {}
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
+    if (!args.empty()) return bad_args("this command takes no arguments");
+    if (const auto config = context.client_config(); !config) return config.error();
+    if (const std::string& format = context.flags().output.write_out;
+        format != "simple" && format != "table") {
+      return Failure{kExitBadFeature, format + " not supported as output format"};
+    }
+    const auto survey = take_survey(context);
+    if (!survey) return survey.error();
+    return action_(context, *survey);
+  }
+
+ private:
+  const Action action_;
+};
+
+Outcome<> refuse_obstacles(v3::Context& context, const Survey& survey) {
+  const auto found = obstacles(survey);
+  for (const std::string& each : found) context.out() << "In the way: " << each << '\n';
+  if (found.empty()) return {};
+  return Failure{kExitError, "the cluster is not ready; mend what is in the way, and try again"};
+}
+
+Outcome<> check_move(v3::Context& context, const Survey& survey) {
+  for (const std::string& each : notes(survey)) context.out() << "Note: " << each << '\n';
+  if (auto clear = refuse_obstacles(context, survey); !clear) return clear;
+  context.out() << "Nothing stands in the way.\n" << next_step(survey) << '\n';
+  return {};
+}
+
+Outcome<> show_move(v3::Context& context, const Survey& survey) {
+  context.out() << status_text(survey);
+  for (const MemberFacts& each : survey.members) {
+    if (each.error.empty()) continue;
+    context.err() << fmt::format("{} gives no status: {}\n", each.name, each.error);
+  }
+  return {};
+}
+
+Outcome<> finish_move(v3::Context& context, const Survey& survey) {
+  if (auto clear = refuse_obstacles(context, survey); !clear) return clear;
+  if (next_to_move(survey) != nullptr) {
+    return Failure{kExitError, "not all members run this release of Quorate. " + next_step(survey)};
+  }
+  v3::pb::DowngradeRequest request;
+  request.set_action(static_cast<v3::pb::DowngradeRequest::DowngradeAction>(kRaiseVersionAction));
+  const auto response =
+      context.ask<v3::pb::DowngradeResponse>("/etcdserverpb.Maintenance/Downgrade", request);
+  if (!response) return response.error();
+  const int before = minor_of(response->version());
+  const int now = minor_of(kApiVersion);
+  if (before >= now) {
+    context.out() << fmt::format("The cluster version is 3.{} already.\n", before);
+  } else {
+    context.out() << fmt::format("The cluster version has risen from 3.{} to 3.{}.\n", before, now);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::unique_ptr<Command> make_check() {
+  return std::make_unique<GuideCommand>(
+      About{.use = "check",
+            .summary = "Say what stands in the way of a move from etcd, and what to do next",
+            .description = "Asks every member of a running cluster, etcd or Quorate, and changes "
+                           "nothing. In the way are: a\n"
+                           "version outside 3.4 to 3.7, an alarm, a member that is down or lags, "
+                           "and unequal hashes. The\n"
+                           "status is then 1. Also names the flags on etcd's command lines that "
+                           "have no effect in Quorate.",
+            .examples = "  quoratectl migrate check\n"
+                        "  quoratectl --endpoints=https://10.0.0.1:2379 --user=root migrate check",
+            .group = Group::none},
+      check_move);
+}
+
+std::unique_ptr<Command> make_status() {
+  return std::make_unique<GuideCommand>(
+      About{.use = "status",
+            .summary = "Show each member's kind, version and lag, and whether the hashes agree",
+            .description = "Prints a table of all members. A member of Quorate shows the version "
+                           "of etcd that it speaks. The\n"
+                           "lag counts committed entries that a member has not applied. Each voter "
+                           "hashes its whole history.",
+            .examples = "  quoratectl migrate status",
+            .group = Group::none},
+      show_move);
+}
+
+std::unique_ptr<Command> make_finish() {
+  return std::make_unique<GuideCommand>(
+      About{.use = "finish",
+            .summary = "Raise the cluster version, which closes the way back to an older etcd",
+            .description = "Raises the cluster version to the newest that Quorate speaks. An older "
+                           "etcd or an earlier release\n"
+                           "of Quorate can then no longer join. All members must run this release, "
+                           "and `migrate check` must\n"
+                           "pass. `downgrade enable` lowers the version again, one step at a time.",
+            .examples = "  quoratectl migrate finish",
+            .group = Group::none},
+      finish_move);
+}
+
+}  // namespace quorate::ctl::migrate

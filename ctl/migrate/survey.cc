@@ -1,0 +1,172 @@
+#include "ctl/migrate/survey.h"
+
+#include <algorithm>
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "common/version.h"
+#include "ctl/shell/io/progress_line.h"
+#include "ctl/v3/client/http_get.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::migrate {
+namespace {
+
+namespace pb = etcdserverpb;
+
+Kind kind_in(const std::string& metrics) {
+  const auto has = [&](const std::string& text) { return metrics.find(text) != std::string::npos; };
+  if (has("\nquorate_version{")) return Kind::quorate;
+  if (has(fmt::format("server_go_version=\"{}\"", kGoVersion))) return Kind::earlier_quorate;
+  return has("\netcd_server_version{") ? Kind::etcd : Kind::unknown;
+}
+
+// Null if the page is not a JSON object with this member.
+nlohmann::json member_of(const Result<std::string>& page, const char* name) {
+  if (!page) return {};
+  const auto json = nlohmann::json::parse(*page, nullptr, false);
+  return json.is_object() ? json.value(name, nlohmann::json{}) : nlohmann::json{};
+}
+
+class Surveyor {
+ public:
+  Surveyor(v3::Context& context, v3::ClientConfig config)
+      : context_{context}, config_{std::move(config)}, progress_{context.err()} {}
+
+  Survey run(const pb::MemberListResponse& list);
+
+ private:
+  struct Asked {
+    MemberFacts facts;
+    std::unique_ptr<v3::Client> client{};  // null if the member gives no status
+  };
+
+  Asked meet(const pb::Member& member);
+  void read_pages(MemberFacts& facts);
+  Result<pb::StatusResponse> status_of(v3::Client& client) const;
+  void take_status(const pb::StatusResponse& status, MemberFacts& facts);
+  void compare(Asked& member);
+
+  v3::Context& context_;
+  const v3::ClientConfig config_;
+  ProgressLine progress_;
+  Survey survey_;
+  std::uint64_t committed_ = 0;
+  std::int64_t revision_ = std::numeric_limits<std::int64_t>::max();  // that all voters have
+};
+
+Survey Surveyor::run(const pb::MemberListResponse& list) {
+  std::vector<Asked> all;
+  for (const pb::Member& member : list.members()) all.push_back(meet(member));
+  for (Asked& each : all) {
+    if (each.client != nullptr) compare(each);
+    survey_.members.push_back(std::move(each.facts));
+  }
+  progress_.clear();
+  std::ranges::sort(survey_.members, {}, &MemberFacts::name);
+  return std::move(survey_);
+}
+
+Surveyor::Asked Surveyor::meet(const pb::Member& member) {
+  Asked out{{.id = member.id(), .name = member.name(), .is_learner = member.islearner()}};
+  MemberFacts& facts = out.facts;
+  if (facts.name.empty()) facts.name = fmt::format("{:x}", facts.id);
+  progress_.show("asking " + facts.name);
+  facts.error = "it has not started";
+  for (const std::string& url : member.clienturls()) {
+    facts.endpoint = url;
+    read_pages(facts);
+    auto client = context_.connect_to(url);
+    const auto status =
+        client ? status_of(**client) : Error{Code::unavailable, client.error().text};
+    if (!status) {
+      facts.error = status.error().message;
+    } else if (status->header().member_id() != facts.id) {
+      facts.error = "another member responds at " + url;
+    } else {
+      take_status(*status, facts);
+      out.client = std::move(*client);
+      break;
+    }
+  }
+  return out;
+}
+
+// These pages need no login.
+void Surveyor::read_pages(MemberFacts& facts) {
+  const auto get = [&](const char* target) {
+    return v3::http_get(context_.loop(), facts.endpoint, target, config_.tls, config_.wants_tls,
+                        context_.deadline());
+  };
+  const auto metrics = get("/metrics");
+  if (!metrics) return;
+  facts.kind = kind_in(*metrics);
+  const auto version = member_of(get("/version"), "etcdcluster");
+  if (version.is_string() &&
+      minor_of(version.get<std::string>()) > minor_of(survey_.cluster_version)) {
+    survey_.cluster_version = version.get<std::string>();
+  }
+  facts.command_line.clear();
+  for (const auto& word : member_of(get("/debug/vars"), "cmdline")) {
+    if (word.is_string()) facts.command_line.push_back(word.get<std::string>());
+  }
+}
+
+Result<pb::StatusResponse> Surveyor::status_of(v3::Client& client) const {
+  return client.call<pb::StatusResponse>("/etcdserverpb.Maintenance/Status", pb::StatusRequest{},
+                                         context_.deadline());
+}
+
+void Surveyor::take_status(const pb::StatusResponse& status, MemberFacts& facts) {
+  facts.error.clear();
+  facts.version = status.version();
+  facts.is_leader = status.leader() == facts.id;
+  committed_ = std::max(committed_, status.raftindex());
+  if (!facts.is_learner) revision_ = std::min(revision_, status.header().revision());
+  if (status.downgradeinfo().enabled()) {
+    survey_.downgrade_target = status.downgradeinfo().targetversion();
+  }
+  for (const std::string& error : status.errors()) {
+    for (const char* alarm : {"NOSPACE", "CORRUPT"}) {
+      if (error.find(alarm) == std::string::npos || std::ranges::count(survey_.alarms, alarm) > 0)
+        continue;
+      survey_.alarms.emplace_back(alarm);
+    }
+  }
+}
+
+// Asks for the status again, so that the writes since the first round do not count as lag.
+void Surveyor::compare(Asked& member) {
+  MemberFacts& facts = member.facts;
+  progress_.show("hashing the history of " + facts.name);
+  const auto status = status_of(*member.client);
+  if (!status) {
+    facts.error = status.error().message;
+    return;
+  }
+  facts.lag = committed_ - std::min(committed_, status->raftappliedindex());
+  if (facts.is_learner) return;  // a learner refuses to hash
+  pb::HashKVRequest request;
+  request.set_revision(survey_.hashed_revision = revision_);
+  // The member reads its whole history, which may take longer than the default timeout.
+  const auto hash = member.client->call<pb::HashKVResponse>(
+      "/etcdserverpb.Maintenance/HashKV", request,
+      context_.has_deadline_flag() ? context_.deadline()
+                                   : EventLoop::Instant::clock::now() + std::chrono::minutes{10});
+  if (hash) facts.hash = HistoryHash{hash->compact_revision(), hash->hash()};
+}
+
+}  // namespace
+
+Outcome<Survey> take_survey(v3::Context& context) {
+  const auto list = context.ask<pb::MemberListResponse>("/etcdserverpb.Cluster/MemberList",
+                                                        pb::MemberListRequest{});
+  if (!list) return list.error();
+  return Surveyor{context, *context.client_config()}.run(*list);
+}
+
+}  // namespace quorate::ctl::migrate

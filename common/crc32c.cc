@@ -5,6 +5,9 @@
 
 #if defined(__x86_64__)
 #include <nmmintrin.h>
+#elif defined(__AARCH64EL__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
 #endif
 
 namespace quorate {
@@ -40,6 +43,17 @@ __attribute__((target("sse4.2"))) std::uint32_t hardware(std::uint32_t state,
   for (; size > 0; --size, ++at) state = _mm_crc32_u8(state, *at);
   return state;
 }
+#elif defined(__AARCH64EL__)
+__attribute__((target("+crc"))) std::uint32_t hardware(std::uint32_t state, const unsigned char* at,
+                                                       std::size_t size) {
+  for (; size >= 8; size -= 8, at += 8) {
+    std::uint64_t word;
+    std::memcpy(&word, at, 8);
+    state = __crc32cd(state, word);
+  }
+  for (; size > 0; --size, ++at) state = __crc32cb(state, *at);
+  return state;
+}
 #endif
 
 using Step = std::uint32_t (*)(std::uint32_t, const unsigned char*, std::size_t);
@@ -47,6 +61,8 @@ using Step = std::uint32_t (*)(std::uint32_t, const unsigned char*, std::size_t)
 Step choose() {
 #if defined(__x86_64__)
   if (__builtin_cpu_supports("sse4.2") != 0) return hardware;
+#elif defined(__AARCH64EL__)
+  if ((::getauxval(AT_HWCAP) & HWCAP_CRC32) != 0) return hardware;
 #endif
   return portable;
 }

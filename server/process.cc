@@ -29,7 +29,7 @@ void finish_log(int signal) {
 void open_standard_files() {
   for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     // open() returns the lowest number that is free: this one, because those below are taken.
-    if (::fcntl(file, F_GETFD) < 0) ::open("/dev/null", O_RDWR);
+    if (::fcntl(file, F_GETFD) < 0 && ::open("/dev/null", O_RDWR) < 0) ::open("/", O_PATH);
   }
 }
 

@@ -73,7 +73,11 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
                      " is a directory of backups: name one of its files, or see what it "
                      "can restore with `snapshot ls` and no prefix"};
   }
-  if (kind != SourceKind::other_directory) return {};
+  if (kind != SourceKind::other_directory) {
+    if (kind == SourceKind::file || ::access("/proc/self/fd", X_OK) == 0) return {};
+    return Error{Code::unavailable,
+                 "without /proc, only a plain snapshot file can be read: mount /proc"};
+  }
   if (::access(argument.c_str(), R_OK | X_OK) != 0) {
     return Error{Code::permission_denied,
                  fmt::format("open {}: {}. Run the command as the server's user, or as root",

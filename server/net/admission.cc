@@ -40,7 +40,7 @@ void Admission::lend_spare() {
 }
 
 void Admission::take_spare() {
-  spare_ = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  spare_ = ::open("/", O_PATH | O_CLOEXEC);  // exists in every root directory, unlike /dev/null
 }
 
 void Admission::turned_away(std::string address, std::string why) {

@@ -1,5 +1,6 @@
 #include "ctl/shell/text/typed_time.h"
 
+#include <cstdlib>
 #include <ctime>
 #include <set>
 #include <string>
@@ -36,6 +37,15 @@ std::chrono::seconds offset_at(Clock::Wall time) {
   return std::chrono::seconds{parts.tm_gmtoff};
 }
 
+// If glibc finds no file for TZ=Europe/Berlin, it silently uses UTC under the name "Europe".
+bool is_zone_missing() {
+  ::tzset();
+  const char* const value = ::secure_getenv("TZ");
+  std::string_view zone = value == nullptr ? "" : value;
+  if (zone.starts_with(':')) zone.remove_prefix(1);
+  return zone.starts_with(std::string{::tzname[0]} + '/');
+}
+
 // The moments at which the local time equals `shown`, read as UTC. Around a change of the clocks
 // there may be none or two.
 std::set<Clock::Wall> local_moments(Clock::Wall shown) {
@@ -70,6 +80,10 @@ Result<Clock::Wall> parse_typed_time(std::string_view text) {
   // The edges of the clock's range would overflow with an offset.
   if (!time || text < "1970" || text > "2200") return wrong(no_time);
   if (!zone.empty()) return *time;
+  if (is_zone_missing()) {
+    return wrong(
+        " needs the offset from UTC, such as +0100: this system lacks the time zone in TZ");
+  }
   const std::set<Clock::Wall> moments = local_moments(*time);
   if (moments.size() == 1) return *moments.begin();
   return wrong(moments.empty()

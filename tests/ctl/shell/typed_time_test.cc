@@ -40,5 +40,11 @@ TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refuse
   }
 }
 
+TEST_CASE_FIXTURE(InCentralEurope, "a zone that the system lacks is not taken for UTC") {
+  ::setenv("TZ", "Europe/Atlantis", 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs
+  CHECK(in_utc("2026-12-24 14:05").find("lacks the time zone") != std::string::npos);
+  CHECK(in_utc("2026-12-24 14:05 +0100") == "2026-12-24T13:05:00Z");
+}
+
 }  // namespace
 }  // namespace quorate::ctl

@@ -4,7 +4,14 @@
 
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/message_lite.h>
+#include <google/protobuf/stubs/common.h>
+
+// Since version 22, protobuf logs through Abseil.
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+#include <absl/log/globals.h>
+#else
 #include <google/protobuf/stubs/logging.h>
+#endif
 
 namespace quorate {
 
@@ -18,7 +25,11 @@ bool parse_message(std::string_view bytes, google::protobuf::MessageLite& out) {
 }
 
 void print_no_parse_errors() {
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
+#else
   google::protobuf::SetLogHandler(nullptr);
+#endif
 }
 
 }  // namespace quorate

@@ -17,7 +17,7 @@ struct Range {
 
 // Global, because a signal handler can reach only globals.
 std::array<Range, 8> ranges;
-struct sigaction previous;
+struct sigaction previous_action;
 
 bool is_guarded(std::uintptr_t address) {
   for (const Range& range : ranges) {
@@ -37,14 +37,15 @@ void on_bus_error(int /*signal*/, siginfo_t* info, void* /*context*/) {
                                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
     return;
   }
-  ::sigaction(SIGBUS, &previous, nullptr);  // the fault repeats and goes to the previous handler
+  ::sigaction(SIGBUS, &previous_action,
+              nullptr);  // the fault repeats and goes to the previous handler
 }
 
 bool install() {
   struct sigaction action {};
   action.sa_sigaction = on_bus_error;
   action.sa_flags = SA_SIGINFO;
-  return ::sigaction(SIGBUS, &action, &previous) == 0;
+  return ::sigaction(SIGBUS, &action, &previous_action) == 0;
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ namespace quorate::dial {
 
 namespace asio = boost::asio;
 using boost::system::error_code;
-using Protocol = asio::generic::stream_protocol;
+using StreamProtocol = asio::generic::stream_protocol;
 
 namespace {
 
@@ -75,8 +75,8 @@ struct Stream::State : std::enable_shared_from_this<State> {
   std::optional<Dialer> dialer;
   std::optional<BlockingCall<TlsContext>> tls_call;
   Status verdict;  // the result of `hooks.check` for the server's certificates
-  Protocol::socket socket;
-  std::optional<asio::ssl::stream<Protocol::socket&>> tls;
+  StreamProtocol::socket socket;
+  std::optional<asio::ssl::stream<StreamProtocol::socket&>> tls;
   std::array<char, kReadBytes> input{};
   std::string output;  // being written
   bool is_closed = false;
@@ -113,7 +113,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
 
   void on_connected(const Dialer::Connected& connected) {
     error_code error;
-    socket.assign(Protocol{connected.family, 0}, connected.descriptor, error);
+    socket.assign(StreamProtocol{connected.family, 0}, connected.descriptor, error);
     if (connected.family != AF_UNIX) socket.set_option(asio::ip::tcp::no_delay{true}, error);
     if (options.make_tls) return await_tls();
     options.tls == nullptr ? on_open() : shake_hands();

@@ -6,8 +6,7 @@ namespace quorate::grpc {
 
 Link::Link(EventLoop& loop, const Endpoint& endpoint, const ConnectionOptions& options,
            Events events)
-    : loop_{loop},
-      events_{std::move(events)},
+    : events_{std::move(events)},
       drained_{loop},
       connection_{loop,
                   endpoint,

@@ -47,7 +47,6 @@ class Link {
 
   void drain_soon();
 
-  EventLoop& loop_;
   Events events_;
   std::optional<RetiredEvents> retired_;
   Timer drained_;  // so that `drained` is called from the loop, not from the call that ended

@@ -3,6 +3,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/version.hpp>
 
 namespace quorate::http {
 
@@ -53,6 +54,9 @@ class ResponseParser::Impl final : public beast::http::basic_parser<false> {
     }
     header.value = std_view(value);
   }
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(beast::http::field, string_view, string_view, error_code&) override {}
+#endif
   void on_header_impl(error_code&) override {
     if (!is_preliminary()) events_.on_head(head_);
   }

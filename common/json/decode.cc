@@ -56,8 +56,8 @@ Error mismatch(std::string_view what, std::string_view go_type) {
 
 // etcdserverpb.RangeRequest.SortOrder is etcdserverpb.RangeRequest_SortOrder in Go.
 std::string go_name(const EnumDescriptor& type) {
-  std::string name = type.full_name();
-  const std::string& package = type.file()->package();
+  std::string name{type.full_name()};
+  const std::string_view package = type.file()->package();
   if (!package.empty()) {
     std::replace(name.begin() + static_cast<std::ptrdiff_t>(package.size()) + 1, name.end(), '.',
                  '_');

@@ -49,8 +49,8 @@ std::string upper(std::string_view text) {
   return out;
 }
 
-// An argument of a macro. Requires: no double quote in it.
-std::string quoted(std::string_view text) {
+// Requires: the text has no double quote.
+std::string macro_argument(std::string_view text) {
   return '"' + escaped(text) + '"';
 }
 
@@ -64,11 +64,11 @@ ManPage::ManPage(std::string_view program, std::string_view summary) {
 }
 
 void ManPage::section(std::string_view title) {
-  text_ += ".SH " + quoted(upper(title)) + '\n';
+  text_ += ".SH " + macro_argument(upper(title)) + '\n';
 }
 
 void ManPage::subsection(std::string_view title) {
-  text_ += ".SS " + quoted(title) + '\n';
+  text_ += ".SS " + macro_argument(title) + '\n';
 }
 
 void ManPage::paragraph(std::string_view text) {

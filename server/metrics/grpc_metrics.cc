@@ -58,7 +58,8 @@ Grpc::Grpc(Registry& r, Detail detail)
     for (int s = 0; s < file->service_count(); ++s) {
       const auto* service = file->service(s);
       for (int m = 0; m < service->method_count(); ++m) {
-        add(service->full_name(), service->method(m)->name(), type_of(*service->method(m)));
+        add(std::string{service->full_name()}, std::string{service->method(m)->name()},
+            type_of(*service->method(m)));
       }
     }
   }

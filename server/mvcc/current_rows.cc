@@ -91,7 +91,7 @@ void CurrentRows::release_some() {
     blocks_.erase(blocks_.begin());
   }
   if (blocks_.empty()) {
-    blocks_ = {};
+    blocks_ = decltype(blocks_){};
     bytes_ = 0;
   }
 }

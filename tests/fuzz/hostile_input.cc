@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include <google/protobuf/stubs/logging.h>
+#include "common/parse_message.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -78,7 +78,7 @@ std::string damaged(const std::vector<std::string>& corpus, Rng& rng) {
 }
 
 bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds) {
-  google::protobuf::SetLogHandler(nullptr);  // protobuf would log each input that it refuses
+  print_no_parse_errors();  // protobuf would log each input that it refuses
   const std::uint64_t seed = number_from("QUORATE_FUZZ_SEED", 1);
   // A sanitized build is far slower.
   const int usual = std::getenv("QUORATE_SANITIZED") == nullptr ? rounds : rounds / 5;

@@ -91,7 +91,7 @@ class ProtobufPrinter final : public Printer {
 
  private:
   Outcome<> show(const google::protobuf::Message& message) {
-    message.SerializeToOstream(&out_);
+    (void)message.SerializeToOstream(&out_);  // a failed write is reported when the program ends
     return {};
   }
 

@@ -5,6 +5,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/version.hpp>
 
 namespace quorate::net {
 namespace http = boost::beast::http;
@@ -61,7 +62,12 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   void on_field_impl(http::field, string_view name, string_view value, error_code&) override {
     headers.add_lowered(std_view(name), std_view(value));
   }
-  void on_header_impl(error_code&) override { events_.on_head(); }
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(http::field, string_view, string_view, error_code&) override {}
+#endif
+  void on_header_impl(error_code&) override {
+    events_.on_head();
+  }
   void on_body_init_impl(boost::optional<std::uint64_t> const&, error_code&) override {}
   std::size_t on_body_impl(string_view body, error_code&) override {
     events_.on_body(std_view(body));
@@ -75,7 +81,9 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
     events_.on_body(std_view(body));
     return body.size();
   }
-  void on_finish_impl(error_code&) override { events_.on_request_end(); }
+  void on_finish_impl(error_code&) override {
+    events_.on_request_end();
+  }
 
   Http1Events& events_;
   std::uint64_t chunk_rest_ = 0;  // missing bytes of the current chunk

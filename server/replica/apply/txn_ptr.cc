@@ -11,7 +11,7 @@ using etcdserverpb::TxnRequest;
 
 struct Parsed {
   explicit Parsed(const google::protobuf::ArenaOptions& options)
-      : arena{options}, request{google::protobuf::Arena::CreateMessage<TxnRequest>(&arena)} {}
+      : arena{options}, request{TxnRequest::default_instance().New(&arena)} {}
 
   google::protobuf::Arena arena;
   TxnRequest* request;

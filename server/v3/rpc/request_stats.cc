@@ -37,7 +37,7 @@ std::string text_of(const google::protobuf::Message& message) {
   hide(*etcdserverpb::PutRequest::descriptor());
   hide(*etcdserverpb::Compare::descriptor());
   std::string text;
-  printer.PrintToString(message, &text);
+  (void)printer.PrintToString(message, &text);
   while (text.ends_with(' ')) text.pop_back();
   return text;
 }

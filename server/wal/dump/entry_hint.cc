@@ -73,7 +73,7 @@ std::string describe(const Message& message) {
   reflection.ListFields(message, &fields);
   std::string text;
   for (const auto* field : fields) {
-    const auto& name = field->name();
+    const std::string name{field->name()};
     if (field->is_repeated()) {
       text += " " + name + "=" + std::to_string(reflection.FieldSize(message, field));
     } else if (name == "value") {
@@ -106,7 +106,7 @@ std::string request_hint(const SharedBytes& data) {
     if (field->name() == "header" || field->cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE)
       continue;
     if (!text.empty()) text += ", ";
-    text += field->name() + describe(reflection.GetMessage(request, field));
+    text += std::string{field->name()} + describe(reflection.GetMessage(request, field));
   }
   return text.empty() ? "no request" : text;
 }

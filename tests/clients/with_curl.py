@@ -141,7 +141,7 @@ class Pages(CurlTest):
     def test_two_requests_on_one_connection(self):
         done = run([CURL, "-s", "-S", "-v", f"http://127.0.0.1:{self.server.client_port}/health",
                     f"http://127.0.0.1:{self.server.client_port}/version"])
-        self.assertIn(b"Re-using existing connection", done.stderr)
+        self.assertIn(b"Re-using existing", done.stderr)
         self.assertIn(b'"etcdserver"', done.stdout)
 
 

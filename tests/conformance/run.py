@@ -17,6 +17,7 @@ import importlib
 import os
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
 
@@ -168,6 +169,9 @@ def main():
     etcd = find_etcd(arguments.etcd)
     if etcd is None:
         print("skipped: no etcd; set QUORATE_PEERS to a directory with bin/etcd or usr/bin/etcd")
+        return SKIPPED
+    if not arguments.etcd and b" 3.4.23\n" not in subprocess.check_output([etcd, "--version"]):
+        print("skipped: differences.py is about etcd 3.4.23, and this is another version")
         return SKIPPED
     themes = arguments.only or THEMES
     directory = tempfile.mkdtemp(prefix="conformance-")

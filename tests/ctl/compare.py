@@ -427,7 +427,8 @@ def make_certificates(folder):
         subprocess.run(["openssl", *args], check=True, capture_output=True, cwd=folder)
 
     run("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-        "-keyout", "ca.key", "-out", "ca.crt", "-subj", "/CN=ca", "-days", "1")
+        "-keyout", "ca.key", "-out", "ca.crt", "-subj", "/CN=ca", "-days", "1",
+        "-addext", "keyUsage=keyCertSign")
     for name in ("server", "user"):
         run("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout",
             name + ".key", "-out", name + ".csr", "-subj", "/CN=" + name)
@@ -448,6 +449,9 @@ def main():
     etcd, etcdctl = args.server or peer_program("etcd"), peer_program("etcdctl")
     if not etcd or not etcdctl:
         print("SKIPPED: QUORATE_PEERS names no directory with an etcd and etcdctl in it")
+        return SKIPPED
+    if b" 3.4.23\n" not in subprocess.check_output([etcdctl, "version"], env={}):
+        print("SKIPPED: the cases list the differences from etcdctl 3.4.23, and this is another")
         return SKIPPED
     work = tempfile.mkdtemp(prefix="quorate-compare-")
     # Run quoratectl under the name etcdctl, so that both programs print the same name.

@@ -299,7 +299,8 @@ class Certificates(MemberCase):
 
     def make(self, name, issuer=None):
         """Returns the files of a certificate for 127.0.0.1 and of its key."""
-        signed = f"-CA {issuer}.crt -CAkey {issuer}.key" if issuer else ""
+        signed = (f"-CA {issuer}.crt -CAkey {issuer}.key -addext basicConstraints=CA:FALSE"
+                  if issuer else "-addext keyUsage=keyCertSign,digitalSignature")
         self.openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes {signed} "
                      f"-subj /CN={name} -addext subjectAltName=IP:127.0.0.1 "
                      f"-keyout {name}.key -out {name}.crt")

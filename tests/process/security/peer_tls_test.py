@@ -46,7 +46,8 @@ def revoke(name):
 
 def make_certificates():
     for authority in ("ca", "other-ca"):
-        openssl(f"{NEW_KEY} -subj /CN={authority} -keyout {authority}.key -out {authority}.crt")
+        openssl(f"{NEW_KEY} -subj /CN={authority} -keyout {authority}.key -out {authority}.crt "
+                "-addext keyUsage=keyCertSign,cRLSign")
     for name in ("member", "application", "revoked"):
         issue(name, f"IP:127.0.0.1,DNS:{name}.test")
     issue("foreign", "IP:127.0.0.1", "other-ca")

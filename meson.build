@@ -15,6 +15,9 @@ project(
 )
 
 cpp = meson.get_compiler('cpp')
+if cpp.get_id() == 'gcc' and cpp.version().version_compare('<12')
+  error('g++ @0@ is too old. Name g++ 12 or later in the variable CXX.'.format(cpp.version()))
+endif
 
 add_project_arguments(
   cpp.get_supported_arguments(
@@ -62,22 +65,26 @@ hot_args = cpp.get_supported_arguments('--param=inline-unit-growth=150')
 # Includes are written from the top: "common/id.h", "server/raft/node.h".
 root_inc = include_directories('.')
 
+# The least versions are those of Debian 12, the oldest that we test. On a system without apt,
+# scripts/setup.sh prints the names and versions from these lines.
 threads_dep = dependency('threads')
 boost_dep = dependency('boost', version : '>=1.81', include_type : 'system')
-nghttp2_dep = dependency('libnghttp2', include_type : 'system')
+nghttp2_dep = dependency('libnghttp2', version : '>=1.52', include_type : 'system')
 openssl_dep = dependency('openssl', version : '>=3.0', include_type : 'system')
-protobuf_dep = dependency('protobuf', include_type : 'system')
+protobuf_dep = dependency('protobuf', version : '>=3.21', include_type : 'system')
 sqlite_dep = dependency('sqlite3', version : '>=3.40', include_type : 'system')
-json_dep = dependency('nlohmann_json', include_type : 'system')
-cli11_dep = dependency('CLI11', include_type : 'system')
-fmt_dep = dependency('fmt', include_type : 'system')
-zlib_dep = dependency('zlib', include_type : 'system')
-zstd_dep = dependency('libzstd', include_type : 'system')
-yaml_dep = dependency('yaml-cpp', include_type : 'system')
-prometheus_dep = dependency('prometheus-cpp-core', include_type : 'system')
-# Sanitizers bring their own.
-jemalloc_dep = is_sanitized ? dependency('', required : false) : dependency('jemalloc')
-doctest_dep = dependency('doctest', include_type : 'system')
+json_dep = dependency('nlohmann_json', version : '>=3.11', include_type : 'system')
+cli11_dep = dependency('CLI11', version : '>=2.1', include_type : 'system')
+fmt_dep = dependency('fmt', version : '>=9.1', include_type : 'system')
+zlib_dep = dependency('zlib', version : '>=1.2', include_type : 'system')
+zstd_dep = dependency('libzstd', version : '>=1.5', include_type : 'system')
+yaml_dep = dependency('yaml-cpp', version : '>=0.7', include_type : 'system')
+prometheus_dep = dependency('prometheus-cpp-core', version : '>=1.0', include_type : 'system')
+if is_sanitized  # sanitizers bring their own allocator
+  jemalloc_dep = dependency('', required : false)
+else
+  jemalloc_dep = dependency('jemalloc', version : '>=5.3')
+endif
 
 subdir('proto')
 subdir('common')
@@ -85,5 +92,10 @@ subdir('server')
 subdir('ctl')
 subdir('scripts/packaging')
 if get_option('tests')
+  doctest_dep = dependency('doctest', version : '>=2.4', include_type : 'system', required : false)
+  if not doctest_dep.found()  # Debian 13 has the header, but no file for pkg-config
+    cpp.has_header('doctest/doctest.h', required : true)
+    doctest_dep = declare_dependency()
+  endif
   subdir('tests')
 endif

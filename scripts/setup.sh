@@ -9,50 +9,79 @@ setup_options=(--buildtype=release)
 # Lets checkouts in different folders share the compiler cache.
 export CCACHE_BASEDIR=$root
 
-build_packages=(
-  g++ meson ninja-build ccache mold pkg-config protobuf-compiler
-  libboost1.81-dev libnghttp2-dev libprotobuf-dev libsqlite3-dev libssl-dev libcrypt-dev
+is_debian12() {
+  grep -qs '^12\.' /etc/debian_version
+}
+
+# Debian 12's default Boost is too old. That of Debian 13 and Ubuntu 24.04 is new enough.
+boost_package=libboost-dev
+if is_debian12; then boost_package=libboost1.81-dev; fi
+
+tool_packages=(g++ meson ninja-build ccache mold pkg-config protobuf-compiler)
+library_packages=(
+  "$boost_package" libnghttp2-dev libprotobuf-dev libsqlite3-dev libssl-dev libcrypt-dev
   nlohmann-json3-dev libcli11-dev libfmt-dev libyaml-cpp-dev
   prometheus-cpp-dev libjemalloc-dev zlib1g-dev libzstd-dev doctest-dev
 )
+build_packages=("${tool_packages[@]}" "${library_packages[@]}")
 
 # The third-party clients and tools that the tests need.
 test_packages=(
-  curl openssl python3 python3-etcd python3-etcd3 python3-etcd3gw python3-hpack python3-protobuf
-  python3-websocket sqlite3 strace
+  curl git iproute2 openssl python3 python3-etcd python3-etcd3 python3-etcd3gw python3-hpack
+  python3-protobuf python3-websocket sqlite3 strace
 )
+
+has_apt() {
+  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null
+}
 
 is_installed() {
   dpkg-query -W -f '${Status}' "$1" 2>/dev/null | grep -q 'ok installed'
 }
 
-# need PACKAGE...: installs those that are missing, as root or with sudo.
+# apt_get ARGUMENT...: runs apt-get as root, and shows its output only if it fails. Waits while
+# another program holds one of apt's locks, as the automatic updates do on a new machine. apt's own
+# option DPkg::Lock::Timeout does not cover the locks of the package lists and of the downloads.
+apt_get() {
+  local sudo=() output holder said='' deadline=$((SECONDS + 1800))
+  [ "$(id -u)" -eq 0 ] || sudo=(sudo)
+  until output=$("${sudo[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -q "$@" 2>&1); do
+    if ! holder=$(grep -m1 -o 'Could not get lock .*' <<<"$output") || ((SECONDS > deadline)); then
+      printf '%s\n' "$output" "apt-get $1 failed; its output is above" >&2
+      return 1
+    fi
+    [ "$holder" = "$said" ] || echo "waiting for apt's lock ${holder#Could not get lock }" >&2
+    said=$holder
+    sleep 2
+  done
+}
+
+# need PACKAGE...: installs those that are missing, as root or with sudo. On a system without apt it
+# does nothing, and `configure` says what is missing.
 need() {
+  has_apt || return 0
   local missing=() package
   for package in "$@"; do
     is_installed "$package" || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && return 0
-  local sudo=()
-  if [ "$(id -u)" -ne 0 ]; then
-    if ! command -v sudo >/dev/null; then
-      echo "These packages are missing: ${missing[*]}" >&2
-      echo "Run this script as root, or install sudo, or install them yourself." >&2
-      return 1
-    fi
-    sudo=(sudo)
-  fi
-  echo "installing: ${missing[*]}" >&2
-  local log
-  log=$(mktemp)
-  if ! { "${sudo[@]}" apt-get update -q &&
-         "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q \
-           --no-install-recommends "${missing[@]}"; } >"$log" 2>&1; then
-    cat "$log" >&2
-    echo "installing packages failed; the output is above" >&2
+  if [ "$(id -u)" -ne 0 ] && ! command -v sudo >/dev/null; then
+    echo "These packages are missing: ${missing[*]}" >&2
+    echo "Run this script as root, or install sudo, or install them yourself." >&2
     return 1
   fi
-  rm -f "$log"
+  echo "installing: ${missing[*]}" >&2
+  apt_get update && apt_get install -y --no-install-recommends "${missing[@]}"
+}
+
+# print_requirements: what the build needs, with the versions that meson.build checks.
+print_requirements() {
+  echo "The build needs g++ 12 or later (or a current clang), meson 1.0 or later, ninja, pkg-config"
+  echo "and protoc. It needs these libraries with their headers:"
+  sed -n "s/.*dependency('\([^']*\)', version : '>=\([^']*\)'.*/  \1 \2 or later/p" \
+    "$root/meson.build"
+  echo "  libxcrypt"
+  echo "Install them with the system's package manager, and run this script again."
 }
 
 # configure: sets up the build directory unless it is there. The programs and their tests share it,
@@ -65,6 +94,7 @@ configure() {
   "${ld[@]}" meson setup "$built" "$root" "${setup_options[@]}" \
     -Dwerror="${QUORATE_WERROR:-false}" >"$root/build/setup.log" 2>&1 || {
     cat "$root/build/setup.log" >&2
+    print_requirements >&2
     return 1
   }
 }
@@ -87,11 +117,13 @@ show_progress() {
 }
 
 # build TARGET...: shows the progress, and the compiler's output only if the build fails.
+# NINJAFLAGS go to ninja: with NINJAFLAGS=-j1 the build needs the least memory.
 build() {
   configure
-  local log
+  local log flags
+  read -ra flags <<<"${NINJAFLAGS:-}"
   log=$(mktemp)
-  if ! ninja -C "$built" "$@" 2>&1 | tee "$log" | show_progress; then
+  if ! ninja -C "$built" "${flags[@]}" "$@" 2>&1 | tee "$log" | show_progress; then
     grep -vE '^\[[0-9]+/[0-9]+\]' "$log" >&2
     rm -f "$log"
     return 1
@@ -99,16 +131,42 @@ build() {
   rm -f "$log"
 }
 
-# peers: Debian's etcd and etcdctl, unpacked under build/peers and never installed; sets
-# QUORATE_PEERS for tests and measurements that compare with them.
+# debian_mirror: prints the mirror that this machine uses, or nothing if it is not Debian.
+debian_mirror() {
+  # shellcheck disable=SC2016  # apt expands $(SITE)
+  apt-get indextargets --format '$(SITE)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
+}
+
+# download_etcd_of_debian12: into the current directory. apt gets package lists of its own there,
+# so the system's sources stay as they are.
+download_etcd_of_debian12() {
+  local mirror keys=/usr/share/keyrings/debian-archive-keyring.gpg
+  mirror=$(debian_mirror)
+  [ -n "$mirror" ] || return 1
+  mkdir -p lists/partial
+  echo "deb [signed-by=$keys] $mirror bookworm main" >sources.list
+  local apt=(apt-get -q -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=-
+    -o "Dir::State::Lists=$PWD/lists" -o Dir::State::status=/dev/null -o "Dir::Cache=$PWD"
+    -o Acquire::Languages=none)
+  "${apt[@]}" update && "${apt[@]}" download etcd-server etcd-client && rm -rf lists ./*.bin
+}
+
+# peers: etcd and etcdctl, unpacked under build/peers and never installed; sets QUORATE_PEERS for
+# tests and measurements that compare with them. The tests list how we differ from Debian 12's etcd,
+# so a later Debian downloads that one too. Other systems take their own.
 peers() {
   export QUORATE_PEERS=$root/build/peers
   [ -x "$QUORATE_PEERS/usr/bin/etcd" ] && [ -x "$QUORATE_PEERS/usr/bin/etcdctl" ] && return 0
+  if ! has_apt; then
+    echo "to compare with etcd, copy etcd and etcdctl to $QUORATE_PEERS/usr/bin" >&2
+    return 0
+  fi
   mkdir -p "$QUORATE_PEERS/packages"
   echo "downloading etcd to compare with" >&2
   (
     cd "$QUORATE_PEERS/packages" || exit 1
-    if ! apt-get download -q etcd-server etcd-client >download.log 2>&1; then
+    if ! { { ! is_debian12 && download_etcd_of_debian12; } ||
+           apt-get download -q etcd-server etcd-client; } >download.log 2>&1; then
       cat download.log >&2
       exit 1
     fi
@@ -120,12 +178,13 @@ peers() {
 # starting a database.
 need_patroni() {
   local settings=/etc/postgresql-common/createcluster.d sudo=()
-  if ! is_installed postgresql-15; then
+  has_apt || return 0
+  if ! is_installed postgresql; then
     [ "$(id -u)" -eq 0 ] || sudo=(sudo)
     "${sudo[@]}" mkdir -p "$settings"
     echo 'create_main_cluster = false' | "${sudo[@]}" tee "$settings/tests.conf" >/dev/null
   fi
-  need patroni postgresql-15
+  need patroni postgresql
   "${sudo[@]}" rm -f "$settings/tests.conf"
 }
 

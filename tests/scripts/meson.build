@@ -9,3 +9,8 @@ test(
   find_program('/usr/bin/python3'),
   args : ['-B', files('lint_test.py'), meson.project_source_root()],
 )
+test(
+  'setup',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('setup_test.py'), meson.project_source_root()],
+)

@@ -64,6 +64,7 @@ FOLDERS = {
                    " server/datadir server/membership",
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config",
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
+    "scripts/packaging/static": "",
 }
 
 # For each library, named by the prefix of its headers: the folders whose .cc files may include it.
@@ -72,12 +73,13 @@ LIBRARIES = {
     "boost/asio": "common common/dial common/http server/net",
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
-            " common/cli server/config server/membership",
+            " common/cli scripts/packaging/static server/config server/membership",
     "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http",
-    "openssl/": "common/boltfile common/dial server/auth server/membership server/net",
+    "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
+                " server/membership server/net",
     "prometheus/": "server/metrics",
     "sqlite3": "server/backend",
     "yaml-cpp/": "server/config",

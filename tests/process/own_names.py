@@ -12,6 +12,7 @@ import tempfile
 import threading
 
 SKIPPED = 77
+TYPE_A, TYPE_SRV = 1, 33
 INSIDE = "QUORATE_OWN_NAMES"  # the folder of files, in the environment of the second run
 
 
@@ -64,26 +65,34 @@ def _encoded(name):
     return b"".join(bytes([len(part)]) + part.encode() for part in name.split(".")) + b"\0"
 
 
-def _response(question, services):
+def _response(question, services, addresses):
     """Builds a DNS response (RFC 1035, 4.1, and RFC 2782). The query must have one name."""
     name_end = question.index(b"\0", 12) + 1
-    hosts = next((hosts for name, hosts in services.items()
-                  if _encoded(name).lower() == question[12:name_end].lower()), [])
-    flags = 0x8180 if hosts else 0x8183  # success, or no such name
-    message = question[:2] + struct.pack("!5H", flags, 1, len(hosts), 0, 0)
+
+    def asked(table):
+        return [value for name, value in table.items()
+                if _encoded(name).lower() == question[12:name_end].lower()]
+    records = {
+        TYPE_SRV: [struct.pack("!3H", 0, 0, port) + _encoded(host)
+                   for hosts in asked(services) for host, port in hosts],
+        TYPE_A: [socket.inet_aton(address) for address in asked(addresses)],
+    }
+    kind, = struct.unpack_from("!H", question, name_end)
+    flags = 0x8180 if any(records.values()) else 0x8183  # success, or no such name
+    message = question[:2] + struct.pack("!5H", flags, 1, len(records.get(kind, [])), 0, 0)
     message += question[12:name_end + 4]
-    for host, port in hosts:
-        data = struct.pack("!3H", 0, 0, port) + _encoded(host)
-        message += struct.pack("!3HIH", 0xc00c, 33, 1, 60, len(data)) + data
+    for data in records.get(kind, []):
+        message += struct.pack("!3HIH", 0xc00c, kind, 1, 60, len(data)) + data
     return message
 
 
-def serve_services(services):
-    """A name server that knows SRV records: {"_etcd-server._tcp.test": [("db1", 2380)]}."""
+def serve_services(services, addresses=None):
+    """A name server that knows SRV records, {"_etcd-server._tcp.test": [("db1", 2380)]}, and
+    addresses, {"db1": "127.0.0.1"}."""
     server = name_server()
 
     def serve():
         while True:
             question, sender = server.recvfrom(4096)
-            server.sendto(_response(question, services), sender)
+            server.sendto(_response(question, services, addresses or {}), sender)
     threading.Thread(target=serve, daemon=True).start()

@@ -47,7 +47,8 @@ NOT_RUN = {
     "build/release/tests/": "many seeds and rounds take hours; scripts/test runs each with a few",
 }
 # They change the system, as root; tests/packaging runs them in a directory or system of its own.
-INSTALLS = ("apt ", "sudo apt ", "meson ", "systemctl ", "systemd-sysusers", "update-alternatives ")
+INSTALLS = ("apt ", "sudo apt ", "meson ", "sudo tar ", "systemctl ", "systemd-sysusers",
+            "update-alternatives ")
 # Commands that the test replaces.
 STAND_INS = {
     # The program under test instead of a fresh optimised build.

@@ -111,7 +111,7 @@ def check_file(path: str, text: str) -> Problems:
 
 def check_folders(sources: Sequence[str]) -> Iterator[tuple[str, str]]:
     """Yields (folder, sentence) for every folder that holds too many of the sources."""
-    for folder, count in collections.Counter(map(os.path.dirname, sources)).items():
+    for folder, count in collections.Counter(os.path.dirname(path) for path in sources).items():
         if count > FOLDER_SOURCES_MAX:
             yield folder or ".", (f"{count} source files; {FOLDER_SOURCES_MAX} at most: "
                                   "move the files of one job into a subfolder")

@@ -1,5 +1,7 @@
 #include "server/replica/v2_expiry.h"
 
+#include <utility>
+
 #include "server/replica/consensus.h"
 #include "server/replica/members/dialect.h"
 #include "server/replica/propose/proposer.h"
@@ -10,7 +12,12 @@ void V2Expiry::tick() {
   if (is_expiring_ || core_.consensus.node().role() != raft::Role::leader) return;
   if (!core_.state.leases().expiry().is_primary()) return;
   const auto due = core_.state.v2_store().expiry_due(core_.clock.wall());
-  if (!due || !may_propose_v2(core_.state)) return;
+  if (!due) return;
+  const Status allowed = may_propose_v2(core_.state);
+  if (!std::exchange(is_held_back_, !allowed) && !allowed) {
+    core_.log.warn("keys of version 2 do not expire", {{"error", allowed.error().message}});
+  }
+  if (!allowed) return;
   is_expiring_ = true;
   core_.proposer.propose({.operation = v2store::Operation::expire, .time = *due},
                          [this](const Result<V2Outcome>&) { is_expiring_ = false; });

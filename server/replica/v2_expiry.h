@@ -16,7 +16,8 @@ class V2Expiry {
 
  private:
   Core core_;
-  bool is_expiring_ = false;  // an expire command is under way
+  bool is_expiring_ = false;   // an expire command is under way
+  bool is_held_back_ = false;  // a member may be unable to apply an expire command
 };
 
 }  // namespace quorate::replica

@@ -55,6 +55,7 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.cluster = ClusterId{7};
   config_.api_version = "3.5.0";
   config_.raft.pre_vote = rng.chance(4, 5);
+  config_.raft.sends_snapshot_to_empty = rng.chance(4, 5);  // a leader of etcd does not
   config_.quota_bytes = -1;
   config_.hash_check_ticks = 20;
   config_.checks_history_at_start = true;

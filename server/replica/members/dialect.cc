@@ -48,7 +48,7 @@ std::size_t learner_limit(const StateMachine& state, std::size_t configured) {
   if (minor_of(state.cluster_version()) >= 6 || state.members().without_level().empty()) {
     return configured;
   }
-  return 1;
+  return std::min<std::size_t>(configured, 1);
 }
 
 bool may_drop_ranges(const StateMachine& state) {

@@ -102,6 +102,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   moves->add(migrate::make_check());
   moves->add(migrate::make_status());
   moves->add(migrate::make_finish());
+  moves->add(migrate::make_to_etcd());
   moves->add(migrate::make_v2_to_v3());
   root->add(std::move(moves));
   root->add(make_options());

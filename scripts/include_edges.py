@@ -53,8 +53,8 @@ FOLDERS = {
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
               " server/v2/store server/v3 server/wal",
-    # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/offline and
-    # ctl/v2 include parts of the server, because they create data directories.
+    # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
+    # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/cli common/json",
     "ctl/v2": "common common/cli common/dial common/http common/json ctl/shell server/datadir",
     "ctl/v3/output": "common common/json proto ctl/shell ctl/v3/client",
@@ -62,7 +62,8 @@ FOLDERS = {
     "ctl/v3": "common common/boltfile common/dial proto ctl/shell ctl/v3/client ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " server/datadir server/membership",
-    "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config",
+    "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
+                   " server/datadir",
     "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
     "scripts/packaging/static": "",
 }

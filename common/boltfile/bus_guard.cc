@@ -18,6 +18,7 @@ struct Range {
 // Global, because a signal handler can reach only globals.
 std::array<Range, 8> ranges;
 struct sigaction previous_action;
+std::atomic<std::uint64_t> pages_replaced{0};
 
 bool is_guarded(std::uintptr_t address) {
   for (const Range& range : ranges) {
@@ -35,6 +36,7 @@ void on_bus_error(int /*signal*/, siginfo_t* info, void* /*context*/) {
   void* const page = reinterpret_cast<void*>(address / page_bytes * page_bytes);
   if (is_guarded(address) && ::mmap(page, page_bytes, PROT_READ,
                                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
+    ++pages_replaced;
     return;
   }
   ::sigaction(SIGBUS, &previous_action,
@@ -60,6 +62,10 @@ void guard(const void* address, std::size_t size) {
     range.end = begin + size;
     return;
   }
+}
+
+std::uint64_t failed_reads() {
+  return pages_replaced;
 }
 
 void unguard(const void* address) {

@@ -4,11 +4,15 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace quorate::boltfile {
 
 // Guards the range on all threads until unguard(). Does nothing if too many ranges are guarded.
 void guard(const void* address, std::size_t size);
 void unguard(const void* address);
+
+// The number of pages that this process has read as zeros so far. A disk's read error counts too.
+[[nodiscard]] std::uint64_t failed_reads();
 
 }  // namespace quorate::boltfile

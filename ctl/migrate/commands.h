@@ -13,5 +13,7 @@ namespace quorate::ctl::migrate {
 [[nodiscard]] std::unique_ptr<Command> make_finish();
 // `migrate v2-to-v3`
 [[nodiscard]] std::unique_ptr<Command> make_v2_to_v3();
+// `migrate to-etcd`
+[[nodiscard]] std::unique_ptr<Command> make_to_etcd();
 
 }  // namespace quorate::ctl::migrate

@@ -4,11 +4,12 @@ ctl_migrate_lib = static_library(
   'findings.cc',
   'guide_commands.cc',
   'survey.cc',
+  'to_etcd.cc',
   'v2_keys.cc',
   'v2_to_v3.cc',
   'writer.cc',
   include_directories : root_inc,
-  dependencies : [ctl_v2_dep, ctl_v3_dep, fmt_dep, json_dep],
+  dependencies : [ctl_v2_dep, ctl_v3_dep, datadir_dep, fmt_dep, json_dep],
 )
 ctl_migrate_dep = declare_dependency(
   link_with : ctl_migrate_lib,

@@ -10,7 +10,6 @@
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/shell/invocation.h"
-#include "server/datadir/agreement.h"
 #include "server/datadir/layout.h"
 
 namespace quorate::ctl::offline {
@@ -79,8 +78,9 @@ class Migrate final : public Command {
     if (std::filesystem::exists(place.backend, ignored)) return {};
     if (std::filesystem::exists(place.etcd_backend, ignored)) {
       return Failure{kExitError,
-                     fmt::format("{} is the data of etcd: migrate it with etcd's own etcdutl. {}",
-                                 data_dir_, datadir::kMoveFromEtcdAdvice)};
+                     fmt::format("{} is the data of etcd: migrate it with etcd's own etcdutl. "
+                                 "Quorate needs no preparation: start it on the directory",
+                                 data_dir_)};
     }
     return Failure{kExitError,
                    fmt::format("stat {}: no such file or directory", place.backend.string())};

@@ -14,7 +14,6 @@
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/terminal.h"
 #include "server/backup/catalog.h"
-#include "server/datadir/agreement.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/export_member.h"
 #include "server/datadir/snapshot/snapshot_file.h"
@@ -63,10 +62,6 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
     return Error{Code::invalid_argument,
                  "standard input is a terminal: pipe a snapshot into the command, or name a file"};
   }
-  if (kind == SourceKind::etcd_directory) {
-    return Error{Code::invalid_argument, fmt::format("{} is the data directory of etcd. {}",
-                                                     argument, datadir::kMoveFromEtcdAdvice)};
-  }
   if (kind == SourceKind::backup_directory) {
     return Error{Code::invalid_argument,
                  argument +
@@ -100,7 +95,7 @@ SourceKind source_kind(const std::string& argument) {
   const datadir::Layout member = member_at(argument, {});
   if (fs::exists(member.backend, ignored)) return SourceKind::member_directory;
   if (fs::is_directory(status)) {
-    if (fs::exists(member.etcd_backend, ignored)) return SourceKind::etcd_directory;
+    if (fs::exists(member.etcd_backend, ignored)) return SourceKind::member_directory;
     return backup::is_backup_folder(argument) ? SourceKind::backup_directory
                                               : SourceKind::other_directory;
   }

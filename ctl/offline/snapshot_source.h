@@ -18,8 +18,7 @@ enum class SourceKind : std::uint8_t {
   compressed_file,
   standard_input,  // "-"; it may be compressed, and so may a pipe
   pipe,
-  member_directory,  // of Quorate
-  etcd_directory,
+  member_directory,  // of Quorate or of etcd
   backup_directory,  // of --backup-dir
   other_directory,
 };

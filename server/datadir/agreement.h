@@ -18,13 +18,6 @@ inline constexpr std::string_view kReplaceAdvice =
     ". If you cannot put the right files back, remove this member from its cluster and add it "
     "again with an empty data directory; for a single member, restore a snapshot";
 
-// Advice for when a directory belongs to etcd.
-inline constexpr std::string_view kMoveFromEtcdAdvice =
-    "To move its data, stop the clients, run `quoratectl snapshot save FILE` against etcd, and "
-    "then "
-    "`quoratectl snapshot restore FILE --data-dir NEW` with each member's --name and --initial-* "
-    "flags. The keys and users of version 2 do not move this way";
-
 // Nothing if the log does not reach that entry.
 [[nodiscard]] std::optional<Term> term_at(const raft::Restored& raft, Index index);
 

@@ -10,6 +10,7 @@
 #include "server/backend/sqlite_error.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
+#include "server/datadir/etcd/take_over.h"
 #include "server/datadir/forced_files.h"
 #include "server/datadir/ignored_flags.h"
 #include "server/datadir/lone_member.h"
@@ -58,14 +59,6 @@ void make_dir(const fs::path& dir, const Log& log) {
   }
 }
 
-// Never touch an etcd member's files.
-void refuse_foreign(const Layout& layout) {
-  std::error_code error;
-  if (!fs::exists(layout.etcd_backend, error)) return;
-  refuse("data directory " + layout.root.string() + " belongs to an etcd member. " +
-         std::string{kMoveFromEtcdAdvice});
-}
-
 class Opening {
  public:
   Opening(const Settings& settings, Executor& executor, const Clock& clock, const Log& log)
@@ -76,7 +69,6 @@ class Opening {
         log_{log} {}
 
   DataDir open() {
-    refuse_foreign(paths_);
     make_dir(paths_.root, log_);
     out_.disk = std::make_unique<wal::PosixDisk>();
     auto lock = out_.disk->lock(paths_.lock);
@@ -84,6 +76,7 @@ class Opening {
     out_.lock = std::move(*lock);
     if (const Status moved = move_late_log(paths_); !moved) refuse(moved.error().message);
     make_dir(paths_.member, log_);
+    if (const Status own = etcd::take_over(paths_, clock_, log_); !own) refuse(own.error().message);
     const bool has_log = datadir::has_log(paths_);
     std::error_code error;
     if (!has_log && fs::exists(paths_.backend, error)) {

@@ -1,5 +1,7 @@
 #include "server/datadir/layout.h"
 
+#include "server/datadir/etcd/switch_over.h"
+#include "server/datadir/etcd/take_over.h"
 #include "server/wal/posix_disk.h"
 #include "server/wal/wal.h"
 
@@ -9,7 +11,7 @@ bool has_data(const Layout& layout) {
   wal::PosixDisk disk;
   std::error_code error;
   return wal::Wal::exists(disk, layout.wal) || std::filesystem::exists(layout.backend, error) ||
-         std::filesystem::exists(layout.etcd_backend, error);
+         etcd::is_switching(layout) || etcd::has_etcd_data(layout);
 }
 
 bool has_log(const Layout& layout) {

@@ -6,6 +6,7 @@
 //     the --wal-dir
 //   DIR/member/received/      snapshots from the leader (snapshot/snapshot_receiver.h)
 //   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
+//   DIR/member/snap           a file that keeps etcd from starting here (etcd/switch_over.h)
 #pragma once
 
 #include <filesystem>

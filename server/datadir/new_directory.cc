@@ -10,6 +10,7 @@
 
 #include "common/ensure.h"
 #include "common/text/go_text.h"
+#include "server/datadir/etcd/switch_over.h"
 #include "server/wal/posix_disk.h"
 #include "server/wal/wal.h"
 
@@ -214,6 +215,7 @@ NewDirectory::~NewDirectory() {
 Status NewDirectory::finish() {
   ENSURE(lock_.is_open());
   ENSURE(!is_finished_);
+  if (const Status guarded = etcd::write_guard(parts_.member); !guarded) return guarded;
   give(part_);
   if (has_log_apart_) give(parts_.wal);
   wal::PosixDisk disk;

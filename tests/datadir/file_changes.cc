@@ -1,11 +1,13 @@
 #include "tests/datadir/file_changes.h"
 
 #include <atomic>
+#include <cerrno>
 #include <csignal>
 #include <dlfcn.h>
 #include <mutex>
 #include <sys/stat.h>
 #include <sys/types.h>
+#include <type_traits>
 #include <unistd.h>
 #include <utility>
 
@@ -13,15 +15,20 @@ namespace quorate::testing {
 namespace {
 
 std::atomic<std::uint64_t> left = 0;
+std::atomic<bool> kills = true;
 std::mutex mutex;
 std::set<std::filesystem::path> synced;  // guarded by the mutex: the log has a thread of its own
 
-// Returns the C library's function of this name, which one of the functions below replaces. Kills
-// the process first if this is the call that kill_before_change() chose.
+// Returns the C library's function of this name, which one of the functions below replaces. If this
+// is the chosen call, kills the process or returns a function that fails.
 template <class Function>
 Function* original(const char* name) {
-  if (left > 0 && --left == 0) ::raise(SIGKILL);
-  return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+  if (left == 0 || --left > 0) return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+  if (kills) ::raise(SIGKILL);
+  return [](auto... arguments) -> std::invoke_result_t<Function*, decltype(arguments)...> {
+    errno = EIO;
+    return -1;
+  };
 }
 
 void note_sync(int file) {
@@ -34,7 +41,17 @@ void note_sync(int file) {
 }  // namespace
 
 void kill_before_change(std::uint64_t nth) {
+  kills = true;
   left = nth;
+}
+
+void fail_change(std::uint64_t nth) {
+  kills = false;
+  left = nth;
+}
+
+bool is_fault_ahead() {
+  return left > 0;
 }
 
 std::set<std::filesystem::path> take_synced() {

@@ -17,3 +17,19 @@ test(
   ),
   timeout : 120,
 )
+test(
+  'etcd_directory',
+  executable(
+    'etcd_directory_test',
+    'etcd/conversion_test.cc',
+    'etcd/etcd_log_test.cc',
+    'etcd/real_files.cc',
+    'etcd/real_files_test.cc',
+    'etcd/switch_over_test.cc',
+    'file_changes.cc',
+    'sample_snapshot.cc',
+    dependencies : [test_dep, datadir_dep, event_loop_dep, fake_disk_dep, http_client_dep, peers_dep],
+  ),
+  env : {'TMPDIR' : '/dev/shm'},  # thousands of syncs, which a killed process does not need
+  timeout : 600,
+)

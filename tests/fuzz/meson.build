@@ -48,7 +48,24 @@ test(
   ),
   timeout : 300,
 )
+test(
+  'etcd_files_fuzz',
+  executable(
+    'etcd_files_fuzz_test',
+    'etcd_files_fuzz.cc',
+    'etcd_files_fuzz_test.cc',
+    dependencies : [test_dep, datadir_dep, fake_disk_dep],
+  ),
+  timeout : 300,
+)
 if cpp.get_id() == 'clang'
+  executable(
+    'etcd_files_fuzz', 'etcd_files_fuzz.cc',
+    include_directories : root_inc,
+    dependencies : [datadir_dep, fake_disk_dep],
+    cpp_args : ['-fsanitize=fuzzer'],
+    link_args : ['-fsanitize=fuzzer'],
+  )
   executable(
     'peer_fuzz', 'peer_fuzz.cc', peer_fuzz_sources,
     include_directories : root_inc,

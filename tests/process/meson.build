@@ -116,6 +116,7 @@ process_tests = {
   'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
   'limits/members_first' : {},
   'request_fields' : {},
+  'migration/in_place' : {'args' : with_ctl, 'timeout' : 600},
   'security/access_table' : {},
   'security/late_follower' : {},
   'security/peer_tls' : {},

@@ -184,7 +184,10 @@ Result<boltfile::FileWriter> EtcdSnapshot::plan(
     sources_.push_back(std::make_unique<V2Source>(database_, is_cancelled_));
     buckets.push_back({std::string{v2store::kBucket}, sources_.back().get()});
   }
-  std::ranges::sort(buckets, {}, &boltfile::FileWriter::BucketSource::name);
+  constexpr auto name = &boltfile::FileWriter::BucketSource::name;
+  std::ranges::stable_sort(buckets, {}, name);
+  buckets.erase(std::ranges::unique(buckets, {}, name).begin(), buckets.end());
+  std::erase_if(buckets, [](const auto& bucket) { return bucket.pairs == nullptr; });
   return boltfile::FileWriter::plan(std::move(buckets));
 }
 

@@ -35,7 +35,8 @@ class EtcdSnapshot {
   [[nodiscard]] Result<std::string> document();
 
   // Makes the first of two passes over the backend. Call only once. The file gets the `extra`
-  // buckets too; their sources must outlive the writer.
+  // buckets too; their sources must outlive the writer. An extra bucket replaces the backend's
+  // bucket of that name, or removes it if its source is null.
   [[nodiscard]] Result<boltfile::FileWriter> plan(
       std::vector<boltfile::FileWriter::BucketSource> extra = {});
 

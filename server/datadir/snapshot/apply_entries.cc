@@ -4,42 +4,15 @@
 #include <utility>
 
 #include "proto/raft.pb.h"
-#include "server/auth/password/bcrypt.h"
-#include "server/auth/secret_source.h"
 #include "server/backend/backend_writer.h"
 #include "server/backend/row_reader.h"
 #include "server/datadir/agreement.h"
-#include "server/replica/apply/state_machine.h"
+#include "server/datadir/snapshot/offline_machine.h"
 
 namespace quorate::datadir {
 namespace {
 
 constexpr std::size_t kAppliedBytesPerWrite = std::size_t{4} << 20;
-constexpr unsigned kDefaultBcryptCost = 10;
-
-// Nobody logs in here.
-class NoTokens final : public auth::TokenProvider {
- public:
-  std::string make_prefix() override { return {}; }
-  Result<std::string> assign(const auth::TokenRequest&) override { return std::string{}; }
-  bool is_kept() const override { return false; }
-  std::optional<auth::Identity> check(std::string_view, auth::AuthRevision) override { return {}; }
-  Index known_after(std::string_view) const override { return {}; }
-  void forget_user(std::string_view) override {}
-  void forget_all() override {}
-};
-
-// Compacted rows stay in the backend. The server deletes them when it opens the backend.
-replica::StateMachine::Options offline_machine_options() {
-  replica::StateMachine::Options options;
-  options.compacted = [](Revision, Revision) {};
-  options.hash_password = [](std::string_view password) -> Result<std::string> {
-    auth::BcryptSalt salt;
-    auth::SystemSecrets{}.fill(salt);
-    return auth::hash_password(password, kDefaultBcryptCost, salt);
-  };
-  return options;
-}
 
 class EntryApplier {
  public:
@@ -56,9 +29,8 @@ class EntryApplier {
 
   backend::BackendWriter backend_;
   backend::RowReader rows_;
-  NoTokens tokens_;
-  SystemClock clock_;
-  replica::StateMachine machine_{offline_machine_options(), tokens_, clock_, Log{}};
+  OfflineMachine offline_;
+  replica::StateMachine& machine_ = offline_.machine;
 };
 
 Status EntryApplier::load(raft::Restored& log, const Layout& origin) {
@@ -97,7 +69,7 @@ Status EntryApplier::apply(const raft::Entry& entry) {
 // A command that fails has failed on the server, too.
 Status EntryApplier::apply_command(const raft::Entry& entry) {
   if (entry.data.empty()) return {};
-  const auto command = replica::decode_command(entry.data, clock_.wall());
+  const auto command = replica::decode_command(entry.data, offline_.clock.wall());
   if (!command) return command.error();
   const replica::StateMachine::Work work{*command, entry.index,
                                          replica::StateMachine::Work::Waiting{false}};

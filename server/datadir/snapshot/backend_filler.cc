@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "server/v2/store/tree_walk.h"
+
 namespace quorate::datadir {
 namespace {
 
@@ -40,6 +42,20 @@ void BackendFiller::add(v2store::NodeChange node) {
 
 void BackendFiller::add(v2store::EventPtr event) {
   batch_.v2_store.events.push_back(std::move(event));
+}
+
+void BackendFiller::add(const v2store::Store& keys) {
+  const v2store::History& history = keys.history();
+  begin_v2_store(keys.index(), history.begin(), keys.statistics());
+  const v2store::Node& root = keys.tree().root();
+  const auto enter = [&](const v2store::Node& node) {
+    if (&node != &root) add(v2store::NodeChange{v2store::path_of(node), node});
+    return v2store::Step::down;
+  };
+  v2store::walk(root, enter, [](const v2store::Node&) {});
+  for (auto index = history.begin(); index < history.next(); index = index.next()) {
+    add(history.at(index));
+  }
 }
 
 void BackendFiller::finish() {

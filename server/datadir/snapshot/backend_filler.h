@@ -23,6 +23,8 @@ class BackendFiller {
                       const v2store::Statistics& statistics);
   void add(v2store::NodeChange node);
   void add(v2store::EventPtr event);
+  // Instead of the three calls above: a whole v2 store, with its events.
+  void add(const v2store::Store& keys);
 
   // Call once, at the end. Ensures: the backend is durable.
   void finish();

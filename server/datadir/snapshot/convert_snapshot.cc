@@ -9,7 +9,6 @@
 #include "server/datadir/snapshot/read_bucket.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/v2/store/document/document.h"
-#include "server/v2/store/tree_walk.h"
 
 namespace quorate::datadir {
 namespace {
@@ -17,17 +16,7 @@ namespace {
 Status copy_document(const std::string& document, BackendFiller& backend) {
   v2store::Store keys;
   if (const Status loaded = v2store::load_document(document, keys); !loaded) return loaded;
-  const v2store::History& history = keys.history();
-  backend.begin_v2_store(keys.index(), history.begin(), keys.statistics());
-  const v2store::Node& root = keys.tree().root();
-  const auto enter = [&](const v2store::Node& node) {
-    if (&node != &root) backend.add(v2store::NodeChange{v2store::path_of(node), node});
-    return v2store::Step::down;
-  };
-  v2store::walk(root, enter, [](const v2store::Node&) {});
-  for (auto index = history.begin(); index < history.next(); index = index.next()) {
-    backend.add(history.at(index));
-  }
+  backend.add(keys);
   return {};
 }
 

@@ -14,6 +14,10 @@
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/directory_lock.h"
+#include "server/datadir/etcd/etcd_lock.h"
+#include "server/datadir/etcd/from_etcd.h"
+#include "server/datadir/etcd/switch_over.h"
+#include "server/datadir/etcd/take_over.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/apply_entries.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
@@ -44,24 +48,13 @@ Error in_use(const Layout& member) {
               "`snapshot save`"};
 }
 
-// Wal::open would cut off a torn write. This leaves the files as they are.
 Result<wal::Contents> read_whole_log(const Layout& member) {
   if (!has_log(member)) {
     return Error{Code::not_found, member.wal.string() +
                                       " holds no log, and the table alone may lack writes. If the "
                                       "server had a --wal-dir, name it with --source-wal-dir"};
   }
-  wal::PosixDisk disk;
-  auto reader = wal::LogReader::open(disk, member.wal);
-  if (!reader) return reader.error();
-  wal::Replay replay;
-  for (;;) {
-    auto group = reader->next();
-    if (!group) return group.error();
-    if (!*group) return replay.take();
-    const Status taken = replay.apply(std::move((*group)->records));
-    if (!taken) return reader->segment_reader().damage((*group)->offset, taken.error().message);
-  }
+  return read_closed_log(member.wal);
 }
 
 // SQLite creates files beside the backend even when it only reads, so give it a copy.
@@ -81,6 +74,30 @@ Status copy_closed_backend(const Layout& member, const wal::Contents& log, const
                                         go_errno(error.value())};
   }
   return {};
+}
+
+// These two write `copy.backend`, and return the log that continues it.
+Result<wal::Contents> copy_own(const Layout& member, const Layout& copy) {
+  auto log = read_whole_log(member);
+  if (!log) return log;
+  const Status copied = copy_closed_backend(member, *log, copy.backend);
+  if (!copied) return copied.error();
+  return log;
+}
+
+Result<wal::Contents> copy_etcds(const Layout& member, const Layout& copy,
+                                 FunctionRef<Status()> go_on) {
+  const auto refusal = [&](const Error& found) {
+    return Error{found.code, "cannot read etcd's data directory " + member.root.string() + ": " +
+                                 found.message};
+  };
+  const auto lock = etcd::EtcdLock::take(member);
+  if (!lock) return lock.error();
+  if (const Status alone = etcd::check_only_etcds(member); !alone) return refusal(alone.error());
+  const auto converted =
+      etcd::convert_from_etcd(member, copy, [&](std::uint64_t, std::uint64_t) { return go_on(); });
+  if (!converted) return refusal(converted.error());
+  return read_whole_log(copy);
 }
 
 Status bring_up_to_date(const Layout& member, wal::Contents contents, const fs::path& backend,
@@ -118,20 +135,40 @@ Status write_snapshot(const fs::path& backend, FunctionRef<Status()> go_on,
 
 }  // namespace
 
+Result<wal::Contents> read_closed_log(const fs::path& dir) {
+  wal::PosixDisk disk;
+  auto reader = wal::LogReader::open(disk, dir);
+  if (!reader) return reader.error();
+  wal::Replay replay;
+  for (;;) {
+    auto group = reader->next();
+    if (!group) return group.error();
+    if (!*group) return replay.take();
+    const Status taken = replay.apply(std::move((*group)->records));
+    if (!taken) return reader->segment_reader().damage((*group)->offset, taken.error().message);
+  }
+}
+
 Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
                      FunctionRef<Status(std::string_view)> sink) try {
   const DirectoryLock lock{member.lock};
   if (lock.is_in_use()) return in_use(member);
-  auto log = read_whole_log(member);
-  if (!log) return log.error();
+  if (etcd::is_switching(member)) {
+    return Error{Code::failed_precondition,
+                 "a move between etcd and Quorate was interrupted in " + member.root.string() +
+                     ". Start quorate on it, or run `migrate to-etcd`, to finish the move"};
+  }
   std::string name = (scratch / kScratchPrefix).string() + "XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) {
     return Error{Code::unavailable, "cannot create a directory in " + scratch.string() + ": " +
                                         go_errno(errno) + ". Set TMPDIR to another place"};
   }
   const ScratchDirectory directory{name};
-  const fs::path backend = fs::path{name} / member.backend.filename();
-  if (const Status copied = copy_closed_backend(member, *log, backend); !copied) return copied;
+  const Layout copy{name, {}};
+  if (const Status made = make_with_parents(copy.wal); !made) return made;
+  const fs::path& backend = copy.backend;
+  auto log = etcd::has_etcd_data(member) ? copy_etcds(member, copy, go_on) : copy_own(member, copy);
+  if (!log) return log.error();
   // A restored directory has no LOCK to hold, so a server may have started meanwhile.
   if (DirectoryLock{member.lock}.is_in_use()) return in_use(member);
   const Status applied = bring_up_to_date(member, std::move(*log), backend, go_on);

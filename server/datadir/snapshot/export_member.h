@@ -1,4 +1,4 @@
-// Makes a snapshot file from a stopped member's data directory.
+// Makes a snapshot file from the data directory of a stopped member, of Quorate or of etcd.
 #pragma once
 
 #include <filesystem>
@@ -7,8 +7,12 @@
 #include "common/function_ref.h"
 #include "common/result.h"
 #include "server/datadir/layout.h"
+#include "server/wal/contents.h"
 
 namespace quorate::datadir {
+
+// Reads a log and leaves its files as they are. Wal::open would cut off a torn write.
+[[nodiscard]] Result<wal::Contents> read_closed_log(const std::filesystem::path& dir);
 
 // Passes the file to `sink` chunk by chunk, with its hash at the end. An error from `go_on` or
 // `sink` stops the work. The member's files are only read. During the call, a copy of the backend

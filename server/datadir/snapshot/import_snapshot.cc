@@ -322,12 +322,12 @@ void Import::warn_of_content() const {
   if (has_v2 || file.transaction() == boltfile::FileWriter::Options{}.transaction) return;
   log_.warn(
       "this file is etcd's, and etcd keeps the keys and users of version 2 elsewhere: they were "
-      "not restored. If clients use version 2, keep etcd's directory and copy them from etcd");
+      "not restored. If clients use version 2, stop etcd and restore its data directory");
   if (snapshot_->has_hash()) return;
   log_.warn(
       "this is etcd's own database, not a snapshot. If etcd was killed or the file was copied "
-      "while it ran, the last acknowledged writes are missing. To be sure, start etcd once more "
-      "and restore a file of `snapshot save`");
+      "while it ran, the last acknowledged writes are missing. To be sure, restore etcd's whole "
+      "data directory instead");
 }
 
 void Import::warn_of_members() const {

@@ -215,25 +215,6 @@ TEST_CASE("a data directory that another server uses") {
   server.put("k", "v2");
 }
 
-TEST_CASE("the data directory of an etcd member") {
-  const TempDir dir;
-  const fs::path data = dir.path() / "data";
-  if (peer_program("etcd")) {
-    EtcdProcess::Options options;
-    options.more_flags = {"--data-dir=" + data.string()};
-    const EtcdProcess etcd{options};
-    const auto result =
-        run_command({QUORATECTL, "--endpoints=" + etcd.endpoint(), "put", "k", "v"});
-    REQUIRE_MESSAGE(result.status == 0, result.err, etcd.log());
-  } else {
-    fs::create_directories(data / "member" / "snap");
-    put_content(data / "member" / "snap" / "db", "a bolt file");
-  }
-  check_says(untouched_refusal({data}, data),
-             "data directory " + data.string() +
-                 " belongs to an etcd member. To move its data, stop the clients");
-}
-
 TEST_CASE("files that are damaged, missing or of another kind") {
   const TempDir dir;
   const fs::path data = dir.path() / "data";

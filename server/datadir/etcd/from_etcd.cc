@@ -1,0 +1,378 @@
+#include "server/datadir/etcd/from_etcd.h"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "common/boltfile/bus_guard.h"
+#include "common/version.h"
+#include "proto/raft.pb.h"
+#include "server/backend/schema.h"
+#include "server/datadir/agreement.h"
+#include "server/datadir/etcd/database.h"
+#include "server/datadir/etcd/etcd_log.h"
+#include "server/datadir/etcd/v2_replay.h"
+#include "server/datadir/roster.h"
+#include "server/datadir/snapshot/backend_filler.h"
+#include "server/datadir/snapshot/copy_rows.h"
+#include "server/datadir/snapshot/read_bucket.h"
+#include "server/lease/record.h"
+#include "server/membership/member_json.h"
+#include "server/raft/conf_changer.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "server/wal/posix_disk.h"
+#include "server/wal/writer.h"
+
+namespace quorate::datadir::etcd {
+namespace fs = std::filesystem;
+
+namespace {
+
+using replica::Bucket;
+using replica::BucketChange;
+
+constexpr std::size_t kLogBatchBytes = 1 << 20;
+
+constexpr std::string_view kRunEtcdAdvice =
+    ". Start etcd once more, let it catch up, stop it with SIGTERM, and try again";
+
+Error cannot_apply(const raft::Entry& entry, const std::string& why) {
+  return {Code::unimplemented,
+          "log entry " + std::to_string(entry.index.value()) + " cannot be applied: " + why};
+}
+
+// An entry that the server cannot apply would stop it at every start.
+Status check_known(const raft::Entry& entry) {
+  if (entry.type != raft::EntryType::normal) {
+    raftpb::ConfChange change;
+    if (replica::decode_change(entry, change)) return {};
+    return cannot_apply(entry, "it is not a conf change that this version knows");
+  }
+  if (entry.data.empty()) return {};
+  const auto command = replica::decode_command(entry.data);
+  return command ? Status{} : cannot_apply(entry, command.error().message);
+}
+
+bool is_about_members(const BucketChange& pair) {
+  return pair.bucket == Bucket::members || pair.bucket == Bucket::members_removed ||
+         (pair.bucket == Bucket::cluster && pair.key == "clusterVersion");
+}
+
+class FromEtcd {
+ public:
+  FromEtcd(const Layout& from, const Layout& to) : from_{from}, to_{to} {}
+
+  Result<Converted> run(Progress progress);
+
+ private:
+  Status read_log(Progress progress);
+  Status open_database();
+  Status load_snapshot();
+  Status load_snap_file(const EtcdLog::Snapshot& snapshot);
+  Status find_applied();
+  Status read_buckets();
+  Status replay_v2_store(FunctionRef<Status()> go_on);
+  Status take_members_of_database();
+  [[nodiscard]] Status check_state() const;
+  [[nodiscard]] Status check_disks() const;
+  Status write_log(FunctionRef<Status()> go_on);
+  Status write_backend(FunctionRef<Status(std::uint64_t bytes)> progress);
+
+  [[nodiscard]] fs::path snap_dir() const { return from_.etcd_backend.parent_path(); }
+  [[nodiscard]] Error damaged_database(const Error& found) const {
+    return {found.code, database_path_.string() + " cannot be used: " + found.message};
+  }
+
+  const Layout& from_;
+  const Layout& to_;
+  wal::PosixDisk disk_;
+  std::optional<EtcdLog> log_;
+  std::uint64_t log_bytes_ = 0;
+  fs::path database_path_;
+  std::optional<Database> database_;
+  std::unique_ptr<V2Replay> v2_;  // null from cluster version 3.6 on
+  Index snapshot_index_;
+  std::uint64_t snap_file_bytes_ = 0;
+  raft::SnapshotMeta applied_;
+  std::vector<BucketChange> buckets_;  // all but the leases, which can be many
+  Converted out_;
+};
+
+Result<Converted> FromEtcd::run(Progress progress) {
+  const std::uint64_t failed_reads = boltfile::failed_reads();
+  Status done = read_log(progress);
+  if (done) done = open_database();
+  if (!done) return done.error();
+  const std::uint64_t whole = log_bytes_ + database_->file.database_bytes();
+  const auto go_on = [&] { return progress(log_bytes_, whole); };
+  done = load_snapshot();
+  if (done) done = find_applied();
+  if (done) done = read_buckets();
+  if (done) done = v2_ ? replay_v2_store(go_on) : take_members_of_database();
+  if (done) done = check_state();
+  if (done) done = check_disks();
+  if (done) done = write_log(go_on);
+  if (done) {
+    done = write_backend(
+        [&](std::uint64_t bytes) { return progress(std::min(log_bytes_ + bytes, whole), whole); });
+  }
+  // A page that the disk cannot deliver reads as zeros, which no check finds within a value.
+  if (boltfile::failed_reads() != failed_reads) {
+    return damaged_database({Code::data_loss, "a part of it cannot be read. Check the disk"});
+  }
+  if (!done) return done.error();
+  return out_;
+}
+
+Status FromEtcd::read_log(Progress progress) {
+  if (const Status found = check_has_log(from_); !found) return found;
+  const auto files = log_files(disk_, from_.wal);
+  if (!files) return files.error();
+  for (const auto& file : *files) log_bytes_ += file.bytes;
+  std::error_code error;
+  const std::uintmax_t database_bytes = fs::file_size(from_.etcd_backend, error);
+  const std::uint64_t whole = log_bytes_ + (error ? 0 : database_bytes);
+  auto log =
+      EtcdLog::read(disk_, from_.wal, [&](std::uint64_t bytes) { return progress(bytes, whole); });
+  if (!log) return log.error();
+  log_.emplace(std::move(*log));
+  return {};
+}
+
+// etcd records a snapshot from the leader in its log, and only then renames INDEX.snap.db to db.
+Status FromEtcd::open_database() {
+  const Index needed = log_->snapshots().front().index;
+  const fs::path received = snap_dir() / (name_part(needed.value()) + ".snap.db");
+  database_path_ = from_.etcd_backend;
+  auto database = Database::open(database_path_);
+  std::error_code ignored;
+  if (database && database->applied < needed && fs::exists(received, ignored)) {
+    database_path_ = received;
+    database = Database::open(received);
+  }
+  if (!database) return database.error();
+  if (database->applied < needed) {
+    return damaged_database({Code::data_loss, "it ends at entry " +
+                                                  std::to_string(database->applied.value()) +
+                                                  ", but the log begins behind entry " +
+                                                  std::to_string(needed.value())});
+  }
+  database_.emplace(std::move(*database));
+  return {};
+}
+
+// Like etcd, falls back on an older .snap file if the newest is damaged. The log must then reach
+// back to the older one.
+Status FromEtcd::load_snapshot() {
+  const auto& snapshots = log_->snapshots();
+  snapshot_index_ = snapshots.front().index;
+  if (database_->cluster_version >= kMinorWithoutV2) return log_->start_after(snapshots.front());
+  Status newest;
+  for (const EtcdLog::Snapshot& snapshot : snapshots) {
+    const Status loaded = load_snap_file(snapshot);
+    if (!loaded && newest) newest = loaded;
+    if (!loaded) continue;
+    snapshot_index_ = snapshot.index;
+    const Status continued = log_->start_after(snapshot);
+    return continued || newest ? continued : newest;
+  }
+  return newest;
+}
+
+Status FromEtcd::load_snap_file(const EtcdLog::Snapshot& snapshot) {
+  v2_ = std::make_unique<V2Replay>();
+  if (snapshot.index == Index{}) return {};
+  const fs::path path = snap_dir() / snap_file_name(snapshot.index, snapshot.term);
+  auto file = disk_.open(path, wal::Disk::Access::read);
+  if (!file) return file.error();
+  std::error_code error;
+  snap_file_bytes_ = fs::file_size(path, error);
+  if (error) return Error{Code::unavailable, path.string() + ": " + error.message()};
+  std::string bytes(snap_file_bytes_, '\0');
+  if (const auto read = (*file)->read(0, bytes); !read) return read.error();
+  auto parsed = parse_snap_file(bytes);
+  if (parsed && (parsed->meta.index != snapshot.index || parsed->meta.term != snapshot.term)) {
+    parsed = Error{Code::data_loss, "it holds another snapshot than its name says"};
+  }
+  const Status loaded = parsed ? v2_->load(*parsed) : Status{parsed.error()};
+  if (loaded) return {};
+  return Error{Code::data_loss, path.string() + " is damaged: " + loaded.error().message};
+}
+
+// etcd writes its commit index lazily, so the database can be ahead of it. Some versions apply an
+// entry before they write it, so after a crash the database can even be ahead of the log.
+Status FromEtcd::find_applied() {
+  applied_.index = database_->applied;
+  raft::HardState state = log_->hard_state();
+  const auto term = log_->term_at(applied_.index);
+  const bool is_in_log = term && (applied_.index <= state.commit || database_->term <= *term);
+  if (!is_in_log && (v2_ || database_->term == Term{})) {
+    return Error{Code::failed_precondition,
+                 "its database has applied entry " + std::to_string(applied_.index.value()) +
+                     ", which its log lacks" + std::string{kRunEtcdAdvice}};
+  }
+  applied_.term = is_in_log ? *term : database_->term;
+  const Index last = is_in_log ? log_->last_index() : applied_.index;
+  // A write puts its entries before its hard state. No vote of the newer term has left the member.
+  const Term last_term = is_in_log ? *log_->term_at(last) : applied_.term;
+  if (state.term < last_term) state = {last_term, MemberId{}, state.commit};
+  state.commit = std::max(state.commit, applied_.index);
+  out_ = {log_->identity(), state, applied_.index, last, log_->is_torn()};
+  return {};
+}
+
+Status FromEtcd::read_buckets() {
+  const auto keep = [&](BucketChange pair) {
+    if (!v2_ || !is_about_members(pair)) buckets_.push_back(std::move(pair));
+  };
+  for (const Bucket bucket : backend::kBuckets) {
+    const Status read =
+        bucket == Bucket::lease ? Status{} : read_bucket(database_->file, bucket, keep);
+    if (!read) return damaged_database(read.error());
+  }
+  return {};
+}
+
+Status FromEtcd::replay_v2_store(FunctionRef<Status()> go_on) {
+  const Status replayed =
+      log_->read_entries(snapshot_index_, applied_.index, [&](const raft::Entry& entry) -> Status {
+        const Status applied = v2_->apply(entry);
+        return applied ? go_on() : cannot_apply(entry, applied.error().message);
+      });
+  if (!replayed) return replayed;
+  const auto pairs = v2_->buckets();
+  if (!pairs) return pairs.error();
+  buckets_.insert(buckets_.end(), pairs->begin(), pairs->end());
+  applied_.conf = v2_->conf();
+  return {};
+}
+
+// As etcd 3.7 does. The database's own confState can date from before a restore.
+Status FromEtcd::take_members_of_database() {
+  for (const BucketChange& pair : buckets_) {
+    if (pair.bucket != Bucket::members) continue;
+    const auto parsed = membership::parse_member(*pair.value);
+    if (!parsed) return damaged_database(parsed.error());
+    auto& list = parsed->member.is_learner ? applied_.conf.learners : applied_.conf.voters;
+    list.push_back(parsed->member.id);
+  }
+  applied_.conf = raft::sorted(std::move(applied_.conf));
+  return {};
+}
+
+// Runs the checks of the server's start now, while etcd's directory is still in place.
+Status FromEtcd::check_state() const {
+  replica::Restored state;
+  state.buckets = buckets_;
+  state.buckets.push_back({Bucket::meta, "confState", replica::to_json(applied_.conf)});
+  if (const Status sound = check_buckets(state.buckets); !sound) {
+    return damaged_database(sound.error());
+  }
+  const auto roster = read_roster({.applied = applied_.index}, state.buckets);
+  if (!roster) return damaged_database(roster.error());
+  OfflineMachine offline;
+  const auto restored = offline.machine.restore_state(state);
+  if (!restored) return damaged_database(restored.error());
+  // A cluster has version 3.0 until all of its members have started.
+  const std::string& version = offline.machine.cluster_version();
+  const Minor minor = minor_of(version);
+  if (minor == 0 || minor >= kOldestMinor) return {};
+  return Error{Code::failed_precondition,
+               "its cluster has version " + version + ". Upgrade all members to etcd 3.4 first"};
+}
+
+// An estimate. If the disk fills up all the same, the conversion fails and nothing is lost.
+Status FromEtcd::check_disks() const {
+  const std::uint64_t log_bytes = log_->bytes_after(applied_.index);
+  const auto check = [&](std::uint64_t key_bytes) {
+    return check_space(to_.member, key_bytes + key_bytes / 4 + snap_file_bytes_);
+  };
+  // Most of a database can be free pages. Count its keys only if that makes a difference.
+  if (!check(database_->file.database_bytes())) {
+    const auto key_bytes = database_->count_key_bytes();
+    if (!key_bytes) return damaged_database(key_bytes.error());
+    if (const Status fits = check(*key_bytes); !fits) return fits;
+  }
+  return check_space(to_.wal, log_bytes);
+}
+
+Status FromEtcd::write_log(FunctionRef<Status()> go_on) {
+  const SystemClock clock;
+  wal::Writer::Start start;
+  start.identity = out_.identity;
+  wal::Writer writer{disk_, clock, wal::Options{.dir = to_.wal}, std::move(start)};
+  raft::Persist batch;
+  std::size_t batch_bytes = 0;
+  const auto write = [&]() -> Status {
+    const std::array<const raft::Persist*, 1> batches{&batch};
+    if (const Status space = writer.make_space(batches); !space) return space;
+    if (const auto written = writer.write(batches); !written) return written.error();
+    batch = {};
+    batch_bytes = 0;
+    return go_on();
+  };
+  if (applied_.index != Index{}) batch.snapshot = applied_;
+  if (const Status begun = writer.begin_segment(); !begun) return begun;
+  const Status copied = log_->read_entries(applied_.index, out_.last, [&](raft::Entry entry) {
+    if (const Status known = check_known(entry); !known) return known;
+    batch_bytes += sizeof entry + entry.data.size();
+    batch.entries.push_back(std::move(entry));
+    return batch_bytes < kLogBatchBytes ? Status{} : write();
+  });
+  if (!copied) return copied;
+  batch.hard_state = out_.hard_state;
+  return write();
+}
+
+Status FromEtcd::write_backend(FunctionRef<Status(std::uint64_t bytes)> progress) {
+  {
+    backend::RowLoader rows{to_.backend.string()};
+    // etcd creates its buckets only after its log.
+    const auto last = database_->has_keys ? copy_rows(database_->file, {}, rows, progress)
+                                          : Result<mvcc::Row::Fields>{mvcc::Row::Fields{}};
+    if (!last && last.error().code == Code::data_loss) return damaged_database(last.error());
+    if (!last) return last.error();
+    rows.finish();
+  }
+  BackendFiller filler{to_.backend, applied_.index, applied_.term};
+  Status leases;
+  const Status read = read_bucket(database_->file, Bucket::lease, [&](BucketChange pair) {
+    const auto record = lease::parse_record(pair.key, *pair.value);
+    if (!record) leases = record.error();
+    filler.add(std::move(pair));
+  });
+  if (!read || !leases) return damaged_database(read ? leases.error() : read.error());
+  for (BucketChange& pair : buckets_) filler.add(std::move(pair));
+  if (applied_.index != Index{}) {
+    filler.add({Bucket::meta, "confState", replica::to_json(applied_.conf)});
+  }
+  if (v2_) filler.add(v2_->v2_store());
+  filler.finish();
+  return {};
+}
+
+}  // namespace
+
+Status check_has_log(const Layout& from) {
+  wal::PosixDisk disk;
+  const auto files = log_files(disk, from.wal);
+  if (!files) return files.error();
+  if (files->empty()) {
+    return Error{Code::not_found, "its log is missing: " + from.wal.string() +
+                                      " holds none, and the database alone may lack writes. Check "
+                                      "--wal-dir (for a restore, --source-wal-dir), and that its "
+                                      "disk is mounted"};
+  }
+  return {};
+}
+
+Result<Converted> convert_from_etcd(const Layout& from, const Layout& to, Progress progress) try {
+  return FromEtcd{from, to}.run(progress);
+} catch (const backend::SqliteError& error) {
+  const bool is_full = error.cause() == backend::SqliteError::Cause::full;
+  return Error{is_full ? Code::resource_exhausted : Code::unavailable, error.what()};
+}
+
+}  // namespace quorate::datadir::etcd

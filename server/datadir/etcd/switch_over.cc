@@ -1,0 +1,328 @@
+#include "server/datadir/etcd/switch_over.h"
+
+#include <algorithm>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <utility>
+
+#include "server/datadir/etcd/records.h"
+#include "server/datadir/file_owner.h"
+#include "server/datadir/new_directory.h"
+#include "server/wal/directory.h"
+#include "server/wal/posix_disk.h"
+
+namespace quorate::datadir::etcd {
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::string_view kSnap = "snap";
+constexpr std::string_view kKeptEtcd = "kept-etcd-";
+constexpr std::string_view kKeptQuorate = "kept-quorate-";
+
+constexpr std::string_view kGuardText =
+    "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
+    "To go back to etcd, run: quoratectl migrate to-etcd --data-dir DIR\n";
+constexpr std::string_view kSwitchText =
+    "A move between etcd and Quorate was interrupted. Do not delete this file.\n"
+    "Start quorate, or run `quoratectl migrate to-etcd`: either one finishes the move.\n";
+
+using NameTest = bool (*)(std::string_view name);
+
+bool is_own_in_member(std::string_view name) {
+  return name.starts_with("table.db") || name == "received" || name == "backup-history" ||
+         name == "forced" || name == "reserve";
+}
+
+bool is_own_in_log(std::string_view name) {
+  const bool is_segment = name.size() == wal::segment_name(1).size() && name.ends_with(".wal");
+  return is_segment || name.starts_with("spare-") || name == "LOCK";
+}
+
+// etcd prepares its next file as 0.tmp or 1.tmp, and keeps a copy of a file that it repairs.
+bool is_etcds_in_log(std::string_view name) {
+  return log_file_sequence(name) || name == "0.tmp" || name == "1.tmp" ||
+         name.ends_with(".wal.broken");
+}
+
+bool is_not_snap(std::string_view name) {
+  return name != kSnap;
+}
+
+fs::path switch_file(const Layout& place) {
+  return place.root / "proxy";
+}
+
+fs::path unfinished(fs::path path) {
+  return path += kUnfinishedEnding;
+}
+
+Layout parts_of(const Layout& place) {
+  Layout parts{place.root, unfinished(place.wal / "wal")};
+  parts.member = unfinished(place.member / "member");
+  parts.backend = parts.member / place.backend.filename();
+  parts.etcd_backend = parts.member / kSnap / place.etcd_backend.filename();
+  return parts;
+}
+
+// Does not follow a link. A path that cannot be examined counts as present.
+bool is_present(const fs::path& path) {
+  std::error_code ignored;
+  return fs::symlink_status(path, ignored).type() != fs::file_type::not_found;
+}
+
+// False for a link and for a mount point: a rename cannot take files out of those. Kernels before
+// 5.8 do not report mount points, so compare the devices too.
+bool is_plain_directory_in(const fs::path& dir, const fs::path& parent) {
+  struct ::statx inner {};
+  struct ::statx outer {};
+  return ::statx(AT_FDCWD, dir.c_str(), AT_SYMLINK_NOFOLLOW, STATX_TYPE, &inner) == 0 &&
+         ::statx(AT_FDCWD, parent.c_str(), 0, STATX_TYPE, &outer) == 0 && S_ISDIR(inner.stx_mode) &&
+         (inner.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0 &&
+         inner.stx_dev_major == outer.stx_dev_major && inner.stx_dev_minor == outer.stx_dev_minor;
+}
+
+// One move, named after the directory that gets the old files.
+struct Move {
+  Move(const Layout& place, std::string kept_name) : name{std::move(kept_name)} {
+    const fs::path usual = place.member / "wal";
+    std::error_code ignored;
+    has_log_apart =
+        !fs::equivalent(place.wal, usual, ignored) || !is_plain_directory_in(usual, place.member);
+    kept = place.member / name;
+    kept_log = has_log_apart ? place.wal / name : kept / "wal";
+  }
+  [[nodiscard]] bool is_takeover() const { return name.starts_with(kKeptEtcd); }
+
+  std::string name;
+  bool has_log_apart = false;
+  fs::path kept;
+  fs::path kept_log;
+};
+
+Move next_move(const Layout& place, Program to) {
+  const std::string_view prefix = to == Program::quorate ? kKeptEtcd : kKeptQuorate;
+  for (unsigned number = 1;; ++number) {
+    Move move{place, std::string{prefix} + std::to_string(number)};
+    std::error_code ignored;
+    if (!fs::exists(move.kept, ignored) && !fs::exists(move.kept_log, ignored)) return move;
+  }
+}
+
+Status sync_directories(std::initializer_list<fs::path> dirs) {
+  wal::PosixDisk disk;
+  for (const fs::path& dir : dirs) {
+    if (const Status synced = disk.sync_dir(dir); !synced) return synced;
+  }
+  return {};
+}
+
+Status move_durably(const fs::path& from, const fs::path& to) {
+  const Status renamed = wal::PosixDisk{}.rename(from, to);
+  return renamed ? sync_directories({to.parent_path(), from.parent_path()}) : renamed;
+}
+
+Status move_all(const fs::path& from, const fs::path& to, NameTest is_moved) {
+  const auto items = wal::PosixDisk{}.list(from);
+  if (!items) return items.error();
+  for (const wal::DirItem& item : *items) {
+    if (!is_moved(item.name)) continue;
+    if (const Status moved = move_durably(from / item.name, to / item.name); !moved) return moved;
+  }
+  return {};
+}
+
+// When root runs a command, the server's user must be able to use and delete the result.
+Status give_to_service(const Layout& place, const fs::path& path) {
+  const auto owner = service_owner(place.member);
+  return owner ? give_to(*owner, path) : Status{};
+}
+
+Status make_directory(const Layout& place, const fs::path& dir) {
+  Status made = wal::PosixDisk{}.make_dir(dir);
+  std::error_code ignored;
+  if (made && fs::is_empty(dir, ignored)) made = give_to_service(place, dir);
+  return made ? sync_directories({dir.parent_path()}) : made;
+}
+
+// The new `snap` stays among the parts until the old one has left.
+Status replace_snap(const Layout& place, const Move& move) {
+  const fs::path successor = parts_of(place).member / kSnap;
+  const fs::path snap = place.member / kSnap;
+  if (!is_present(successor)) return {};
+  const Status moved = is_present(snap) ? move_durably(snap, move.kept / kSnap) : Status{};
+  return moved ? move_durably(successor, snap) : moved;
+}
+
+// Steps 4 to 6. Earlier releases know nothing of DIR/proxy, but refuse a directory with etcd's
+// database. So that database leaves last, and comes back first.
+Status move_files(const Layout& place, const Move& move) {
+  const Layout parts = parts_of(place);
+  const bool is_takeover = move.is_takeover();
+  Status done = make_directory(place, move.kept);
+  if (done) done = make_directory(place, move.kept_log);
+  if (done && !is_takeover) done = replace_snap(place, move);
+  if (done) done = move_all(parts.member, place.member, is_not_snap);
+  if (done) done = move_all(parts.wal, place.wal, is_not_snap);
+  if (done)
+    done = move_all(place.wal, move.kept_log, is_takeover ? is_etcds_in_log : is_own_in_log);
+  if (done && !is_takeover) done = move_all(place.member, move.kept, is_own_in_member);
+  if (done && is_takeover) done = replace_snap(place, move);
+  return done;
+}
+
+// Requires: there is no switch file.
+Status remove_parts(const Layout& place) {
+  const Layout parts = parts_of(place);
+  for (const fs::path& part : {unfinished(switch_file(place)), parts.wal, parts.member}) {
+    std::error_code error;
+    if (!fs::exists(part, error)) continue;
+    // A power cut must not bring the switch file back once the parts are gone.
+    if (const Status synced = sync_directories({place.root}); !synced) return synced;
+    fs::remove_all(part, error);
+    if (!error) continue;
+    return Error{Code::unavailable, "cannot delete " + part.string() + ": " + error.message()};
+  }
+  return {};
+}
+
+// Steps 4 to 7. A killed process may have renamed a file without syncing its directories.
+Status complete(const Layout& place, const Move& move) {
+  const Layout parts = parts_of(place);
+  Status done = sync_directories({place.root});
+  if (done) done = move_files(place, move);
+  if (done) {
+    done = sync_directories(
+        {place.member, place.wal, move.kept, move.kept_log, parts.member, parts.wal});
+  }
+  if (done) done = wal::PosixDisk{}.remove(switch_file(place));
+  if (done) return remove_parts(place);
+  return Error{done.error().code,
+               "the move between etcd and Quorate is not finished: " + done.error().message +
+                   ". No data is lost: remove the cause, and run the same command again"};
+}
+
+Status check_movable(const Layout& place) {
+  if (lies_in(place.member, place.wal)) {
+    return Error{Code::invalid_argument,
+                 "the log needs a directory of its own: move its files into one, and name that "
+                 "with --wal-dir"};
+  }
+  if (is_present(switch_file(place))) {
+    return Error{Code::failed_precondition,
+                 switch_file(place).string() + " is left from a proxy of etcd: remove it"};
+  }
+  const fs::path snap = place.member / kSnap;
+  std::error_code ignored;
+  if (!fs::is_directory(snap, ignored) || is_plain_directory_in(snap, place.member)) return {};
+  return Error{Code::failed_precondition,
+               snap.string() + " is a link or a mount point: make it a plain directory"};
+}
+
+// Steps 2 and 3, without the sync of the switch.
+Status build_and_switch(const Layout& place, const Move& move,
+                        FunctionRef<Status(const Layout&)> build) {
+  const Layout parts = parts_of(place);
+  const fs::path file = unfinished(switch_file(place));
+  Status done = make_directory(place, parts.member);
+  if (done) done = make_directory(place, parts.wal);
+  if (done) done = build(parts);
+  if (done && move.is_takeover()) done = write_guard(parts.member);
+  if (done) done = write_synced_file(file, move.name + "\n" + std::string{kSwitchText});
+  for (const fs::path& part : {parts.member, parts.wal, file}) {
+    if (done) done = give_to_service(place, part);
+  }
+  if (done) done = sync_directories({parts.member, parts.wal});
+  return done ? wal::PosixDisk{}.rename(file, switch_file(place)) : done;
+}
+
+Result<Move> read_move(const Layout& place) {
+  auto file = wal::PosixDisk{}.open(switch_file(place), wal::Disk::Access::read);
+  if (!file) return file.error();
+  std::string name(kKeptQuorate.size() + 16, '\n');
+  if (const auto read = (*file)->read(0, name); !read) return read.error();
+  name.resize(std::min(name.size(), name.find('\n')));
+  const std::size_t number_at = name.find_last_not_of("0123456789") + 1;
+  const std::string prefix = name.substr(0, number_at);
+  if (number_at < name.size() && (prefix == kKeptEtcd || prefix == kKeptQuorate)) {
+    return Move{place, std::move(name)};
+  }
+  return Error{Code::data_loss, switch_file(place).string() +
+                                    " is not a file of Quorate or of etcd: move it elsewhere"};
+}
+
+}  // namespace
+
+Result<std::vector<fs::path>> switch_over(const Layout& place, Program to,
+                                          FunctionRef<Status(const Layout& parts)> build) {
+  if (const Status movable = check_movable(place); !movable) return movable.error();
+  const Move move = next_move(place, to);
+  if (const Status switched = build_and_switch(place, move, build); !switched) {
+    // Over NFS, a rename can succeed and still report an error.
+    if (!is_present(switch_file(place))) (void)remove_parts(place);
+    return switched.error();
+  }
+  if (const Status completed = complete(place, move); !completed) return completed.error();
+  if (!move.has_log_apart) return std::vector{move.kept};
+  return std::vector{move.kept, move.kept_log};
+}
+
+// etcd's own `proxy` is a directory.
+bool is_switching(const Layout& place) {
+  std::error_code ignored;
+  return fs::is_regular_file(switch_file(place), ignored);
+}
+
+Status finish_switch(const Layout& place) {
+  std::error_code error;
+  const fs::file_type type = fs::status(switch_file(place), error).type();
+  if (type == fs::file_type::none) {
+    return Error{Code::unavailable, switch_file(place).string() + ": " + error.message()};
+  }
+  if (type != fs::file_type::regular) return remove_parts(place);
+  const auto move = read_move(place);
+  if (!move) return move.error();
+  if (fs::is_directory(parts_of(place).wal, error)) return complete(place, *move);
+  return Error{Code::failed_precondition, "a move between etcd and Quorate was interrupted in " +
+                                              place.root.string() + ", but its log is not in " +
+                                              place.wal.string() +
+                                              ". Check --wal-dir, and that its disk is mounted"};
+}
+
+Result<std::vector<fs::path>> own_files(const Layout& place) {
+  std::vector<fs::path> found;
+  const std::pair<fs::path, NameTest> dirs[] = {{place.member, is_own_in_member},
+                                                {place.wal, is_own_in_log}};
+  for (const auto& [dir, is_own] : dirs) {
+    const auto items = wal::PosixDisk{}.list(dir);
+    if (!items && items.error().code == Code::not_found) continue;
+    if (!items) return items.error();
+    for (const wal::DirItem& item : *items) {
+      if (is_own(item.name)) found.push_back(dir / item.name);
+    }
+  }
+  return found;
+}
+
+Status write_guard(const fs::path& member) {
+  if (is_present(member / kSnap)) return {};
+  const Status written = write_synced_file(member / kSnap, kGuardText);
+  return written ? sync_directories({member}) : written;
+}
+
+Result<fs::path> set_snap_aside(const Layout& place) {
+  const Move move = next_move(place, Program::quorate);
+  Status done = make_directory(place, move.kept);
+  if (done) done = move_durably(place.member / kSnap, move.kept / kSnap);
+  if (!done) return done.error();
+  return move.kept;
+}
+
+Status write_synced_file(const fs::path& path, std::string_view content) {
+  auto file = wal::PosixDisk{}.open(path, wal::Disk::Access::create);
+  if (!file) return file.error();
+  const Status written = (*file)->write(0, content);
+  return written ? (*file)->sync() : written;
+}
+
+}  // namespace quorate::datadir::etcd

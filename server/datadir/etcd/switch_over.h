@@ -1,0 +1,65 @@
+// Turns etcd's data directory into Quorate's, or back, in place. No old file is changed or deleted.
+// This is a takeover; WAL is the --wal-dir, or member/wal:
+//
+//   step                                                  after a crash
+//   1 lock      DIR/LOCK, etcd's database and its log     |
+//   2 build     member/member.quorate.part/               | The old directory is whole. The next
+//               WAL/wal.quorate.part/                     | run deletes the parts.
+//               both durable                              |
+//   3 switch    rename DIR/proxy.quorate.part to DIR/proxy ======================================
+//   4 move in   the parts' files, to member/ and WAL/     |
+//   5 move out  member/snap, to member/kept-etcd-N/snap   | The new files are whole. etcd refuses
+//               etcd's log, to member/kept-etcd-N/wal     | to start. The next run of the server
+//                 or, on another disk, to WAL/kept-etcd-N | or of `migrate to-etcd` goes on here.
+//   6 guard     member/snap becomes a regular file        |
+//   7 end       delete DIR/proxy, then the empty parts    |
+//
+// The way back is the same, with kept-quorate-N. Each step is durable before the next begins.
+//
+// The file DIR/proxy names the kept directory, and so the direction. Its name comes from etcd: etcd
+// ends at once if a data directory has both `member` and `proxy`. So one plain rename both commits
+// the move and locks etcd out. Every other rename stays within member/ or within WAL/, so DIR,
+// member/ and WAL/ may each be a mount point. The two programs' files have different names, apart
+// from `snap`, so the names alone tell which moves are still to do.
+//
+// etcd also ends at once if it cannot use member/snap as a directory. That is the guard. Earlier
+// releases of Quorate ignore it.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string_view>
+#include <vector>
+
+#include "common/function_ref.h"
+#include "common/result.h"
+#include "server/datadir/layout.h"
+
+namespace quorate::datadir::etcd {
+
+enum class Program : std::uint8_t { etcd, quorate };
+
+// Steps 2 to 7. `build` writes the files of the program `to` into `parts.member` and `parts.wal`,
+// which exist, and makes their content durable. Returns the directories with the old files.
+// Requires: the caller holds the locks of step 1, and has called finish_switch().
+[[nodiscard]] Result<std::vector<std::filesystem::path>> switch_over(
+    const Layout& place, Program to, FunctionRef<Status(const Layout& parts)> build);
+
+// True between steps 3 and 7.
+[[nodiscard]] bool is_switching(const Layout& place);
+// Completes a move that a crash interrupted after the switch, or deletes the parts of one that
+// ended before it. Requires: the caller holds DIR/LOCK.
+Status finish_switch(const Layout& place);
+
+// The files of Quorate in the directory and in its log's directory, without the guard.
+[[nodiscard]] Result<std::vector<std::filesystem::path>> own_files(const Layout& place);
+
+// Creates the guard in `member`, durably, unless member/snap exists.
+Status write_guard(const std::filesystem::path& member);
+// Moves the directory member/snap to a new kept directory, and returns that.
+[[nodiscard]] Result<std::filesystem::path> set_snap_aside(const Layout& place);
+
+// Creates the file, and syncs its content.
+Status write_synced_file(const std::filesystem::path& path, std::string_view content);
+
+}  // namespace quorate::datadir::etcd

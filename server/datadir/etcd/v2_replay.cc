@@ -1,0 +1,132 @@
+#include "server/datadir/etcd/v2_replay.h"
+
+#include <string>
+#include <utility>
+
+#include "common/text/hex.h"
+#include "common/wire.h"
+#include "proto/raft.pb.h"
+#include "server/membership/member_json.h"
+#include "server/raft/conf_changer.h"
+#include "server/v2/store/document/document.h"
+
+namespace quorate::datadir::etcd {
+namespace {
+
+using replica::Bucket;
+using replica::BucketChange;
+
+constexpr std::uint32_t kVersionField = 1300;
+constexpr std::uint32_t kAttributesField = 1301;
+
+// etcd up to 3.5 refuses a second learner.
+constexpr std::size_t kEtcdLearnersMax = 1;
+
+const v2store::Directory* directory_at(const v2store::Store& store, std::string_view path) {
+  const v2store::Node* const node = store.tree().find(path);
+  return node == nullptr ? nullptr : v2store::as_directory(*node);
+}
+
+// The nodes below a member are JSON objects, each with some fields of the member. See
+// replica/apply/cluster_keys.h.
+Result<membership::Member> member_in(const v2store::Node& node) {
+  const auto id = parse_hex(node.name());
+  const v2store::Directory* const parts = v2store::as_directory(node);
+  const Error unsound{Code::data_loss, "member " + std::string{node.name()} + " is damaged"};
+  if (!id || parts == nullptr) return unsound;
+  std::string json = "{";
+  for (const v2store::Node& part : parts->children) {
+    const std::string_view object = part.value.view();
+    if (!object.starts_with('{') || !object.ends_with('}')) return unsound;
+    if (object.size() > 2) json.append(object.substr(1, object.size() - 2)).append(",");
+  }
+  auto parsed = membership::parse_member(json + "\"id\":" + std::to_string(*id) + "}");
+  if (!parsed || parsed->member.peer_urls.empty()) return unsound;
+  return std::move(parsed->member);
+}
+
+Result<std::vector<BucketChange>> buckets_in(const v2store::Store& store) {
+  std::vector<BucketChange> pairs;
+  if (const auto* const members = directory_at(store, "/0/members")) {
+    for (const v2store::Node& node : members->children) {
+      const auto member = member_in(node);
+      if (!member) return member.error();
+      pairs.push_back({Bucket::members, to_hex(member->id), membership::to_json(*member)});
+    }
+  }
+  if (const auto* const removed = directory_at(store, "/0/removed_members")) {
+    for (const v2store::Node& node : removed->children) {
+      pairs.push_back({Bucket::members_removed, std::string{node.name()}, "removed"});
+    }
+  }
+  if (const v2store::Node* const version = store.tree().find("/0/version")) {
+    pairs.push_back({Bucket::cluster, "clusterVersion", std::string{version->value.view()}});
+  }
+  return pairs;
+}
+
+bool changes_v2_store(std::string_view data) {
+  if (v2store::request_in(data)) return true;
+  const auto fields = request_fields(data);
+  return fields.size() == 1 && (fields[0] == kVersionField || fields[0] == kAttributesField);
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> request_fields(std::string_view entry_data) {
+  constexpr std::uint32_t kId = 1;
+  constexpr std::uint32_t kHeader = 100;
+  std::vector<std::uint32_t> numbers;
+  wire::Reader reader{entry_data};
+  while (const auto field = reader.next()) {
+    if (field->number != kId && field->number != kHeader) numbers.push_back(field->number);
+  }
+  return numbers;
+}
+
+V2Replay::V2Replay() : offline_{kEtcdLearnersMax} {}
+
+Status V2Replay::load(const SnapFile& snapshot) {
+  v2store::Store loaded;
+  if (const Status read = v2store::load_document(snapshot.document, loaded); !read) return read;
+  auto buckets = buckets_in(loaded);
+  if (!buckets) return buckets.error();
+  replica::Restored state;
+  state.buckets = std::move(*buckets);
+  state.v2_store = [&loaded](v2store::Store& into) {
+    into.restore(loaded);
+    return Status{};
+  };
+  const auto restored = offline_.machine.restore_state(state);
+  if (!restored) return restored.error();
+  conf_ = snapshot.meta.conf;
+  return {};
+}
+
+Status V2Replay::apply(const raft::Entry& entry) {
+  if (entry.type != raft::EntryType::normal) return apply_change(entry);
+  if (!changes_v2_store(entry.data.view())) return {};
+  const auto command = replica::decode_command(entry.data, offline_.clock.wall());
+  if (!command) return command.error();
+  using Work = replica::StateMachine::Work;
+  // A command that fails has failed in etcd, too.
+  (void)offline_.machine.apply(Work{*command, entry.index, Work::Waiting{false}});
+  (void)offline_.machine.take_batch();  // only the final state is stored
+  return {};
+}
+
+Status V2Replay::apply_change(const raft::Entry& entry) {
+  raftpb::ConfChange change;
+  if (!replica::decode_change(entry, change)) {
+    return Error{Code::data_loss, "it is not a conf change that this version knows"};
+  }
+  auto next = raft::ConfChanger{conf_}.change(replica::to_raft_change(change));
+  if (next && offline_.machine.change_members(change)) conf_ = std::move(*next);
+  return {};
+}
+
+Result<std::vector<BucketChange>> V2Replay::buckets() const {
+  return buckets_in(v2_store());
+}
+
+}  // namespace quorate::datadir::etcd

@@ -1,0 +1,275 @@
+// Takes over directories in the states that a crash of etcd leaves only rarely.
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include <doctest/doctest.h>
+
+#include "common/byte_order.h"
+#include "common/sys/descriptor.h"
+#include "common/sys/event_loop.h"
+#include "server/datadir/etcd/to_etcd.h"
+#include "server/replica/apply/conf_state_json.h"
+#include "tests/datadir/etcd/crafted_log.h"
+#include "tests/datadir/etcd/real_files.h"
+#include "tests/datadir/sample_snapshot.h"
+
+using namespace quorate;
+using namespace quorate::datadir;
+using namespace quorate::datadir::etcd;
+using namespace quorate::datadir::etcd::testing;
+using datadir::testing::SampleSnapshot;
+using datadir::testing::write_file;
+namespace fs = std::filesystem;
+
+namespace {
+
+// A member of etcd 3.5 with a snapshot at entry 3, and the entries up to 5.
+struct CraftedMember {
+  CraftedMember() {
+    fs::create_directories(place.wal);
+    fs::create_directories(snap);
+    log.entries(1, 5, 1);
+    log.hard_state(1, 0, 3);
+    add_snapshot(3, 1);
+    set_applied(3, 1);
+  }
+
+  void add_snapshot(std::uint64_t index, std::uint64_t term) {
+    const raft::SnapshotMeta meta{Index{index}, Term{term}, {.voters = {CraftedLog::kMember}}};
+    write_file(snap / snap_file_name(meta.index, meta.term),
+               encode_snap_file({meta, kCraftedDocument}));
+    log.snapshot(index, term);
+  }
+  void set_applied(std::uint64_t index, std::uint64_t term) {
+    append_big_endian(index, database.buckets["meta"]["consistent_index"] = {});
+    append_big_endian(term, database.buckets["meta"]["term"] = {});
+  }
+  void be_version(const std::string& version) {
+    database.buckets["cluster"]["clusterVersion"] = version;
+    database.buckets["members"]["a1"] = R"({"id":161,"peerURLs":["http://m161:2380"]})";
+  }
+  void add_v2_put(std::uint64_t index, const std::string& key, const std::string& value = "v") {
+    log.entry(index, 1, v2store::encode_command({.key = key, .value = SharedBytes{value}}));
+  }
+  void write() const {
+    write_file(place.wal / log_file_name(0, Index{}), log.bytes());
+    write_file(place.etcd_backend, database.image());
+  }
+
+  DataDir take_over() {
+    write();
+    return opened(place, loop);
+  }
+  void check_refused(const char* words) {
+    write();
+    const Files before = files_in(place.member);
+    CHECK_THROWS_WITH((void)opened(place, loop), doctest::Contains{words});
+    CHECK(files_in(place.member) == before);
+  }
+  doctest::String refusal_of_way_back() {
+    (void)take_over();
+    const auto given = give_back(place, [](std::uint64_t, std::uint64_t) { return Status{}; });
+    REQUIRE_FALSE(given.has_value());
+    CHECK(opened(place, loop).identity.member == CraftedLog::kMember);
+    return given.error().message.c_str();
+  }
+
+  TempDir dir;
+  Layout place{dir.path() / "data", {}};
+  fs::path snap = place.member / "snap";
+  CraftedLog log;
+  SampleSnapshot database;
+  EventLoop loop;
+};
+
+std::string stored(const DataDir& data, replica::Bucket bucket, std::string_view key) {
+  for (const auto& pair : data.state.buckets) {
+    if (pair.bucket == bucket && pair.key == key) return *pair.value;
+  }
+  return "missing";
+}
+
+}  // namespace
+
+TEST_CASE_FIXTURE(CraftedMember, "term, vote and uncommitted entries survive there and back") {
+  log.entry(6, 2);
+  log.hard_state(7, 0xb2, 4);
+  write();
+  for (int round = 0; round < 2; ++round) {
+    {
+      const DataDir data = opened(place, loop);
+      CHECK(data.identity == wal::Identity{CraftedLog::kCluster, CraftedLog::kMember});
+      CHECK(data.raft.hard_state == raft::HardState{Term{7}, MemberId{0xb2}, Index{4}});
+      CHECK(data.raft.applied == Index{3});
+      CHECK(data.raft.entries == std::vector<raft::Entry>{{Term{1}, Index{4}},
+                                                          {Term{1}, Index{5}},
+                                                          {Term{2}, Index{6}}});
+    }
+    REQUIRE(give_back(place, [](std::uint64_t, std::uint64_t) { return Status{}; }).has_value());
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a write that lost its hard state raises the term") {
+  log.hard_state(1, 0xb2, 3);
+  log.entry(6, 2);
+  set_applied(5, 1);
+  CHECK(take_over().raft.hard_state == raft::HardState{Term{2}, MemberId{}, Index{5}});
+}
+
+TEST_CASE_FIXTURE(CraftedMember,
+                  "v2 requests and members are replayed up to the database's index") {
+  const auto change = [&](std::uint64_t index, raftpb::ConfChangeType type, std::uint64_t id) {
+    log.entry(index, 1, change_data(type, id), raftpb::EntryConfChange);
+  };
+  add_v2_put(6, "/1/before");
+  change(7, raftpb::ConfChangeAddNode, 2);
+  change(8, raftpb::ConfChangeAddLearnerNode, 3);
+  change(9, raftpb::ConfChangeAddLearnerNode, 4);  // etcd has refused a second learner
+  change(10, raftpb::ConfChangeRemoveNode, 2);
+  add_v2_put(11, "/1/after");
+  set_applied(10, 1);
+  database.buckets["members"]["9"] = R"({"id":9,"peerURLs":["http://before-a-restore:2380"]})";
+  const DataDir data = take_over();
+  CHECK(data.raft.conf == raft::ConfState{{CraftedLog::kMember}, {MemberId{3}}});
+  CHECK(stored(data, replica::Bucket::members, "3") ==
+        R"({"id":3,"peerURLs":["http://m3:2380"],"isLearner":true})");
+  CHECK(stored(data, replica::Bucket::members, "9") == "missing");
+  CHECK(stored(data, replica::Bucket::members_removed, "2") == "removed");
+  CHECK(stored(data, replica::Bucket::cluster, "clusterVersion") == "3.5.0");
+  v2store::Store keys;
+  REQUIRE(data.state.v2_store(keys).has_value());
+  CHECK(keys.tree().find("/1/before") != nullptr);
+  CHECK(keys.tree().find("/1/after") == nullptr);
+  CHECK(data.raft.entries.size() == 1);
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a database that etcd has received but not installed") {
+  const SampleSnapshot old = database;
+  set_applied(90, 2);
+  database.rows.push_back(datadir::testing::put({Revision{7}}, 7, 1, "received", "yes"));
+  write_file(snap / "000000000000005a.snap.db", database.image());
+  database = old;
+  add_snapshot(90, 2);
+  SUBCASE("counts once the log has committed its snapshot") {
+    log.hard_state(2, 0, 90);
+    const DataDir data = take_over();
+    CHECK(data.raft.applied == Index{90});
+    std::size_t rows = 0;
+    data.backend->load_rows([&](const mvcc::Row&) { ++rows; });
+    CHECK(rows == old.rows.size() + 1);
+  }
+  SUBCASE("does not count before") {
+    CHECK(take_over().raft.applied == Index{3});
+  }
+  SUBCASE("must not be missing") {
+    log.hard_state(2, 0, 90);
+    fs::remove(snap / "000000000000005a.snap.db");
+    check_refused("the log begins behind entry 90");
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a database ahead of its log") {
+  SUBCASE("beyond its end") {
+    set_applied(8, 2);
+  }
+  SUBCASE("with an entry that replaces one of the log") {
+    log.entries(6, 9, 1);
+    set_applied(8, 2);
+  }
+  check_refused("has applied entry 8, which its log lacks. Start etcd once more");
+  be_version("3.6.0");  // now the database has all of the state
+  const DataDir data = take_over();
+  CHECK(data.raft.hard_state == raft::HardState{Term{2}, MemberId{}, Index{8}});
+  CHECK(data.raft.entries.empty());
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "from 3.6 on, the members come from the database") {
+  be_version("3.7.0");
+  database.buckets["members"]["3"] = R"({"id":3,"peerURLs":["http://m3:2380"],"isLearner":true})";
+  fs::remove(snap / snap_file_name(Index{3}, Term{1}));
+  CHECK(take_over().raft.conf == raft::ConfState{{CraftedLog::kMember}, {MemberId{3}}});
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "an older .snap file stands in for a damaged one") {
+  add_v2_put(6, "/1/key");
+  log.hard_state(1, 0, 6);
+  add_snapshot(6, 1);
+  set_applied(6, 1);
+  write_file(snap / snap_file_name(Index{6}, Term{1}), "damaged");
+  v2store::Store keys;
+  const DataDir data = take_over();
+  REQUIRE(data.state.v2_store(keys).has_value());
+  CHECK(keys.tree().find("/1/key") != nullptr);
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a compaction that etcd has not finished stays scheduled") {
+  database.buckets["meta"]["scheduledCompactRev"] = replica::encode_revision(Revision{5});
+  database.buckets["meta"]["finishedCompactRev"] = replica::encode_revision(Revision{2});
+  const DataDir data = take_over();
+  for (const char* key : {"scheduledCompactRev", "finishedCompactRev"}) {
+    CHECK(stored(data, replica::Bucket::meta, key) == database.buckets["meta"][key]);
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a takeover refuses what it cannot convert, and changes nothing") {
+  SUBCASE("a later version") {
+    be_version("3.8.0");
+    check_refused("it is of version 3.8.0");
+  }
+  SUBCASE("an earlier version") {
+    add_v2_put(6, "/0/version", "3.3.0");
+    set_applied(6, 1);
+    check_refused("Upgrade all members to etcd 3.4 first");
+  }
+  SUBCASE("an unknown request") {
+    std::string request;
+    wire::append_bytes(7777, "", request);
+    log.entry(6, 1, request);
+    check_refused("log entry 6 cannot be applied");
+  }
+  SUBCASE("a damaged lease") {
+    database.buckets["lease"]["x"] = "\xff";
+    check_refused("db cannot be used");
+  }
+  SUBCASE("a damaged user") {
+    database.buckets["authUsers"]["x"] = "\xff";
+    check_refused("db cannot be used");
+  }
+  SUBCASE("data of Quorate beside it") {
+    write_file(place.backend.string() + "-wal", "");
+    check_refused("data of both etcd and Quorate");
+  }
+  SUBCASE("a wrong --wal-dir") {
+    write();
+    CHECK_THROWS_WITH((void)opened({place.root, dir.path() / "other"}, loop),
+                      doctest::Contains{"its log is missing"});
+    CHECK_FALSE(fs::exists(dir.path() / "other"));
+  }
+  SUBCASE("a lock on the log alone, as while etcd replaces its database") {
+    write();
+    const auto file = Descriptor::open(place.wal / log_file_name(0, Index{}), O_RDWR);
+    struct ::flock whole {};
+    whole.l_type = F_WRLCK;
+    REQUIRE(::fcntl(file.get(), F_OFD_SETLK, &whole) == 0);
+    check_refused("is in use by a running etcd");
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "the way back refuses what etcd would lose or crash on") {
+  SUBCASE("bytes that are not UTF-8 in version 2") {
+    add_v2_put(6, "/1/key", "\xff");
+    set_applied(6, 1);
+    CHECK(refusal_of_way_back() == doctest::Contains{"is not UTF-8"});
+  }
+  SUBCASE("keys of version 2 in a cluster of 3.6") {
+    add_v2_put(6, "/1/key");
+    add_v2_put(7, "/0/version", "3.6.0");
+    set_applied(6, 1);
+    CHECK(refusal_of_way_back() == doctest::Contains{"which etcd 3.6 does not have"});
+  }
+  SUBCASE("a request of version 2 in the log of such a cluster") {
+    be_version("3.6.0");
+    add_v2_put(6, "/1/key");
+    CHECK(refusal_of_way_back() == doctest::Contains{"etcd 3.6 cannot apply log entry 6"});
+  }
+}

@@ -1,0 +1,20 @@
+// Reading etcd's log and .snap files must give a sound result or an error, whatever they hold.
+#pragma once
+
+#include <string_view>
+
+namespace quorate::fuzz {
+
+// The first byte of an input says what the rest is. The crafted kinds get valid checksums, so that
+// their content is parsed.
+enum class EtcdInput : unsigned char {
+  log_files,        // one file, or two with kNextFile between them
+  crafted_records,  // each is a byte for the type, a byte for the size, and the data
+  crafted_snap,     // a raftpb.Snapshot
+};
+inline constexpr std::string_view kNextFile = "<next file>";
+
+// Aborts if a property does not hold. Returns true if the input was accepted.
+bool check_etcd_files(std::string_view input);
+
+}  // namespace quorate::fuzz

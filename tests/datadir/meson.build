@@ -28,7 +28,9 @@ test(
     'etcd/switch_over_test.cc',
     'file_changes.cc',
     'sample_snapshot.cc',
-    dependencies : [test_dep, datadir_dep, event_loop_dep, fake_disk_dep, http_client_dep, peers_dep],
+    dependencies : [
+      test_dep, datadir_dep, event_loop_dep, fake_disk_dep, http_client_dep, peers_dep,
+    ],
   ),
   env : {'TMPDIR' : '/dev/shm'},  # thousands of syncs, which a killed process does not need
   timeout : 600,

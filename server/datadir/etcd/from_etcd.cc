@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/boltfile/bus_guard.h"
+#include "common/text/hex.h"
 #include "common/version.h"
 #include "proto/raft.pb.h"
 #include "server/backend/schema.h"
@@ -75,6 +76,7 @@ class FromEtcd {
   Status read_buckets();
   Status replay_v2_store(FunctionRef<Status()> go_on);
   Status take_members_of_database();
+  Status check_no_former_members();
   [[nodiscard]] Status check_state() const;
   [[nodiscard]] Status check_disks() const;
   Status write_log(FunctionRef<Status()> go_on);
@@ -202,21 +204,24 @@ Status FromEtcd::load_snap_file(const EtcdLog::Snapshot& snapshot) {
 }
 
 // etcd writes its commit index lazily, so the database can be ahead of it. Some versions apply an
-// entry before they write it, so after a crash the database can even be ahead of the log.
+// entry before they write it, so after a crash the database can even be ahead of the log. That
+// looks the same as an old copy of the log, which would lack votes and acknowledged entries.
 Status FromEtcd::find_applied() {
   applied_.index = database_->applied;
   raft::HardState state = log_->hard_state();
   const auto term = log_->term_at(applied_.index);
-  const bool is_in_log = term && (applied_.index <= state.commit || database_->term <= *term);
-  if (!is_in_log && (v2_ || database_->term == Term{})) {
+  // With the v2 store, the database's term can be missing or old.
+  const bool has_term = term && (v2_ ? database_->term <= *term : database_->term == *term);
+  if (!has_term && !(term && applied_.index <= state.commit)) {
     return Error{Code::failed_precondition,
                  "its database has applied entry " + std::to_string(applied_.index.value()) +
-                     ", which its log lacks" + std::string{kRunEtcdAdvice}};
+                     ", which its log lacks" + std::string{kRunEtcdAdvice} +
+                     " with etcd's --wal-dir, if it has one"};
   }
-  applied_.term = is_in_log ? *term : database_->term;
-  const Index last = is_in_log ? log_->last_index() : applied_.index;
+  applied_.term = *term;
+  const Index last = log_->last_index();
   // A write puts its entries before its hard state. No vote of the newer term has left the member.
-  const Term last_term = is_in_log ? *log_->term_at(last) : applied_.term;
+  const Term last_term = *log_->term_at(last);
   if (state.term < last_term) state = {last_term, MemberId{}, state.commit};
   state.commit = std::max(state.commit, applied_.index);
   out_ = {log_->identity(), state, applied_.index, last, log_->is_torn()};
@@ -259,6 +264,28 @@ Status FromEtcd::take_members_of_database() {
     list.push_back(parsed->member.id);
   }
   applied_.conf = raft::sorted(std::move(applied_.conf));
+  return database_->cluster_version == kMinorWithoutV2 ? check_no_former_members() : Status{};
+}
+
+// A database that came from etcd before 3.5.26 can list members that were removed long ago. etcd
+// 3.6 works all the same, because it takes Raft's configuration from its snapshot and its log.
+Status FromEtcd::check_no_former_members() {
+  Status replayed = load_snap_file(log_->snapshots().front());
+  const std::unique_ptr<V2Replay> replay = std::move(v2_);
+  if (replayed) {
+    replayed = log_->read_entries(snapshot_index_, applied_.index, [&](const raft::Entry& entry) {
+      return entry.type == raft::EntryType::normal ? Status{} : replay->apply(entry);
+    });
+  }
+  if (!replayed) return {};  // only the database is left
+  const raft::ConfState& conf = replay->conf();
+  for (const MemberId id : applied_.conf.voters) {
+    if (std::ranges::count(conf.voters, id) + std::ranges::count(conf.learners, id) > 0) continue;
+    return Error{Code::failed_precondition,
+                 "its database lists member " + to_hex(id) +
+                     ", which Raft does not know. Start etcd, run `etcdctl member remove " +
+                     to_hex(id) + "`, and try again"};
+  }
   return {};
 }
 

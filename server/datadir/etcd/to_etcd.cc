@@ -205,8 +205,8 @@ Status ToEtcd::read_document(backend::BackendWriter& backend,
   return {};
 }
 
-// etcd reads the database of an older version, so write the older one if the log changes the
-// cluster version.
+// etcd reads the database of an older version, so write the older one if the log raises the cluster
+// version. If the log lowers it, the older etcd would refuse the database before it reads the log.
 Status ToEtcd::check_for_version() {
   const Minor applied_minor = minor_of(out_.cluster_version);
   for (const raft::Entry& entry : log_.entries) {
@@ -229,7 +229,8 @@ Status ToEtcd::check_for_version() {
                  "Change or delete it"};
   }
   for (const raft::Entry& entry : log_.entries) {
-    if (can_apply(entry, minor)) continue;
+    const bool lowers_version = minor < applied_minor && version_set_by(entry);
+    if (can_apply(entry, minor) && !lowers_version) continue;
     return Error{Code::failed_precondition,
                  etcd + " cannot apply log entry " + std::to_string(entry.index.value()) +
                      ". Start quorate once more, let it catch up, stop it with SIGTERM, and try "

@@ -177,10 +177,27 @@ TEST_CASE_FIXTURE(CraftedMember, "a database ahead of its log") {
     set_applied(8, 2);
   }
   check_refused("has applied entry 8, which its log lacks. Start etcd once more");
-  be_version("3.6.0");  // now the database has all of the state
-  const DataDir data = take_over();
-  CHECK(data.raft.hard_state == raft::HardState{Term{2}, MemberId{}, Index{8}});
-  CHECK(data.raft.entries.empty());
+  be_version("3.6.0");  // the log could be an old copy, without the newest vote
+  check_refused("has applied entry 8, which its log lacks. Start etcd once more");
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a former member in a database of 3.6 does not become a voter") {
+  be_version("3.6.0");
+  database.buckets["members"]["3"] = R"({"id":3,"peerURLs":["http://m3:2380"]})";
+  check_refused("run `etcdctl member remove 3`");
+  database.buckets["members"].erase("3");
+  CHECK(take_over().raft.conf == raft::ConfState{{CraftedLog::kMember}});
+}
+
+TEST_CASE_FIXTURE(CraftedMember,
+                  "a member that served only version 2 is not empty without its log") {
+  fs::remove_all(place.wal);
+  fs::remove(snap / snap_file_name(Index{3}, Term{1}));
+  database.rows.clear();
+  database.buckets.clear();
+  database.buckets["cluster"]["clusterVersion"] = "3.4.0";
+  write_file(place.etcd_backend, database.image());
+  CHECK_THROWS_WITH((void)opened(place, loop), doctest::Contains{"its log is missing"});
 }
 
 TEST_CASE_FIXTURE(CraftedMember, "from 3.6 on, the members come from the database") {

@@ -69,7 +69,8 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   auto root = std::make_unique<v3::Root>(
       About{.use = program,
             .summary = "A command line client for etcd's API, version 3.",
-            .description = "",
+            .description =
+                "A command line client for etcd's API, version 3. For version 2, see --v2 help.",
             .examples = "",
             .group = Group::none});
   root->add(v3::make_get());

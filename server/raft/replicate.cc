@@ -11,7 +11,9 @@ bool Node::State::try_send_append(Tracker::Peer& peer, IfEmpty if_empty) {
   if (progress.is_paused()) return false;
   const Index previous = progress.next().prev();
   const std::optional<Term> previous_term = log.term_of(previous);
-  const bool is_empty = previous == Index{} && config.sends_snapshot_to_empty;
+  // A new cluster has applied only its founding entries, of term 1. It begins with the log.
+  const bool is_empty = previous == Index{} && config.sends_snapshot_to_empty &&
+                        log.term_of(applied).value_or(Term{}) > Term{1};
   if (!previous_term || is_empty) return try_send_snapshot(peer);
 
   Message append{.type = MessageType::append,

@@ -14,7 +14,8 @@ constexpr std::uint64_t kDiskSpaceMin = 1'000'000;
 
 std::uint64_t least_free_bytes(const config::MemberConfig& member) {
   std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();
-  for (const auto& directory : {member.data_dir, member.wal_dir}) {
+  // member/ holds the backend, and may be a mount point.
+  for (const auto& directory : {member.data_dir + "/member", member.wal_dir}) {
     const auto disk = directory.empty() ? std::nullopt : disk_space(directory);
     if (disk) free_bytes = std::min(free_bytes, disk->bytes());
   }

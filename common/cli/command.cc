@@ -33,8 +33,8 @@ struct Command::App : CLI::App {
 
   // Makes the options when they are first needed. A run needs those of a few commands only.
   App& with_options() {
-    for (; made < flags.size(); ++made) {
-      const Flag& flag = flags[made];
+    while (options.size() < flags.size()) {
+      const Flag& flag = flags[options.size()];
       const auto on_use = [this, &flag](const CLI::results_t& results) {
         const Marked use = unmark(results.back());
         const Status done = flag.set(use.value);
@@ -42,12 +42,14 @@ struct Command::App : CLI::App {
         throw CLI::ValidationError{invalid_value(owner.syntax_, flag, use, done.error())};
       };
       const char* dashes = flag.alias.empty() ? "" : flag.alias.size() == 1 ? ",-" : ",--";
-      add_option("--" + flag.name + dashes + flag.alias, CLI::callback_t{on_use}, flag.help)
-          ->expected(flag.is_bool() ? 0 : 1)
-          ->trigger_on_parse()
-          ->type_name(flag.type)
-          ->default_str(flag.default_text)
-          ->group(flag.group);
+      const CLI::Option* option =
+          add_option("--" + flag.name + dashes + flag.alias, CLI::callback_t{on_use}, flag.help)
+              ->expected(flag.is_bool() ? 0 : 1)
+              ->trigger_on_parse()
+              ->type_name(flag.type)
+              ->default_str(flag.default_text)
+              ->group(flag.group);
+      options.push_back(option);
     }
     return *this;
   }
@@ -67,7 +69,8 @@ struct Command::App : CLI::App {
 
   Command& owner;
   std::deque<Flag> flags;  // as declared; the options point to them
-  std::size_t made = 0;
+  // Only this command's. Newer releases of CLI11 also list and find those of the parent.
+  std::vector<const CLI::Option*> options;
 };
 
 Command::Command(About about, Syntax syntax)
@@ -120,7 +123,7 @@ void Command::add_flag(Flag flag) {
 
 std::vector<Flag> Command::own_flags() const {
   std::vector<Flag> flags;
-  for (const CLI::Option* option : app_->with_options().get_options()) {
+  for (const CLI::Option* option : app_->with_options().options) {
     if (!option->get_group().empty()) flags.push_back(app_->flag_of(*option));
   }
   return flags;
@@ -139,8 +142,8 @@ std::vector<Flag> Command::all_flags() const {
 }
 
 std::optional<Flag> Command::find_flag(const std::string& form) const {
-  if (const CLI::Option* option = app_->with_options().get_option_no_throw(form))
-    return app_->flag_of(*option);
+  const CLI::Option* option = app_->with_options().get_option_no_throw(form);
+  if (std::ranges::count(app_->options, option) > 0) return app_->flag_of(*option);
   return app_->get_fallthrough() && parent() != nullptr ? parent()->find_flag(form) : std::nullopt;
 }
 

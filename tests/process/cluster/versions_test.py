@@ -2,7 +2,7 @@
 """A cluster keeps the version of its etcd until the operator raises it. Meanwhile both kinds of
 member apply each other's entries alike, and an etcd can join at any time.
 
-    versions_test.py --server PROGRAM --quoratectl PROGRAM [--etcd PROGRAM]
+    versions_test.py --server PROGRAM --ctl PROGRAM [--etcd PROGRAM]
 
 --etcd may be of any version from 3.4 to 3.7. The default is that of tests/peers/etcd_process.h.
 """
@@ -77,7 +77,7 @@ class World:
         return member
 
     def ctl(self, *words, status=0):
-        done = subprocess.run([self.args.quoratectl, f"--endpoints={self.members[0].url}",
+        done = subprocess.run([self.args.ctl, f"--endpoints={self.members[0].url}",
                                "--command-timeout=30s", *words], capture_output=True, text=True)
         said = done.stdout + done.stderr
         expect(f"the status of {words}, which says {said}", done.returncode, status)
@@ -238,7 +238,7 @@ def check_new_cluster(world):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True, metavar="PROGRAM")
-    parser.add_argument("--quoratectl", required=True, metavar="PROGRAM")
+    parser.add_argument("--ctl", required=True, metavar="PROGRAM")
     parser.add_argument("--etcd", metavar="PROGRAM",
                         default=os.path.join(os.environ.get("QUORATE_PEERS", ""), "usr/bin/etcd"))
     args = parser.parse_args()

@@ -78,7 +78,8 @@ class Member:
 
     def check_alive(self):
         if self.process.poll() is not None:
-            raise Wrong(f"the server ended with status {self.process.returncode}")
+            last_words = self.log().strip().rpartition("\n")[2]
+            raise Wrong(f"the server ended with status {self.process.returncode}: {last_words}")
 
     def log(self):
         with open(self.log_file, errors="replace") as log:

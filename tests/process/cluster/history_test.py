@@ -44,7 +44,8 @@ class HistoryTest(MemberCase):
             f"--data-dir={member.directory}")
 
     def test_empty_founders_get_a_copy_from_the_restored_one(self):
-        members = self.founders()
+        # The empty members must hear from the restored one before their first election.
+        members = self.founders("--election-timeout=2000")
         self.restore(self.snapshot("green"), members[0], members)
         members[0].spawn()
         members[0].await_line("serving peer traffic")

@@ -53,10 +53,14 @@ man_page_lib = static_library(
 )
 man_page_dep = declare_dependency(link_with : man_page_lib, dependencies : common_dep)
 
+heap_args = jemalloc_dep.found() ? ['-DQUORATE_JEMALLOC'] : []
+if jemalloc_dep.found() and cpp.has_function('__aligned_alloc', dependencies : jemalloc_dep)
+  heap_args += '-DQUORATE_JEMALLOC_RENAMES_ALIGNED_ALLOC'
+endif
 heap_lib = static_library(
   'heap', 'sys/heap.cc',
   include_directories : root_inc,
-  cpp_args : jemalloc_dep.found() ? ['-DQUORATE_JEMALLOC'] : [],
+  cpp_args : heap_args,
   dependencies : jemalloc_dep,
 )
 heap_dep = declare_dependency(

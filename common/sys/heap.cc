@@ -12,6 +12,14 @@
 // jemalloc reads this before main. With one arena, memory that one thread allocates and another
 // frees is reused. Memory that is unused for a second goes back to the system.
 const char* malloc_conf = "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true";
+
+#ifdef QUORATE_JEMALLOC_RENAMES_ALIGNED_ALLOC
+// conda-forge's jemalloc replaces free(), but not this function. Asio would get memory from the C
+// library, and give it back to jemalloc.
+extern "C" void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
+  return ::mallocx(size == 0 ? 1 : size, MALLOCX_ALIGN(alignment));
+}
+#endif
 #else
 #include <malloc.h>
 #endif

@@ -1,7 +1,7 @@
 // What a member may propose, so that every member applies it alike. The other members may be etcds
 // of the cluster's version, now or after the operator has gone back to etcd.
 //
-// These rules hold before a proposal. What an entry does never depends on the kinds of the members.
+// A member checks these rules before it proposes. Applying an entry never consults them.
 #pragma once
 
 #include <cstddef>

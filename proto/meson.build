@@ -3,7 +3,7 @@ protoc = find_program('protoc')
 
 proto_sources = []
 foreach name : [
-  'auth', 'health', 'kv', 'lease', 'membership', 'raft', 'raft_internal', 'rpc',
+  'auth', 'health', 'inspect', 'kv', 'lease', 'membership', 'raft', 'raft_internal', 'rpc',
   'v3election', 'v3lock',
 ]
   proto_sources += custom_target(

@@ -42,6 +42,7 @@ FOLDERS = {
     "server/net": "common",
     "server/peer": "common common/dial common/http server/http server/membership server/metrics"
                    " server/net server/raft server/replica",
+    "server/ui": "common server/http server/net",
     "server/v2/http": "common common/json server/auth server/http server/membership server/net"
                       " server/peer server/replica server/v2/auth server/v2/store",
     "server/v3": "common common/grpc common/json proto server/auth server/concurrency"
@@ -52,7 +53,7 @@ FOLDERS = {
     "server": "common common/dial common/http proto server/auth server/backend server/backup"
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
-              " server/v2/store server/v3 server/wal",
+              " server/ui server/v2/store server/v3 server/wal",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/cli common/json",

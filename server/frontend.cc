@@ -9,6 +9,7 @@
 #include "server/part_settings.h"
 #include "server/process.h"
 #include "server/tasks/sampler.h"
+#include "server/ui/console.h"
 #include "server/v2/http/guests.h"
 #include "server/v2/http/handlers.h"
 
@@ -104,11 +105,15 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend) {
     });
   };
   sources.variables = [this] { return debug_variables(replica_); };
-  if (runtime_.config.http.enable_v2) {
-    sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
-      return v2::open_handler(v2_context_, head, std::move(exchange));
-    };
-  }
+  sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
+    const config::HttpConfig& served = runtime_.config.http;
+    if (served.enable_console && ui::is_console_path(head.path)) {
+      return served.enable_grpc_gateway ? ui::open_console(head, std::move(exchange))
+                                        : ui::open_without_gateway(std::move(exchange));
+    }
+    if (!served.enable_v2) return net::ResponderPtr{};
+    return v2::open_handler(v2_context_, head, std::move(exchange));
+  };
   return sources;
 }
 

@@ -20,6 +20,7 @@ subdir('http')
 subdir('peer')
 subdir('v3')
 subdir('v2/http')
+subdir('ui')
 
 quorate = executable(
   'quorate',
@@ -47,7 +48,7 @@ quorate = executable(
   include_directories : root_inc,
   dependencies : [
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
-    metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, v2_dep, wal_dep,
+    metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,
   ],
   install : true,
 )

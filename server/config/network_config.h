@@ -59,6 +59,7 @@ struct HttpConfig {
   std::vector<std::string> cors{"*"};            // origins; "*" = every one
   std::vector<std::string> host_whitelist{"*"};  // "*" or empty = every host
   bool enable_grpc_gateway = true;
+  bool enable_console = true;
   bool enable_v2 = true;
   bool is_v2_flag_given = false;  // --enable-v2, with either value
   bool enable_pprof = false;

@@ -326,6 +326,8 @@ Flags monitoring_flags(Config& c) {
       {"metrics", &c.metrics.detail, "'basic', or 'extensive' to time every kind of request.", g},
       {"enable-pprof", &c.http.enable_pprof, "Serve /debug/pprof/ to clients.", g},
       {"enable-grpc-gateway", &c.http.enable_grpc_gateway, "Serve the JSON gateway.", g},
+      {"enable-console", &c.http.enable_console,
+       "Serve the console for browsers at /ui. It needs the JSON gateway.", g},
       {"enable-v2", &c.http.enable_v2, "Serve the v2 API.", g},
       {"v2-deprecation",
        Choices{&c.http.v2_deprecation,

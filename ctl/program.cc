@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "common/text/go_text.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/io/paths.h"
@@ -22,13 +23,35 @@ Failure usage_failure(Command& command, std::string text) {
   return {kExitError, std::move(text), usage(command) + '\n'};
 }
 
+// True if the last of `words` is a flag whose value is the next word.
+bool ends_before_value(const std::vector<std::string>& words, bool is_v2) {
+  const std::string& last = words.back();
+  if (!last.starts_with('-') || last.find('=') != std::string::npos) return false;
+  if (!is_v2) {
+    const auto root = make_tree("quoratectl");
+    const auto found = find_command(*root, words);
+    if (const auto flag = (found ? *found->command : *root).find_flag(last))
+      return !flag->is_bool();
+  }
+  return v2::takes_value(last);
+}
+
 // True if --v2 or ETCDCTL_API=2 selects version 2 of the API. Removes --v2 from the words.
 bool is_for_v2(std::vector<std::string>& words, const Invocation& invocation) {
-  const auto end = std::find(words.begin(), words.end(), "--");
-  const auto flag = std::find(words.begin(), end, "--v2");
-  if (flag == end) return invocation.variable("ETCDCTL_API") == "2";
-  words.erase(flag);
-  return true;
+  bool is_v2 = invocation.variable("ETCDCTL_API") == "2";
+  const auto is_flag = [](const std::string& word) {
+    return word == "--v2" || (word.starts_with("--v2=") && parse_go_bool(word.substr(5)));
+  };
+  if (std::ranges::none_of(words, is_flag)) return is_v2;
+  for (auto word = words.begin(); word != words.end() && *word != "--";) {
+    if (is_flag(*word)) {
+      is_v2 = *word == "--v2" || *parse_go_bool(word->substr(5));
+      word = words.erase(word);
+    } else if (++word != words.end() && ends_before_value({words.begin(), word}, is_v2)) {
+      ++word;
+    }
+  }
+  return is_v2;
 }
 
 }  // namespace

@@ -100,18 +100,19 @@ struct Respeller {
 
 }  // namespace
 
-Found match_command(Command& root, const Words& words) {
+Found match_command(Command& root, const Words& words, bool (*needs_full_name)(const Command&)) {
   Words rest = words;
   const auto word = first_plain_word(root, rest);
   std::vector<Command*> matches = root.children();
   if (word == rest.end() || matches.empty()) return {&root, rest, {}};
   const bool is_exact = std::ranges::count(matches, *word, &Command::name) > 0;
   std::erase_if(matches, [&](const Command* child) {
-    return is_exact ? child->name() != *word : !child->name().starts_with(*word);
+    if (is_exact) return child->name() != *word;
+    return !child->name().starts_with(*word) || (needs_full_name && needs_full_name(*child));
   });
   if (matches.size() != 1) return {&root, rest, *word};
   rest.erase(word);
-  return match_command(*matches[0], rest);
+  return match_command(*matches[0], rest, needs_full_name);
 }
 
 Respelled respell(const Command& command, const Words& words) {

@@ -18,8 +18,11 @@ struct Found {
   std::string unknown;  // the word that names none of the command's subcommands, if any
 };
 // Finds the command that `words` name, as Go's cobra does. A name may be shortened as long as it
-// fits only one command, and flags may stand before and between names.
-[[nodiscard]] Found match_command(Command& root, const Words& words);
+// fits only one command, and flags may stand before and between names. A command for which
+// `needs_full_name` returns true matches only its whole name, and makes no shortened name
+// ambiguous.
+[[nodiscard]] Found match_command(Command& root, const Words& words,
+                                  bool (*needs_full_name)(const Command&) = nullptr);
 
 struct Respelled {
   Words words;  // for the root command; after an error, those up to the error

@@ -11,6 +11,7 @@
 #include "common/version.h"
 #include "ctl/shell/io/progress_line.h"
 #include "ctl/v3/client/http_get.h"
+#include "ctl/v3/client/status_alarms.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::migrate {
@@ -130,12 +131,8 @@ void Surveyor::take_status(const pb::StatusResponse& status, MemberFacts& facts)
   if (status.downgradeinfo().enabled()) {
     survey_.downgrade_target = status.downgradeinfo().targetversion();
   }
-  for (const std::string& error : status.errors()) {
-    for (const char* alarm : {"NOSPACE", "CORRUPT"}) {
-      if (error.find(alarm) == std::string::npos || std::ranges::count(survey_.alarms, alarm) > 0)
-        continue;
-      survey_.alarms.emplace_back(alarm);
-    }
+  for (const std::string& alarm : v3::alarms_in(status)) {
+    if (std::ranges::count(survey_.alarms, alarm) == 0) survey_.alarms.push_back(alarm);
   }
 }
 

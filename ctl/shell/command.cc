@@ -1,5 +1,7 @@
 #include "ctl/shell/command.h"
 
+#include <algorithm>
+#include <array>
 #include <cctype>
 #include <ostream>
 
@@ -11,32 +13,60 @@
 namespace quorate::ctl {
 namespace {
 
+// The first words that may be shortened. Scripts rely on `t` for txn and on `s` for snapshot, so
+// this list never grows: a command that is added later matches only its whole name.
+constexpr auto kShortenable = std::to_array<std::string_view>(
+    {"alarm",     "auth",        "check",    "compaction", "completion",  "defrag",  "del",
+     "downgrade", "elect",       "endpoint", "get",        "hashkv",      "help",    "lease",
+     "lock",      "make-mirror", "member",   "migrate",    "move-leader", "options", "put",
+     "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
+
+bool needs_full_name(const cli::Command& command) {
+  return command.parent()->parent() == nullptr &&
+         std::ranges::count(kShortenable, command.name()) == 0;
+}
+
+// Suggests what etcdctl would. Only if that is nothing, suggests the commands that were added
+// later, and only close ones: `ls` and `du` are two edits away from every short word.
 std::string suggestions(const cli::Command& above, std::string typed) {
   static constexpr std::size_t kDistanceMax = 2;
   for (char& c : typed) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   std::string out;
+  std::string later;
   for (const cli::Command* child : above.children()) {
     const std::string& name = child->name();
-    const bool is_near = cli::edit_distance(typed, name) <= kDistanceMax || name.starts_with(typed);
-    if (is_near && name != "help") out += '\t' + name + '\n';
+    const bool is_later = needs_full_name(*child);
+    const std::size_t limit =
+        is_later ? std::min(kDistanceMax, (name.size() - 1) / 2) : kDistanceMax;
+    const bool is_near = cli::edit_distance(typed, name) <= limit || name.starts_with(typed);
+    if (is_near && name != "help") (is_later ? later : out) += '\t' + name + '\n';
   }
+  if (out.empty()) out = later;
   return out.empty() ? out : "\n\nDid you mean this?\n" + out;
+}
+
+Failure unknown_command(const cli::Command& above, const std::string& word,
+                        const std::string& advice) {
+  return {kExitError,
+          "unknown command " + go_quoted(word) + " for " + go_quoted(above.path()) + advice,
+          "Run '" + above.path() + " --help' for usage.\n"};
 }
 
 }  // namespace
 
-Outcome<> CommandGroup::run(Invocation& invocation, const std::vector<std::string>&) {
+// A group gets arguments only if they are empty or follow "--".
+Outcome<> CommandGroup::run(Invocation& invocation, const std::vector<std::string>& args) {
+  if (!args.empty()) {
+    return unknown_command(*this, args[0], args[0].empty() ? "" : "; put -- after the command");
+  }
   invocation.out << help_page(*this);
   return {};
 }
 
 Outcome<Found> find_command(cli::Command& root, const std::vector<std::string>& words) {
-  const auto [command, rest, unknown] = cli::match_command(root, words);
+  const auto [command, rest, unknown] = cli::match_command(root, words, needs_full_name);
   if (unknown.empty()) return Found{&dynamic_cast<Command&>(*command), rest};
-  return Failure{kExitError,
-                 "unknown command " + go_quoted(unknown) + " for " + go_quoted(command->path()) +
-                     suggestions(*command, unknown),
-                 "Run '" + command->path() + " --help' for usage.\n"};
+  return unknown_command(*command, unknown, suggestions(*command, unknown));
 }
 
 }  // namespace quorate::ctl

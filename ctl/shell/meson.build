@@ -16,6 +16,7 @@ ctl_shell_lib = static_library(
   'invocation.cc',
   'text/json_writer.cc',
   'io/line_cutter.cc',
+  'text/member_name.cc',
   'io/part_file.cc',
   'io/paths.cc',
   'io/progress_line.cc',

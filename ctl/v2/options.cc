@@ -2,6 +2,7 @@
 
 #include "common/cli/respell.h"
 #include "common/text/go_text.h"
+#include "ctl/shell/text/typed_seconds.h"
 #include "ctl/shell/text/typed_values.h"
 
 namespace quorate::ctl::v2 {
@@ -13,6 +14,7 @@ bool is_value(Flag::Kind kind, std::string_view text) {
     case Flag::Kind::boolean:
       return parse_go_bool(text).has_value();
     case Flag::Kind::number:
+    case Flag::Kind::seconds:
       return parse_go_int(text).has_value();
     case Flag::Kind::duration:
       return parse_go_duration(text).has_value();
@@ -28,10 +30,12 @@ bool is_value(Flag::Kind kind, std::string_view text) {
 void Options::declare(cli::Command& command, const Flags& flags) {
   for (const auto& [names, kind, help, default_text] : flags) {
     const auto set = [this, of_kind = kind,
-                      name = names.substr(0, names.find(','))](std::string_view text) -> Status {
+                      name = names.substr(0, names.find(','))](std::string_view typed) -> Status {
+      const bool is_seconds = of_kind == Flag::Kind::seconds;
+      const std::string text = is_seconds ? as_seconds(typed) : std::string{typed};
       if (!is_value(of_kind, text)) return Error{Code::invalid_argument, "parse error"};
       values_[name].emplace_back(text);
-      return of_kind == Flag::Kind::number ? check_not_octal(text) : Status{};
+      return is_seconds || of_kind == Flag::Kind::number ? check_not_octal(text) : Status{};
     };
     command.add_flag({.name = names,
                       .type = kind == Flag::Kind::boolean ? "" : "value",

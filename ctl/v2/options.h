@@ -14,7 +14,7 @@
 namespace quorate::ctl::v2 {
 
 struct Flag {
-  enum class Kind : std::uint8_t { boolean, text, number, duration, list };
+  enum class Kind : std::uint8_t { boolean, text, number, seconds, duration, list };
 
   std::string names;  // "quorum, q": the first one is the flag's name in Options
   Kind kind = Kind::boolean;

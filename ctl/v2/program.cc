@@ -1,7 +1,9 @@
 #include "ctl/v2/program.h"
 
+#include <algorithm>
 #include <ostream>
 
+#include "common/cli/respell.h"
 #include "ctl/shell/io/paths.h"
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/help.h"
@@ -80,7 +82,19 @@ Outcome<> run_command(ParsedCommand& command, const Options& global,
   return plain_failure(kExitUnknownCommand, "No help topic for '" + *name + "'");
 }
 
+bool takes_value_below(const cli::Command& command, const std::string& word) {
+  if (const auto flag = cli::find_go_flag(command, word); flag && !flag->is_bool()) return true;
+  return std::ranges::any_of(command.children(), [&](const cli::Command* child) {
+    return takes_value_below(*child, word);
+  });
+}
+
 }  // namespace
+
+bool takes_value(const std::string& word) {
+  const ParsedCommand root{Command{"v2", {}, {}, global_flags(), nullptr, all_commands(), {}}};
+  return word.find('=') == std::string::npos && takes_value_below(root, word);
+}
 
 Outcome<> run_program(const std::string& program, const std::vector<std::string>& words,
                       Invocation& invocation) {

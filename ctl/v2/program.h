@@ -13,4 +13,7 @@ namespace quorate::ctl::v2 {
 Outcome<> run_program(const std::string& program, const std::vector<std::string>& words,
                       Invocation& invocation);
 
+// True if `word` is a flag of any of these commands, and the next word is its value.
+[[nodiscard]] bool takes_value(const std::string& word);
+
 }  // namespace quorate::ctl::v2

@@ -10,7 +10,9 @@
 #include "common/text/typed_path.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
 
 namespace quorate::ctl::v3 {
@@ -27,7 +29,16 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   auto* top = dynamic_cast<Root*>(&root());
   ENSURE(top != nullptr);
   Context context{invocation, top->global_flags(), *this};
-  return run(context, args);
+  auto done = run(context, args);
+  if (done || !may_lack_quorum(done.error().text)) return done;
+  const auto config = context.client_config();
+  const std::string cause = config ? find_cause(context.loop(), *config) : "";
+  if (cause.empty()) return done;
+  // The error's own line stays as it is, and last, because scripts match it.
+  invocation.err << cause << '\n';
+  Failure failure = done.error();
+  if (wants_hints()) failure.after += "`" + top->name() + " status` says what to do.\n";
+  return failure;
 }
 
 Outcome<ClientConfig> Context::client_config() {

@@ -2,6 +2,7 @@
 ctl_v3_lib = static_library(
   'ctl_v3',
   'client/background_call.cc',
+  'client/cause.cc',
   'client/client.cc',
   'client/error_text.cc',
   'client/http_get.cc',
@@ -10,6 +11,7 @@ ctl_v3_lib = static_library(
   'client/mirror.cc',
   'client/place.cc',
   'client/put_load.cc',
+  'client/quiet_client.cc',
   'client/session.cc',
   'client/watcher.cc',
   'commands/alarm.cc',
@@ -32,6 +34,7 @@ ctl_v3_lib = static_library(
   'commands/lock.cc',
   'commands/make_mirror.cc',
   'commands/member.cc',
+  'commands/member_id.cc',
   'commands/move_leader.cc',
   'commands/auth/new_password.cc',
   'commands/auth/permission_range.cc',

@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include "common/text/comma_list.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/member_name.h"
 #include "ctl/shell/text/quoting.h"
 #include "ctl/shell/text/typed_values.h"
 #include "ctl/v2/commands/commands.h"
@@ -13,12 +15,6 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-// {0} is the name, {1} the id.
-constexpr const char* kNameGiven =
-    "Found a member named {0}; if this is correct, please use its ID, eg:\n\tetcdctl member remove "
-    "{1}\nFor more details, read the documentation at "
-    "https://github.com/etcd-io/etcd/blob/master/Documentation/runtime-configuration.md"
-    "#remove-a-member\n\n";
 constexpr const char* kUnknownMember = "Couldn't find a member in the cluster with an ID of {}.\n";
 
 Outcome<> run_member_list(const Request& request) {
@@ -80,9 +76,19 @@ Outcome<> run_member_add(const Request& request) {
   return {};
 }
 
+// The id of the member that `word` names; `word` itself if it names none.
+Outcome<std::string> id_named(const std::string& word, const std::vector<Member>& members) {
+  std::vector<NamedMember> named;
+  for (const Member& member : members) {
+    if (const auto id = parse_uint(member.id, 16)) named.push_back({*id, member.name});
+  }
+  const auto found = find_member(word, named);
+  if (!found) return plain_failure(kExitError, found.error().message);
+  return *found ? fmt::format("{:x}", **found) : word;
+}
+
 Outcome<> run_member_remove(const Request& request) {
   if (request.words().size() != 1) return plain_failure(kExitError, "Provide a single member ID");
-  const std::string& id = request.words()[0];
   const auto session = Session::open(request);
   if (!session) return session.error();
   const auto until = (*session)->until();
@@ -91,9 +97,9 @@ Outcome<> run_member_remove(const Request& request) {
     return plain_failure(kExitError,
                          "Error while verifying ID against known members: " + members.error().text);
   }
-  for (const Member& member : *members) {
-    if (member.name == id) request.err() << fmt::format(kNameGiven, member.name, member.id);
-  }
+  const auto named = id_named(request.words()[0], *members);
+  if (!named) return named.error();
+  const std::string& id = *named;
   const bool is_known =
       std::any_of(members->begin(), members->end(), [&](const Member& m) { return m.id == id; });
   if (!is_known) return Failure{kExitError, {}, fmt::format(kUnknownMember, id)};
@@ -114,10 +120,14 @@ Outcome<> run_member_update(const Request& request) {
   }
   const auto session = Session::open(request);
   if (!session) return session.error();
-  const auto updated =
-      update_member((*session)->cluster(), words[0], split_commas(words[1]), (*session)->until());
+  const auto until = (*session)->until();
+  const auto members = list_members((*session)->cluster(), until);
+  if (!members) return plain_failure(kExitError, members.error().text);
+  const auto id = id_named(words[0], *members);
+  if (!id) return id.error();
+  const auto updated = update_member((*session)->cluster(), *id, split_commas(words[1]), until);
   if (!updated) return plain_failure(kExitError, updated.error().text);
-  request.out() << fmt::format("Updated member with ID {} in cluster\n", words[0]);
+  request.out() << fmt::format("Updated member with ID {} in cluster\n", *id);
   return {};
 }
 
@@ -131,10 +141,10 @@ Command make_member() {
           nullptr,
           {{"list", "list the members", " ", {}, run_member_list, {}, {}},
            {"add", "add a member", "<name> <peerURL>", {}, run_member_add, {}, {}},
-           {"remove", "remove a member", "<memberID>", {}, run_member_remove, {}, {}},
+           {"remove", "remove a member", "<member name or ID>", {}, run_member_remove, {}, {}},
            {"update",
             "change the peer URLs of a member",
-            "<memberID> <peerURLs>",
+            "<member name or ID> <peerURLs>",
             {},
             run_member_update,
             {},

@@ -6,7 +6,8 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-const Flag kTtlFlag{"ttl", Flag::Kind::number, "seconds until the key expires", "0"};
+const Flag kTtlFlag{"ttl", Flag::Kind::seconds, "time until the key expires: seconds, 90s or 1h",
+                    "0"};
 const Flag kWithIndexFlag{"with-index", Flag::Kind::number,
                           "only if the key was changed last at this index", "0"};
 

@@ -1,40 +1,11 @@
 #include "ctl/v3/client/http_get.h"
 
-#include <optional>
-
 #include <fmt/format.h>
 
-#include "common/dial/stream.h"
 #include "common/grpc/endpoint.h"
 
 namespace quorate::ctl::v3 {
 namespace {
-
-// One request on one connection. It uses HTTP/1.0, so the response ends when the connection closes.
-class Request {
- public:
-  Request(EventLoop& loop, const grpc::Endpoint& to, const std::string& target,
-          dial::TlsContext context)
-      : text_{fmt::format("GET {} HTTP/1.0\r\nHost: {}\r\nConnection: close\r\n\r\n", target,
-                          to.authority)},
-        stream_{loop,
-                {to.host, to.port, to.path},
-                {std::move(context), to.server_name, "http/1.1"},
-                {.opened = [this] { stream_.write(text_); },
-                 .received = [this](std::string_view bytes) { response_ += bytes; },
-                 .written = [] {},
-                 .ended = [this] { end_ = std::move(response_); },
-                 .failed = [this](const Error& error) { end_ = error; }}} {}
-
-  // Set when the connection has ended: all bytes that were received, or the error.
-  [[nodiscard]] const std::optional<Result<std::string>>& end() const { return end_; }
-
- private:
-  std::string text_;
-  std::string response_;
-  std::optional<Result<std::string>> end_;
-  dial::Stream stream_;
-};
 
 Result<std::string> body_of(const std::string& response) {
   const auto status = response.substr(0, response.find("\r\n"));
@@ -48,23 +19,40 @@ Result<std::string> body_of(const std::string& response) {
 
 }  // namespace
 
-Result<std::string> http_get(EventLoop& loop, const std::string& endpoint,
-                             const std::string& target, const dial::TlsSettings& tls,
-                             bool wants_tls, Deadline deadline) {
-  const grpc::Endpoint parsed = grpc::parse_endpoint(endpoint);
+// The request uses HTTP/1.0, so the response ends when the connection closes.
+HttpGet::HttpGet(EventLoop& loop, const std::string& endpoint, const std::string& target,
+                 const dial::TlsSettings& tls, bool wants_tls, dial::TlsHooks hooks) {
+  const grpc::Endpoint to = grpc::parse_endpoint(endpoint);
   dial::TlsContext context;
   if (grpc::wants_tls({endpoint}, wants_tls)) {
     auto made = dial::make_tls_context(tls);
-    if (!made) return made.error();
+    if (!made) {
+      body_ = made.error();
+      return;
+    }
     context = std::move(*made);
   }
-  const Request request{loop, parsed, target, std::move(context)};
-  const auto is_over = [&] { return request.end().has_value(); };
+  request_ =
+      fmt::format("GET {} HTTP/1.0\r\nHost: {}\r\nConnection: close\r\n\r\n", target, to.authority);
+  stream_.emplace(
+      loop, dial::Destination{to.host, to.port, to.path},
+      dial::StreamOptions{std::move(context), to.server_name, "http/1.1", std::move(hooks)},
+      dial::Stream::Events{.opened = [this] { stream_->write(request_); },
+                           .received = [this](std::string_view bytes) { response_ += bytes; },
+                           .written = [] {},
+                           .ended = [this] { body_ = body_of(response_); },
+                           .failed = [this](const Error& error) { body_ = error; }});
+}
+
+Result<std::string> http_get(EventLoop& loop, const std::string& endpoint,
+                             const std::string& target, const dial::TlsSettings& tls,
+                             bool wants_tls, Deadline deadline) {
+  const HttpGet request{loop, endpoint, target, tls, wants_tls};
+  const auto is_over = [&] { return request.body().has_value(); };
   if (!loop.run_until(is_over, deadline.value_or(EventLoop::Instant::max()))) {
     return Error{Code::deadline_exceeded, "context deadline exceeded"};
   }
-  if (!*request.end()) return request.end()->error();
-  return body_of(**request.end());
+  return *request.body();
 }
 
 }  // namespace quorate::ctl::v3

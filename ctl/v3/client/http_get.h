@@ -1,8 +1,10 @@
 // One HTTP GET, such as for /metrics, on the port that also serves gRPC.
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "common/dial/stream.h"
 #include "common/dial/tls.h"
 #include "common/result.h"
 #include "common/sys/event_loop.h"
@@ -10,8 +12,27 @@
 
 namespace quorate::ctl::v3 {
 
-// Returns the body of a response with status 200. parse_endpoint() reads `endpoint`; `wants_tls`
-// applies if the endpoint has no scheme. Blocking.
+// A request that goes on while the loop runs. It has its own connection and no time limit.
+// Thread: the loop's thread.
+class HttpGet {
+ public:
+  // parse_endpoint() reads `endpoint`; `wants_tls` applies if the endpoint has no scheme.
+  HttpGet(EventLoop& loop, const std::string& endpoint, const std::string& target,
+          const dial::TlsSettings& tls, bool wants_tls, dial::TlsHooks hooks = {});
+  HttpGet(const HttpGet&) = delete;
+  HttpGet& operator=(const HttpGet&) = delete;
+
+  // Set when the request has ended: the body of a response with status 200, or the error.
+  [[nodiscard]] const std::optional<Result<std::string>>& body() const { return body_; }
+
+ private:
+  std::string request_;
+  std::string response_;
+  std::optional<Result<std::string>> body_;
+  std::optional<dial::Stream> stream_;
+};
+
+// Waits for the body of an HttpGet.
 Result<std::string> http_get(EventLoop& loop, const std::string& endpoint,
                              const std::string& target, const dial::TlsSettings& tls,
                              bool wants_tls, Deadline deadline);

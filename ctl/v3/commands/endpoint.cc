@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/v3/client/background_call.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/endpoint_list.h"
@@ -182,6 +183,10 @@ class EndpointStatusCommand final : public ClientCommand {
     });
     if (!errors) return errors.error();
     if (auto printed = context.printer().endpoint_status(list); !printed) return printed;
+    if (context.printer().format() == OutputFormat::simple && wants_hints()) {
+      context.err() << "-w table names these columns, and `" << root().name()
+                    << " status` explains the whole cluster.\n";
+    }
     if (!errors->empty()) return Failure{kExitError, {}};
     return {};
   }

@@ -1,6 +1,13 @@
 #include <optional>
+#include <sstream>
 
+#include <fmt/format.h>
+
+#include "ctl/shell/io/hint.h"
+#include "ctl/shell/text/quoting.h"
+#include "ctl/shell/text/table.h"
 #include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/key_range.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
@@ -37,14 +44,16 @@ class Get final : public ClientCommand {
                                             "/etcdserverpb.KV/Range", *request, context.deadline());
     if (!response) return Failure{kExitError, error_text(response.error())};
     Printer& printer = context.printer();
-    if (get_.count_only && printer.format() != OutputFormat::fields) {
-      return bad_args("--count-only is only for `--write-out=fields`");
-    }
     if (get_.print_value_only) {
       if (printer.format() != OutputFormat::simple) {
         return bad_args("print-value-only is only for `--write-out=simple`");
       }
       printer.show_values_only();
+    }
+    if (get_.count_only) return print_count(context, *response);
+    const bool is_miss = response->kvs().empty() && request->range_end().empty();
+    if (is_miss && printer.format() == OutputFormat::simple && wants_hints()) {
+      hint_at_prefix(context, **client, *request);
     }
     return printer.get(*response);
   }
@@ -52,9 +61,44 @@ class Get final : public ClientCommand {
  private:
   static Result<pb::RangeResponse> stream(Client& client, const pb::RangeRequest& request,
                                           Deadline deadline);
+  static Outcome<> print_count(Context& context, const pb::RangeResponse& response);
+  void hint_at_prefix(Context& context, Client& client, pb::RangeRequest request);
 
   GetFlags get_;
 };
+
+Outcome<> Get::print_count(Context& context, const pb::RangeResponse& response) {
+  const std::string count = std::to_string(response.count());
+  const OutputFormat format = context.printer().format();
+  if (format == OutputFormat::simple) {
+    context.out() << count << '\n';
+  } else if (format == OutputFormat::table) {
+    context.out() << draw(Table{{"count"}, {{count}}});
+  } else if (format == OutputFormat::json && response.count() == 0) {
+    // The printer leaves out a zero, but here it is the result.
+    std::ostringstream json;
+    (void)(*context.flags().output.printer(json, context.err()))->get(response);
+    context.out() << json.str().substr(0, json.str().rfind('}')) << ",\"count\":0}\n";
+  } else {
+    return context.printer().get(response);
+  }
+  return {};
+}
+
+// For a key that does not exist, although other keys begin with it.
+void Get::hint_at_prefix(Context& context, Client& client, pb::RangeRequest request) {
+  request.set_range_end(prefix_end(request.key()));
+  request.set_count_only(true);
+  const auto below =
+      client.call<pb::RangeResponse>("/etcdserverpb.KV/Range", request,
+                                     std::chrono::steady_clock::now() + std::chrono::seconds{1});
+  if (!below || below->count() == 0) return;
+  context.err() << fmt::format(
+      "There is no key {0}, but {1} with it. Try:\n  {2} get --prefix {0}\n  {2} ls {0}\n",
+      shell_word(request.key()),
+      below->count() == 1 ? "one key begins" : fmt::format("{} keys begin", below->count()),
+      root().name());
+}
 
 // Merges the messages of a streamed response. Keys and values come in order, and the last message
 // has the other fields.

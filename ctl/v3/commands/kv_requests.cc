@@ -75,7 +75,7 @@ void GetFlags::declare(FlagSet& flags) {
   flags.add("from-key", from_key, "get all keys greater than or equal to <key>, in byte order");
   flags.add("rev", rev, "read the keys as of this revision (0: the newest)");
   flags.add("keys-only", keys_only, "get only the keys");
-  flags.add("count-only", count_only, "get only the number of keys (with --write-out=fields)");
+  flags.add("count-only", count_only, "get only the number of keys");
   flags.add("print-value-only", print_value_only,
             "print only the values (with --write-out=simple)");
   flags.add("min-create-rev", min_create_rev, "leave out keys created before this revision");

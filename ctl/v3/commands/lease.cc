@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/typed_seconds.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/lease_id.h"
 #include "ctl/v3/context.h"
@@ -38,12 +39,13 @@ class LeaseGrant final : public ClientCommand {
                                       "renewal. Attach keys with put --lease;\n"
                                       "they are deleted when the lease expires or is revoked.",
                        .examples = "  quoratectl lease grant 60\n"
+                                   "  quoratectl lease grant 1h30m\n"
                                    "  quoratectl put foo bar --lease=32695410dcc0ca06",
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 1) return bad_args("lease grant command needs TTL argument");
-    const auto ttl = parse_int(args[0], 10);
+    const auto ttl = parse_int(as_seconds(args[0]), 10);
     if (!ttl) return bad_args(fmt::format("bad TTL ({})", ttl.error().message));
     pb::LeaseGrantRequest request;
     request.set_ttl(*ttl);

@@ -2,6 +2,7 @@
 
 #include "ctl/shell/io/child.h"
 #include "ctl/shell/io/stop_signals.h"
+#include "ctl/shell/text/typed_seconds.h"
 #include "ctl/v3/client/place.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
@@ -29,8 +30,16 @@ class Lock final : public ClientCommand {
                          "  quoratectl lock deploy               # prints the key when it has "
                          "the lock",
              .group = Group::concurrency}} {
-    flags().add("ttl", ttl_seconds_,
-                "seconds until a crashed or disconnected holder loses the lock");
+    in_seconds_.add("ttl", ttl_seconds_, "");
+    add_flag({.name = "ttl",
+              .type = "seconds",
+              .help = "time until a crashed or disconnected holder loses the lock: 10, 90s or 1h",
+              .default_text = std::to_string(ttl_seconds_),
+              .set =
+                  [this](std::string_view text) {
+                    return in_seconds_.find("ttl")->set(as_seconds(text));
+                  },
+              .text = [this] { return std::to_string(ttl_seconds_); }});
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;
@@ -40,6 +49,7 @@ class Lock final : public ClientCommand {
                                const std::vector<std::string>& words);
 
   std::int64_t ttl_seconds_ = 10;
+  FlagSet in_seconds_;  // parses the number as any other flag does
 };
 
 // Prints the lock's key, and holds the lock until a signal comes or the session is lost.

@@ -6,24 +6,20 @@
 
 #include "common/text/comma_list.h"
 #include "common/text/url.h"
-#include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/quoting.h"
 #include "ctl/shell/text/typed_values.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
+#include "ctl/v3/commands/member_id.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
 // The one argument of remove, update and promote.
-Outcome<std::uint64_t> member_id(const std::vector<std::string>& args) {
+Outcome<std::uint64_t> member_in(Context& context, const std::vector<std::string>& args) {
   if (args.size() != 1) return bad_args("member ID is not provided");
-  const auto id = parse_uint(args[0], 16);
-  if (!id) {
-    return bad_args(fmt::format("bad member ID arg ({}), expecting ID in Hex", id.error().message));
-  }
-  return *id;
+  return member_id(context, args[0], "bad member ID arg ({}), expecting ID in Hex");
 }
 
 class MemberAdd final : public ClientCommand {
@@ -97,14 +93,15 @@ class MemberAdd final : public ClientCommand {
 class MemberRemove final : public ClientCommand {
  public:
   MemberRemove()
-      : ClientCommand{{.use = "remove <memberID>",
+      : ClientCommand{{.use = "remove <member name or ID>",
                        .summary = "Remove a member from the cluster",
                        .description = "",
-                       .examples = "  quoratectl member remove 8e9e05c52164694d",
+                       .examples = "  quoratectl member remove m3\n"
+                                   "  quoratectl member remove 8e9e05c52164694d",
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto id = member_id(args);
+    const auto id = member_in(context, args);
     if (!id) return id.error();
     pb::MemberRemoveRequest request;
     request.set_id(*id);
@@ -119,22 +116,22 @@ class MemberUpdate final : public ClientCommand {
  public:
   MemberUpdate()
       : ClientCommand{
-            {.use = "update <memberID> [options]",
+            {.use = "update <member name or ID> [options]",
              .summary = "Change a member's peer URLs",
              .description = "Changes the peer URLs at which the other members reach a member.",
-             .examples = "  quoratectl member update 8e9e05c52164694d "
-                         "--peer-urls=http://10.0.0.5:2380",
+             .examples = "  quoratectl member update m3 --peer-urls=http://10.0.0.5:2380",
              .group = Group::none}} {
     flags().add("peer-urls", peer_urls_, "the member's peer URLs, comma separated");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto id = member_id(args);
-    if (!id) return id.error();
+    if (args.size() != 1) return member_in(context, args).error();
     if (peer_urls_.empty()) return bad_args("member peer urls not provided");
     if (const auto urls = parse_urls(peer_urls_); !urls) {
       return Failure{kExitError, urls.error().message};
     }
+    const auto id = member_in(context, args);
+    if (!id) return id.error();
     pb::MemberUpdateRequest request;
     request.set_id(*id);
     for (std::string& url : split_commas(peer_urls_)) request.add_peerurls(std::move(url));
@@ -151,15 +148,15 @@ class MemberUpdate final : public ClientCommand {
 class MemberPromote final : public ClientCommand {
  public:
   MemberPromote()
-      : ClientCommand{{.use = "promote <memberID>",
+      : ClientCommand{{.use = "promote <member name or ID>",
                        .summary = "Promote a learner to a voting member",
                        .description = "Promotes a learner to a voting member. The learner must "
                                       "have caught up with the leader.",
-                       .examples = "  quoratectl member promote 8e9e05c52164694d",
+                       .examples = "  quoratectl member promote m4",
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto id = member_id(args);
+    const auto id = member_in(context, args);
     if (!id) return id.error();
     pb::MemberPromoteRequest request;
     request.set_id(*id);

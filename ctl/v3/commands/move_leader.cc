@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/commands/commands.h"
+#include "ctl/v3/commands/member_id.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::v3 {
@@ -11,11 +11,11 @@ namespace {
 class MoveLeader final : public ClientCommand {
  public:
   MoveLeader()
-      : ClientCommand{{.use = "move-leader <transferee-member-id>",
+      : ClientCommand{{.use = "move-leader <member name or ID>",
                        .summary = "Transfer leadership to another member",
                        .description = "Transfers leadership to another member. --endpoints must "
                                       "include the current leader.",
-                       .examples = "  quoratectl member list\n"
+                       .examples = "  quoratectl move-leader m2\n"
                                    "  quoratectl move-leader c89feb932daef420",
                        .group = Group::maintenance}} {}
 
@@ -24,8 +24,8 @@ class MoveLeader final : public ClientCommand {
 
 Outcome<> MoveLeader::run(Context& context, const std::vector<std::string>& args) {
   if (args.size() != 1) return bad_args("move-leader command needs 1 argument");
-  const auto target = parse_uint(args[0], 16);
-  if (!target) return bad_args(target.error().message);
+  const auto target = member_id(context, args[0], "{}");
+  if (!target) return target.error();
   const auto config = context.client_config();
   if (!config) return config.error();
   const Deadline deadline = context.deadline();

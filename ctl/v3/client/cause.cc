@@ -1,0 +1,77 @@
+#include "ctl/v3/client/cause.h"
+
+#include <algorithm>
+#include <list>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "ctl/shell/text/quoting.h"
+#include "ctl/v3/client/http_get.h"
+#include "ctl/v3/client/quiet_client.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+constexpr std::chrono::seconds kCauseTimeout{1};
+
+std::string cause_in(const quoratepb::OverviewResponse& overview) {
+  std::size_t voters = 0;
+  std::vector<std::string> missing;
+  for (const quoratepb::MemberView& member : overview.members()) {
+    if (member.learner()) continue;
+    ++voters;
+    if (member.connected()) continue;
+    missing.push_back(member.name().empty() ? fmt::format("{:x}", member.id())
+                                            : shell_word(member.name()));
+  }
+  const bool has_majority = 2 * missing.size() < voters;
+  if (overview.leader() != 0 && has_majority) return {};
+  if (missing.empty()) return "no leader: the members have not elected one yet";
+  std::ranges::sort(missing);
+  return fmt::format("no {}: {} of {} members {} unreachable ({})",
+                     overview.leader() == 0 ? "leader" : "quorum", missing.size(), voters,
+                     missing.size() == 1 ? "is" : "are", fmt::join(missing, ", "));
+}
+
+// etcd has no Overview, and Quorate wants a login for it. The metrics are open to all.
+std::string cause_in_metrics(EventLoop& loop, const ClientConfig& config,
+                             EventLoop::Instant deadline) {
+  std::list<HttpGet> pages;
+  for (const std::string& endpoint : config.endpoints) {
+    pages.emplace_back(loop, endpoint, "/metrics", config.tls, config.wants_tls);
+  }
+  const auto is_over = [](const HttpGet& page) { return page.body().has_value(); };
+  (void)loop.run_until([&] { return std::ranges::all_of(pages, is_over); }, deadline);
+  for (const HttpGet& page : pages) {
+    if (!page.body() || !*page.body()) continue;
+    if ((*page.body())->find("\netcd_server_has_leader 0") == std::string::npos) continue;
+    return "no leader: the member cannot reach a majority of its cluster, or an election is under "
+           "way";
+  }
+  return {};
+}
+
+}  // namespace
+
+bool may_lack_quorum(std::string_view error) {
+  for (const char* text : {"context deadline exceeded", "etcdserver: request timed out",
+                           "etcdserver: no leader", "unhealthy cluster"}) {
+    if (error.find(text) != std::string_view::npos) return true;
+  }
+  return false;
+}
+
+std::string find_cause(EventLoop& loop, ClientConfig config) {
+  config.credentials.reset();  // a login needs a quorum
+  const auto deadline = std::chrono::steady_clock::now() + kCauseTimeout;
+  const auto client = make_quiet_client(loop, config);
+  if (!client) return {};
+  const auto overview = (*client)->call<quoratepb::OverviewResponse>(
+      "/quoratepb.Inspect/Overview", quoratepb::OverviewRequest{}, deadline);
+  if (overview) return cause_in(*overview);
+  return (*client)->channel().has_connection() ? cause_in_metrics(loop, config, deadline) : "";
+}
+
+}  // namespace quorate::ctl::v3

@@ -1,0 +1,45 @@
+#include "ctl/v3/commands/member_id.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "common/text/go_text.h"
+#include "ctl/shell/io/hint.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/member_name.h"
+#include "ctl/shell/text/quoting.h"
+
+namespace quorate::ctl::v3 {
+
+Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
+                                 std::string_view error_form) {
+  const auto as_id = parse_uint(word, 16);
+  const auto client = context.connect();
+  if (!client) return client.error();
+  const auto list = (*client)->call<pb::MemberListResponse>(
+      "/etcdserverpb.Cluster/MemberList", pb::MemberListRequest{}, context.deadline());
+  if (!list) {
+    // The command's own call may be allowed where the list is not.
+    if (as_id && list.error().code != Code::deadline_exceeded) return *as_id;
+    return Failure{kExitError, error_text(list.error())};
+  }
+  std::vector<NamedMember> members;
+  std::vector<std::string> names;
+  for (const pb::Member& member : list->members()) {
+    members.push_back({member.id(), member.name()});
+    names.push_back(member.name().empty() ? fmt::format("{:x}", member.id())
+                                          : shell_word(member.name()));
+  }
+  const auto found = find_member(word, members);
+  if (!found) return bad_args(found.error().message);
+  if (*found) return **found;
+  if (as_id) return *as_id;
+  Failure failure = bad_args(fmt::format(fmt::runtime(error_form), as_id.error().message));
+  if (wants_hints()) {
+    failure.after = fmt::format("No member is named {}. The members are {}.\n", go_quoted(word),
+                                fmt::join(names, ", "));
+  }
+  return failure;
+}
+
+}  // namespace quorate::ctl::v3

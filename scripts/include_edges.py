@@ -21,6 +21,7 @@ FOLDERS = {
     "server/concurrency": "common server/mvcc",
     "server/v2/store": "common common/json",
     "server/v2/auth": "common common/json server/v2/store",
+    "server/inspect": "common server/mvcc",
     "server/lease": "common proto server/mvcc",
     "server/membership": "common",
     "server/mvcc": "common",
@@ -46,8 +47,8 @@ FOLDERS = {
     "server/v2/http": "common common/json server/auth server/http server/membership server/net"
                       " server/peer server/replica server/v2/auth server/v2/store",
     "server/v3": "common common/grpc common/json proto server/auth server/concurrency"
-                 " server/http server/lease server/membership server/metrics server/mvcc"
-                 " server/net server/replica server/watch",
+                 " server/http server/inspect server/lease server/membership server/metrics"
+                 " server/mvcc server/net server/replica server/watch",
     "server/wal": "common proto server/raft",
     # The wiring, and the periodic tasks.
     "server": "common common/dial common/http proto server/auth server/backend server/backup"

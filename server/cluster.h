@@ -45,6 +45,8 @@ class Cluster {
 
   [[nodiscard]] replica::Replica& replica() { return replica_; }
   [[nodiscard]] peer::Transport& transport() { return peers_.transport(); }
+  // Requires: close() was not called.
+  [[nodiscard]] const Backups& backups() const { return *backups_; }
   // Why the replica has stopped the loop, if it has.
   [[nodiscard]] const std::optional<std::string>& halted() const { return loop_tasks_.halted(); }
   void dump_to_log();

@@ -45,6 +45,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
           password_options(runtime.config), runtime.secrets, password_worker_, runtime.loop)},
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
                        runtime.timers},
+      inspector_{runtime, listeners, cluster},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,
@@ -87,7 +88,8 @@ v3::Services Frontend::make_services(Storage& storage) {
                          v2::check_root(v2_context_, {std::move(login), std::move(common_name)},
                                         std::move(done));
                        }},
-          .offload = {compute_worker_, runtime_.loop}};
+          .offload = {compute_worker_, runtime_.loop},
+          .inspection = &inspector_};
 }
 
 v3::HandlerSources Frontend::handler_sources(backend::Backend& backend) {
@@ -182,6 +184,7 @@ void Frontend::close() {
   passwords_.reset();
   password_worker_.stop();
   compute_worker_.stop();
+  inspector_.close();
 }
 
 }  // namespace quorate

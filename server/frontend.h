@@ -8,6 +8,7 @@
 #include "common/sys/worker_thread.h"
 #include "server/auth/password/password_checker.h"
 #include "server/cluster.h"
+#include "server/inspector.h"
 #include "server/listening.h"
 #include "server/runtime.h"
 #include "server/storage.h"
@@ -58,6 +59,7 @@ class Frontend {
   std::unique_ptr<auth::PasswordChecker> passwords_;  // until close()
   http::ResponseBudget response_budget_;
   http::RequestBudget request_budget_{response_budget_.bytes_max()};
+  Inspector inspector_;
   v3::Services services_;
   v2::Context v2_context_;  // exists even without --enable-v2, because v2 users guard snapshots
   v3::Application application_;

@@ -55,11 +55,12 @@ void bind_all(net::Port& port, const std::vector<Url>& urls, const net::Accepts&
 }
 
 // The TLS context for `urls`, or null if neither a certificate nor --auto-tls is configured.
-// `purpose` names the folder of the self-signed certificate that --auto-tls makes.
+// `purpose` names the folder of the self-signed certificate that --auto-tls makes. `shown` gets the
+// certificate's file.
 std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config,
                                                     const config::TlsConfig& tls,
                                                     const std::vector<Url>& urls,
-                                                    const char* purpose) {
+                                                    const char* purpose, std::string& shown) {
   if (!tls.has_certificate() && !tls.auto_tls) return nullptr;
   auto settings = tls_settings(tls, config.tls_policy);
   if (!tls.has_certificate()) {
@@ -73,6 +74,7 @@ std::shared_ptr<boost::asio::ssl::context> make_tls(const config::Config& config
     settings.cert_file = files.cert;
     settings.key_file = files.key;
   }
+  shown = settings.cert_file;
   return net::make_server_tls(settings);
 }
 
@@ -103,12 +105,14 @@ Listeners::Listeners(Runtime& runtime)
   // A peer's certificate must also match its address.
   bind_all(peers, urls.peer_urls,
            {.plain = false,
-            .tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer"),
+            .tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer", peer_certificate),
             .checks_address = !config.peer_tls.skip_client_san_verification});
   const auto client_side = urls.client_side_urls();
   // Like etcd, read the certificate files only if a URL uses TLS.
   const bool has_tls = std::ranges::any_of(client_side, &Url::is_tls);
-  const auto tls = has_tls ? make_tls(config, config.client_tls, client_side, "client") : nullptr;
+  const auto tls =
+      has_tls ? make_tls(config, config.client_tls, client_side, "client", client_certificate)
+              : nullptr;
   bind_all(clients, urls.client_urls, {.plain = false, .tls = tls});
   bind_all(clients, urls.client_http_urls, {.plain = false, .tls = tls});
   bind_all(monitors, urls.metrics_urls, {.plain = false, .tls = tls});

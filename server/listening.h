@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 
 #include "server/config/config.h"
 #include "server/net/port.h"
@@ -30,6 +31,9 @@ struct Listeners {
   net::Port clients;
   net::Port peers;
   net::Port monitors;  // --listen-metrics-urls
+  // The files of the certificates that the ports show. Empty without TLS.
+  std::string client_certificate;
+  std::string peer_certificate;
 };
 
 }  // namespace quorate

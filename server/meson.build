@@ -7,6 +7,7 @@ subdir('mvcc')
 subdir('lease')
 subdir('watch')
 subdir('concurrency')
+subdir('inspect')
 subdir('v2/store')
 subdir('v2/auth')
 subdir('auth')
@@ -31,6 +32,7 @@ quorate = executable(
   'tasks/disk_monitor.cc',
   'first_start.cc',
   'frontend.cc',
+  'inspector.cc',
   'tasks/leader_step_down.cc',
   'listening.cc',
   'main.cc',

@@ -1,4 +1,5 @@
 #include <charconv>
+#include <cmath>
 #include <string>
 
 #include <google/protobuf/descriptor.h>
@@ -19,7 +20,7 @@ using google::protobuf::Reflection;
 
 template <class T>
 void append_number(T number, std::string& out) {
-  char buffer[24];
+  char buffer[32];
   const auto end = std::to_chars(buffer, buffer + sizeof buffer, number).ptr;
   out.append(buffer, end);
 }
@@ -29,6 +30,12 @@ void append_quoted_number(T number, std::string& out) {
   out.push_back('"');
   append_number(number, out);
   out.push_back('"');
+}
+
+// JSON has no numbers that are not finite. Protobuf's mapping writes them as strings.
+void append_double(double number, std::string& out) {
+  if (std::isfinite(number)) return append_number(number, out);
+  out += std::isnan(number) ? R"("NaN")" : (number > 0 ? R"("Infinity")" : R"("-Infinity")");
 }
 
 void append_enum(int number, const FieldDescriptor& field, std::string& out) {
@@ -79,6 +86,8 @@ void append_value(const Place& place, std::string& out) {
     case FieldDescriptor::CPPTYPE_UINT64:
       return append_quoted_number(place.get(&Reflection::GetUInt64, &Reflection::GetRepeatedUInt64),
                                   out);
+    case FieldDescriptor::CPPTYPE_DOUBLE:
+      return append_double(place.get(&Reflection::GetDouble, &Reflection::GetRepeatedDouble), out);
     case FieldDescriptor::CPPTYPE_BOOL:
       out += place.get(&Reflection::GetBool, &Reflection::GetRepeatedBool) ? "true" : "false";
       return;

@@ -26,6 +26,7 @@ Needs needs_of(Action action) {
     case Action::change_alarms:
     case Action::change_members:
     case Action::change_auth:
+    case Action::show_busiest:
     case Action::compact:
     case Action::defragment:
     case Action::downgrade:
@@ -71,6 +72,12 @@ class Authorizer::Rights {
     return {};
   }
 
+  [[nodiscard]] Result<const IntervalSet*> readable() const {
+    if (refusal_) return *refusal_;
+    const bool reads_all = permissions_ == nullptr || permissions_->is_root;
+    return reads_all ? nullptr : &permissions_->read;
+  }
+
  private:
   std::optional<Error> refusal_;
   const UserPermissions* permissions_ = nullptr;
@@ -107,6 +114,10 @@ Status Authorizer::check_root(const Identity& who) const {
 Status Authorizer::range(const Identity& who, std::string_view key,
                          std::string_view range_end) const {
   return Rights{store_, who}.check(Access::read, key, range_end);
+}
+
+Result<const IntervalSet*> Authorizer::readable(const Identity& who) const {
+  return Rights{store_, who}.readable();
 }
 
 Status Authorizer::put(const Identity& who, const PutAccess& put) const {

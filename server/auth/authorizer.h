@@ -34,6 +34,7 @@ enum class Action : std::uint8_t {
   change_alarms,
   change_members,  // add, remove, update, promote
   change_auth,     // enable, disable; change or list users and roles
+  show_busiest,    // the prefixes and clients with the most requests
   compact,
   defragment,
   downgrade,
@@ -65,6 +66,8 @@ class Authorizer {
   // Operations on keys. An operation that names no key (an empty transaction) is open to everybody.
   [[nodiscard]] Status range(const Identity& who, std::string_view key,
                              std::string_view range_end) const;
+  // The keys that `who` may read; null for all keys. Valid until the store changes.
+  [[nodiscard]] Result<const IntervalSet*> readable(const Identity& who) const;
   [[nodiscard]] Status put(const Identity& who, const PutAccess& put) const;
   [[nodiscard]] Status delete_range(const Identity& who,
                                     const etcdserverpb::DeleteRangeRequest& request) const;

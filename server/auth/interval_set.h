@@ -27,14 +27,15 @@ class IntervalSet {
 
   [[nodiscard]] std::size_t size() const { return spans_.size(); }
 
- private:
   // [begin, end), or from `begin` on. Ascending, with a gap between any two.
   struct Span {
     std::string begin;
     std::string end;
     bool is_open = false;
   };
+  [[nodiscard]] const std::vector<Span>& spans() const { return spans_; }
 
+ private:
   void add(Span span);
 
   std::vector<Span> spans_;

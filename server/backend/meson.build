@@ -29,6 +29,7 @@ backend_lib = static_library(
   'snapshot/unnamed_file.cc',
   'vfs/virtual_file.cc',
   'writer_thread.cc',
+  'value_sizes.cc',
   include_directories : root_inc,
   dependencies : [boltfile_dep, common_dep, v2store_dep, replica_dep, sqlite_dep],
 )

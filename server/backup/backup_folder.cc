@@ -127,6 +127,9 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion
     return fail({Code::data_loss, std::string{"reading the table failed: "} + error.what()});
   }
   if (const Status sound = verify(part); !sound) return fail(sound.error());
+  const auto revision = snapshot_revision(part);
+  if (!revision) return fail(revision.error());
+  info.point.revision = *revision;
   auto path = publish(part, info.point.time);
   if (!path) return fail(path.error());
   info.path = std::move(*path);

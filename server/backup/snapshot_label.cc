@@ -112,6 +112,12 @@ Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& fo
   return snapshots;
 }
 
+Result<Revision> snapshot_revision(const std::filesystem::path& path) {
+  const auto file = boltfile::File::open(path);
+  if (!file) return file.error();
+  return revision_of(*file);
+}
+
 Status check_snapshot(const SnapshotInfo& snapshot) {
   const auto file = datadir::SnapshotFile::open(snapshot.path, datadir::HashCheck::on);
   if (!file) return file.error();

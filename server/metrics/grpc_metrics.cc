@@ -4,6 +4,7 @@
 
 #include "common/ensure.h"
 #include "proto/health.pb.h"
+#include "proto/inspect.pb.h"
 #include "proto/rpc.pb.h"
 #include "proto/v3election.pb.h"
 #include "proto/v3lock.pb.h"
@@ -21,10 +22,11 @@ std::string type_of(const MethodDescriptor& method) {
   return method.server_streaming() ? "server_stream" : "unary";
 }
 
-std::array<const FileDescriptor*, 4> files() {
+std::array<const FileDescriptor*, 5> files() {
   return {etcdserverpb::RangeRequest::descriptor()->file(),
           v3lockpb::LockRequest::descriptor()->file(),
           v3electionpb::CampaignRequest::descriptor()->file(),
+          quoratepb::ListRequest::descriptor()->file(),
           grpc::health::v1::HealthCheckRequest::descriptor()->file()};
 }
 

@@ -22,6 +22,8 @@
 
 namespace quorate::mvcc {
 
+class KeyChanges;
+
 // The newest state of a key that exists.
 struct KeyState {
   Revision mod_revision;
@@ -89,6 +91,9 @@ class KeyIndex {
   void visit(const KeyRange& range, Revision at, Visitor visitor) const;
   // As visit, descending.
   void visit_back(const KeyRange& range, Revision at, Visitor visitor) const;
+  // As visit, for every key that has changes, whether or not it exists.
+  using ChangesVisitor = FunctionRef<Visit(std::string_view key, const KeyChanges&)>;
+  void visit_changes(const KeyRange& range, ChangesVisitor visitor) const;
   // O(log n) at the newest revision, else O(keys in the range).
   [[nodiscard]] std::int64_t count_at(const KeyRange& range, Revision at) const;
 

@@ -1,6 +1,7 @@
 // Reading at a revision and over ranges.
 #include <algorithm>
 
+#include "server/mvcc/key_changes.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/key_index_state.h"
 
@@ -140,6 +141,23 @@ void KeyIndex::visit_back(const KeyRange& range, Revision at, Visitor visitor) c
     }
     if (span.begin > 0) return;
   } while (path.previous_leaf());
+}
+
+void KeyIndex::visit_changes(const KeyRange& range, ChangesVisitor visitor) const {
+  state_->thread_checker.check();
+  Path path = state_->tree.seek(range.begin_key());
+  if (path.levels() == 0) return;
+  KeyReader keys;
+  do {
+    const Node& leaf = path.leaf();
+    const Span span = span_of(leaf, range);
+    keys.enter(leaf);
+    prefetch_histories(leaf);
+    for (std::uint32_t i = span.begin; i < span.end; ++i) {
+      if (visitor(keys.key(i), KeyChanges{Entry{leaf.cell(i)}}) == Visit::stop) return;
+    }
+    if (span.end < leaf.count()) return;
+  } while (path.next_leaf());
 }
 
 std::int64_t KeyIndex::count(const KeyRange& range) const {

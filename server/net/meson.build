@@ -34,6 +34,7 @@ net_lib = static_library(
   'loop/wheel_clock.cc',
   'tls/tls_context.cc',
   'tls/tls_wire.cc',
+  'tls/validity.cc',
   'websocket/websocket.cc',
   cpp_args : hot_args,
   include_directories : root_inc,

@@ -63,7 +63,7 @@ struct Counters {
   // Unary calls, by the index of their method. `type` is empty until the first call.
   struct Requests {
     std::string_view type;
-    DurationsBySuccess<1000> times;
+    DurationsBySuccess<125> times;  // finer than the metric: most calls take less than 1 ms
   };
   std::array<Requests, 64> requests{};
   DurationsBySuccess<100> range_reads;

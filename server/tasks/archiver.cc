@@ -74,7 +74,10 @@ void Archiver::tick(const std::optional<backup::Point>& settled) {
 
   if (settled && unsynced_.empty() && writer_) {
     const bool is_archived = run_ && run_->end == settled->index;
-    if (is_archived && !needs_snapshot()) restorable_at_ = now;
+    if (is_archived && !needs_snapshot()) {
+      restorable_at_ = now;
+      restorable_revision_ = settled->revision;
+    }
     if (!is_archived || now - last_added_ >= kIdleInterval) {
       replica::BackendBatch nothing;
       nothing.after = nothing.applied = settled->index;
@@ -171,6 +174,7 @@ void Archiver::sent(const Status& status, std::size_t count, bool is_synced,
 
 void Archiver::failed(const Error& error) {
   written_ = 0;
+  failure_ = "the archive cannot be written: " + error.message;
   if (!std::exchange(is_failing_, true)) {
     metrics_.failures.add();
     log_.error("the archive cannot be written; its changes wait in memory",
@@ -190,7 +194,10 @@ void Archiver::synced(const std::optional<backup::ArchiveRun>& run) {
   }
   run_ = run;
   for (; written_ > 0; --written_) {
-    if (!needs_snapshot()) restorable_at_ = std::max(restorable_at_, unsynced_.front().made);
+    if (!needs_snapshot()) {
+      restorable_at_ = std::max(restorable_at_, unsynced_.front().made);
+      restorable_revision_ = unsynced_.front().block->head.end.revision;
+    }
     unsynced_bytes_ -= unsynced_.front().block->bytes.capacity();
     unsynced_.pop_front();
   }

@@ -12,6 +12,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "common/log/log.h"
 #include "common/sys/worker_thread.h"
@@ -36,6 +37,11 @@ class Archiver final : public replica::BackendPort {
   [[nodiscard]] bool needs_snapshot() const;
   // True if the files, as they were written, restore the newest synced state.
   [[nodiscard]] bool is_whole() const { return run_ && !is_failing_ && !needs_snapshot(); }
+  // The newest revision that was synced while the archive had a snapshot to start from. 0 until the
+  // first sync after a start.
+  [[nodiscard]] Revision restorable_revision() const { return restorable_revision_; }
+  // Why the archive cannot be written. Empty while it can.
+  [[nodiscard]] std::string failure() const { return is_failing_ ? failure_ : std::string{}; }
   // Somebody has removed files that a restore needs.
   void note_loss(const Error& error);
 
@@ -93,6 +99,8 @@ class Archiver final : public replica::BackendPort {
   std::optional<Index> snapshot_;          // the newest one
   Clock::Steady last_added_;
   Clock::Steady restorable_at_;  // the state of this moment can be restored
+  Revision restorable_revision_;
+  std::string failure_;
 
   std::unique_ptr<backup::ArchiveWriter> writer_;  // used by the thread
   WorkerThread thread_{"archive"};

@@ -40,6 +40,10 @@ std::optional<backup::Point> settled_state(replica::Replica& replica) {
   return backup::Point{applied, replica.store().revision(), {}};
 }
 
+Backups::Report report_of(const backup::SnapshotInfo& newest) {
+  return {newest.point, newest.bytes, {}, {}};
+}
+
 }  // namespace
 
 Backups::Backups(const config::Config& config, const datadir::DataDir& data,
@@ -89,6 +93,7 @@ void Backups::opened(Result<backup::OpenHistory> history) {
         "directory or an earlier release; they stay until you delete them",
         {{"snapshots", foreign_count}, {"size-bytes", foreign_bytes}});
   }
+  report_ = own.empty() ? Report{} : report_of(own.back());
   due_ = clock_.now();
   for (const backup::SnapshotInfo& each : own) {
     // A time in the future comes from a wrong clock, and says nothing about the snapshot's age.
@@ -135,6 +140,14 @@ void Backups::finish(replica::Replica& replica) {
   if (archiver_) replica.when_written([] {});
 }
 
+Backups::Report Backups::report() const {
+  Report report = report_;
+  if (!archiver_) return report;
+  report.archived = archiver_->restorable_revision();
+  if (report.error.empty()) report.error = archiver_->failure();
+  return report;
+}
+
 void Backups::make(backup::Occasion occasion) {
   ENSURE(folder_.has_value());
   auto snapshot = folder_->add(backend_path_, occasion, clock_, is_cancelled_);
@@ -148,6 +161,7 @@ void Backups::made(const Result<backup::SnapshotInfo>& snapshot, const Status& c
   is_busy_ = false;
   if (!snapshot) return failed(snapshot.error(), kRetryAfter);
   metrics_.last_success.set(seconds_of(clock_.wall()));
+  report_ = report_of(*snapshot);
   if (snapshot->occasion == backup::Occasion::schedule) due_ = clock_.now() + config_.interval;
   if (archiver_) archiver_->note_snapshot(snapshot->point.index);
   log_.info("made a backup", {{"path", snapshot->path.string()}, {"size-bytes", snapshot->bytes}});
@@ -159,6 +173,7 @@ void Backups::made(const Result<backup::SnapshotInfo>& snapshot, const Status& c
 
 void Backups::failed(const Error& error, std::chrono::nanoseconds retry_after) {
   metrics_.failures.add();
+  report_.error = error.message;
   log_.error("the backup failed", {{"backup-dir", config_.dir}, {"error", error.message}});
   retry_at_ = clock_.now() + std::min(config_.interval, retry_after);
 }

@@ -38,6 +38,14 @@ class Backups {
   // Call before the replica stops, so that the archive gets the last changes.
   void finish(replica::Replica& replica);
 
+  struct Report {
+    backup::Point newest{};  // all zero: there is no snapshot
+    std::uint64_t newest_bytes = 0;
+    std::string error;  // of the newest attempt, or else of the archive
+    Revision archived;  // the archive restores the states up to here
+  };
+  [[nodiscard]] Report report() const;
+
  private:
   void open();
   void opened(Result<backup::OpenHistory> history);
@@ -62,6 +70,7 @@ class Backups {
   Clock::Steady due_;       // of the next scheduled snapshot
   Clock::Steady retry_at_;  // after a failure, the earliest time for the next attempt
   Clock::Steady check_at_;  // of the archive's files
+  Report report_;           // of the snapshots
   bool is_busy_ = false;
   std::atomic<bool> is_cancelled_{false};
   std::optional<WorkerThread> thread_;  // nothing: there are no backups to make

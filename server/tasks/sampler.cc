@@ -65,9 +65,16 @@ void sample_promotions(const replica::Counters& counters, metrics::Server& out) 
 template <class Unit = std::ratio<1>, std::uint64_t First>
 void mirror(const replica::Durations<First>& from, metrics::Histogram& to) {
   using Amount = std::chrono::duration<double, Unit>;
-  ENSURE(std::abs(Amount{from.kFirst}.count() / to.buckets().bounds[0] - 1) < 1e-9);
-  const auto overflow = from.counts.begin() + to.buckets().count;
-  std::vector<std::uint64_t> counts{from.counts.begin(), overflow};
+  // The metric's first bucket also takes the finer counts below it.
+  const double doublings = std::log2(to.buckets().bounds[0] / Amount{from.kFirst}.count());
+  const auto finer = std::lround(doublings);
+  ENSURE(finer >= 0);
+  ENSURE(std::abs(doublings - static_cast<double>(finer)) < 1e-9);
+  ENSURE(static_cast<std::size_t>(finer) + to.buckets().count <= from.counts.size());
+  const auto first = from.counts.begin() + finer;
+  const auto overflow = first + to.buckets().count;
+  std::vector<std::uint64_t> counts{first, overflow};
+  counts.front() += std::accumulate(from.counts.begin(), first, std::uint64_t{});
   counts.push_back(std::accumulate(overflow, from.counts.end(), std::uint64_t{}));
   to.mirror(counts, Amount{from.total}.count());
 }

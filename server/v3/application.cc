@@ -11,6 +11,7 @@
 #include "server/v3/gateway/gateway_websocket.h"
 #include "server/v3/handlers/handlers.h"
 #include "server/v3/rpc/services.h"
+#include "server/v3/services/inspect/inspect_service.h"
 
 namespace quorate::v3 {
 namespace {
@@ -53,6 +54,9 @@ bool Application::must_wait(const net::RequestHead& head) const {
   const auto needs_leader =
       head.headers->find(is_grpc(head) ? "hasleader" : "grpc-metadata-hasleader");
   if (needs_leader == "true" && !services.has_leader()) return false;  // it fails at once
+  const Route* const route = is_grpc(head) ? context_.methods.find_grpc(head.path)
+                                           : find_gateway_route(context_.methods, head.path);
+  if (route != nullptr && is_overview(route->method)) return false;
   return !is_monitor_path(head.path);
 }
 

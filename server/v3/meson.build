@@ -47,13 +47,19 @@ v3_lib = static_library(
   'services/concurrency/queue_requests.cc',
   'services/txn_overlap.cc',
   'services/watch_service.cc',
+  'services/inspect/activity.cc',
+  'services/inspect/history.cc',
+  'services/inspect/list.cc',
+  'services/inspect/overview.cc',
+  'services/inspect/sliced_read.cc',
+  'services/inspect/usage.cc',
   include_directories : root_inc,
   dependencies : [
     common_dep, proto_dep, message_dep, grpc_wire_dep, message_json_dep, net_dep, replica_dep,
-    metrics_dep, concurrency_dep, http_server_dep, zlib_dep,
+    metrics_dep, concurrency_dep, http_server_dep, inspect_dep, zlib_dep,
   ],
 )
 v3_dep = declare_dependency(
   link_with : v3_lib,
-  dependencies : [net_dep, replica_dep, metrics_dep, concurrency_dep, http_server_dep],
+  dependencies : [net_dep, replica_dep, metrics_dep, concurrency_dep, http_server_dep, inspect_dep],
 )

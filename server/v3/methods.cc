@@ -1,6 +1,7 @@
 #include <array>
 
 #include "proto/health.pb.h"
+#include "proto/inspect.pb.h"
 #include "proto/rpc.pb.h"
 #include "proto/v3election.pb.h"
 #include "proto/v3lock.pb.h"
@@ -10,6 +11,7 @@
 #include "server/v3/services/concurrency/election_service.h"
 #include "server/v3/services/concurrency/lock_service.h"
 #include "server/v3/services/health_service.h"
+#include "server/v3/services/inspect/inspect_service.h"
 #include "server/v3/services/kv_service.h"
 #include "server/v3/services/lease_service.h"
 #include "server/v3/services/maintenance_service.h"
@@ -185,6 +187,16 @@ const std::array kMethods{
     server_stream<::grpc::health::v1::HealthCheckRequest,
                   ::grpc::health::v1::HealthCheckResponse>(
         kHealth, "Watch", {}, health_watch),
+    unary<quoratepb::ListRequest, quoratepb::ListResponse>(
+        kInspectService, "List", "/inspect/list", inspect_list),
+    unary<quoratepb::UsageRequest, quoratepb::UsageResponse>(
+        kInspectService, "Usage", "/inspect/usage", inspect_usage),
+    unary<quoratepb::HistoryRequest, quoratepb::HistoryResponse>(
+        kInspectService, "History", "/inspect/history", inspect_history),
+    unary<quoratepb::OverviewRequest, quoratepb::OverviewResponse>(
+        kInspectService, "Overview", "/inspect/overview", inspect_overview),
+    unary<quoratepb::ActivityRequest, quoratepb::ActivityResponse>(
+        kInspectService, "Activity", "/inspect/activity", inspect_activity),
 };
 // clang-format on
 

@@ -14,7 +14,7 @@ import tempfile
 
 from cluster_member import kept_in_sight, make_members, start_all
 from grpc_calls import QUICK, expect, learn_messages, messages
-from request_fields import cluster, keys, metadata, queues, users, version2
+from request_fields import cluster, inspection, keys, metadata, queues, users, version2
 from request_fields.checks import Server
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2] / "server"
@@ -28,6 +28,7 @@ WITHOUT_EFFECT = {
 }
 SHOWN_ELSEWHERE = {
     "metadata:grpc-encoding": "tests/conformance/cases/grpc_protocol.py",
+    "ListRequest.serializable": "tests/process/inspect/inspect_members_test.py",
 }
 # These headers belong to HTTP itself.
 NO_METADATA = {"content-type"}
@@ -61,7 +62,7 @@ def main():
     parser.add_argument("--server", required=True, metavar="PROGRAM")
     args = parser.parse_args()
     # The last check takes the quorum away.
-    checks = [check for module in (keys, queues, version2, users, metadata, cluster)
+    checks = [check for module in (keys, inspection, queues, version2, users, metadata, cluster)
               for check in vars(module).values() if hasattr(check, "shows")]
     with tempfile.TemporaryDirectory(prefix="quorate-fields-") as directory:
         learn_messages(directory)

@@ -1,6 +1,7 @@
 // All kept changes of one key, in a block of its own. A key has one from its second change on.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -59,6 +60,18 @@ class History {
     if (n == 0) return;
     for (const History* part : parts()) {
       for (std::uint32_t i = 0; i < part->count_ && n > 0; ++i, --n) visit(part->data()[i]);
+    }
+  }
+  // Calls visit(change) for those at or before `at`, the newest first, until it returns false.
+  template <class Visit>
+  void for_newest(Revision at, Visit&& visit) const {
+    for (const History* part = this; part != nullptr; part = part->before_) {
+      const Change* const first = part->data();
+      const Change* end =
+          std::ranges::upper_bound(first, first + part->count_, at, {}, &Change::main);
+      while (end != first) {
+        if (!visit(*--end)) return;
+      }
     }
   }
 

@@ -5,6 +5,8 @@
 
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/learner.h"
+#include "server/v3/services/inspect/inspect_service.h"
+#include "server/v3/services/inspect/inspection.h"
 
 namespace quorate::v3 {
 
@@ -16,7 +18,7 @@ Status admit(const Method& method, const Services& services, const Call& call,
     return Error{Code::invalid_argument, "etcdserver: invalid client api version"};
   }
   if (context.needs_leader && !services.has_leader()) return replica::no_leader();
-  if (services.phase == Phase::starting) return still_starting();
+  if (services.phase == Phase::starting && !is_overview(method)) return still_starting();
   return {};
 }
 
@@ -28,7 +30,12 @@ void dispatch(const Method& method, Services& services, const CallPtr& call,
   if (method.kind == MethodKind::unary) {
     call->stats = std::make_unique<RequestStats>(services, method, message);
   }
+  if (services.inspection != nullptr && services.inspection->activity) {
+    count_activity(services, method, *call, message);
+  }
   if (knows_caller(services, *call)) return method.handle(services, call, message);
+  // Only a leader could tell this member of the token.
+  if (is_overview(method) && !services.has_leader()) return call->fail(replica::no_leader());
   services.replica.reads().confirm(
       [&method, &services, call, message = std::string{message}](Status status) {
         if (!status) return call->fail(status.error());

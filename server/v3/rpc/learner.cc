@@ -2,17 +2,19 @@
 
 #include "common/wire.h"
 #include "server/v3/rpc/services.h"
+#include "server/v3/services/inspect/inspect_service.h"
 
 namespace quorate::v3 {
 namespace {
 
-constexpr std::uint32_t kSerializable = 7;  // of RangeRequest
+constexpr std::uint32_t kSerializableRange = 7;  // the field of RangeRequest
+constexpr std::uint32_t kSerializableList = 8;   // the field of ListRequest
 
-bool is_serializable_range(std::string_view range) {
-  wire::Reader reader{range};
+bool has_flag(std::string_view message, std::uint32_t number) {
+  wire::Reader reader{message};
   bool found = false;
   while (const auto field = reader.next()) {
-    if (field->number == kSerializable) found = field->value != 0;
+    if (field->number == number) found = field->value != 0;
   }
   return found;
 }
@@ -21,8 +23,12 @@ bool is_for_learners(const Method& method, std::string_view message) {
   if (method.service == "etcdserverpb.Maintenance") {
     return method.name == "Status" || method.name == "Snapshot";
   }
+  if (method.service == kInspectService) {
+    return method.name == "Overview" || method.name == "Activity" ||
+           (method.name == "List" && has_flag(message, kSerializableList));
+  }
   return method.service == "etcdserverpb.KV" && method.name == "Range" &&
-         is_serializable_range(message);
+         has_flag(message, kSerializableRange);
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "proto/rpc.pb.h"
 #include "server/v3/rpc/method.h"
 #include "server/v3/rpc/services.h"
+#include "server/v3/services/inspect/inspect_service.h"
 
 namespace quorate::v3 {
 namespace {
@@ -44,6 +45,7 @@ std::string text_of(const google::protobuf::Message& message) {
 
 // etcd's label for the method's requests.
 std::string_view type_of(const Method& method) {
+  if (method.handle == inspect_list) return "InspectList";  // "List" is the health service's
   return method.name == "Compact" ? "Compaction" : method.name;
 }
 

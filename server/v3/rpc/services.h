@@ -21,6 +21,8 @@
 
 namespace quorate::v3 {
 
+class Inspection;
+
 using replica::too_many_requests;
 
 // The text is that of Go's gRPC.
@@ -35,8 +37,8 @@ using replica::too_many_requests;
           "etcdserver: this member has not caught up with its cluster yet; ask another member"};
 }
 
-// A starting member's data may be old, or not even the cluster's: it serves no call. A stopping
-// member still serves the calls that reach it.
+// A starting member's data may be old, or not even the cluster's: it serves only Overview. A
+// stopping member still serves the calls that reach it.
 enum class Phase : std::uint8_t { starting, serving, stopping };
 
 struct ServiceLimits {
@@ -71,6 +73,7 @@ struct Services {
   LeaderGate leader_gate{};
   V2Users v2_users{};
   Offload offload{};
+  Inspection* inspection = nullptr;  // null in programs without threads and files
 
   // Call with the leader's response to each call that has passed the gate.
   template <class Value>

@@ -40,6 +40,7 @@ def requests_by_path(member):
         "/v3/lease/*": ("/v3/lease/grant", {"TTL": 600}),
         "/v3/lock/*": ("/v3/lock/unlock", key),
         "/v3/election/*": ("/v3/election/leader", {"name": text("a")}),
+        "/v3/inspect/*": ("/v3/inspect/list", {}),
         "/v3/maintenance/status": ("/v3/maintenance/status", {}),
         "/v3/cluster/member/list": ("/v3/cluster/member/list", {}),
         "/v3/kv/compaction": ("/v3/kv/compaction", {"revision": 1000}),

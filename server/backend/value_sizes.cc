@@ -1,0 +1,55 @@
+#include "server/backend/value_sizes.h"
+
+#include "server/backend/sqlite.h"
+
+namespace quorate::backend {
+namespace {
+
+// A search from the table's root costs about as much as this many steps to the next row.
+constexpr std::int64_t kStepsPerSearch = 4;
+// A page has a few tens of small rows. So rows that lie this close together need most pages.
+constexpr std::int64_t kDenseDistance = 32;
+
+Database::Access access_for(std::span<const RowNumber> rows) {
+  const std::int64_t distance = (rows.back().value() - rows.front().value()) / std::ssize(rows);
+  return distance <= kDenseDistance ? Database::Access::scan : Database::Access::read;
+}
+
+// length() does not read a blob (https://sqlite.org/lang_corefunc.html#length).
+std::vector<std::uint32_t> select_sizes(Database& database, std::span<const RowNumber> rows) {
+  const Transaction transaction{database};  // one lock for all
+  Statement select{database,
+                   "SELECT row, length(value) FROM revisions WHERE row >= ?1 ORDER BY row"};
+  std::vector<std::uint32_t> sizes;
+  sizes.reserve(rows.size());
+  std::int64_t at = 0;  // the statement's row; 0 before the first
+  for (const RowNumber row : rows) {
+    if (at == 0 || row.value() - at > kStepsPerSearch) {
+      select.reset();
+      select.bind(1, row.value());
+    }
+    while (at < row.value() && select.step()) at = select.column(0);
+    if (at != row.value()) {
+      throw SqliteError{"row " + std::to_string(row.value()) + " is missing in the table"};
+    }
+    sizes.push_back(static_cast<std::uint32_t>(select.column(1)));
+  }
+  return sizes;
+}
+
+}  // namespace
+
+Result<std::vector<std::uint32_t>> read_value_sizes(const std::string& path,
+                                                    std::span<const RowNumber> rows,
+                                                    const std::atomic<bool>& is_cancelled) {
+  if (rows.empty()) return std::vector<std::uint32_t>{};
+  try {
+    Database database{path, access_for(rows)};
+    database.stop_when(is_cancelled);
+    return select_sizes(database, rows);
+  } catch (const SqliteError& error) {
+    return Error{Code::unavailable, std::string{"reading the table failed: "} + error.what()};
+  }
+}
+
+}  // namespace quorate::backend

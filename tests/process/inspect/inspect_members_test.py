@@ -1,0 +1,230 @@
+#!/usr/bin/python3 -B
+"""Overview and Activity, and the calls of Inspect in a cluster.
+
+    inspect_members_test.py --server PROGRAM
+"""
+
+import contextlib
+import http.client
+import json
+import os
+import re
+import subprocess
+import time
+import urllib.request
+
+from access_client import CHEAP_HASHES, send
+from cluster_member import leader_of
+from inspect_case import InspectCase
+from member import WAIT_SECONDS, free_port, wait_for
+from member_case import main, stop
+
+DAY = 24 * 3600
+
+
+def views_of(caller):
+    return {each.get("name"): each for each in caller.call("Inspect/Overview")["members"]}
+
+
+def early_overview(member):
+    """The status and the response of a member that may not be ready. None until it listens."""
+    with contextlib.suppress(OSError, http.client.HTTPException):
+        status, body = send(member.port, "POST", "/v3/inspect/overview", {})
+        return status, json.loads(body)
+    return None
+
+
+def rates_of(entries):
+    return {each["name"]: (each.get("reads_per_second", 0), each.get("writes_per_second", 0))
+            for each in entries}
+
+
+class ClusterTest(InspectCase):
+    def test_from_a_whole_cluster_to_one_member_that_cannot_start(self):
+        members = self.cluster("abc")
+        leader = leader_of(members)
+        gone, follower = (member for member in members if member is not leader)
+        at_leader, at_follower = self.caller(leader), self.caller(follower)
+        wait_for("all members are connected and have all entries", lambda: all(
+            view.get("connected") and view.get("lag_known") and "lag_entries" not in view
+            for view in views_of(at_leader).values()))
+        self.assertEqual({name for name, view in views_of(at_follower).items()
+                          if view.get("lag_known")}, {follower.name})
+        self.assertEqual(views_of(at_follower)[gone.name]["client_urls"], [gone.url])
+        self.assertEqual(at_follower.call("Inspect/Overview")["leader"], leader.id())
+
+        gone.kill()
+        for count in range(1, 11):  # a follower shows each write at once
+            at_leader.put(b"k/%d" % count)
+            self.assertEqual(at_follower.call("Inspect/Usage")["total"]["keys"], count)
+        wait_for("the leader misses the member",
+                 lambda: not views_of(at_leader)[gone.name].get("connected"))
+        self.assertGreaterEqual(views_of(at_leader)[gone.name]["lag_entries"], 10)
+
+        leader.kill()
+        wait_for("there is no leader", lambda: "leader" not in at_follower.call("Inspect/Overview"))
+        self.assertEqual(len(at_follower.call("Inspect/List", serializable=True)["entries"]), 10)
+        self.assertIsNotNone(at_follower.refusal("Inspect/List"))
+
+        stop(follower)
+        follower.spawn()
+        wait_for("the member listens", lambda: early_overview(follower))
+        status, overview = early_overview(follower)
+        self.assertEqual((status, overview["starting"]), (200, True))
+        self.assertEqual([each["name"] for each in overview["members"] if each.get("connected")],
+                         [follower.name])
+
+    def test_a_starting_member_asks_for_a_login(self):
+        members = self.cluster("ab", CHEAP_HASHES)
+        self.caller(members[0]).enable_auth()
+        members[1].kill()
+        stop(members[0])
+        members[0].spawn()
+        wait_for("the member listens", lambda: early_overview(members[0]))
+        self.assertIn("user name is empty", early_overview(members[0])[1]["message"])
+        refusal = send(members[0].port, "POST", "/v3/inspect/overview", {}, "unknown.999")[1]
+        self.assertIn("no leader", refusal)
+
+    def test_a_learner_that_began_with_a_snapshot(self):
+        voter, learner = self.single(), self.member("b")
+        voter.put("k", "value")
+        voter.ask("cluster/member/add", {"peerURLs": [learner.peer_url], "isLearner": True})
+        learner.forms([voter, learner], "--initial-cluster-state=existing")
+        learner.spawn()
+        learner.await_line("ready to serve client requests")
+        caller = self.caller(learner)
+        self.assertTrue(views_of(caller)["b"]["learner"])
+        self.assertIsNone(caller.refusal("Inspect/Activity"))
+        self.assertEqual(caller.call("Inspect/List", serializable=True)["entries"][0]["key"], b"k")
+        for method in ("List", "Usage"):
+            self.assertEqual(caller.refusal(f"Inspect/{method}"), "rpc not supported for learner")
+        at_voter, member = self.caller(voter), views_of(caller)["b"]["id"]
+        wait_for("the learner is promoted",
+                 lambda: not at_voter.refusal("Cluster/MemberPromote", ID=member))
+        wait_for("the learner knows it", lambda: not views_of(caller)["b"].get("learner"))
+        self.assertEqual(caller.call("Inspect/Usage")["total"], {"keys": 1, "bytes": 6})
+
+
+class OverviewTest(InspectCase):
+    def test_counts_sizes_and_alarms(self):
+        member = self.single("--quota-backend-bytes=50000000")
+        caller = self.caller(member)
+        caller.put(b"a")
+        caller.call("KV/Compact", revision=caller.put(b"b"))
+        caller.call("Maintenance/Alarm", action="ACTIVATE", alarm="NOSPACE", memberID=member.id())
+        overview = caller.call("Inspect/Overview")
+        expected = {"keys": 2, "quota": 50000000, "compact_revision": 3, "backup": {},
+                    "alarms": [{"memberID": member.id(), "alarm": "NOSPACE"}]}
+        self.assertEqual({name: overview[name] for name in expected}, expected)
+        self.assertNotIn("starting", overview)
+        self.assertGreaterEqual(overview["client_connections"], 2)
+        self.assertGreaterEqual(overview["db_size"], overview["db_size_in_use"])
+        self.assertAlmostEqual(overview["time"], time.time(), delta=WAIT_SECONDS)
+
+    def test_the_newest_backup_also_after_a_restart(self):
+        member, folder = self.single(), self.path("backups")
+        caller = self.caller(member)
+
+        def restart(*flags):
+            stop(member)
+            member.start(*flags)
+
+        def backup_with(field):
+            wait_for(field, lambda: field in caller.call("Inspect/Overview")["backup"])
+            return caller.call("Inspect/Overview")["backup"]
+
+        revision = caller.put(b"k")
+        flags = (f"--backup-dir={folder}", "--backup-interval=1h", "--backup-continuous")
+        restart(*flags)
+        made = backup_with("last_time")
+        file, = (each for each in os.scandir(folder) if each.name.endswith(".db"))
+        self.assertEqual((made["last_revision"], made["last_bytes"], made["interval_seconds"]),
+                         (revision, file.stat().st_size, 3600))
+        self.assertAlmostEqual(made["last_time"], file.stat().st_mtime, delta=WAIT_SECONDS)
+        revision = caller.put(b"k")
+        wait_for("the archive has the put",
+                 lambda: backup_with("archived_revision")["archived_revision"] == revision)
+        restart(*flags)
+        self.assertEqual(backup_with("archived_revision"), {**made, "archived_revision": revision})
+        restart(f"--backup-dir={file.path}/below-a-file")
+        self.assertIn(file.path, backup_with("last_error")["last_error"])
+
+    def issue(self, name, days):
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-nodes", "-days", str(days),
+                        "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", f"/CN={name}",
+                        "-keyout", self.path(f"{name}.key"), "-out", self.path(f"{name}.crt")],
+                       check=True, capture_output=True)
+
+    def test_the_certificates_in_use(self):
+        member = self.member("a")
+        member.forms([member])
+        self.issue("own", 5)
+        self.issue("ca", 90)
+        member.start(f"--listen-client-urls={member.url},https://127.0.0.1:{free_port()}",
+                     f"--cert-file={self.path('own.crt')}", f"--key-file={self.path('own.key')}",
+                     f"--trusted-ca-file={self.path('ca.crt')}", "--peer-auto-tls")
+        caller = self.caller(member)
+
+        def days_left():
+            return {each["purpose"]: round((each["not_after"] - time.time()) / DAY)
+                    for each in caller.call("Inspect/Overview")["certificates"]}
+
+        self.assertEqual(days_left(), {"client": 5, "client authority": 90, "peer": 365})
+        self.issue("own", 30)
+        self.issue("ca", 200)  # the server keeps the authority of its start
+        self.assertEqual(days_left(), {"client": 30, "client authority": 90, "peer": 365})
+        os.remove(self.path("own.crt"))
+        self.assertEqual(days_left()["client"], 30)
+        self.assertEqual(caller.call("Inspect/Overview")["certificates"][0]["subject"], "CN=own")
+
+
+class ActivityTest(InspectCase):
+    def test_methods_agree_with_the_metrics(self):
+        member = self.single()
+        caller = self.caller(member)
+        for _ in range(5):
+            caller.put(b"k")
+        caller.refusal("KV/Put")
+        caller.call("KV/Txn", success=[{"request_range": {"key": b"k"}}])
+        caller.put_all([b"k"])
+        activity = caller.call("Inspect/Activity")
+        methods = {each["method"]: each for each in activity["methods"]}
+        self.assertEqual((methods["Put"]["requests"], methods["Put"]["failures"]), (6, 1))
+        self.assertEqual(methods["Txn"]["requests"], 2)
+        counts, bounds = methods["Put"]["latency_counts"], activity["latency_bounds"]
+        self.assertEqual((sum(counts), len(counts)), (6, len(bounds) + 1))
+        with urllib.request.urlopen(f"{member.url}/metrics") as response:
+            page = response.read().decode()
+        for bound in (0.001, 0.004):
+            series = rf'request_duration_seconds_bucket{{.*type="Put",le="{bound}"}} (\d+)'
+            self.assertEqual(sum(map(int, re.findall(series, page))),
+                             sum(counts[:bounds.index(bound) + 1]))
+        self.assertIn('grpc_server_started_total{grpc_method="Activity",'
+                      'grpc_service="quoratepb.Inspect",grpc_type="unary"} 1', page)
+
+    def test_only_root_sees_the_busiest(self):
+        anybody = self.caller(self.single(CHEAP_HASHES))
+        anybody.add_user("ann", ("READWRITE", b"/", b"0"))
+        root, ann = anybody.enable_auth(), anybody.login("ann")
+        ann.call("Inspect/Activity")
+        ann.put(b"/before/anybody/asks")
+        self.assertNotIn("prefixes", root.call("Inspect/Activity"))
+        calls = [ann.begin("KV/Range", key=b"/registry/pods/%d" % n) for n in range(6)]
+        calls += [ann.begin("KV/Txn", success=[{"request_put": {"key": b"/registry/pods/a/b"}}])
+                  for _ in range(2)]
+        calls.append(root.begin("KV/Put", key=b"\xff\x00/k"))
+        for call in calls:
+            call.result()
+        activity = root.call("Inspect/Activity")
+        prefixes, clients = rates_of(activity["prefixes"]), rates_of(activity["clients"])
+        self.assertEqual(list(prefixes), [b"/registry/pods/", b"\xff\x00/"])
+        self.assertEqual(list(clients), [b"ann@127.0.0.1", b"root@127.0.0.1"])
+        one = prefixes[b"\xff\x00/"][1]
+        for rates in (prefixes[b"/registry/pods/"], clients[b"ann@127.0.0.1"]):
+            self.assertEqual([round(rate / one) for rate in rates], [6, 2])
+        self.assertEqual({"methods", "prefixes", "clients"} & set(ann.call("Inspect/Activity")),
+                         {"methods"})
+
+
+if __name__ == "__main__":
+    main()

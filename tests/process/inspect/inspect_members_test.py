@@ -9,12 +9,14 @@ import http.client
 import json
 import os
 import re
+import signal
 import subprocess
 import time
 import urllib.request
 
 from access_client import CHEAP_HASHES, send
 from cluster_member import leader_of
+from grpc_calls import failure_of
 from inspect_case import InspectCase
 from member import WAIT_SECONDS, free_port, wait_for
 from member_case import main, stop
@@ -103,6 +105,40 @@ class ClusterTest(InspectCase):
                  lambda: not at_voter.refusal("Cluster/MemberPromote", ID=member))
         wait_for("the learner knows it", lambda: not views_of(caller)["b"].get("learner"))
         self.assertEqual(caller.call("Inspect/Usage")["total"], {"keys": 1, "bytes": 6})
+
+    def test_usages_under_way_meet_a_snapshot_and_a_stop(self):
+        members = self.cluster("abc", "--max-txn-ops=20000", "--snapshot-catchup-entries=10")
+        leader = leader_of(members)
+        follower = next(member for member in members if member is not leader)
+        at_leader, at_follower = self.caller(leader), self.caller(follower)
+        at_leader.put_all([b"k/%05d" % number for number in range(10000)], b"v")
+        total = {"key": b"k/", "keys": 10000, "bytes": 80000}
+
+        def begin_usages():
+            calls = [at_follower.begin("Inspect/Usage", prefix=b"k/") for _ in range(40)]
+            self.assertEqual(calls[0].result()["total"], total)
+            return calls
+
+        calls = begin_usages()
+        follower.process.send_signal(signal.SIGSTOP)
+        wait_for("the leader misses the member",
+                 lambda: not views_of(at_leader)[follower.name].get("connected"))
+        for _ in range(50):  # the leader trims its log in steps of a thousand entries
+            for call in [at_leader.begin("KV/Put", key=b"other") for _ in range(50)]:
+                call.result()
+        follower.process.send_signal(signal.SIGCONT)
+        follower.await_line("applied snapshot")
+        for call in calls:
+            if failure := failure_of(call.result):
+                self.assertRegex(failure[1], "taken over a snapshot|timed out")
+            else:
+                self.assertEqual(call.result()["total"], total)
+
+        begin_usages()[-1].cancel()
+        follower.process.terminate()
+        follower.await_line("received signal")
+        follower.process.send_signal(signal.SIGINT)  # the second signal stops at once
+        self.assertIn(follower.process.wait(WAIT_SECONDS), (-signal.SIGTERM, -signal.SIGINT))
 
 
 class OverviewTest(InspectCase):

@@ -10,6 +10,7 @@
 #include "server/v3/gateway/gateway_call.h"
 #include "server/v3/gateway/gateway_websocket.h"
 #include "server/v3/handlers/handlers.h"
+#include "server/v3/plain/routes.h"
 #include "server/v3/rpc/services.h"
 #include "server/v3/services/inspect/inspect_service.h"
 
@@ -20,10 +21,11 @@ constexpr std::string_view kCommonNameUnused =
     "CommonName of client sending a request against gateway will be ignored and not used as "
     "expected\n";
 
-// Without TLS, HTTP/2 means gRPC. With TLS any client may use HTTP/2, so the content type decides.
+// Without TLS, HTTP/2 means gRPC. With TLS, and under /kv/, any client may use HTTP/2, so the
+// content type decides.
 bool is_grpc(const net::RequestHead& head) {
   if (head.version != net::HttpVersion::http2) return false;
-  if (!head.peer->is_tls) return true;
+  if (!head.peer->is_tls && !plain::is_route(head.path)) return true;
   return head.headers->find("content-type").find("application/grpc") != std::string_view::npos;
 }
 
@@ -65,6 +67,10 @@ net::ResponderPtr Application::open_now(const net::RequestHead& head, net::Excha
   if (!head.peer->is_tls && !policy_.accepts_host(head.authority)) {
     return open_misdirected(std::move(exchange), head.authority);
   }
+  // These routes have their own rules for other origins, and their paths must not be cleaned.
+  if (plain::is_route(head.path)) {
+    return plain::open_route(context_, policy_, head, std::move(exchange));
+  }
   // "OPTIONS *" asks about the server, not about a resource, so it gets no CORS headers.
   if (head.path == "*") return open_http(head, std::move(exchange));
   return open_http(head, http::with_cors(std::move(exchange),
@@ -82,7 +88,10 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
     return http::open_redirect(std::move(exchange), head, *path + "/");
   }
   if (!http::is_clean_path(*path)) {
-    return http::open_redirect(std::move(exchange), head, http::clean_path(*path));
+    const std::string clean = http::clean_path(*path);
+    // The cleaned form of "//kv/a//b" would name another key.
+    if (!plain::is_route(clean)) return http::open_redirect(std::move(exchange), head, clean);
+    return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
   }
   net::RequestHead routed = head;
   routed.path = *path;

@@ -59,7 +59,8 @@ v3_lib = static_library(
     metrics_dep, concurrency_dep, http_server_dep, inspect_dep, zlib_dep,
   ],
 )
+subdir('plain')
 v3_dep = declare_dependency(
-  link_with : v3_lib,
+  link_with : [v3_lib, v3_plain_lib],
   dependencies : [net_dep, replica_dep, metrics_dep, concurrency_dep, http_server_dep, inspect_dep],
 )

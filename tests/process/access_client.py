@@ -10,7 +10,8 @@ from v2_client import FORM
 
 CHEAP_HASHES = "--bcrypt-cost=4"
 REFUSALS = ("Insufficient credentials", "user name is empty", "permission denied",
-            "invalid auth token", "404 page not found")
+            "invalid auth token", "404 page not found", "authentication is on",
+            "the password is wrong")
 
 
 def basic(name, password):

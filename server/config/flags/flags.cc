@@ -303,7 +303,7 @@ Flags security_flags(Config& c) {
       {"self-signed-cert-validity", &c.tls_policy.self_signed_cert_validity_years,
        "Years a certificate made by --auto-tls or --peer-auto-tls is valid.", g},
       {"cors", Origins{&c.http.cors},
-       "Origins allowed to make cross-origin (CORS) requests; * allows all.", g},
+       "Origins allowed to make cross-origin (CORS) requests; * allows all, except under /kv/.", g},
       {"host-whitelist", StringSet{&c.http.host_whitelist},
        "Host names accepted in the Host header of HTTP requests without TLS; * allows all.", g},
   };
@@ -325,7 +325,8 @@ Flags monitoring_flags(Config& c) {
   return {
       {"metrics", &c.metrics.detail, "'basic', or 'extensive' to time every kind of request.", g},
       {"enable-pprof", &c.http.enable_pprof, "Serve /debug/pprof/ to clients.", g},
-      {"enable-grpc-gateway", &c.http.enable_grpc_gateway, "Serve the JSON gateway.", g},
+      {"enable-grpc-gateway", &c.http.enable_grpc_gateway,
+       "Serve the JSON gateway and the routes under /kv/.", g},
       {"enable-console", &c.http.enable_console,
        "Serve the console for browsers at /ui. It needs the JSON gateway.", g},
       {"enable-v2", &c.http.enable_v2, "Serve the v2 API.", g},

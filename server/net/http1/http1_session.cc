@@ -506,7 +506,8 @@ void Http1Exchange::respond(int status, const HeaderLines& headers, std::string 
   at = std::to_chars(at, framing.data() + framing.size() - 2, body.size()).ptr;
   *at++ = '\r';
   *at++ = '\n';
-  session_->head(status, headers, {framing.data(), at});
+  // The length in a 304 would have to be that of the unsent content (RFC 9110 §8.6).
+  session_->head(status, headers, {framing.data(), status == 304 ? framing.data() : at});
   session_->body(std::move(body));
   session_->responded();
 }

@@ -35,8 +35,9 @@ struct CallContext {
   std::string token;          // metadata "token", else "authorization"
   bool needs_leader = false;  // metadata "hasleader: true"
   ClientVersion version = ClientVersion::before_3_6;
-  std::string common_name;  // of the client's verified certificate
-  std::string remote;       // the client's address, for the log
+  std::string common_name;         // of the client's verified certificate
+  std::string remote;              // the client's address, for the log
+  auth::Identity password_user{};  // the user of a Basic login, once its password is checked
 };
 
 // Membership in LastingCalls.

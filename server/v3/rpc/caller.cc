@@ -8,6 +8,7 @@ Result<auth::Identity> caller_of(const Services& services, const Call& call) {
   const replica::Access& access = services.replica.access();
   if (!access.is_on()) return auth::Identity{};
   const CallContext& context = call.context();
+  if (!context.password_user.is_nobody()) return context.password_user;
   auth::Credentials credentials{context.token, {}, context.via};
   if (services.has_certificate_users) credentials.common_name = context.common_name;
   return auth::identify(credentials, access.store(), access.tokens());

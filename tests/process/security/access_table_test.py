@@ -56,6 +56,7 @@ def requests_by_path(member):
     }
     return {
         **{path: ("POST", *request) for path, request in posts.items()},
+        "/kv/*": ("PUT", "/kv/a", "1"),
         "/v2/keys/*": ("PUT", "/v2/keys/a", "value=1"),
         "/v2/stats/*": ("GET", "/v2/stats/self", ""),
         "/v2/auth/*": ("PUT", "/v2/auth/roles/new", {"role": "new"}),

@@ -1,0 +1,341 @@
+openapi: 3.1.0
+info:
+  title: Quorate's keys over plain HTTP
+  version: "1"
+  description: >-
+    The keys of version 3 as resources. http.md beside this file has examples. A parameter that does
+    not apply to a request is refused with 400. A boolean parameter without a value is true.
+servers:
+  - url: http://localhost:2379
+security:
+  - {}
+  - basic: []
+  - bearer: []
+  - certificate: []
+
+paths:
+  /kv/{key}:
+    parameters:
+      - name: key
+        in: path
+        required: true
+        description: >-
+          The bytes of the key, percent-encoded. A slash may stay as it is, except at the end, where
+          it makes the path a prefix. The path /kv/ is the prefix of all keys.
+        schema: {type: string}
+    get:
+      operationId: get
+      summary: Read a key, list a prefix, or watch either
+      parameters:
+        - $ref: "#/components/parameters/prefix"
+        - $ref: "#/components/parameters/revision"
+        - $ref: "#/components/parameters/serializable"
+        - $ref: "#/components/parameters/keys_only"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/from"
+        - name: watch
+          in: query
+          description: Send changes as server-sent events.
+          schema: {type: boolean}
+        - name: after
+          in: query
+          description: A watch begins after this revision or event, instead of now.
+          schema: {$ref: "#/components/schemas/EventId"}
+        - name: keep_alive
+          in: query
+          description: The time between the keep-alive comments of a watch, from 1s to 1h.
+          schema: {type: string, default: 15s}
+        - name: Last-Event-ID
+          in: header
+          description: A watch resumes after this event. It overrides the parameter after.
+          schema: {$ref: "#/components/schemas/EventId"}
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+      responses:
+        "200":
+          description: The value of a key, a page of a prefix, or the events of a watch.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+            Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+          content:
+            application/octet-stream: {}
+            application/json:
+              schema: {$ref: "#/components/schemas/Page"}
+            text/event-stream:
+              schema:
+                type: string
+                description: The schema Event describes the name and the data of each event.
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "410": {$ref: "#/components/responses/Compacted"}
+        "412": {$ref: "#/components/responses/ConditionFailed"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      operationId: head
+      summary: Get the headers of a read or a listing
+      parameters:
+        - $ref: "#/components/parameters/prefix"
+        - $ref: "#/components/parameters/revision"
+        - $ref: "#/components/parameters/serializable"
+        - $ref: "#/components/parameters/keys_only"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+      responses:
+        "200":
+          description: Content-Length is the size of the value or the page.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+            Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "404":
+          description: There is no such key.
+          headers:
+            Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+        default:
+          description: As for GET, without a body.
+    put:
+      operationId: put
+      summary: Store a value
+      parameters:
+        - name: ttl
+          in: query
+          description: >-
+            The key is deleted after this time: seconds, or a duration such as 90s or 1h. Each such
+            request grants a new lease.
+          schema: {type: string}
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+      requestBody:
+        description: The bytes of the value. The content type is not stored.
+        content:
+          application/octet-stream: {}
+      responses:
+        "200": {$ref: "#/components/responses/Stored"}
+        "201": {$ref: "#/components/responses/Stored"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "412": {$ref: "#/components/responses/ConditionFailed"}
+        "413":
+          description: The key and the value are larger than --max-request-bytes.
+          content: &problem
+            application/json:
+              schema: {$ref: "#/components/schemas/Problem"}
+        "415":
+          description: The request has a Content-Encoding.
+          content: *problem
+        "507":
+          description: The store has reached its quota, or the disk is full.
+          content: *problem
+        default: {$ref: "#/components/responses/Other"}
+    delete:
+      operationId: delete
+      summary: Delete a key or a prefix
+      parameters:
+        - $ref: "#/components/parameters/prefix"
+        - name: force
+          in: query
+          description: Needed to delete the empty prefix or the prefix "/".
+          schema: {type: boolean}
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+      responses:
+        "200":
+          description: The keys are deleted. A prefix may have had none.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [revision, deleted]
+                properties:
+                  revision: {$ref: "#/components/schemas/Revision"}
+                  deleted: {type: integer, format: int64, minimum: 0}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "412": {$ref: "#/components/responses/ConditionFailed"}
+        default: {$ref: "#/components/responses/Other"}
+    options:
+      operationId: options
+      summary: A browser's preflight request
+      security: []
+      responses:
+        "200":
+          description: The methods and headers that a page may use.
+        "403": {$ref: "#/components/responses/Forbidden"}
+
+components:
+  securitySchemes:
+    basic: {type: http, scheme: basic}
+    bearer: {type: http, scheme: bearer, description: A token from /v3/auth/authenticate.}
+    certificate: {type: mutualTLS, description: "With --client-cert-auth, the common name."}
+
+  parameters:
+    prefix:
+      name: prefix
+      in: query
+      description: >-
+        The path is a prefix. GET assumes it if the path ends with a slash; DELETE always needs it.
+      schema: {type: boolean}
+    revision:
+      name: revision
+      in: query
+      description: Read or list the keys as they were at this revision.
+      schema: {$ref: "#/components/schemas/Revision"}
+    serializable:
+      name: serializable
+      in: query
+      description: Read or list this member's own state, which may be old, without a quorum.
+      schema: {type: boolean}
+    keys_only:
+      name: keys_only
+      in: query
+      description: A listing or a watch leaves out the values.
+      schema: {type: boolean}
+    limit:
+      name: limit
+      in: query
+      description: The most keys in a page. A page of large values has fewer.
+      schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+    from:
+      name: from
+      in: query
+      description: The page begins at this key, which must begin with the prefix.
+      schema: {type: string}
+    If-Match:
+      name: If-Match
+      in: header
+      description: The key must have one of these ETags; with *, it must exist.
+      schema: {type: string}
+    If-None-Match:
+      name: If-None-Match
+      in: header
+      description: The key must have none of these ETags; with *, it must not exist.
+      schema: {type: string}
+
+  headers:
+    ETag:
+      description: The key's mod revision in quotes. Only for one key that exists.
+      schema: {type: string, pattern: '^"[1-9][0-9]*"$'}
+    Quorate-Revision:
+      description: The revision that a read or a listing shows. A watch can begin after it.
+      schema: {type: string, pattern: "^[1-9][0-9]*$"}
+
+  responses:
+    Stored:
+      description: The value is stored. The status is 201 if the key is new.
+      headers:
+        ETag: {$ref: "#/components/headers/ETag"}
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            required: [revision]
+            properties:
+              revision: {$ref: "#/components/schemas/Revision"}
+              ttl: {type: integer, format: int64, description: The granted seconds.}
+              lease: {$ref: "#/components/schemas/Lease"}
+    NotModified:
+      description: The key has an ETag of If-None-Match.
+      headers: &key_headers
+        ETag: {$ref: "#/components/headers/ETag"}
+        Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+    BadRequest:
+      description: The path, a parameter or a header is wrong, or the revision lies in the future.
+      content: *problem
+    Unauthorized:
+      description: The login is missing or wrong.
+      content: *problem
+    Forbidden:
+      description: The user lacks the permission, or --cors does not name the page's origin.
+      content: *problem
+    NotFound:
+      description: There is no such key.
+      headers:
+        Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+      content: *problem
+    Compacted:
+      description: The revision has been compacted.
+      content: *problem
+    ConditionFailed:
+      description: If-Match or If-None-Match does not hold. Nothing was changed.
+      headers: *key_headers
+      content: *problem
+    Other:
+      description: >-
+        408 if the body is late, 429 if the server has too many requests, and 503 if this member
+        cannot serve the request now.
+      content: *problem
+
+  schemas:
+    Revision: {type: integer, format: int64, minimum: 1}
+    Lease: {type: string, pattern: "^-?[0-9a-f]+$", description: The id in hexadecimal.}
+    EventId: {type: string, pattern: '^[0-9]+(\.[0-9]+)?$'}
+    Problem:
+      type: object
+      additionalProperties: false
+      required: [error, status]
+      properties:
+        error: {type: string, description: A sentence for people.}
+        status: {type: integer}
+    Key:
+      type: object
+      description: >-
+        A key or a value that is not UTF-8 has the field with _base64 instead. A deleted key has
+        only its name and mod_revision.
+      additionalProperties: false
+      required: [mod_revision]
+      oneOf:
+        - required: [key]
+        - required: [key_base64]
+      not: {required: [value, value_base64]}
+      properties:
+        key: {type: string}
+        key_base64: {type: string, contentEncoding: base64}
+        value: {type: string}
+        value_base64: {type: string, contentEncoding: base64}
+        create_revision: {$ref: "#/components/schemas/Revision"}
+        mod_revision: {$ref: "#/components/schemas/Revision"}
+        version: {type: integer, format: int64, minimum: 1}
+        lease: {$ref: "#/components/schemas/Lease"}
+    Page:
+      type: object
+      additionalProperties: false
+      required: [revision, count, keys]
+      properties:
+        revision: {$ref: "#/components/schemas/Revision"}
+        count: {type: integer, format: int64, description: The keys of this and all later pages.}
+        keys:
+          type: array
+          items: {$ref: "#/components/schemas/Key"}
+        next: {type: string, description: The path and query of the next page.}
+    Event:
+      type: object
+      required: [event, data]
+      oneOf:
+        - required: [id]
+          properties:
+            event: {const: ready}
+            id: {$ref: "#/components/schemas/EventId"}
+            data:
+              type: object
+              additionalProperties: false
+              required: [revision]
+              properties:
+                revision: {$ref: "#/components/schemas/Revision"}
+        - required: [id]
+          properties:
+            event: {enum: [put, delete]}
+            id: {$ref: "#/components/schemas/EventId"}
+            data: {$ref: "#/components/schemas/Key"}
+        - properties:
+            event: {const: error}
+            data: {$ref: "#/components/schemas/Problem"}

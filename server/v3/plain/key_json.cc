@@ -1,0 +1,84 @@
+#include "server/v3/plain/key_json.h"
+
+#include <string>
+
+#include "common/json/base64.h"
+#include "common/json/string_literal.h"
+#include "common/text/hex.h"
+#include "common/text/utf8.h"
+#include "common/wire.h"
+
+namespace quorate::v3::plain {
+namespace {
+
+wire::Reader::Field first_field(std::string_view message, std::uint32_t number) {
+  wire::Reader reader{message};
+  while (const auto field = reader.next()) {
+    if (field->number == number) return *field;
+  }
+  return {};
+}
+
+// The compiler turns this loop into vector instructions, which is_utf8() does not allow.
+bool is_ascii_text(std::string_view bytes) {
+  unsigned char all = 0;
+  for (const char c : bytes) all |= static_cast<unsigned char>(c);
+  return all < 0x80;
+}
+
+void append_bytes_json(std::string_view name, std::string_view bytes, Appender& out) {
+  out << '"' << name;
+  if (is_ascii_text(bytes) || is_utf8(bytes)) return json::append_string(bytes, out << "\":");
+  std::string encoded;
+  json::append_base64(bytes, encoded);
+  out << "_base64\":\"" << encoded << '"';
+}
+
+}  // namespace
+
+std::string_view bytes_field(std::string_view message, std::uint32_t number) {
+  return first_field(message, number).bytes;
+}
+
+std::int64_t number_field(std::string_view message, std::uint32_t number) {
+  return static_cast<std::int64_t>(first_field(message, number).value);
+}
+
+std::int64_t header_revision(std::string_view response) {
+  return number_field(bytes_field(response, 1), 3);
+}
+
+KeyValue parse_key_value(std::string_view message) {
+  KeyValue row;
+  wire::Reader reader{message};
+  while (const auto field = reader.next()) {
+    const auto number = static_cast<std::int64_t>(field->value);
+    if (field->number == 1) row.key = field->bytes;
+    if (field->number == 2) row.create_revision = number;
+    if (field->number == 3) row.mod_revision = number;
+    if (field->number == 4) row.version = number;
+    if (field->number == 5) row.value = field->bytes;
+    if (field->number == 6) row.lease = number;
+  }
+  return row;
+}
+
+void append_key_json(const KeyValue& row, mvcc::Values values, Appender& out) {
+  const bool exists = row.version > 0;
+  append_bytes_json("key", row.key, out << '{');
+  if (exists && values == mvcc::Values::with) append_bytes_json("value", row.value, out << ',');
+  if (exists) out << R"(,"create_revision":)" << row.create_revision;
+  out << R"(,"mod_revision":)" << row.mod_revision;
+  if (exists) out << R"(,"version":)" << row.version;
+  if (row.lease != 0) append_lease_json(row.lease, out << ',');
+  out << '}';
+}
+
+void append_lease_json(std::int64_t lease, Appender& out) {
+  constexpr std::string_view kZeros = "0000000000000000";
+  const auto bits = static_cast<std::uint64_t>(lease);
+  const std::string digits = to_hex(lease < 0 ? -bits : bits);
+  out << R"("lease":")" << (lease < 0 ? "-" : kZeros.substr(digits.size())) << digits << '"';
+}
+
+}  // namespace quorate::v3::plain

@@ -1,0 +1,195 @@
+#include "server/v3/plain/operation.h"
+
+#include <utility>
+#include <vector>
+
+#include "common/ensure.h"
+#include "server/auth/errors.h"
+#include "server/metrics/grpc_metrics.h"
+#include "server/v3/rpc/dispatch.h"
+#include "server/v3/rpc/services.h"
+
+namespace quorate::v3::plain {
+
+// Passes the response of a unary method to the operation. The operation lives while this is open.
+class Operation::UnaryStep final : public GatewayCall {
+ public:
+  UnaryStep(Operation& operation, const Route& route, Callback<void(std::string)> done)
+      : GatewayCall{route, operation.response_.exchange(), operation.caller_},
+        operation_{operation},
+        counters_{route.counters},
+        done_{std::move(done)} {}
+
+  void send(Reply reply) override {
+    if (!is_open()) return;
+    if (stats != nullptr) stats->response_bytes = reply.size();
+    counters_.msg_sent->add();
+    conclude(Code::ok, [&] { done_(reply.take_message()); });
+  }
+  void fail(const Error& error) override {
+    if (is_open()) conclude(error.code, [&] { operation_.fail(error); });
+  }
+  void send_frames(std::vector<std::string> /*chunks*/, std::size_t /*messages*/) override {}
+  void finish() override {}
+
+ private:
+  template <class GoOn>
+  void conclude(Code code, GoOn go_on) {
+    const CallPtr self{this};
+    const net::ResponderPtr operation{&operation_};
+    close(code);
+    operation_.call_ = nullptr;
+    go_on();
+  }
+
+  Operation& operation_;
+  const metrics::GrpcMethod& counters_;
+  Callback<void(std::string)> done_;
+};
+
+Operation::Operation(Accepted&& accepted)
+    : request_{std::move(accepted.request)},
+      response_{std::move(accepted.response)},
+      caller_{call_context_of(accepted.head)},
+      context_{accepted.context},
+      basic_{basic_login_of(*accepted.head.headers)} {
+  response_.exchange()->timers().arm(body_deadline_, context_.body_timeout, [this] {
+    const net::ResponderPtr self{this};
+    drop_body();
+    response_.refuse(body_problem_.value_or(
+        Problem{408, "the body did not arrive within the server's --client-body-timeout"}));
+  });
+}
+
+Operation::~Operation() {
+  release();
+}
+
+// ---- The request
+
+bool Operation::is_waited_for() const {
+  return !response_.is_begun() && response_.exchange()->is_open();
+}
+
+void Operation::on_body(std::string_view bytes) {
+  if (!is_waited_for() || body_problem_ || bytes.empty()) return;
+  if (request_.action != Action::put) {
+    return refuse_body({400, "only PUT takes a body; write parameters into the URL"});
+  }
+  if (body_.size() + bytes.size() > context_.message_bytes_max) {
+    return refuse_body(problem_of(replica::too_large()));
+  }
+  http::RequestBudget& budget = services().request_budget;
+  if (!budget.has_capacity_for(bytes.size())) return refuse_body(problem_of(too_many_requests()));
+  budget.take(bytes.size());
+  charged_bytes_ += bytes.size();
+  body_ += bytes;
+}
+
+void Operation::refuse_body(const Problem& problem) {
+  const net::ResponderPtr self{this};
+  drop_body();
+  body_problem_ = problem;
+  if (response_.may_precede_body_end()) response_.refuse(problem);
+}
+
+void Operation::on_end() {
+  const net::ResponderPtr self{this};
+  body_deadline_.disarm();
+  if (!is_waited_for()) return;
+  if (body_problem_) return response_.refuse(*body_problem_);
+  if (services().phase == Phase::starting) return report(still_starting());
+  log_in();
+}
+
+void Operation::on_writable() {
+  if (const auto call = call_; call != nullptr) call->writable();
+}
+
+void Operation::on_abandoned() {
+  if (const auto call = call_; call != nullptr) call->withdraw_proposal();
+}
+
+void Operation::on_cancelled() {
+  release();
+}
+
+void Operation::release() {
+  body_deadline_.disarm();
+  if (call_ != nullptr) std::exchange(call_, nullptr)->gone();
+  drop_body();
+}
+
+void Operation::drop_body() {
+  if (charged_bytes_ == 0) return;
+  services().request_budget.give_back(std::exchange(charged_bytes_, 0));
+  std::string{}.swap(body_);
+}
+
+// ---- Login
+
+void Operation::log_in() {
+  if (!basic_) return start();
+  check_password(services(), *basic_,
+                 [self = boost::intrusive_ptr<Operation>{this}](Result<auth::Identity> who) {
+                   if (!who && who.error() == auth::wrong_password()) self->count_wrong_password();
+                   if (!self->is_waited_for()) return;
+                   if (!who) return self->report(who.error());
+                   self->caller_.password_user = *std::move(who);
+                   self->start();
+                 });
+}
+
+// The log and the metrics show it like a failed Authenticate.
+void Operation::count_wrong_password() const {
+  constexpr std::size_t kLoggedBytes = 256;
+  services().log.info("invalid password", {{"user-name", basic_->name.substr(0, kLoggedBytes)}});
+  const metrics::GrpcMethod& counters = route_of("/auth/authenticate").counters;
+  counters.started->add();
+  counters.msg_received->add();
+  counters.handled(auth::wrong_password().code);
+}
+
+// ---- Calls
+
+const Route& Operation::route_of(std::string_view path) const {
+  const Route* const route = context_.methods.find_http(path);
+  ENSURE(route != nullptr);
+  return *route;
+}
+
+void Operation::call(std::string_view path, std::string_view message,
+                     Callback<void(std::string)> done) {
+  const Route& route = route_of(path);
+  call_ = new UnaryStep{*this, route, std::move(done)};
+  dispatch(route.method, services(), CallPtr{call_}, message);
+}
+
+// Users or roles have changed since the login, or authentication was enabled. The call had no
+// effect, and this member knows the change by now. A signed token stays out of date.
+void Operation::fail(const Error& error) {
+  const bool is_unchecked = basic_ && caller_.password_user.is_nobody();
+  const bool is_outdated =
+      error == auth::old_revision() || (is_unchecked && error == auth::user_empty());
+  if (!is_outdated) return report(error);
+  constexpr int kRestartsMax = 4;
+  if (restarts_++ < kRestartsMax) return log_in();
+  report(caller_.token.empty() ? error : auth::invalid_token());
+}
+
+net::ResponderPtr open_operation(Accepted&& accepted) {
+  switch (accepted.request.action) {
+    case Action::read:
+      return open_key_read(std::move(accepted));
+    case Action::list:
+      return open_listing(std::move(accepted));
+    case Action::watch:
+      return open_event_stream(std::move(accepted));
+    case Action::put:
+    case Action::remove:
+      break;
+  }
+  return open_write(std::move(accepted));
+}
+
+}  // namespace quorate::v3::plain

@@ -1,0 +1,71 @@
+#include "server/v3/plain/problem.h"
+
+#include <array>
+#include <string_view>
+
+#include "common/json/gateway_error.h"
+#include "common/json/string_literal.h"
+#include "server/auth/errors.h"
+#include "server/mvcc/store.h"
+#include "server/replica/errors.h"
+
+namespace quorate::v3::plain {
+namespace {
+
+// An error whose gRPC code gives the wrong status, or whose text does not say what to do.
+struct KnownError {
+  Error (*error)();
+  int status;
+  std::string_view message;
+};
+
+constexpr std::array kKnownErrors{
+    KnownError{auth::user_empty, 401,
+               "authentication is on; log in with curl -u NAME:PASSWORD, or send a token"},
+    KnownError{auth::wrong_password, 401, "the user name or the password is wrong"},
+    KnownError{auth::invalid_token, 401,
+               "the token is not valid; get a new one from /v3/auth/authenticate"},
+    KnownError{auth::permission_denied, 403,
+               "permission denied: no role of this user allows that for these keys"},
+    KnownError{auth::old_revision, 503, "users or roles changed during the request; try again"},
+    KnownError{auth::too_many_requests, 429, "the server has too many requests; try again later"},
+    KnownError{mvcc::compacted_error, 410,
+               "that revision has been compacted; begin again with the current keys"},
+    KnownError{mvcc::future_revision_error, 400, "the store has not reached that revision"},
+    KnownError{mvcc::lease_not_found_error, 503,
+               "the time to live ended before the value was stored; try again"},
+    KnownError{replica::too_large, 413,
+               "the key and the value are larger than the server's --max-request-bytes"},
+    KnownError{replica::no_space, 507,
+               "the store has reached its quota; delete keys and compact, or raise "
+               "--quota-backend-bytes"},
+    KnownError{replica::no_disk_space, 507, "the disk of the server's data directory is full"},
+    KnownError{replica::no_leader, 503, "this member has no leader; ask another member"},
+    KnownError{replica::stopped, 503, "this member is stopping; ask another member"},
+    KnownError{replica::proposal_dropped, 503, "the cluster has dropped the write; try again"},
+    KnownError{replica::timed_out, 503,
+               "the request timed out; a write may still be applied, so read the key"},
+};
+
+}  // namespace
+
+Problem problem_of(const Error& error) {
+  for (const KnownError& known : kKnownErrors) {
+    if (known.error() == error) return {known.status, std::string{known.message}};
+  }
+  return {http_status_of(error.code), error.message};
+}
+
+Problem failed_condition(std::int64_t mod_revision) {
+  if (mod_revision == 0) return {412, "the condition does not hold: there is no such key"};
+  return {412, "the condition does not hold: the key was last changed at revision " +
+                   std::to_string(mod_revision)};
+}
+
+std::string json_of(const Problem& problem) {
+  std::string text = R"({"error":)";
+  json::append_string(problem.message, text);
+  return text + R"(,"status":)" + std::to_string(problem.status) + "}";
+}
+
+}  // namespace quorate::v3::plain

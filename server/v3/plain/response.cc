@@ -1,0 +1,55 @@
+#include "server/v3/plain/response.h"
+
+#include <utility>
+
+#include "server/http/text_handler.h"
+
+namespace quorate::v3::plain {
+
+Response::Response(net::ExchangePtr exchange, const net::RequestHead& head, Sender sender)
+    : exchange_{std::move(exchange)},
+      allowed_origin_{sender == Sender::named_origin ? head.headers->find("origin") : ""},
+      is_http2_{head.version == net::HttpVersion::http2},
+      is_head_{head.method == "HEAD"} {}
+
+void Response::add_common(net::HeaderLines& lines) const {
+  lines.insert(lines.end(),
+               {http::kNoSniff,
+                {"content-security-policy", "sandbox; default-src 'none'; frame-ancestors 'none'"},
+                {"cross-origin-resource-policy", "same-origin"},
+                {"cache-control", "no-store"}});
+  if (allowed_origin_.empty()) return;
+  lines.insert(lines.end(), {{"access-control-allow-origin", allowed_origin_},
+                             {"access-control-allow-credentials", "true"},
+                             {"access-control-expose-headers", "etag, quorate-revision"}});
+}
+
+void Response::send(int status, net::HeaderLines lines, std::string body) {
+  if (std::exchange(is_begun_, true)) return;
+  std::string length;
+  if (is_head_ && is_http2_ && status != 304) {  // a session of HTTP/1.1 adds the length itself
+    length = std::to_string(body.size());
+    lines.push_back({"content-length", length});
+  }
+  add_common(lines);
+  exchange_->respond(status, lines, std::move(body));
+}
+
+void Response::refuse(const Problem& problem, net::HeaderLines lines) {
+  lines.push_back(kJsonType);
+  if (problem.status == 401) {
+    lines.push_back({"www-authenticate", R"(Basic realm="quorate", charset="UTF-8")"});
+    lines.push_back({"www-authenticate", R"(Bearer realm="quorate")"});
+  }
+  send(problem.status, std::move(lines), json_of(problem) + "\n");
+}
+
+void Response::begin_events() {
+  if (std::exchange(is_begun_, true)) return;
+  // nginx holds back a response unless it gets the second line.
+  net::HeaderLines lines{{"content-type", "text/event-stream"}, {"x-accel-buffering", "no"}};
+  add_common(lines);
+  exchange_->begin(200, lines);
+}
+
+}  // namespace quorate::v3::plain

@@ -1,0 +1,26 @@
+// Plain HTTP: the keys of version 3 as resources under /kv/. docs/openapi.yaml describes the
+// routes.
+//
+// A request becomes calls of the same handlers that gRPC and the JSON gateway use.
+#pragma once
+
+#include <string_view>
+
+#include "server/http/policy.h"
+#include "server/net/http.h"
+#include "server/v3/rpc/grpc_call.h"
+
+namespace quorate::v3::plain {
+
+inline constexpr std::string_view kPathPrefix = "/kv/";
+
+// Pass the path as the client sent it: "//", "." and ".." are parts of a key.
+[[nodiscard]] inline bool is_route(std::string_view path) {
+  return path.starts_with(kPathPrefix);
+}
+
+// Requires: is_route(head.path). `exchange` must add no CORS headers.
+[[nodiscard]] net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& policy,
+                                           const net::RequestHead& head, net::ExchangePtr exchange);
+
+}  // namespace quorate::v3::plain

@@ -4,6 +4,7 @@ subdir('v2')
 subdir('v3')
 subdir('offline')
 subdir('migrate')
+subdir('browse')
 
 ctl_lib = static_library(
   'ctl',
@@ -11,11 +12,11 @@ ctl_lib = static_library(
   'tree.cc',
   include_directories : root_inc,
   cpp_args : ['-DQUORATE_VERSION="@0@"'.format(meson.project_version())],
-  dependencies : [ctl_migrate_dep, ctl_offline_dep, ctl_v2_dep, ctl_v3_dep],
+  dependencies : [ctl_browse_dep, ctl_migrate_dep, ctl_offline_dep, ctl_v2_dep, ctl_v3_dep],
 )
 ctl_dep = declare_dependency(
   link_with : ctl_lib,
-  dependencies : [ctl_migrate_dep, ctl_offline_dep, ctl_v2_dep, ctl_v3_dep],
+  dependencies : [ctl_browse_dep, ctl_migrate_dep, ctl_offline_dep, ctl_v2_dep, ctl_v3_dep],
 )
 
 quoratectl = executable(

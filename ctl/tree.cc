@@ -1,5 +1,6 @@
 #include "ctl/tree.h"
 
+#include "ctl/browse/commands.h"
 #include "ctl/migrate/commands.h"
 #include "ctl/offline/commands.h"
 #include "ctl/shell/tree_commands.h"
@@ -106,6 +107,12 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   moves->add(migrate::make_to_etcd());
   moves->add(migrate::make_v2_to_v3());
   root->add(std::move(moves));
+  root->add(browse::make_ls());
+  root->add(browse::make_key_tree());
+  root->add(browse::make_edit());
+  root->add(browse::make_history());
+  root->add(browse::make_diff());
+  root->add(browse::make_undo());
   root->add(make_options());
   root->add(make_help());
   return root;

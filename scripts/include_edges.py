@@ -66,7 +66,8 @@ FOLDERS = {
                    " server/datadir server/membership",
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
                    " server/datadir",
-    "ctl": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
+    "ctl/browse": "common common/boltfile proto ctl/offline ctl/shell ctl/v3 ctl/v3/client",
+    "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
     "scripts/packaging/static": "",
 }
 
@@ -76,7 +77,7 @@ LIBRARIES = {
     "boost/asio": "common common/dial common/http server/net",
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
-            " common/cli scripts/packaging/static server/config server/membership",
+            " common/cli ctl/browse scripts/packaging/static server/config server/membership",
     "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"

@@ -15,6 +15,17 @@ foreach name : [
   )
 endforeach
 
+foreach name : ['edit', 'list', 'past']
+  foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
+    test(
+      'ctl_browse_' + name + suffix,
+      find_program('/usr/bin/python3'),
+      args : ['-B', files('browse' / name + '_test.py'), '--quoratectl', quoratectl, server],
+      timeout : 300,
+    )
+  endforeach
+endforeach
+
 test(
   'ctl',
   executable(

@@ -25,7 +25,8 @@ constexpr auto kRepeatable = std::to_array<std::string_view>(
      "/etcdserverpb.Lease/LeaseLeases", "/etcdserverpb.Cluster/MemberList",
      "/etcdserverpb.Maintenance/Alarm", "/etcdserverpb.Maintenance/Status",
      "/etcdserverpb.Maintenance/HashKV", "/etcdserverpb.Auth/UserList",
-     "/etcdserverpb.Auth/UserGet", "/etcdserverpb.Auth/RoleGet", "/etcdserverpb.Auth/RoleList"});
+     "/etcdserverpb.Auth/UserGet", "/etcdserverpb.Auth/RoleGet", "/etcdserverpb.Auth/RoleList",
+     "/quoratepb.Inspect/List", "/quoratepb.Inspect/History"});
 
 constexpr std::string_view kOldRevision = "etcdserver: revision of auth store is old";
 

@@ -1,0 +1,54 @@
+#include "ctl/browse/browse_command.h"
+
+#include <algorithm>
+#include <ostream>
+#include <unistd.h>
+
+namespace quorate::ctl::browse {
+namespace {
+
+// Bounds the memory for a page of keys. A Cursor asks for fewer keys if a page is larger.
+constexpr std::size_t kResponseBytesMax = std::size_t{32} << 20;
+
+}  // namespace
+
+void Run::hint(const std::string& text) const {
+  if (is_terminal(STDERR_FILENO)) context.err() << text << '\n';
+}
+
+std::string Run::command(const std::string& words) const {
+  return program + ' ' + words;
+}
+
+std::ostream& Run::progress_stream() const {
+  return style.is_json && is_terminal(STDOUT_FILENO) ? nowhere : context.err();
+}
+
+BrowseCommand::BrowseCommand(About about) : v3::ClientCommand{std::move(about)} {}
+
+Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string>& args) {
+  if (std::string wrong = mistake(args); !wrong.empty()) {
+    return Failure{kExitBadArgs, std::move(wrong), "Run '" + path() + " --help' for usage.\n"};
+  }
+  context.prompt_on_standard_error();
+  auto config = context.client_config();
+  if (!config) return config.error();
+  const v3::OutputFormat format = context.printer().format();
+  if (format != v3::OutputFormat::simple && format != v3::OutputFormat::json) {
+    return Failure{kExitBadFeature, name() + " has the output formats simple and json"};
+  }
+  if (config->receive_bytes_max == 0) {
+    config->receive_bytes_max = std::max(kResponseBytesMax, 2 * config->send_bytes_max);
+  }
+  const auto client = v3::Client::make(context.loop(), *config, context.err());
+  if (!client) return client.error();
+  Store store{**client, context.flags().command_timeout};
+  const Style style{.is_json = format == v3::OutputFormat::json,
+                    .is_hex = context.flags().output.hex};
+  std::ostream nowhere{nullptr};
+  const Status done = browse({context, store, style, root().name(), nowhere}, args);
+  if (!done) return Failure{kExitError, done.error().message};
+  return {};
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,40 @@
+// What the commands of this folder share: the connection, the output format and hints.
+#pragma once
+
+#include "ctl/browse/read/store.h"
+#include "ctl/browse/text/shown.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::browse {
+
+// All that one run of a command works with.
+struct Run {
+  v3::Context& context;
+  Store& store;
+  Style style;
+  std::string program;
+  std::ostream& nowhere;  // drops what it gets
+
+  // Prints a line on standard error if that is a terminal.
+  void hint(const std::string& text) const;
+  // A command line of this program for a message: "quoratectl WORDS".
+  [[nodiscard]] std::string command(const std::string& words) const;
+  // For a ProgressLine. It prints nothing if it would erase a line of JSON on the terminal.
+  [[nodiscard]] std::ostream& progress_stream() const;
+};
+
+class BrowseCommand : public v3::ClientCommand {
+ public:
+  explicit BrowseCommand(About about);
+
+  // Checks the command line, connects, and calls browse().
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) final;
+
+ private:
+  // Returns what is wrong with the arguments and flags, or an empty string.
+  [[nodiscard]] virtual std::string mistake(const std::vector<std::string>& args) const = 0;
+  virtual Status browse(const Run& run, const std::vector<std::string>& args) = 0;
+};
+
+}  // namespace quorate::ctl::browse

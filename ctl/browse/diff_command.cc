@@ -1,0 +1,187 @@
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "ctl/browse/browse_command.h"
+#include "ctl/browse/commands.h"
+#include "ctl/browse/read/comparison.h"
+#include "ctl/browse/read/snapshot_side.h"
+#include "ctl/browse/text/line_diff.h"
+#include "ctl/offline/snapshot_keys.h"
+#include "ctl/offline/snapshot_source.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+enum class Values : bool { shown, hidden };
+
+class DiffPrinter {
+ public:
+  DiffPrinter(const Run& run, Values values)
+      : style_{run.style}, values_{values}, out_{run.context.out()}, json_{"changes", out_} {}
+
+  void print(const Difference& difference) {
+    const char* change = "changed";
+    if (difference.before == nullptr) {
+      change = "created";
+      ++created_;
+    } else if (difference.after == nullptr) {
+      change = "deleted";
+      ++deleted_;
+    } else {
+      ++changed_;
+    }
+    if (style_.is_json) {
+      print_json(change, difference);
+      return;
+    }
+    out_ << change << ' ' << style_.key(difference.key()) << '\n';
+    if (values_ == Values::shown) print_values(difference.before, difference.after);
+  }
+
+  // Returns the sum in words.
+  std::string end(std::int64_t from, std::int64_t to) {
+    if (style_.is_json) {
+      JsonWriter members;
+      members.begin_object();
+      members.number_unless_zero("from_revision", from);
+      members.number_unless_zero("to_revision", to);
+      members.end_object();
+      json_.end(members);
+    }
+    return fmt::format("From revision {} to {}: {} created, {} changed, {} deleted.", from, to,
+                       created_, changed_, deleted_);
+  }
+
+ private:
+  void print_values(const Entry* before, const Entry* after) {
+    if (before != nullptr && after != nullptr) {
+      if (before->lease != after->lease) {
+        out_ << "@ lease " << lease_text(before->lease) << " -> " << lease_text(after->lease)
+             << '\n';
+      }
+      if (before->value == after->value) return;
+      if (!style_.is_hex && is_text(before->value) && is_text(after->value)) {
+        print_line_diff(before->value, after->value, out_);
+        return;
+      }
+    }
+    if (before != nullptr) style_.print_value(before->value, "- ", out_);
+    if (after != nullptr) style_.print_value(after->value, "+ ", out_);
+  }
+
+  [[nodiscard]] static std::string lease_text(std::int64_t lease) {
+    return lease == 0 ? "none" : fmt::format("{:016x}", lease);
+  }
+
+  void print_json(const char* change, const Difference& difference) {
+    JsonWriter json;
+    json.begin_object();
+    write_bytes(json, "key", difference.key());
+    json.string_unless_empty("change", change);
+    const auto write_side = [&](const char* name, const Entry* entry) {
+      if (entry == nullptr) return;
+      json.key(name);
+      json.begin_object();
+      json.number_unless_zero("mod_revision", entry->mod_revision);
+      json.number_unless_zero("lease", entry->lease);
+      if (values_ == Values::shown) write_bytes(json, "value", entry->value);
+      json.end_object();
+    };
+    write_side("before", difference.before);
+    write_side("after", difference.after);
+    json.end_object();
+    json_.add(json);
+  }
+
+  const Style style_;
+  const Values values_;
+  std::ostream& out_;
+  JsonList json_;
+  std::int64_t created_ = 0;
+  std::int64_t changed_ = 0;
+  std::int64_t deleted_ = 0;
+};
+
+class Diff final : public BrowseCommand {
+ public:
+  Diff()
+      : BrowseCommand{
+            {.use = "diff [options] [prefix]",
+             .summary = "Show what has changed since a revision or a snapshot",
+             .description = "Compares the keys that begin with [prefix] at two revisions, or in a "
+                            "snapshot file and on the\nserver. Shows the keys that were created, "
+                            "changed or deleted, and the lines that differ.",
+             .examples = "  quoratectl diff --from-revision 120 app/\n"
+                         "  quoratectl diff --from-revision 120 --to-revision 130 --keys-only\n"
+                         "  quoratectl diff --from-file backup.db app/",
+             .group = Group::key_value}} {
+    flags().add("from-revision", from_, "the revision with the old keys");
+    flags().add("from-file", file_, "the snapshot file with the old keys");
+    flags().add("to-revision", to_, "the revision with the new keys (0: the newest)");
+    flags().add("exact", is_exact_, "compare only the key that equals [prefix]");
+    flags().add("keys-only", is_keys_only_, "leave out the values");
+    source_.add_to(flags());
+  }
+
+ private:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    if (args.size() > 1) return "diff takes one prefix. Revisions go after --from-revision";
+    if (from_ < 0 || to_ < 0) return "a revision must not be negative";
+    if ((from_ == 0) == file_.empty()) return "diff needs either --from-revision or --from-file";
+    if (file_.empty() && (source_.skips_hash_check || !source_.wal_dir.empty())) {
+      return "--skip-hash-check and --source-wal-dir need --from-file";
+    }
+    return is_exact_ && (args.empty() || args[0].empty()) ? "--exact needs a key" : "";
+  }
+
+  Status browse(const Run& run, const std::vector<std::string>& args) override {
+    const Scope scope{args.empty() ? "" : args[0], is_exact_};
+    if (file_.empty()) {
+      const auto from = run.store.readable_revision(from_, scope.prefix);
+      if (!from) return from.error();
+      View view{run.store, *from};
+      Cursor before{view, scope};
+      return print_changes(run, scope, before, *from);
+    }
+    const auto file = offline::open_checked(file_, source_);
+    if (!file) return file.error();
+    const auto from = offline::last_revision(*file);
+    if (!from) return from.error();
+    SnapshotSide before{*file, scope};
+    return print_changes(run, scope, before, *from);
+  }
+
+  Status print_changes(const Run& run, const Scope& scope, Entries& before,
+                       std::int64_t from) const {
+    const auto to = run.store.readable_revision(to_, scope.prefix);
+    if (!to) return to.error();
+    View view{run.store, *to};
+    Cursor after{view, scope};
+    DiffPrinter printer{run, is_keys_only_ ? Values::hidden : Values::shown};
+    ProgressLine progress{run.progress_stream()};
+    Status compared = compare(before, after, progress, [&](const Difference& difference) {
+      progress.clear();
+      printer.print(difference);
+      return Status{};
+    });
+    progress.clear();
+    if (compared) run.hint(printer.end(from, *to));
+    return compared;
+  }
+
+  std::int64_t from_ = 0;
+  std::int64_t to_ = 0;
+  std::string file_;
+  bool is_exact_ = false;
+  bool is_keys_only_ = false;
+  offline::SourceOptions source_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_diff() {
+  return std::make_unique<Diff>();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,96 @@
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+#include "ctl/browse/browse_command.h"
+#include "ctl/browse/commands.h"
+#include "ctl/browse/read/history.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+const char* change_name(const mvccpb::Event& event) {
+  if (event.type() == mvccpb::Event::DELETE) return "deleted";
+  return event.kv().version() == 1 ? "created" : "changed";
+}
+
+JsonWriter event_json(const mvccpb::Event& event) {
+  JsonWriter json;
+  json.begin_object();
+  json.number_unless_zero("revision", event.kv().mod_revision());
+  json.string_unless_empty("change", change_name(event));
+  if (event.type() == mvccpb::Event::PUT) {
+    json.number_unless_zero("version", event.kv().version());
+    json.number_unless_zero("lease", event.kv().lease());
+    write_bytes(json, "value", event.kv().value());
+  }
+  json.end_object();
+  return json;
+}
+
+void print_event(const mvccpb::Event& event, Style style, std::ostream& out) {
+  out << "revision " << event.kv().mod_revision() << ": " << change_name(event);
+  if (event.kv().lease() != 0) out << fmt::format(", lease {:016x}", event.kv().lease());
+  out << '\n';
+  if (event.type() == mvccpb::Event::PUT) style.print_value(event.kv().value(), "  ", out);
+}
+
+class History final : public BrowseCommand {
+ public:
+  History()
+      : BrowseCommand{{.use = "history [options] <key>",
+                       .summary = "Show the old values of a key",
+                       .description = "Shows each put and each deletion of a key, the newest "
+                                      "first, back to the last compaction.",
+                       .examples = "  quoratectl history app/port\n"
+                                   "  quoratectl history --limit 3 app/port -w json",
+                       .group = Group::key_value}} {
+    flags().add("limit", limit_, "show at most this many changes (0: all)");
+  }
+
+ private:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    if (args.size() != 1 || args[0].empty()) return "history takes one key";
+    return limit_ < 0 ? "--limit must not be negative" : "";
+  }
+
+  Status browse(const Run& run, const std::vector<std::string>& args) override {
+    std::ostream& out = run.context.out();
+    JsonList list{"changes", out};
+    bool is_empty = true;
+    const auto end = visit_history(run.store, args[0], limit_, [&](const mvccpb::Event& event) {
+      is_empty = false;
+      if (run.style.is_json) {
+        list.add(event_json(event));
+      } else {
+        print_event(event, run.style, out);
+      }
+    });
+    if (!end) return end.error();
+    if (run.style.is_json) {
+      JsonWriter members;
+      members.begin_object();
+      members.key("more");
+      members.boolean(*end == HistoryEnd::more);
+      members.flag_unless_false("compacted", *end == HistoryEnd::compacted);
+      members.end_object();
+      list.end(members);
+      return {};
+    }
+    if (is_empty) run.hint("The key " + go_quoted(args[0]) + " has no history.");
+    if (*end == HistoryEnd::more) run.hint("There are older changes. Raise --limit to see them.");
+    if (*end == HistoryEnd::compacted) run.hint("A compaction has removed any older changes.");
+    return {};
+  }
+
+  std::int64_t limit_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_history() {
+  return std::make_unique<History>();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,293 @@
+// `ls` and `tree`
+#include <functional>
+#include <limits>
+#include <ostream>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+#include "ctl/browse/browse_command.h"
+#include "ctl/browse/commands.h"
+#include "ctl/browse/tree_drawing.h"
+#include "ctl/shell/text/quoting.h"
+#include "ctl/shell/text/text.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+// Prints entries as lines or as JSON. The columns have fixed widths, so no line waits for another.
+class EntryPrinter {
+ public:
+  EntryPrinter(const Run& run, Content content)
+      : run_{run}, is_long_{content == Content::details}, json_{"entries", run.context.out()} {}
+
+  // `opening` runs before the first entry is printed, when the listing's revision is known.
+  void begin_with(std::function<Status()> opening) { opening_ = std::move(opening); }
+  Status begin() { return opening_ ? std::exchange(opening_, nullptr)() : Status{}; }
+
+  Status print(const Entry& entry) { return print(entry, run_.style.key(entry.key)); }
+
+  Status print(const Entry& entry, const std::string& line) {
+    if (Status begun = begin(); !begun) return begun;
+    std::int64_t seconds = 0;
+    if (is_long_ && entry.lease != 0) {
+      const auto left = run_.store.seconds_left(entry.lease);
+      if (!left) return left.error();
+      seconds = *left;
+    }
+    if (run_.style.is_json) {
+      print_json(entry, seconds);
+    } else if (is_long_) {
+      print_columns(entry, seconds, line);
+    } else {
+      run_.context.out() << line << '\n';
+    }
+    ++(entry.is_folder ? folders_ : keys_);
+    // The reader of a pipe has had enough, or main() reports why the output fails.
+    if (!run_.context.out()) return Error{Code::cancelled, ""};
+    return {};
+  }
+
+  void end(std::int64_t revision) {
+    if (!run_.style.is_json) return;
+    JsonWriter members;
+    members.begin_object();
+    members.number_unless_zero("revision", revision);
+    members.end_object();
+    json_.end(members);
+  }
+
+  [[nodiscard]] std::int64_t folders() const { return folders_; }
+  [[nodiscard]] std::int64_t keys() const { return keys_; }
+  [[nodiscard]] bool is_empty() const { return folders_ + keys_ == 0; }
+
+ private:
+  void print_columns(const Entry& entry, std::int64_t seconds, const std::string& line) {
+    const auto row = [&](std::string_view size, std::string_view revision, std::string_view ttl,
+                         std::string_view key) {
+      run_.context.out() << fmt::format("{:>12} {:>10} {:>10}  {}\n", size, revision, ttl, key);
+    };
+    if (is_empty()) row("SIZE", "REVISION", "TTL", "KEY");
+    if (entry.is_folder) {
+      row(entry.keys == 0 ? "-" : counted(entry.keys, "key"), "-", "-", line);
+      return;
+    }
+    const std::string left = seconds < 0 ? "expired" : go_duration(std::chrono::seconds{seconds});
+    row(size_text(static_cast<std::uint64_t>(entry.size)), std::to_string(entry.mod_revision),
+        entry.lease == 0 ? "-" : left, line);
+  }
+
+  void print_json(const Entry& entry, std::int64_t seconds) {
+    JsonWriter json;
+    json.begin_object();
+    write_bytes(json, "key", entry.key);
+    json.flag_unless_false("folder", entry.is_folder);
+    if (is_long_ && entry.is_folder) {
+      json.number_unless_zero("keys", entry.keys);
+    } else if (is_long_) {
+      json.key("size");
+      json.number(entry.size);
+      json.number_unless_zero("mod_revision", entry.mod_revision);
+      if (entry.lease != 0) {
+        json.number_unless_zero("lease", entry.lease);
+        json.key("ttl");
+        json.number(seconds);
+      }
+    }
+    json.end_object();
+    json_.add(json);
+  }
+
+  const Run& run_;
+  const bool is_long_;
+  JsonList json_;
+  std::function<Status()> opening_;
+  std::int64_t folders_ = 0;
+  std::int64_t keys_ = 0;
+};
+
+// False also if the user may not read the prefix.
+Result<bool> has_keys(View& view, const std::string& prefix) {
+  Cursor cursor{view, prefix, Content::names};
+  const auto first = cursor.peek();
+  if (first) return *first != nullptr;
+  if (first.error().code == Code::permission_denied) return false;
+  return first.error();
+}
+
+// True if the user has typed "app" and there is a folder "app/". The read has a view of its own:
+// Quorate skips folders fastest at the newest revision, so the listing must not begin at this one.
+Result<bool> names_folder(View view, const std::string& typed) {
+  if (typed.empty() || typed.ends_with('/') || has_wildcard(typed)) return false;
+  return has_keys(view, typed + '/');
+}
+
+// Prints the key "app" that stands beside the folder "app/", if there is one.
+Status print_namesake(View& view, const std::string& key, EntryPrinter& printer) {
+  const auto found = view.store.get(key, view.revision);
+  if (!found && found.error().code != Code::permission_denied) return found.error();
+  return found && !found->kvs().empty() ? printer.print(entry_of(found->kvs(0))) : Status{};
+}
+
+Status print_walk(View& view, const Selection& selection, Content content, EntryPrinter& printer) {
+  Walk walk{view, selection, content};
+  for (;;) {
+    const auto entry = walk.next();
+    if (!entry) return entry.error();
+    if (!*entry) return {};
+    if (const Status printed = printer.print(**entry); !printed) return printed;
+  }
+}
+
+class ListCommand : public BrowseCommand {
+ public:
+  explicit ListCommand(About about) : BrowseCommand{std::move(about)} {
+    flags().add("long,l", is_long_, "also show each key's size, revision and time left");
+    flags().add("rev", revision_, "list the keys as they were at this revision");
+  }
+
+ protected:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    if (args.size() > 1) {
+      return name() + " takes one prefix or pattern. Put a pattern in quotes, so that the shell " +
+             "does not expand it";
+    }
+    return revision_ < 0 ? "--rev must not be negative" : "";
+  }
+  [[nodiscard]] Content content() const { return is_long_ ? Content::details : Content::names; }
+
+ private:
+  virtual Status list(const Run& run, View& view, const std::string& typed, const Pattern& pattern,
+                      EntryPrinter& printer) = 0;
+
+  Status browse(const Run& run, const std::vector<std::string>& args) final {
+    const std::string typed = args.empty() ? "" : args[0];
+    View view{run.store, revision_};
+    EntryPrinter printer{run, content()};
+    const auto is_folder = names_folder(view, typed);
+    if (!is_folder) return is_folder.error();
+    if (*is_folder) printer.begin_with([&] { return print_namesake(view, typed, printer); });
+    const Pattern pattern = has_wildcard(typed)
+                                ? Pattern{typed}
+                                : Pattern::beginning_with(*is_folder ? typed + '/' : typed);
+    Status listed = list(run, view, typed, pattern, printer);
+    if (listed) listed = printer.begin();
+    if (!listed && listed.error().code == Code::permission_denied) {
+      return Error{Code::permission_denied,
+                   listed.error().message + ". Name a prefix whose keys you may all read"};
+    }
+    if (!listed && listed.error().message.empty()) return {};
+    if (!listed) return listed;
+    printer.end(view.revision);
+    if (printer.is_empty()) run.hint(why_empty(run, view, typed));
+    return {};
+  }
+
+  [[nodiscard]] std::string why_empty(const Run& run, View& view, const std::string& typed) const {
+    if (typed.empty()) return "There are no keys.";
+    std::string text =
+        (has_wildcard(typed) ? "No key matches " : "No key begins with ") + go_quoted(typed) + '.';
+    const std::string other = typed[0] == '/' ? typed.substr(1) : '/' + typed;
+    const std::string prefix = has_wildcard(other) ? Pattern{other}.prefix() : other;
+    const auto has_other = has_keys(view, prefix);
+    if (!has_other || !*has_other) return text;
+    return fmt::format("{} Try it {} the leading slash: {}", text,
+                       typed[0] == '/' ? "without" : "with",
+                       run.command(name() + ' ' + shell_word(other)));
+  }
+
+  bool is_long_ = false;
+  std::int64_t revision_ = 0;
+};
+
+class Ls final : public ListCommand {
+ public:
+  Ls()
+      : ListCommand{{.use = "ls [options] [prefix]",
+                     .summary = "List one level of keys, as files and folders",
+                     .description =
+                         "Lists the keys and folders in a folder. A slash ends the name of a "
+                         "folder. If [prefix] names\nno folder, lists the names that begin with "
+                         "it. In a pattern, * stands for any characters of\none name, ? for one "
+                         "character, and ** for any number of names.",
+                     .examples = "  quoratectl ls\n"
+                                 "  quoratectl ls -l app\n"
+                                 "  quoratectl ls 'app/*/port'\n"
+                                 "  quoratectl ls '**/*.json'",
+                     .group = Group::key_value}} {}
+
+ private:
+  Status list(const Run&, View& view, const std::string& typed, const Pattern& pattern,
+              EntryPrinter& printer) override {
+    Walk walk{view, {pattern, 0}, content()};
+    for (;;) {
+      const auto entry = walk.next();
+      if (!entry) return entry.error();
+      if (!*entry) return {};
+      // A leading slash names no folder: the top level shows "/registry/", not "/".
+      Status printed = typed.empty() && (*entry)->key == "/"
+                           ? print_walk(view, {Pattern{"/"}, 0}, content(), printer)
+                           : printer.print(**entry);
+      if (!printed) return printed;
+    }
+  }
+};
+
+class KeyTree final : public ListCommand {
+ public:
+  KeyTree()
+      : ListCommand{{.use = "tree [options] [prefix]",
+                     .summary = "Show keys as a tree of folders",
+                     .description = "Shows what ls lists, and opens the folders. It takes the same "
+                                    "prefixes and patterns.",
+                     .examples = "  quoratectl tree\n"
+                                 "  quoratectl tree -l app\n"
+                                 "  quoratectl tree --depth 2 /registry\n"
+                                 "  quoratectl tree 'app/*/port'",
+                     .group = Group::key_value}} {
+    flags().add("depth,L", depth_, "show this many levels (0: all)");
+  }
+
+ private:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    return depth_ < 0 ? "--depth must not be negative" : ListCommand::mistake(args);
+  }
+
+  Status list(const Run& run, View& view, const std::string&, const Pattern& pattern,
+              EntryPrinter& printer) override {
+    const Selection selection{pattern, depth_ == 0 ? std::numeric_limits<std::size_t>::max()
+                                                   : static_cast<std::size_t>(depth_ - 1)};
+    if (run.style.is_json) return print_walk(view, selection, content(), printer);
+    Entry top;
+    top.key = tree_root(selection);
+    top.is_folder = true;
+    const auto print = [&](const Entry& entry, const std::string& line) -> Status {
+      if (printer.folders() == 0) {
+        Status printed = printer.print(top, top.key.empty() ? "." : run.style.key(top.key));
+        if (!printed) return printed;
+      }
+      return printer.print(entry, line);
+    };
+    Status drawn = draw_tree(view, selection, content(), run.style, print);
+    if (!drawn || printer.folders() == 0) return drawn;
+    run.context.out() << '\n'
+                      << counted(printer.folders() - 1, "folder") << ", "
+                      << counted(printer.keys(), "key") << '\n';
+    return {};
+  }
+
+  std::int64_t depth_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_ls() {
+  return std::make_unique<Ls>();
+}
+
+std::unique_ptr<Command> make_key_tree() {
+  return std::make_unique<KeyTree>();
+}
+
+}  // namespace quorate::ctl::browse

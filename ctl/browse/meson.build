@@ -1,0 +1,30 @@
+# Commands that look at keys and their history, and put old values back.
+ctl_browse_lib = static_library(
+  'ctl_browse',
+  'browse_command.cc',
+  'diff_command.cc',
+  'draft.cc',
+  'edit_command.cc',
+  'history_command.cc',
+  'list_commands.cc',
+  'plan.cc',
+  'read/comparison.cc',
+  'read/cursor.cc',
+  'read/deletions.cc',
+  'read/history.cc',
+  'read/snapshot_side.cc',
+  'read/store.cc',
+  'read/walk.cc',
+  'text/edited_value.cc',
+  'text/line_diff.cc',
+  'text/pattern.cc',
+  'text/shown.cc',
+  'tree_drawing.cc',
+  'undo_command.cc',
+  include_directories : root_inc,
+  dependencies : [ctl_offline_dep, ctl_v3_dep, fmt_dep],
+)
+ctl_browse_dep = declare_dependency(
+  link_with : ctl_browse_lib,
+  dependencies : [ctl_offline_dep, ctl_v3_dep],
+)

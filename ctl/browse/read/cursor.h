@@ -1,0 +1,72 @@
+// Reads the keys below a prefix in pages, all at one revision. It uses List of proto/inspect.proto
+// where the server has that call, and Range otherwise.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+
+#include "ctl/browse/read/entry.h"
+#include "ctl/browse/read/store.h"
+
+namespace quorate::ctl::browse {
+
+// The store at one revision. If `revision` is 0, the first read sets it to the newest.
+struct View {
+  Store& store;
+  std::int64_t revision = 0;
+};
+
+// What the entries hold besides their keys. Reading values needs the permission for the whole
+// prefix. Otherwise List leaves out the keys that the user may not read.
+enum class Content : std::uint8_t { names, details, values };
+
+// Whether the server may return a folder below the prefix in place of its keys. etcd never does.
+enum class Folding : bool { no, allowed };
+
+// The keys that begin with `prefix`, or only the key that equals it.
+struct Scope {
+  std::string prefix;
+  bool is_exact = false;
+};
+
+class Cursor final : public Entries {
+ public:
+  // `view` must outlive the cursor.
+  Cursor(View& view, std::string prefix, Content content, Folding folding = Folding::no);
+  // Reads the values.
+  Cursor(View& view, const Scope& scope);
+
+  Result<const Entry*> peek() override;
+  void pop() override;
+  // Drops all entries before `key`, and does not fetch those that are still on the server.
+  void skip_to(const std::string& key);
+
+ private:
+  Status fetch();
+  Result<bool> fetch_by_list();  // false if the server lacks the call
+  Status fetch_by_range();
+  void move_window(const pb::RangeResponse& response, const std::string& end);
+  void adapt_limit();
+
+  View& view_;
+  const std::string prefix_;
+  const Content content_;
+  const Folding folding_;
+  bool is_exact_ = false;
+  std::deque<Entry> page_;
+  std::string start_;  // of the next page
+  bool has_more_ = true;
+
+  std::int64_t limit_;          // of the next page
+  std::int64_t fetched_ = 0;    // the number of entries of the last page
+  std::int64_t used_ = 0;       // those of them that were not skipped
+  std::size_t page_bytes_ = 0;  // of the last page
+  std::size_t window_bytes_;    // a Range covers the keys that share these first bytes with start_
+  std::string last_first_key_;  // of the last page that Range has returned
+};
+
+// The number of keys in `folder`, at any depth. Requires: `folder` ends in a slash.
+Result<std::int64_t> count_keys(View& view, const std::string& folder);
+
+}  // namespace quorate::ctl::browse

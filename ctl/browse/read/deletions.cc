@@ -1,0 +1,171 @@
+#include "ctl/browse/read/deletions.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "ctl/v3/client/lasting_stream.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+// etcd sends a watch its past in passes, which begin every 100 ms.
+constexpr std::chrono::milliseconds kQuietTime{300};
+
+// A watch does not say when it has caught up. An event at or after the last revision proves it.
+// Without such an event, a progress notification does, but etcd 3.4.23 and early releases of 3.5
+// send one even to a watch that is behind. So the proof has four steps, with no event in between:
+//
+//   1. Wait until a pass must have begun.
+//   2. Create another watch. etcd does that only when no pass is under way.
+//   3. Wait for the events that the pass may have queued.
+//   4. Get a progress notification.
+class PastWatch {
+ public:
+  PastWatch(Store& store, const std::string& key, std::int64_t last)
+      : store_{store},
+        key_{key},
+        last_{last},
+        stream_{store.client(),
+                "/etcdserverpb.Watch/Watch",
+                v3::Client::NeedsLeader::yes,
+                {.opened = [this] { on_opened(); },
+                 .message = [this](const std::string& bytes) { on_message(bytes); },
+                 .ended = [this](const Error& error) { error_ = error; }}} {}
+
+  Result<Deletions> run() {
+    while (await_creations() && !has_caught_up()) {
+    }
+    if (error_) return Error{error_->code, v3::error_text(*error_)};
+    return std::move(found_);
+  }
+
+ private:
+  [[nodiscard]] static EventLoop::Instant soon() {
+    return std::chrono::steady_clock::now() + kQuietTime;
+  }
+  [[nodiscard]] bool is_over() const { return next_ > last_ || error_.has_value(); }
+
+  // False if the time ran out.
+  bool await(const std::function<bool()>& is_so, EventLoop::Instant until) {
+    return store_.client().loop().run_until([&] { return is_over() || is_so(); }, until);
+  }
+
+  // False if the search is over, or the server does not respond.
+  bool await_creations() {
+    if (!await([&] { return is_open_ && uncreated_ == 0; }, store_.deadline())) time_out();
+    return !is_over();
+  }
+
+  void time_out() { error_ = Error{Code::deadline_exceeded, "context deadline exceeded"}; }
+
+  bool has_caught_up() {
+    const std::uint64_t before = changes_;
+    const auto is_disturbed = [&] { return changes_ != before; };
+    if (await(is_disturbed, soon())) return false;
+    cancel(create(0));
+    if (!await_creations() || await(is_disturbed, soon())) return false;
+    progress_ = 0;
+    pb::WatchRequest request;
+    request.mutable_progress_request();
+    // A server drops the request while a watch is behind.
+    for (const auto until = store_.deadline(); std::chrono::steady_clock::now() < until;) {
+      stream_.send(request);
+      if (await([&] { return is_disturbed() || progress_ >= last_; }, soon())) {
+        return !is_disturbed();
+      }
+    }
+    time_out();
+    return false;
+  }
+
+  void on_opened() {
+    is_open_ = true;
+    uncreated_ = 0;
+    watch_past();
+  }
+
+  void watch_past() {
+    past_id_ = create(next_);
+    ++changes_;
+  }
+
+  // Returns the id of the watch.
+  std::int64_t create(std::int64_t start_revision) {
+    pb::WatchRequest request;
+    pb::WatchCreateRequest& watch = *request.mutable_create_request();
+    watch.set_key(key_);
+    watch.set_start_revision(start_revision);
+    watch.set_watch_id(++last_id_);
+    watch.set_fragment(true);
+    stream_.send(request);
+    ++uncreated_;
+    return last_id_;
+  }
+
+  // etcd sends no progress notification while the stream has a watch that a compaction has ended,
+  // or one that begins after the newest revision.
+  void cancel(std::int64_t id) {
+    pb::WatchRequest request;
+    request.mutable_cancel_request()->set_watch_id(id);
+    stream_.send(request);
+  }
+
+  void on_message(const std::string& bytes) {
+    const auto response = grpc::parse_message<pb::WatchResponse>(bytes);
+    if (!response) {
+      error_ = response.error();
+    } else if (response->canceled() && response->compact_revision() != 0) {
+      if (response->watch_id() == past_id_) on_compacted(response->compact_revision());
+    } else if (response->canceled()) {
+      if (response->created() || response->watch_id() == past_id_) {
+        error_ = Error{Code::failed_precondition, response->cancel_reason()};
+      }
+    } else if (response->created()) {
+      --uncreated_;
+    } else if (response->events().empty()) {
+      progress_ = response->header().revision();
+    } else if (response->watch_id() == past_id_) {
+      on_events(*response);
+    }
+  }
+
+  void on_compacted(std::int64_t revision) {
+    found_ = {{}, true};
+    next_ = revision;
+    cancel(past_id_);
+    watch_past();
+  }
+
+  void on_events(const pb::WatchResponse& response) {
+    ++changes_;
+    for (const mvccpb::Event& event : response.events()) {
+      const std::int64_t revision = event.kv().mod_revision();
+      if (event.type() == mvccpb::Event::DELETE && revision <= last_) {
+        found_.revisions.push_back(revision);
+      }
+      next_ = revision + 1;
+    }
+  }
+
+  Store& store_;
+  const std::string& key_;
+  const std::int64_t last_;
+  Deletions found_;
+  std::optional<Error> error_;
+  std::int64_t next_ = 1;      // the first revision that the watch has not covered
+  std::int64_t progress_ = 0;  // the revision of the last progress notification
+  std::uint64_t changes_ = 0;  // counts what makes the proof begin again
+  bool is_open_ = false;
+  int uncreated_ = 0;  // watches whose creation the server has not confirmed
+  std::int64_t last_id_ = 0;
+  std::int64_t past_id_ = 0;
+  v3::ReconnectingStream stream_;
+};
+
+}  // namespace
+
+Result<Deletions> find_deletions(Store& store, const std::string& key, std::int64_t last) {
+  return PastWatch{store, key, last}.run();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,95 @@
+#include "ctl/browse/read/history.h"
+
+#include <algorithm>
+
+#include "ctl/browse/read/deletions.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+constexpr std::int64_t kEventsPerCall = 100;
+
+class HistoryReader {
+ public:
+  HistoryReader(Store& store, const std::string& key, std::int64_t limit)
+      : store_{store}, key_{key}, left_{limit == 0 ? INT64_MAX : limit} {}
+
+  using Visit = FunctionRef<void(const mvccpb::Event&)>;
+
+  Result<HistoryEnd> read(Visit visit) {
+    for (std::int64_t page = kEventsPerCall;;) {
+      quoratepb::HistoryRequest request;
+      request.set_key(key_);
+      request.set_before_revision(before_);
+      request.set_limit(std::min(left_, page));
+      const auto response = store_.inspect<quoratepb::HistoryResponse>("History", request);
+      if (!response && is_too_large(response.error()) && page > 1) {
+        page /= 2;
+        continue;
+      }
+      if (!response) return response.error();
+      if (!*response) return read_by_range(visit);
+      for (const mvccpb::Event& event : (*response)->events()) take(event, visit);
+      if (!(*response)->more()) {
+        return (*response)->compact_revision() > 1 ? HistoryEnd::compacted : HistoryEnd::complete;
+      }
+      if (left_ <= 0) return HistoryEnd::more;
+    }
+  }
+
+ private:
+  void take(const mvccpb::Event& event, Visit visit) {
+    visit(event);
+    before_ = event.kv().mod_revision();
+    --left_;
+  }
+
+  // The key at the revision before a change shows the put before that change. If the key is
+  // missing there, only a watch can tell when it was deleted.
+  Result<HistoryEnd> read_by_range(Visit visit) {
+    std::optional<Deletions> deletions;
+    for (;;) {
+      auto found = store_.get(key_, std::max<std::int64_t>(before_ - 1, 0));
+      if (!found && is_compacted(found.error())) return HistoryEnd::compacted;
+      if (!found) return found.error();
+      mvccpb::Event event;
+      if (!found->kvs().empty()) {
+        *event.mutable_kv() = std::move(*found->mutable_kvs(0));
+      } else {
+        const std::int64_t last = before_ == 0 ? found->header().revision() : before_;
+        if (!deletions) {
+          auto watched = find_deletions(store_, key_, last);
+          if (!watched) return watched.error();
+          deletions = std::move(*watched);
+        }
+        auto& revisions = deletions->revisions;
+        while (before_ != 0 && !revisions.empty() && revisions.back() >= before_) {
+          revisions.pop_back();
+        }
+        if (revisions.empty()) {
+          return deletions->is_compacted ? HistoryEnd::compacted : HistoryEnd::complete;
+        }
+        event.set_type(mvccpb::Event::DELETE);
+        event.mutable_kv()->set_key(key_);
+        event.mutable_kv()->set_mod_revision(revisions.back());
+      }
+      if (left_ <= 0) return HistoryEnd::more;
+      take(event, visit);
+    }
+  }
+
+  Store& store_;
+  const std::string& key_;
+  std::int64_t left_;
+  std::int64_t before_ = 0;  // the revision of the last change that was visited
+};
+
+}  // namespace
+
+Result<HistoryEnd> visit_history(Store& store, const std::string& key, std::int64_t limit,
+                                 FunctionRef<void(const mvccpb::Event&)> visit) {
+  return HistoryReader{store, key, limit}.read(visit);
+}
+
+}  // namespace quorate::ctl::browse

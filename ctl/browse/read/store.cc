@@ -1,0 +1,93 @@
+#include "ctl/browse/read/store.h"
+
+#include <fmt/format.h>
+
+namespace quorate::ctl::browse {
+namespace {
+
+constexpr std::size_t kRememberedLeasesMax = 65536;
+
+}  // namespace
+
+bool is_compacted(const Error& error) {
+  return error.message == "etcdserver: mvcc: required revision has been compacted";
+}
+
+bool is_too_large(const Error& error) {
+  return error.message == "etcdserver: request is too large" ||
+         (error.code == Code::resource_exhausted &&
+          error.message.find("larger than max") != std::string::npos);
+}
+
+pb::Compare unchanged(const std::string& key, std::int64_t mod_revision) {
+  pb::Compare condition;
+  condition.set_key(key);
+  condition.set_target(pb::Compare::MOD);
+  condition.set_result(pb::Compare::EQUAL);
+  condition.set_mod_revision(mod_revision);
+  return condition;
+}
+
+Result<pb::RangeResponse> Store::range(const pb::RangeRequest& request) {
+  return call<pb::RangeResponse>("/etcdserverpb.KV/Range", request);
+}
+
+Result<pb::TxnResponse> Store::txn(const pb::TxnRequest& request) {
+  return call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request);
+}
+
+Result<pb::RangeResponse> Store::get(const std::string& key, std::int64_t revision) {
+  pb::RangeRequest request;
+  request.set_key(key);
+  request.set_revision(revision);
+  return range(request);
+}
+
+// Returns the newest revision if `revision` can be read.
+Result<std::int64_t> Store::probe(std::int64_t revision, const std::string& prefix) {
+  pb::RangeRequest request;
+  request.set_key(first_key(prefix));
+  request.set_revision(revision);
+  request.set_count_only(true);
+  const auto response = range(request);
+  if (!response) return response.error();
+  return response->header().revision();
+}
+
+Result<std::int64_t> Store::readable_revision(std::int64_t revision, const std::string& prefix) {
+  auto newest = probe(0, prefix);
+  if (!newest || revision == 0) return newest;
+  if (revision > *newest) {
+    return Error{Code::out_of_range,
+                 fmt::format("there is no revision {} yet: the newest is {}", revision, *newest)};
+  }
+  // etcd has no call that returns the revision of the last compaction, so bisect.
+  std::int64_t compacted = revision - 1;
+  std::int64_t oldest = *newest;
+  for (std::int64_t at = revision; compacted + 1 < oldest;
+       at = compacted + (oldest - compacted) / 2) {
+    const auto read = probe(at, prefix);
+    if (!read && !is_compacted(read.error())) return read.error();
+    (read ? oldest : compacted) = at;
+  }
+  if (oldest == revision) return revision;
+  return Error{Code::out_of_range,
+               fmt::format("revision {} has been compacted: the oldest revision is {}. Only a "
+                           "backup has older values",
+                           revision, oldest)};
+}
+
+Result<std::int64_t> Store::seconds_left(std::int64_t lease) {
+  if (const auto known = seconds_left_.find(lease); known != seconds_left_.end()) {
+    return known->second;
+  }
+  pb::LeaseTimeToLiveRequest request;
+  request.set_id(lease);
+  const auto response =
+      call<pb::LeaseTimeToLiveResponse>("/etcdserverpb.Lease/LeaseTimeToLive", request);
+  if (!response) return response.error();
+  if (seconds_left_.size() == kRememberedLeasesMax) seconds_left_.clear();
+  return seconds_left_[lease] = response->ttl();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,116 @@
+#include "ctl/browse/text/shown.h"
+
+#include <algorithm>
+#include <ostream>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/ensure.h"
+#include "common/text/go_text.h"
+#include "common/text/printable.h"
+#include "common/text/utf8.h"
+#include "ctl/shell/text/text.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+constexpr std::size_t kQuotedBinaryBytesMax = 64;
+
+enum class Tabs : bool { hidden, shown };
+
+bool shows_as_it_is(std::string_view text, Tabs tabs) {
+  if (text.ends_with(' ') || text.ends_with('\t')) return false;
+  while (!text.empty()) {
+    const std::size_t length = utf8_length(text);
+    if (length == 0) return false;
+    const char32_t character = utf8_character(text);
+    if (!is_printable(character) && (character != '\t' || tabs == Tabs::hidden)) return false;
+    text.remove_prefix(length);
+  }
+  return true;
+}
+
+// RFC 8259, section 7: a character above U+FFFF is a pair of surrogates.
+std::string json_escape(std::uint32_t code) {
+  if (code <= 0xffff) return fmt::format("\\u{:04x}", code);
+  code -= 0x10000;
+  return json_escape(0xd800 + (code >> 10)) + json_escape(0xdc00 + (code & 0x3ff));
+}
+
+}  // namespace
+
+bool is_text(std::string_view value) {
+  return is_utf8(value) && value.find('\0') == std::string_view::npos;
+}
+
+std::string shown_line(std::string_view line) {
+  return shows_as_it_is(line, Tabs::shown) ? std::string{line} : go_quoted(line);
+}
+
+std::string counted(std::int64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string Style::key(std::string_view bytes) const {
+  if (is_hex) return hex_bytes(bytes);
+  const bool is_plain =
+      !bytes.empty() && bytes[0] != '"' && bytes[0] != ' ' && shows_as_it_is(bytes, Tabs::hidden);
+  return is_plain ? std::string{bytes} : go_quoted(bytes);
+}
+
+void Style::print_value(std::string_view value, std::string_view margin, std::ostream& out) const {
+  if (value.empty()) {
+    out << margin << "\"\"\n";
+  } else if (is_hex) {
+    out << margin << hex_bytes(value) << '\n';
+  } else if (is_text(value)) {
+    while (!value.empty()) {
+      const std::string_view line = value.substr(0, value.find('\n'));
+      out << margin << shown_line(line) << '\n';
+      value.remove_prefix(std::min(line.size() + 1, value.size()));
+    }
+  } else if (value.size() <= kQuotedBinaryBytesMax) {
+    out << margin << go_quoted(value) << '\n';
+  } else {
+    out << margin << '(' << size_text(value.size()) << " of binary data)\n";
+  }
+}
+
+void write_bytes(JsonWriter& json, const std::string& name, std::string_view bytes) {
+  if (is_utf8(bytes)) {
+    json.key(name);
+    json.string(bytes);
+  } else {
+    json.key(name + "_base64");
+    json.bytes(bytes);
+  }
+}
+
+std::string shown_json(const JsonWriter& json) {
+  std::string text;
+  for (std::string_view rest = json.text(); !rest.empty();) {
+    const std::size_t length = utf8_length(rest);
+    ENSURE(length > 0);
+    if (const char32_t character = utf8_character(rest); is_printable(character)) {
+      text += rest.substr(0, length);
+    } else {
+      text += json_escape(character);
+    }
+    rest.remove_prefix(length);
+  }
+  return text;
+}
+
+JsonList::JsonList(std::string_view name, std::ostream& out)
+    : out_{out}, head_{fmt::format("{{\"{}\":[", name)} {}
+
+void JsonList::add(const JsonWriter& element) {
+  out_ << (head_.empty() ? "," : std::exchange(head_, "")) << shown_json(element);
+}
+
+void JsonList::end(const JsonWriter& members) {
+  out_ << head_ << "]," << shown_json(members).substr(1) << '\n';
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,53 @@
+// Keys and values as the commands print them. No control character of theirs is printed as it is,
+// also not into a pipe, which may end at a terminal.
+#pragma once
+
+#include <cstdint>
+#include <iosfwd>
+#include <string>
+#include <string_view>
+
+#include "ctl/shell/text/json_writer.h"
+
+namespace quorate::ctl::browse {
+
+// True for UTF-8 without a zero byte.
+[[nodiscard]] bool is_text(std::string_view value);
+
+// A line of a value, without its line end. It is quoted if it has a character that does not show.
+[[nodiscard]] std::string shown_line(std::string_view line);
+
+// "1 key", "2 keys"
+[[nodiscard]] std::string counted(std::int64_t count, std::string_view noun);
+
+struct Style {
+  bool is_json = false;
+  bool is_hex = false;
+
+  // One line. It is quoted if it has a character that does not show, or begins with a quote.
+  [[nodiscard]] std::string key(std::string_view bytes) const;
+  // Prints each line of the value after `margin`. Long binary data is described instead.
+  void print_value(std::string_view value, std::string_view margin, std::ostream& out) const;
+};
+
+// Writes the member NAME as a string if the bytes are UTF-8, and NAME_base64 otherwise.
+void write_bytes(JsonWriter& json, const std::string& name, std::string_view bytes);
+// The writer's text, with JSON's escapes for all characters that do not show.
+[[nodiscard]] std::string shown_json(const JsonWriter& json);
+
+// Prints an object that begins with an array, one element at a time: {"NAME":[...],...}
+class JsonList {
+ public:
+  // `out` must outlive the list. Nothing is printed before the first add() or end().
+  JsonList(std::string_view name, std::ostream& out);
+
+  void add(const JsonWriter& element);
+  // Requires: `members` is an object with at least one member. They follow the array.
+  void end(const JsonWriter& members);
+
+ private:
+  std::ostream& out_;
+  std::string head_;  // empty once it is printed
+};
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,267 @@
+#include <ostream>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "ctl/browse/browse_command.h"
+#include "ctl/browse/commands.h"
+#include "ctl/browse/plan.h"
+#include "ctl/browse/read/comparison.h"
+#include "ctl/browse/read/cursor.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+constexpr std::int64_t kListedStepsMax = 40;  // without --dry-run
+
+struct UndoOptions {
+  std::int64_t revision = 0;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
+  bool ignores_gone_leases = false;
+};
+
+const char* reason_text(StepResult result) {
+  if (result == StepResult::lease_gone) return "its lease has ended in the meantime";
+  if (result == StepResult::too_large) return "its value is too large for a transaction";
+  return "it has changed in the meantime";
+}
+
+std::string scratch_directory(const Invocation& invocation) {
+  const std::string directory = invocation.variable("TMPDIR");
+  return directory.empty() ? "/var/tmp" : directory;
+}
+
+// One run of `undo`: makes the plan and shows it, asks, and carries the plan out.
+class Undoing {
+ public:
+  Undoing(const Run& run, UndoOptions options, std::int64_t newest)
+      : run_{run},
+        options_{options},
+        newest_{newest},
+        // With JSON, the words for people go to standard error.
+        words_{run.style.is_json ? run.context.err() : run.context.out()},
+        has_words_{!run.style.is_json || !(options.is_dry_run || options.is_confirmed)},
+        json_{"steps", run.context.out()},
+        progress_{run.progress_stream()},
+        plan_{scratch_directory(run.context.invocation())} {}
+
+  Status undo(const Scope& scope) {
+    View then{run_.store, options_.revision};
+    View now{run_.store, newest_};
+    Cursor before{then, scope};
+    Cursor after{now, scope};
+    const Status planned =
+        compare(before, after, progress_, [&](const Difference& each) { return plan_step(each); });
+    progress_.clear();
+    if (!planned) return Error{planned.error().code, planned.error().message + kNothingChanged};
+    if (has_words_) print_sum();
+    Status done = options_.is_dry_run || writes() == 0 ? Status{} : confirm_and_write();
+    if (run_.style.is_json) end_json();
+    return done;
+  }
+
+ private:
+  static constexpr const char* kNothingChanged = ". Nothing was changed";
+
+  [[nodiscard]] std::int64_t writes() const { return creations_ + changes_ + deletions_; }
+
+  Status plan_step(const Difference& difference) {
+    const auto [old, present] = difference;
+    const std::string& key = difference.key();
+    const std::int64_t mod_revision = present == nullptr ? 0 : present->mod_revision;
+    if (old == nullptr) {
+      show_step("delete", key, present->lease == 0 ? "" : "it has a lease", deletions_);
+      return options_.is_dry_run ? Status{} : plan_.add_deletion(key, mod_revision);
+    }
+    std::int64_t lease = old->lease;
+    const auto left = lease == 0 ? Result<std::int64_t>{0} : run_.store.seconds_left(lease);
+    if (!left) return left.error();
+    const char* const note = *left < 0 ? "its lease is gone" : "";
+    if (*left < 0) {
+      if (present != nullptr && present->value == old->value) return {};
+      if (!options_.ignores_gone_leases) {
+        show_step("skip", key, note, skips_);
+        return {};
+      }
+      lease = present == nullptr ? 0 : present->lease;
+    }
+    if (present == nullptr) {
+      show_step("create", key, note, creations_);
+    } else {
+      show_step("change", key, note, changes_);
+    }
+    return options_.is_dry_run ? Status{} : plan_.add_put(key, mod_revision, old->value, lease);
+  }
+
+  void show_step(const char* action, const std::string& key, std::string_view note,
+                 std::int64_t& count) {
+    ++count;
+    if (run_.style.is_json) {
+      JsonWriter json;
+      json.begin_object();
+      write_bytes(json, "key", key);
+      json.string_unless_empty("action", action);
+      json.string_unless_empty("note", note);
+      json.end_object();
+      json_.add(json);
+    } else if (options_.is_dry_run || writes() + skips_ <= kListedStepsMax) {
+      progress_.clear();
+      words_ << action << ' ' << run_.style.key(key);
+      words_ << (note.empty() ? "" : fmt::format(" ({})", note)) << '\n';
+    }
+  }
+
+  void print_sum() {
+    const std::int64_t unlisted = writes() + skips_ - kListedStepsMax;
+    if (run_.style.is_json) {
+      words_ << '\n';
+    } else if (!options_.is_dry_run && unlisted > 0) {
+      words_ << "... and " << unlisted << " more; --dry-run lists all\n";
+    }
+    if (writes() == 0) {
+      words_ << "Nothing to put back to revision " << options_.revision << ".\n";
+    } else {
+      words_ << fmt::format(
+          "From revision {} back to {}: {} to create, {} to change, {} to delete.\n", newest_,
+          options_.revision, creations_, changes_, deletions_);
+    }
+    if (skips_ > 0) {
+      words_ << counted(skips_, "key")
+             << " skipped. --ignore-gone-leases also puts back keys whose lease is gone.\n";
+    }
+  }
+
+  [[nodiscard]] bool is_wanted() const {
+    run_.context.err() << "Put back " << counted(writes(), "key") << "? [y/N] " << std::flush;
+    const auto line = run_.context.input().read_line();
+    if (!line) run_.context.err() << '\n';
+    const std::string word = line ? trimmed(line->text) : "";
+    return word == "y" || word == "Y" || word == "yes" || word == "Yes" || word == "YES";
+  }
+
+  Status confirm_and_write() {
+    if (!options_.is_confirmed && !is_wanted()) {
+      return Error{Code::cancelled, std::string{"not confirmed"} + kNothingChanged};
+    }
+    words_.flush();
+    const Status written = plan_.carry_out(
+        run_.store, [&](const std::string& key, StepResult result) { on_step(key, result); });
+    progress_.clear();
+    if (!run_.style.is_json && done_ > 0) {
+      words_ << fmt::format("Put back {}. Revision {} has the state before this undo.\n",
+                            counted(done_, "key"), newest_);
+    }
+    if (!written) {
+      return Error{written.error().code,
+                   fmt::format("{}. At least {} of {} are put back. Run the command again to go on",
+                               written.error().message, done_, counted(writes(), "key"))};
+    }
+    if (done_ == writes()) return {};
+    return Error{Code::aborted,
+                 fmt::format("{} of {} not put back. The same command with --dry-run lists them",
+                             writes() - done_, counted(writes(), "key"))};
+  }
+
+  void on_step(const std::string& key, StepResult result) {
+    if (result == StepResult::done) {
+      ++done_;
+    } else {
+      progress_.clear();
+      run_.context.err() << "Not put back: " << run_.style.key(key) << " (" << reason_text(result)
+                         << ")\n";
+    }
+    if (!progress_.is_due()) return;
+    progress_.show(
+        progress_bar(static_cast<std::uint64_t>(done_), static_cast<std::uint64_t>(writes())));
+  }
+
+  void end_json() {
+    JsonWriter members;
+    members.begin_object();
+    members.number_unless_zero("from_revision", newest_);
+    members.number_unless_zero("to_revision", options_.revision);
+    members.key("planned");
+    members.number(writes());
+    members.key("done");
+    members.number(done_);
+    members.end_object();
+    json_.end(members);
+  }
+
+  const Run& run_;
+  const UndoOptions options_;
+  const std::int64_t newest_;
+  std::ostream& words_;
+  const bool has_words_;
+  JsonList json_;
+  ProgressLine progress_;
+  Plan plan_;
+  std::int64_t creations_ = 0;
+  std::int64_t changes_ = 0;
+  std::int64_t deletions_ = 0;
+  std::int64_t skips_ = 0;
+  std::int64_t done_ = 0;
+};
+
+class Undo final : public BrowseCommand {
+ public:
+  Undo()
+      : BrowseCommand{
+            {.use = "undo --to-revision <revision> [options] <prefix>",
+             .summary = "Put keys back as they were at a revision",
+             .description =
+                 "Gives the keys that begin with <prefix> the values that they had at a revision, "
+                 "and deletes\nthose that did not exist then. Shows the plan and asks first. A key "
+                 "that somebody else changes\nin the meantime is named and left as it is. The "
+                 "command can be run again.",
+             .examples = "  quoratectl undo --to-revision 120 app/ --dry-run\n"
+                         "  quoratectl undo --to-revision 120 app/\n"
+                         "  quoratectl undo --to-revision 120 --exact app/port --yes",
+             .group = Group::key_value}} {
+    flags().add("to-revision", options_.revision, "the revision to go back to");
+    flags().add("dry-run", options_.is_dry_run, "only list what would be done");
+    flags().add("yes,y", options_.is_confirmed, "do not ask; needed without a terminal");
+    flags().add("exact", is_exact_, "put back only the key that equals <prefix>");
+    flags().add("all", is_all_, "put back all keys of the store, instead of a prefix");
+    flags().add("ignore-gone-leases", options_.ignores_gone_leases,
+                "also put back keys whose lease is gone; such a key keeps the lease that it has "
+                "now, or has none");
+  }
+
+ private:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    if (options_.revision <= 0) {
+      return "undo needs --to-revision. The command history shows the revisions of a key";
+    }
+    if (is_all_ && (is_exact_ || !args.empty())) return "--all takes no prefix and no --exact";
+    if (!is_all_ && (args.size() != 1 || args[0].empty())) {
+      return "undo takes one prefix that is not empty, or --all";
+    }
+    if (!options_.is_dry_run && !options_.is_confirmed && !is_terminal(STDIN_FILENO)) {
+      return "undo has no terminal to ask on. Add --yes, or --dry-run to see the plan";
+    }
+    return "";
+  }
+
+  Status browse(const Run& run, const std::vector<std::string>& args) override {
+    const Scope scope{is_all_ ? "" : args[0], is_exact_};
+    const auto old = run.store.readable_revision(options_.revision, scope.prefix);
+    if (!old) return old.error();
+    const auto newest = run.store.readable_revision(0, scope.prefix);
+    if (!newest) return newest.error();
+    return Undoing{run, options_, *newest}.undo(scope);
+  }
+
+  UndoOptions options_;
+  bool is_exact_ = false;
+  bool is_all_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_undo() {
+  return std::make_unique<Undo>();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,192 @@
+"""What the tests of ctl/browse share. Each of them runs against Quorate and against etcd:
+
+    FILE --quoratectl PROGRAM [--server PROGRAM] [--seed N] [unittest's arguments]
+
+Without --server, the server is the etcd that QUORATE_PEERS names.
+"""
+
+import argparse
+import base64
+import http.client
+import json
+import os
+import pty
+import random
+import select
+import subprocess
+import sys
+import tempfile
+import unittest
+
+TESTS = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path[:0] = [os.path.join(TESTS, "conformance"), os.path.join(TESTS, "ctl")]
+from compare import peer_program  # noqa: E402
+from harness.servers import Server  # noqa: E402
+
+SKIPPED = 77
+WAIT_SECONDS = 120
+QUICK = ["--heartbeat-interval=10", "--election-timeout=100"]
+
+
+def encoded(text):
+    return base64.b64encode(text.encode() if isinstance(text, str) else text).decode()
+
+
+def bytes_of(member, name):
+    """Returns the member NAME or NAME_base64 of the commands' JSON."""
+    return member[name].encode() if name in member else base64.b64decode(member[name + "_base64"])
+
+
+class Terminal:
+    """A command whose input and outputs are a pseudo-terminal."""
+
+    def __init__(self, command, environment):
+        self._terminal, side = pty.openpty()
+        self._process = subprocess.Popen(command, stdin=side, stdout=side, stderr=side,
+                                         env=environment)
+        os.close(side)
+        self.screen = b""
+
+    def _read(self):
+        if not select.select([self._terminal], [], [], WAIT_SECONDS)[0]:
+            self._process.kill()
+            raise AssertionError(f"the command is stuck after {self.screen!r}")
+        try:
+            chunk = os.read(self._terminal, 65536)
+        except OSError:  # Linux reports the end of the other side as an error
+            return False
+        self.screen += chunk
+        return bool(chunk)
+
+    def await_text(self, text):
+        while text.encode() not in self.screen:
+            if not self._read():
+                raise AssertionError(f"no {text!r} in {self.screen!r}")
+
+    def finish(self, typed=""):
+        """Returns the exit status and all that was shown."""
+        if typed:
+            os.write(self._terminal, typed.encode())
+        while self._read():
+            pass
+        os.close(self._terminal)
+        return self._process.wait(), self.screen.decode().replace("\r\n", "\n")
+
+
+class BrowseCase(unittest.TestCase):
+    """The tests of a class share a server. Each begins without keys."""
+
+    options = None
+    server_flags = []
+    maxDiff = None
+
+    @classmethod
+    def start_server(cls, flags, tls=None):
+        directory = tempfile.TemporaryDirectory(prefix="quorate-browse-")
+        cls.addClassCleanup(directory.cleanup)
+        role = "quorate" if cls.options.server else "etcd"
+        server = Server(role, cls.options.server or peer_program("etcd"), QUICK + flags,
+                        os.path.join(directory.name, role), tls)
+        cls.addClassCleanup(server.stop)
+        server.wait_until_ready()
+        return server
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.start_server(cls.server_flags)
+        cls.endpoint = f"127.0.0.1:{cls.server.client_port}"
+
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory(prefix="quorate-browse-")
+        self.addCleanup(directory.cleanup)
+        self.directory = directory.name
+        self.scratch = os.path.join(self.directory, "t m p")
+        os.mkdir(self.scratch)
+        self.environment = {"PATH": os.environ["PATH"], "TMPDIR": self.scratch}
+        self.random = random.Random(self.options.seed)
+        self.clear()
+
+    def clear(self):
+        self.ask("kv/deleterange", key=encoded("\0"), range_end=encoded("\0"))
+
+    # ---- The store, through the JSON gateway
+
+    def ask(self, path, **request):
+        connection = http.client.HTTPConnection(self.endpoint, timeout=WAIT_SECONDS)
+        connection.request("POST", "/v3/" + path, json.dumps(request))
+        response = connection.getresponse()
+        body = response.read()
+        connection.close()
+        self.assertEqual(response.status, 200, body)
+        return json.loads(body)
+
+    def revision(self):
+        return int(self.ask("kv/range", key=encoded("x"))["header"]["revision"])
+
+    def put(self, key, value="v", lease=0):
+        response = self.ask("kv/put", key=encoded(key), value=encoded(value), lease=lease)
+        return int(response["header"]["revision"])
+
+    def put_all(self, keys, value="v", batch=128):
+        puts = [{"request_put": {"key": encoded(key), "value": encoded(value)}} for key in keys]
+        for at in range(0, len(puts), batch):
+            self.ask("kv/txn", success=puts[at:at + batch])
+        return self.revision()
+
+    def delete(self, key):
+        return int(self.ask("kv/deleterange", key=encoded(key))["header"]["revision"])
+
+    def grant(self, seconds=3600):
+        return int(self.ask("lease/grant", TTL=seconds)["ID"])
+
+    def revoke(self, lease):
+        self.ask("lease/revoke", ID=lease)
+
+    def compact(self, revision):
+        self.ask("kv/compaction", revision=revision, physical=True)
+
+    def stored(self, revision=0):
+        """Returns {key: (value, lease)}."""
+        found = self.ask("kv/range", key=encoded("\0"), range_end=encoded("\0"), revision=revision)
+        return {base64.b64decode(kv["key"]): (base64.b64decode(kv.get("value", "")),
+                                              int(kv.get("lease", 0)))
+                for kv in found.get("kvs", [])}
+
+    # ---- The commands
+
+    def command(self, *words):
+        return [self.options.quoratectl, "--endpoints=" + self.endpoint, "--command-timeout=60s",
+                *map(str, words)]
+
+    def run_ctl(self, *words, status=0):
+        done = subprocess.run(self.command(*words), stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, env=self.environment, timeout=WAIT_SECONDS, check=False)
+        self.assertEqual(done.returncode, status, f"{words}: {done.stderr}")
+        return done
+
+    def lines(self, *words):
+        done = self.run_ctl(*words)
+        self.assertEqual(done.stderr, "")
+        return done.stdout.splitlines()
+
+    def json(self, *words):
+        return json.loads(self.run_ctl(*words, "-w", "json").stdout)
+
+    def refusal(self, *words, status=1):
+        return self.run_ctl(*words, status=status).stderr
+
+    def terminal(self, *words):
+        return Terminal(self.command(*words), self.environment)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--quoratectl", required=True, type=os.path.abspath)
+    parser.add_argument("--server")
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+    BrowseCase.options, rest = parser.parse_known_args()
+    if not BrowseCase.options.server and not peer_program("etcd"):
+        print("skipped: QUORATE_PEERS names no etcd")
+        sys.exit(SKIPPED)
+    print("to repeat:", *sys.argv, "--seed", BrowseCase.options.seed, flush=True)
+    unittest.main(module="__main__", argv=[sys.argv[0], *rest], warnings="ignore")

@@ -4,6 +4,7 @@
 #include "ctl/migrate/commands.h"
 #include "ctl/offline/commands.h"
 #include "ctl/shell/tree_commands.h"
+#include "ctl/transfer/commands.h"
 #include "ctl/v3/commands/commands.h"
 
 namespace quorate::ctl {
@@ -92,6 +93,8 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   add_snapshot_files(*snapshot, root->global_flags().output);
   root->add(std::move(snapshot));
   root->add(v3::make_mirror());
+  root->add(transfer::make_export());
+  root->add(transfer::make_import());
   root->add(v3::make_lock());
   root->add(v3::make_elect());
   root->add(v3::make_auth());

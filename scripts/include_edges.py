@@ -67,7 +67,9 @@ FOLDERS = {
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
                    " server/datadir",
     "ctl/browse": "common common/boltfile proto ctl/offline ctl/shell ctl/v3 ctl/v3/client",
-    "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/output",
+    "ctl/transfer": "common common/json ctl/shell ctl/v3 ctl/v3/client ctl/v3/output",
+    "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/transfer ctl/v2 ctl/v3"
+           " ctl/v3/output",
     "scripts/packaging/static": "",
 }
 
@@ -77,16 +79,18 @@ LIBRARIES = {
     "boost/asio": "common common/dial common/http server/net",
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
-            " common/cli ctl/browse scripts/packaging/static server/config server/membership",
+            " common/cli ctl/browse ctl/transfer scripts/packaging/static server/config"
+            " server/membership",
     "google/protobuf": "common common/json server server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
-                 " server/v2/auth server/membership server/peer server/replica server/v2/http",
+                 " server/v2/auth server/membership server/peer server/replica server/v2/http"
+                 " ctl/transfer",
     "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
                 " server/membership server/net",
     "prometheus/": "server/metrics",
     "sqlite3": "server/backend",
-    "yaml-cpp/": "server/config",
+    "yaml-cpp/": "ctl/transfer server/config",
     "zlib.h": "ctl/offline server/v3",
     "zstd.h": "ctl/offline",
 }

@@ -11,6 +11,7 @@ ctl_shell_lib = static_library(
   'text/go_literal.cc',
   'text/go_number.cc',
   'help.cc',
+  'io/input_file.cc',
   'io/input_lines.cc',
   'io/interruption.cc',
   'invocation.cc',

@@ -14,6 +14,7 @@
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
+#include "ctl/v3/output/ndjson_printer.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -85,9 +86,13 @@ Outcome<> Context::settle() {
       static_cast<std::size_t>(std::max<std::int64_t>(flags_.max_request_bytes, 0));
   config.receive_bytes_max =
       static_cast<std::size_t>(std::max<std::int64_t>(flags_.max_recv_bytes, 0));
-  auto printer = flags_.output.printer(out(), err());
-  if (!printer) return printer.error();
-  printer_ = std::move(*printer);
+  if (flags_.output.write_out == kNdjsonFormat && command_.name() == "watch") {
+    printer_ = make_ndjson_printer(out());
+  } else {
+    auto printer = flags_.output.printer(out(), err());
+    if (!printer) return printer.error();
+    printer_ = std::move(*printer);
+  }
   config_ = std::move(config);
   return {};
 }

@@ -26,6 +26,18 @@ foreach name : ['edit', 'list', 'past']
   endforeach
 endforeach
 
+# Without --server, these tests start etcd.
+foreach name : ['export', 'key_flags']
+  foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
+    test(
+      'ctl_' + name + suffix,
+      find_program('/usr/bin/python3'),
+      args : ['-B', files('transfer' / name + '_test.py'), '--quoratectl', quoratectl, server],
+      timeout : 180,
+    )
+  endforeach
+endforeach
+
 test(
   'ctl',
   executable(

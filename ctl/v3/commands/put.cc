@@ -1,9 +1,48 @@
+#include <fmt/format.h>
+
+#include "ctl/shell/io/input_file.h"
+#include "ctl/v3/client/write_leases.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::v3 {
 namespace {
+
+constexpr std::size_t kDefaultSendBytesMax = std::size_t{2} << 20;
+
+Outcome<std::string> read_value_file(const std::string& path, const ClientConfig& config) {
+  const auto bytes_max = config.send_bytes_max > 0 ? config.send_bytes_max : kDefaultSendBytesMax;
+  auto file = InputFile::open(path);
+  if (!file) return Failure{kExitError, file.error().message};
+  auto value = file->read_rest(bytes_max);
+  if (!value) return Failure{kExitError, value.error().message};
+  if (value->size() <= bytes_max) return std::move(*value);
+  return Failure{kExitError, fmt::format("{} has more than {} bytes: raise --max-request-bytes, "
+                                         "both here and on the server",
+                                         file->name(), bytes_max)};
+}
+
+Outcome<pb::PutResponse> put_with_ttl(Context& context, pb::PutRequest request,
+                                      std::int64_t ttl_seconds) {
+  const auto client = context.connect();
+  if (!client) return client.error();
+  WriteLeases leases{**client, context.flags().command_timeout};
+  const auto lease = leases.lease_for(ttl_seconds);
+  if (!lease) return Failure{kExitError, error_text(lease.error())};
+  request.set_lease(*lease);
+  auto response =
+      (*client)->call<pb::PutResponse>("/etcdserverpb.KV/Put", request, context.deadline());
+  if (response) return std::move(*response);
+  Failure failure{kExitError, error_text(response.error())};
+  if (is_outcome_unknown(response.error())) {
+    failure.after = fmt::format(
+        "The key may have been written, so its lease {:016x} is left to expire.\n", *lease);
+  } else {
+    leases.revoke();
+  }
+  return failure;
+}
 
 class Put final : public ClientCommand {
  public:
@@ -13,28 +52,63 @@ class Put final : public ClientCommand {
              .summary = "Set the value of a key",
              .description =
                  "Sets the value of a key.\n\n"
-                 "Without <value> and without --ignore-value, all of standard input becomes the "
+                 "Without <value>, --file and --ignore-value, all of standard input becomes the "
                  "value, unchanged.\n"
                  "Put '--' before a value that begins with '-', or it is parsed as a flag.",
              .examples = "  quoratectl put foo bar\n"
                          "  quoratectl put config < config.yaml\n"
+                         "  quoratectl put logo --file logo.png\n"
+                         "  quoratectl put session/42 alive --ttl 30s\n"
                          "  quoratectl put -- temperature -5\n"
                          "  quoratectl put lock me --lease=32695410dcc0ca06\n"
                          "  quoratectl put foo bar --prev-kv      # also shows what was there",
              .group = Group::key_value}} {
     put_.declare(flags());
+    flags().add("ttl", ttl_, "delete the key after this time: seconds, or 90s, 5m, 1h");
+    flags().add("file", file_, "take the value from this file, byte for byte (-: standard input)");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto request = put_.request(args);
+    const auto ttl_seconds = ttl();
+    if (!ttl_seconds) return ttl_seconds.error();
+    const auto request = has("--file") ? request_from_file(context, args) : put_.request(args);
     if (!request) return request.error();
-    const auto response = context.ask<pb::PutResponse>("/etcdserverpb.KV/Put", *request);
+    const auto response = *ttl_seconds > 0
+                              ? put_with_ttl(context, *request, *ttl_seconds)
+                              : context.ask<pb::PutResponse>("/etcdserverpb.KV/Put", *request);
     if (!response) return response.error();
     return context.printer().put(*response);
   }
 
  private:
+  [[nodiscard]] bool has(const std::string& flag) const { return find_flag(flag)->was_given; }
+
+  // In seconds; 0 = none.
+  [[nodiscard]] Outcome<std::int64_t> ttl() const {
+    if (!has("--ttl")) return std::int64_t{0};
+    if (has("--lease") || put_.ignore_lease) {
+      return bad_args("--ttl gives the key a new lease: leave out --lease and --ignore-lease");
+    }
+    const auto seconds = parse_ttl(ttl_);
+    if (!seconds) return bad_args("--ttl " + seconds.error().message);
+    return *seconds;
+  }
+
+  Outcome<pb::PutRequest> request_from_file(Context& context,
+                                            const std::vector<std::string>& args) const {
+    if (args.size() != 1 || put_.ignore_value) {
+      return bad_args("with --file, put needs a key, and neither a value nor --ignore-value");
+    }
+    const auto config = context.client_config();
+    if (!config) return config.error();
+    auto value = read_value_file(file_, *config);
+    if (!value) return value.error();
+    return put_.request({args[0], std::move(*value)});
+  }
+
   PutFlags put_;
+  std::string ttl_;
+  std::string file_;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <ostream>
 #include <unistd.h>
 
+#include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/txn_text.h"
@@ -10,13 +11,30 @@
 namespace quorate::ctl::v3 {
 namespace {
 
+constexpr std::size_t kTxnFileBytesMax = std::size_t{1} << 30;
+
+Outcome<> read_txn_file(const std::string& path, std::ostream& err, pb::TxnRequest& request) {
+  auto file = InputFile::open(path);
+  if (!file) return Failure{kExitError, file.error().message};
+  const auto bytes = file->read_rest(kTxnFileBytesMax);
+  if (!bytes) return Failure{kExitError, bytes.error().message};
+  if (bytes->size() > kTxnFileBytesMax) {
+    return Failure{kExitBadInput, file->name() + " is too large for a transaction"};
+  }
+  auto parsed = parse_txn_file(*bytes, err);
+  if (!parsed) return Failure{kExitBadInput, file->name() + ", " + parsed.error().text};
+  request = std::move(*parsed);
+  return {};
+}
+
 class Txn final : public ClientCommand {
  public:
   Txn()
       : ClientCommand{{.use = "txn [options]",
                        .summary = "Check conditions and change several keys at once",
                        .description =
-                           "Reads a transaction from standard input and applies it atomically.\n\n"
+                           "Reads a transaction from standard input or --file, and applies it "
+                           "atomically.\n\n"
                            "The input has three parts, each ended by an empty line: the "
                            "comparisons, one per line; the\n"
                            "requests to run if all comparisons are true; and the requests to run "
@@ -25,7 +43,9 @@ class Txn final : public ClientCommand {
                            "A comparison is target(\"key\") op \"value\", where target is create, "
                            "mod, version, value or\n"
                            "lease, and op is one of = != < >. A request is a put, get or del line "
-                           "with that command's flags.",
+                           "with that command's flags.\n\n"
+                           "With --file, a line that begins with # is a comment, and an error "
+                           "names its line.",
                        .examples = "  quoratectl txn <<'END'\n"
                                    "  mod(\"key1\") > \"0\"\n"
                                    "\n"
@@ -35,17 +55,23 @@ class Txn final : public ClientCommand {
                                    "  put key2 \"some extra key\"\n"
                                    "\n"
                                    "  END\n"
+                                   "  quoratectl txn --file release.txn\n"
                                    "  quoratectl txn -i                  # says what it expects",
                        .group = Group::key_value}} {
     flags().add("interactive,i", is_interactive_, "prompt for each part of the transaction");
+    flags().add("file", file_, "read the transaction from this file (-: standard input)");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return bad_args("txn command does not accept argument");
+    const bool has_file = find_flag("--file")->was_given;
+    if (has_file && is_interactive_) return bad_args("choose one of --file and --interactive");
     const auto client = context.connect();
     if (!client) return client.error();
     pb::TxnRequest request;
-    if (const auto done = read(context, request); !done) return done.error();
+    const auto done =
+        has_file ? read_txn_file(file_, context.err(), request) : read(context, request);
+    if (!done) return done.error();
     const auto response =
         (*client)->call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request, std::nullopt);
     if (!response) return Failure{kExitError, error_text(response.error())};
@@ -61,6 +87,7 @@ class Txn final : public ClientCommand {
                       const std::function<Outcome<>(const std::string&)>& take) const;
 
   bool is_interactive_ = false;
+  std::string file_;
 };
 
 Outcome<> Txn::read_part(Context& context, const char* prompt, End end,

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/text_encoding.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/text/go_literal.h"
@@ -159,10 +160,13 @@ std::optional<Operation> find_operation(std::string_view word) {
   return std::nullopt;
 }
 
+enum class TxnSource : bool { standard_input, file };
+
 struct Line {
   const std::string& text;
   std::vector<std::string> words;  // without the operation's name
   std::ostream& err;
+  TxnSource source;
 };
 
 // Sets the flags and returns the other words. For a bad flag, prints the error and the usage.
@@ -177,11 +181,17 @@ Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, 
 Outcome<pb::RequestOp> put_operation(const Line& line) {
   PutFlags put;
   // The rest of a piped input holds the next lines of the transaction, not a value.
-  if (!is_terminal(STDIN_FILENO)) put.read_value = [] { return std::string{}; };
+  if (line.source == TxnSource::file || !is_terminal(STDIN_FILENO)) {
+    put.read_value = [] { return std::string{}; };
+  }
   FlagSet flags;
   put.declare(flags);
   const auto args = read_flags(flags, "put [options] <key> <value>", line);
   if (!args) return args.error();
+  // etcdctl drops the words after the first one of the value.
+  if (line.source == TxnSource::file && args->size() != (put.ignore_value ? 1 : 2)) {
+    return bad_input("put needs a key and one value; write a value with blanks in quotes");
+  }
   const auto request = put.request(*args);
   if (!request) return request.error();
   pb::RequestOp op;
@@ -215,16 +225,15 @@ Outcome<pb::RequestOp> del_operation(const Line& line) {
   return op;
 }
 
-}  // namespace
-
-Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& err) {
+Outcome<pb::RequestOp> read_operation(const std::string& text, std::ostream& err,
+                                      TxnSource source) {
   auto words = split_words(text);
   if (!words) return bad_input(words.error().message);
   if (words->size() < 2) return bad_input("invalid txn compare request: " + text);
   const auto operation = find_operation(words->front());
   if (!operation) return bad_input("invalid txn request: " + text);
   words->erase(words->begin());
-  const Line line{text, std::move(*words), err};
+  const Line line{text, std::move(*words), err, source};
   switch (*operation) {
     case Operation::put:
       return put_operation(line);
@@ -234,6 +243,66 @@ Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& er
       break;
   }
   return del_operation(line);
+}
+
+// Removes the first line from `text` and returns it. A line ends with LF, CR LF or CR.
+std::string take_txn_line(std::string_view& text) {
+  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
+  const std::string line{text.substr(0, end)};
+  text.remove_prefix(end);
+  // A second conversion for Windows turns CR LF into CR CR LF.
+  const std::size_t feed = text.find_first_not_of('\r');
+  const bool has_feed = feed != std::string_view::npos && text[feed] == '\n';
+  text.remove_prefix(has_feed ? feed + 1 : std::min<std::size_t>(text.size(), 1));
+  return trimmed(line);
+}
+
+// `part` is the number of empty lines before this line.
+Outcome<> add_txn_line(const std::string& line, int part, pb::TxnRequest& request,
+                       std::ostream& err) {
+  if (part == 0) {
+    auto compare = parse_compare(line);
+    if (!compare && find_operation(line.substr(0, line.find(' ')))) {
+      return bad_input("the first part holds comparisons; put an empty line before the requests");
+    }
+    if (!compare) return compare.error();
+    *request.add_compare() = std::move(*compare);
+    return {};
+  }
+  if (part > 2) return bad_input("a transaction has three parts, and each empty line ends one");
+  if (part == 2 && request.compare().empty()) {
+    return bad_input(
+        "this request would never run: it is in the third part, and no comparison can fail. "
+        "Each empty line ends a part");
+  }
+  auto op = read_operation(line, err, TxnSource::file);
+  if (!op && parse_compare(line)) return bad_input("a comparison must precede every empty line");
+  if (!op) return op.error();
+  *(part == 1 ? request.add_success() : request.add_failure()) = std::move(*op);
+  return {};
+}
+
+}  // namespace
+
+Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& err) {
+  return read_operation(text, err, TxnSource::standard_input);
+}
+
+Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err) {
+  const auto text = decode_text(bytes);
+  if (!text) return bad_input(text.error().message);
+  pb::TxnRequest request;
+  std::string_view rest = *text;
+  for (int number = 1, part = 0; !rest.empty(); ++number) {
+    const std::string line = take_txn_line(rest);
+    if (line.empty()) ++part;
+    if (line.empty() || line.front() == '#') continue;
+    if (const auto added = add_txn_line(line, part, request, err); !added) {
+      return bad_input(fmt::format("line {}: {}", number, added.error().text));
+    }
+  }
+  if (request.ByteSizeLong() == 0) return bad_input("line 1: there is no comparison or request");
+  return request;
 }
 
 }  // namespace quorate::ctl::v3

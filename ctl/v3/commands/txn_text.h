@@ -3,6 +3,7 @@
 
 #include <iosfwd>
 #include <string>
+#include <string_view>
 
 #include "ctl/shell/failure.h"
 #include "proto/rpc.pb.h"
@@ -21,5 +22,9 @@ Outcome<pb::Compare> parse_compare(const std::string& line);
 //   put key1 "some value" --prev-kv
 // Flags of other commands, the global ones included, are failures here.
 Outcome<pb::RequestOp> parse_operation(const std::string& line, std::ostream& err);
+
+// A whole transaction as an editor saves it. The end of the text ends any part, and a line that
+// begins with # is a comment. A failure begins with "line N: ".
+Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err);
 
 }  // namespace quorate::ctl::v3

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <csignal>
 #include <deque>
 #include <ostream>
 
@@ -7,29 +8,36 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/io/child.h"
 #include "ctl/shell/io/input_lines.h"
+#include "ctl/shell/io/interruption.h"
 #include "ctl/v3/client/watcher.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/watch_words.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/ndjson_printer.h"
+#include "ctl/v3/resume/checkpoint.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
 // When this many responses wait to be printed, the stream is paused.
 constexpr std::size_t kResponsesWaitingMax = 64;
+// With --resume, a quiet watch moves its position this often, to stay ahead of compactions.
+constexpr std::chrono::seconds kProgressInterval{5};
+constexpr std::int64_t kAllWatchesId = -1;  // in the response to a progress request
 
 // One watch. Prints its responses and runs the command, if there is one, for each event in turn.
 class Show {
  public:
   Show(Context& context, Client& client, const pb::WatchCreateRequest& request,
-       std::vector<std::string> command)
+       std::vector<std::string> command, Checkpoint* checkpoint = nullptr)
       : context_{context},
         command_{std::move(command)},
+        checkpoint_{checkpoint},
+        shows_progress_{checkpoint == nullptr || request.progress_notify()},
         watcher_{client,
-                 request,
+                 sent(request),
                  {.response = [this](const pb::WatchResponse& response, const Error& error) {
-                   waiting_.push_back({response, error});
-                   if (waiting_.size() == kResponsesWaitingMax) watcher_.hold();
+                   enqueue(response, error);
                  }}} {
     watcher_.end_without_leader();
   }
@@ -48,12 +56,20 @@ class Show {
     pb::WatchResponse message;
     Error error;
   };
+  [[nodiscard]] pb::WatchCreateRequest sent(pb::WatchCreateRequest request) const {
+    if (checkpoint_ != nullptr) request.set_progress_notify(true);
+    return request;
+  }
+  void enqueue(const pb::WatchResponse& response, const Error& error);
   Outcome<> show(const Response& response);
+  Outcome<> record(const pb::WatchResponse& response);
   Outcome<> end_command();
   void start_command(const mvccpb::Event& event);
 
   Context& context_;
   const std::vector<std::string> command_;
+  Checkpoint* const checkpoint_;  // null without --resume
+  const bool shows_progress_;
   std::deque<Response> waiting_;  // the command runs for the first response's events
   bool is_first_shown_ = false;
   int events_done_ = 0;  // of the first response
@@ -61,6 +77,24 @@ class Show {
   bool is_over_ = false;
   Watcher watcher_;
 };
+
+// A checkpoint needs one response for each revision. The server never splits a revision, because
+// the request does not allow fragments.
+void Show::enqueue(const pb::WatchResponse& response, const Error& error) {
+  if (checkpoint_ == nullptr || response.events().empty()) {
+    waiting_.push_back({response, error});
+  } else {
+    std::int64_t revision = 0;
+    for (const mvccpb::Event& event : response.events()) {
+      if (event.kv().mod_revision() != revision) {
+        *waiting_.emplace_back().message.mutable_header() = response.header();
+      }
+      revision = event.kv().mod_revision();
+      *waiting_.back().message.add_events() = event;
+    }
+  }
+  if (waiting_.size() >= kResponsesWaitingMax) watcher_.hold();
+}
 
 Outcome<> Show::advance() {
   if (child_) {
@@ -76,9 +110,18 @@ Outcome<> Show::advance() {
       start_command(response.message.events(events_done_++));
       return {};
     }
+    if (auto done = record(response.message); !done) return done;
   }
   watcher_.release();
   return {};
+}
+
+Outcome<> Show::record(const pb::WatchResponse& response) {
+  if (checkpoint_ == nullptr) return {};
+  if (response.compact_revision() != 0) return checkpoint_->compacted();
+  if (is_progress(response)) checkpoint_->on_progress(response.header().revision());
+  if (response.events().empty()) return {};
+  return checkpoint_->on_shown(response.events(0).kv().mod_revision());
 }
 
 Outcome<> Show::show(const Response& response) {
@@ -87,7 +130,11 @@ Outcome<> Show::show(const Response& response) {
     is_over_ = true;
   }
   if (is_progress(response.message)) {
-    context_.out() << "progress notify: " << response.message.header().revision() << '\n';
+    const bool is_own = checkpoint_ != nullptr && response.message.watch_id() == kAllWatchesId;
+    if (is_own || !shows_progress_) return {};
+    if (context_.flags().output.write_out != kNdjsonFormat) {
+      context_.out() << "progress notify: " << response.message.header().revision() << '\n';
+    }
   }
   auto printed = context_.printer().watch(response.message);
   context_.out().flush();
@@ -114,6 +161,44 @@ Outcome<> Show::end_command() {
   return Failure{kExitError, {}};
 }
 
+Failure canceled_by_server() {
+  return {kExitInterrupted, "watch is canceled by the server"};
+}
+
+// Returns when the watch fails, a signal comes, or the output is lost.
+Outcome<> follow_with_checkpoint(EventLoop& loop, Show& show, Checkpoint& checkpoint) {
+  auto next_progress = std::chrono::steady_clock::now();
+  while (checkpoint.signal() == 0 && !checkpoint.is_output_lost()) {
+    if (show.is_over()) return canceled_by_server();
+    if (const auto now = std::chrono::steady_clock::now(); now >= next_progress) {
+      if (checkpoint.may_request_progress()) show.request_progress();
+      next_progress = now + kProgressInterval;
+    }
+    (void)loop.run_until([&] { return show.has_work() || checkpoint.signal() != 0; },
+                         next_progress);
+    if (auto done = show.has_work() ? show.advance() : Outcome<>{}; !done) return done;
+    if (auto done = checkpoint.save(); !done) return done;
+  }
+  return Failure{kExitError, {}};
+}
+
+Outcome<> run_resumed(Context& context, Client& client, pb::WatchCreateRequest request,
+                      const std::vector<std::string>& command, const std::string& path) {
+  using Consumer = Checkpoint::Consumer;
+  const auto opened = Checkpoint::open(
+      context, client, path, command.empty() ? Consumer::output : Consumer::command, request);
+  if (!opened) return opened.error();
+  Checkpoint& checkpoint = **opened;
+  // The position must be saved after a reader has closed the pipe. Unlike SIG_IGN, a handler is not
+  // passed on to the command.
+  std::signal(SIGPIPE, [](int) {});
+  Show show{context, client, request, command, &checkpoint};
+  auto ended = follow_with_checkpoint(context.loop(), show, checkpoint);
+  if (auto saved = checkpoint.save(); !saved) return saved;
+  if (checkpoint.signal() != 0) end_by(checkpoint.signal());
+  return ended;
+}
+
 class Watch final : public ClientCommand {
  public:
   Watch()
@@ -124,7 +209,11 @@ class Watch final : public ClientCommand {
              .description =
                  "Watches a key, or the keys from <key> up to but not including [range_end], until "
                  "interrupted.\n"
-                 "Prints three lines for each change: PUT or DELETE, the key, and the value.\n\n"
+                 "Prints three lines for each change: PUT or DELETE, the key, and the value.\n"
+                 "With -w ndjson, prints one line of JSON for each change.\n\n"
+                 "With --resume, a file remembers how far the changes were handled, and the next "
+                 "run goes on\n"
+                 "from there. It misses no change, but may repeat the last ones.\n\n"
                  "A command after -- is run for each change, with ETCD_WATCH_EVENT_TYPE, "
                  "ETCD_WATCH_KEY,\n"
                  "ETCD_WATCH_VALUE (all three in double quotes) and ETCD_WATCH_REVISION in its "
@@ -136,17 +225,23 @@ class Watch final : public ClientCommand {
                          "  quoratectl watch app/ --prefix --prev-kv\n"
                          "  quoratectl watch foo --rev=17         # also what happened since "
                          "then\n"
+                         "  quoratectl watch app/ --prefix -w ndjson --resume app.position\n"
                          "  quoratectl watch foo -- sh -c 'env | grep ETCD_WATCH_'\n"
                          "  ETCDCTL_WATCH_KEY=foo quoratectl watch -- ./on-change.sh\n"
                          "  echo 'watch foo --rev=1' | quoratectl watch -i",
              .group = Group::key_value}} {
     watch_.declare(flags());
+    flags().add("resume", resume_, "keep the position in this file, and go on from it");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     const WatchVariables variables{context.invocation().variable("ETCDCTL_WATCH_KEY"),
                                    context.invocation().variable("ETCDCTL_WATCH_RANGE_END")};
     if (auto done = variables.check(); !done) return done;
+    const bool is_resumed = find_flag("--resume")->was_given;
+    if (is_resumed && watch_.interactive) {
+      return bad_args("choose one of --resume and --interactive");
+    }
     if (watch_.interactive) return run_lines(context, variables);
     const auto words = split_watch_words(args, context.invocation().separator, variables);
     if (!words) return words.error();
@@ -154,18 +249,20 @@ class Watch final : public ClientCommand {
     if (!request) return request.error();
     const auto client = context.connect();
     if (!client) return client.error();
+    if (is_resumed) return run_resumed(context, **client, *request, words->command, resume_);
     Show show{context, **client, *request, words->command};
     while (!show.is_over()) {
       context.loop().run_until([&] { return show.has_work(); });
       if (auto done = show.advance(); !done) return done;
     }
-    return Failure{kExitInterrupted, "watch is canceled by the server"};
+    return canceled_by_server();
   }
 
  private:
   static Outcome<> run_lines(Context& context, const WatchVariables& variables);
 
   WatchFlags watch_;
+  std::string resume_;
 };
 
 // Each line of standard input adds a watch. The watches run concurrently.

@@ -1,0 +1,169 @@
+#include "ctl/transfer/batch_writer.h"
+
+#include <algorithm>
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "ctl/transfer/entry_builder.h"
+#include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client/write_leases.h"
+
+namespace quorate::ctl::transfer {
+namespace {
+
+namespace pb = etcdserverpb;
+
+// A key that has a lease keeps it, so that a second import does not prolong the key's life.
+bool is_equal(const mvccpb::KeyValue& stored, const Entry& entry) {
+  return stored.value() == entry.value && (stored.lease() != 0) == (entry.ttl_seconds > 0);
+}
+
+Error batch_failure(std::span<const Entry> batch, const Error& error) {
+  const std::string more = batch.size() == 1 ? "" : fmt::format(" and {} more", batch.size() - 1);
+  return bad_line(batch.front().line,
+                  fmt::format("cannot import {}{}: {}", quoted_name(batch.front().key), more,
+                              v3::error_text(error)));
+}
+
+}  // namespace
+
+// A transaction without comparisons never runs its failure branch, but the branch counts as size.
+Status BatchWriter::check_size(const Entry& entry) {
+  pb::TxnRequest probe;
+  pb::PutRequest& put = *probe.add_failure()->mutable_request_put();
+  put.set_key(entry.key);
+  put.set_value(entry.value);
+  if (entry.ttl_seconds > 0) put.set_lease(std::numeric_limits<std::int64_t>::max());
+  // An entry that needs a batch for itself is sent as a Put, which is a few bytes shorter.
+  const std::size_t extra = probe.ByteSizeLong() - put.ByteSizeLong();
+  put.mutable_value()->resize(entry.value.size() - std::min(extra, entry.value.size()));
+  const auto response = txn(probe);
+  if (response) return {};
+  if (v3::is_too_large(response.error())) {
+    return bad_line(entry.line,
+                    fmt::format("{} and its value have {} bytes, which is more than a request may "
+                                "hold; raise --max-request-bytes",
+                                quoted_name(entry.key), entry_bytes(entry)));
+  }
+  // Other refusals, such as a missing permission, matter only if this key has to be written.
+  if (!v3::is_outcome_unknown(response.error())) return {};
+  return Error{Code::unknown, v3::error_text(response.error())};
+}
+
+Status BatchWriter::add(Entry&& entry) {
+  const bool is_full =
+      waiting_.size() >= batch_keys_max_ || waiting_bytes_ + entry_bytes(entry) > batch_bytes_max_;
+  if (Status done = is_full ? flush() : Status{}; !done) return done;
+  waiting_bytes_ += entry_bytes(entry);
+  waiting_.push_back(std::move(entry));
+  return {};
+}
+
+Status BatchWriter::flush() {
+  for (std::span<const Entry> rest = waiting_; !rest.empty();) {
+    const auto batch = rest.first(fitting(rest));
+    const Status done = write(batch);
+    if (done) {
+      rest = rest.subspan(batch.size());
+      continue;
+    }
+    const bool has_too_many = done.error().message.ends_with("too many operations in txn request");
+    const bool is_large = v3::is_too_large(done.error());
+    // Smaller batches lead to the first key that the user may not read or write.
+    const bool is_denied = done.error().code == Code::permission_denied;
+    if (batch.size() == 1 || !(has_too_many || is_large || is_denied)) {
+      return batch_failure(batch, done.error());
+    }
+    if (is_large) {
+      batch_bytes_max_ = 0;
+      for (const Entry& entry : batch) batch_bytes_max_ += entry_bytes(entry) / 2;
+    } else {
+      batch_keys_max_ = batch.size() / 2;
+    }
+  }
+  waiting_.clear();
+  waiting_bytes_ = 0;
+  return {};
+}
+
+// The number of entries for the next batch, which is at least 1.
+std::size_t BatchWriter::fitting(std::span<const Entry> entries) const {
+  std::size_t count = 1;
+  std::size_t bytes = entry_bytes(entries.front());
+  for (; count < std::min(entries.size(), batch_keys_max_); ++count) {
+    bytes += entry_bytes(entries[count]);
+    if (bytes > batch_bytes_max_) break;
+  }
+  return count;
+}
+
+Status BatchWriter::write(std::span<const Entry> batch) {
+  pb::TxnRequest reads;
+  for (const Entry& entry : batch) reads.add_success()->mutable_request_range()->set_key(entry.key);
+  const auto found = txn(reads);
+  if (!found) return found.error();
+  if (found->responses_size() != reads.success_size()) {
+    return Error{Code::internal, "the server's response is incomplete"};
+  }
+  ImportCounts counts = counts_;
+  std::vector<const Entry*> different;
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    const auto& stored = found->responses(static_cast<int>(i)).response_range().kvs();
+    if (!stored.empty() && is_equal(stored[0], batch[i])) {
+      ++counts.unchanged;
+      continue;
+    }
+    ++(stored.empty() ? counts.created : counts.changed);
+    different.push_back(&batch[i]);
+  }
+  if (mode_ == Mode::write && !different.empty()) {
+    if (Status done = put_all(different); !done) return done;
+  }
+  counts_ = counts;
+  return {};
+}
+
+// Each batch has leases of its own. A lease of an earlier batch might have expired.
+Status BatchWriter::put_all(const std::vector<const Entry*>& entries) {
+  v3::WriteLeases leases{client_, timeout_};
+  pb::TxnRequest puts;
+  for (const Entry* entry : entries) {
+    pb::PutRequest& put = *puts.add_success()->mutable_request_put();
+    put.set_key(entry->key);
+    put.set_value(entry->value);
+    if (entry->ttl_seconds == 0) continue;
+    const auto lease = leases.lease_for(entry->ttl_seconds);
+    if (!lease) {
+      leases.revoke();
+      return lease.error();
+    }
+    put.set_lease(*lease);
+  }
+  Status done = send(puts);
+  if (done || v3::is_outcome_unknown(done.error())) {
+    may_have_written_ = true;
+  } else {
+    leases.revoke();
+  }
+  return done;
+}
+
+Status BatchWriter::send(const pb::TxnRequest& puts) {
+  if (puts.success_size() > 1) {
+    const auto response = txn(puts);
+    return response ? Status{} : Status{response.error()};
+  }
+  const auto response =
+      client_.call<pb::PutResponse>("/etcdserverpb.KV/Put", puts.success(0).request_put(),
+                                    std::chrono::steady_clock::now() + timeout_);
+  return response ? Status{} : Status{response.error()};
+}
+
+Result<pb::TxnResponse> BatchWriter::txn(const pb::TxnRequest& request) {
+  return client_.call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request,
+                                       std::chrono::steady_clock::now() + timeout_);
+}
+
+}  // namespace quorate::ctl::transfer

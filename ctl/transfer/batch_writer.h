@@ -1,0 +1,64 @@
+// Writes entries in transactions, and skips the keys that are equal already. The API does not tell
+// a server's limits, so a batch shrinks whenever the server refuses its size.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "ctl/transfer/entry.h"
+#include "ctl/v3/client/client.h"
+
+namespace quorate::ctl::transfer {
+
+struct ImportCounts {
+  std::uint64_t created = 0;
+  std::uint64_t changed = 0;
+  std::uint64_t unchanged = 0;
+
+  [[nodiscard]] std::uint64_t total() const { return created + changed + unchanged; }
+};
+
+class BatchWriter {
+ public:
+  enum class Mode : bool { write, only_count };
+  // `client` must outlive the writer. `timeout` limits each call.
+  BatchWriter(v3::Client& client, std::chrono::nanoseconds timeout, Mode mode)
+      : client_{client}, timeout_{timeout}, mode_{mode} {}
+
+  // Fails if the server would refuse the entry because of its size. Changes no key.
+  Status check_size(const Entry& entry);
+
+  // Requires: no key is added twice. After an error, nothing more may be added.
+  Status add(Entry&& entry);
+  Status flush();
+
+  [[nodiscard]] const ImportCounts& counts() const { return counts_; }
+  // True once a write has succeeded, or has failed in a way that leaves its outcome open.
+  [[nodiscard]] bool may_have_written() const { return may_have_written_; }
+
+ private:
+  Status write(std::span<const Entry> batch);
+  Status put_all(const std::vector<const Entry*>& entries);
+  Status send(const v3::pb::TxnRequest& puts);
+  Result<v3::pb::TxnResponse> txn(const v3::pb::TxnRequest& request);
+  [[nodiscard]] std::size_t fitting(std::span<const Entry> entries) const;
+
+  v3::Client& client_;
+  const std::chrono::nanoseconds timeout_;
+  const Mode mode_;
+  // A server allows 128 operations and 1.5 MiB unless its flags say otherwise.
+  std::size_t batch_keys_max_ = 128;
+  std::size_t batch_bytes_max_ = std::size_t{1} << 20;
+  std::vector<Entry> waiting_;
+  std::size_t waiting_bytes_ = 0;
+  ImportCounts counts_;
+  bool may_have_written_ = false;
+};
+
+[[nodiscard]] inline std::size_t entry_bytes(const Entry& entry) {
+  return entry.key.size() + entry.value.size();
+}
+
+}  // namespace quorate::ctl::transfer

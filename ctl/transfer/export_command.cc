@@ -1,0 +1,252 @@
+#include <algorithm>
+#include <filesystem>
+#include <ostream>
+#include <unistd.h>
+#include <unordered_map>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+#include "ctl/shell/io/interruption.h"
+#include "ctl/shell/io/part_file.h"
+#include "ctl/shell/io/paths.h"
+#include "ctl/shell/io/stop_signals.h"
+#include "ctl/shell/io/transfer_progress.h"
+#include "ctl/transfer/commands.h"
+#include "ctl/transfer/entry_writer.h"
+#include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::transfer {
+namespace {
+
+namespace pb = etcdserverpb;
+
+constexpr std::size_t kKnownLeasesMax = 100'000;
+
+struct ExportPlan {
+  std::string prefix;
+  std::int64_t revision = 0;  // 0 = the newest
+  Format format = Format::ndjson;
+  bool skips_leased = false;
+};
+
+struct ExportCounts {
+  std::int64_t revision = 0;
+  std::uint64_t keys = 0;
+  std::uint64_t leased = 0;  // the keys with a lease, whether they were written or skipped
+};
+
+// Reads the keys page by page, and writes each page to the file or to standard output.
+class Exporter {
+ public:
+  // The arguments must outlive the exporter. `file` is null for standard output.
+  Exporter(v3::Context& context, v3::Client& client, const ExportPlan& plan, PartFile* file)
+      : context_{context},
+        client_{client},
+        plan_{plan},
+        file_{file},
+        shows_progress_{file != nullptr || !is_terminal(STDOUT_FILENO)},
+        writer_{plan.format},
+        progress_{"exporting", Unit::keys, context.err()} {}
+
+  Outcome<ExportCounts> run();
+
+ private:
+  Outcome<> take(const pb::RangeResponse& page);
+  Result<std::int64_t> seconds_left(std::int64_t lease);
+  Outcome<> write(std::string_view text);
+
+  v3::Context& context_;
+  v3::Client& client_;
+  const ExportPlan& plan_;
+  PartFile* const file_;
+  const bool shows_progress_;
+  EntryWriter writer_;
+  TransferProgress progress_;
+  std::unordered_map<std::int64_t, std::int64_t> seconds_by_lease_;
+  std::uint64_t keys_in_range_ = 0;
+  std::uint64_t keys_read_ = 0;
+  std::uint64_t leased_ = 0;
+};
+
+Outcome<ExportCounts> Exporter::run() {
+  pb::RangeRequest request;
+  request.set_key(plan_.prefix.empty() ? std::string(1, '\0') : plan_.prefix);
+  request.set_range_end(v3::prefix_end(plan_.prefix));
+  request.set_revision(plan_.revision);
+  const auto revision = v3::read_range(client_, request, context_.flags().command_timeout,
+                                       [this](const auto& page) { return take(page); });
+  if (!revision) return revision.error();
+  if (const auto written = write(writer_.ending()); !written) return written.error();
+  return ExportCounts{*revision, writer_.count(), leased_};
+}
+
+Outcome<> Exporter::take(const pb::RangeResponse& page) {
+  if (keys_read_ == 0) keys_in_range_ = static_cast<std::uint64_t>(page.count());
+  std::string text;
+  for (const mvccpb::KeyValue& kv : page.kvs()) {
+    if (shows_progress_) progress_.show(keys_read_, keys_in_range_);
+    ++keys_read_;
+    const bool is_leased = kv.lease() != 0;
+    if (is_leased) ++leased_;
+    if (is_leased && plan_.skips_leased) continue;
+    const auto ttl = is_leased ? seconds_left(kv.lease()) : Result<std::int64_t>{0};
+    if (!ttl) return Failure{kExitError, v3::error_text(ttl.error())};
+    writer_.append(kv.key(), kv.value(), *ttl, text);
+  }
+  return write(text);
+}
+
+// A lease that has ended since the revision has a TTL of -1. Its keys belong to the revision, but
+// must not become permanent.
+Result<std::int64_t> Exporter::seconds_left(std::int64_t lease) {
+  if (const auto known = seconds_by_lease_.find(lease); known != seconds_by_lease_.end()) {
+    return known->second;
+  }
+  pb::LeaseTimeToLiveRequest request;
+  request.set_id(lease);
+  const auto response = client_.call<pb::LeaseTimeToLiveResponse>(
+      "/etcdserverpb.Lease/LeaseTimeToLive", request, context_.deadline());
+  if (!response) return response.error();
+  if (seconds_by_lease_.size() == kKnownLeasesMax) seconds_by_lease_.clear();
+  // While a leader changes, etcd reports more time than it has granted.
+  const std::int64_t seconds = std::min(response->ttl(), response->grantedttl());
+  return seconds_by_lease_[lease] = std::max<std::int64_t>(seconds, 1);
+}
+
+Outcome<> Exporter::write(std::string_view text) {
+  if (file_ == nullptr) {
+    if (context_.out() << text << std::flush) return {};
+    return Failure{kExitError, {}};  // main() reports the cause
+  }
+  if (const Status done = file_->append(text); !done) {
+    return Failure{kExitError, done.error().message};
+  }
+  return {};
+}
+
+Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
+                                     const ExportPlan& plan, const std::string& path) {
+  // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
+  // block, so there they keep their default action.
+  std::optional<StopSignals> signals;
+  if (std::error_code ignored; !std::filesystem::is_other(path, ignored)) {
+    signals.emplace(context.loop(), StopSignals::Ignored::left);
+  }
+  auto created = PartFile::create(path);
+  if (!created) return Failure{kExitError, created.error().message};
+  std::optional<PartFile> file{std::move(*created)};
+  const auto is_stopped = [&] { return signals && signals->has_come(); };
+  client.interrupt_when(is_stopped);
+  auto counts = Exporter{context, client, plan, &*file}.run();
+  client.interrupt_when(nullptr);
+  if (is_stopped()) {
+    file.reset();  // deletes the unfinished file
+    end_by(signals->number());
+  }
+  if (!counts) return counts;
+  if (const Status done = file->finish(); !done) return Failure{kExitError, done.error().message};
+  return counts;
+}
+
+std::string export_summary(const ExportPlan& plan, const ExportCounts& counts) {
+  std::string text =
+      fmt::format("exported {} at revision {}", key_count_text(counts.keys), counts.revision);
+  if (counts.leased > 0) {
+    text += plan.skips_leased ? fmt::format(", and skipped {} with a lease", counts.leased)
+                              : fmt::format(", {} of them with a time to live", counts.leased);
+  } else if (counts.keys == 0 && !plan.prefix.empty()) {
+    text += ": no key begins with " + go_quoted(plan.prefix);
+  }
+  return text + '\n';
+}
+
+class Export final : public v3::ClientCommand {
+ public:
+  Export()
+      : ClientCommand{
+            {.use = "export [options] [prefix] [file]",
+             .summary = "Save keys as JSON lines, JSON or YAML",
+             .description =
+                 "Writes the keys that begin with [prefix], all as of one revision, to a file or "
+                 "to standard output.\n"
+                 "The file appears only when it is complete. `import` reads it.\n\n"
+                 "Text stays readable; other bytes are in base64. A key with a lease gets a ttl: "
+                 "the seconds left.",
+             .examples = "  quoratectl export app/\n"
+                         "  quoratectl export app/ app.yaml\n"
+                         "  quoratectl export app/ app.json --rev 17 --skip-leased\n"
+                         "  quoratectl export '' all.ndjson           # all keys\n"
+                         "  quoratectl export app/ | quoratectl --endpoints=other:2379 import",
+             .group = Group::key_value}} {
+    flags().add("format", format_, "ndjson, json or yaml (default: by the file's name, or ndjson)");
+    flags().add("rev", plan_.revision, "export the keys as of this revision (0: the newest)");
+    flags().add("skip-leased", plan_.skips_leased, "leave out the keys that have a lease");
+  }
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
+
+ private:
+  static Outcome<std::unique_ptr<v3::Client>> connect(v3::Context& context);
+
+  std::string format_;
+  ExportPlan plan_;
+};
+
+Outcome<std::unique_ptr<v3::Client>> Export::connect(v3::Context& context) {
+  context.prompt_on_standard_error();
+  auto config = context.client_config();
+  if (!config) {
+    Failure failure = config.error();
+    if (failure.status == kExitBadFeature) failure.after = "--format chooses a file's format.\n";
+    return failure;
+  }
+  const v3::OutputFormat output = context.printer().format();
+  if (output != v3::OutputFormat::simple && output != v3::OutputFormat::json) {
+    return Failure{kExitBadFeature, "export prints only the output formats simple and json"};
+  }
+  if (config->receive_bytes_max == 0) {
+    config->receive_bytes_max = std::max(v3::kPageBytesMax, config->send_bytes_max);
+  }
+  return v3::Client::make(context.loop(), *config, context.err());
+}
+
+Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args) {
+  if (args.size() > 2) return bad_args("export takes a prefix and the name of a file");
+  if (plan_.revision < 0) return bad_args("--rev must not be negative");
+  if (!args.empty()) plan_.prefix = args[0];
+  const std::string path = args.size() > 1 ? settle_path(args[1], context.invocation()) : "-";
+  if (path.empty()) return bad_args("the name of the file is empty");
+  const auto by_flag = format_from_flag(format_);
+  if (!by_flag) return by_flag.error();
+  const auto client = connect(context);
+  if (!client) return client.error();
+  const bool is_json = context.printer().format() == v3::OutputFormat::json;
+  const bool is_piped = PartFile::is_standard_output(path);
+  const Format usual = is_piped && is_json ? Format::json : Format::ndjson;
+  plan_.format = by_flag->value_or(format_from_name(path).value_or(usual));
+  const auto counts = is_piped ? Exporter{context, **client, plan_, nullptr}.run()
+                               : export_to_file(context, **client, plan_, path);
+  if (!counts) return counts.error();
+  if (is_piped) {
+    if (is_terminal(STDERR_FILENO)) context.err() << export_summary(plan_, *counts);
+  } else if (is_json) {
+    context.out() << fmt::format(R"({{"keys":{},"leased":{},"revision":{}}})", counts->keys,
+                                 counts->leased, counts->revision)
+                  << '\n';
+  } else {
+    context.out() << export_summary(plan_, *counts);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::unique_ptr<Command> make_export() {
+  return std::make_unique<Export>();
+}
+
+}  // namespace quorate::ctl::transfer

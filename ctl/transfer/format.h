@@ -1,0 +1,27 @@
+// The formats of files, and how one is chosen.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "ctl/shell/failure.h"
+
+namespace quorate::ctl::transfer {
+
+enum class Format : std::uint8_t { ndjson, json, yaml };
+
+// The value of --format. Empty if the text is empty.
+Outcome<std::optional<Format>> format_from_flag(const std::string& text);
+
+// By the ending of the name, in any case. Empty for an unknown ending.
+[[nodiscard]] std::optional<Format> format_from_name(const std::string& path);
+
+// The format for reading. `start` is the text from its first character that is not a blank.
+[[nodiscard]] Format format_from_content(std::string_view start, std::optional<Format> by_name);
+
+// "1 key", "2 keys".
+[[nodiscard]] std::string key_count_text(std::uint64_t count);
+
+}  // namespace quorate::ctl::transfer

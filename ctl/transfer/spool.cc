@@ -1,0 +1,84 @@
+#include "ctl/transfer/spool.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+
+namespace quorate::ctl::transfer {
+namespace {
+
+constexpr std::size_t kChunkBytes = std::size_t{4} << 20;
+
+// The key and the value follow it.
+struct SpoolHeader {
+  std::size_t key_bytes;
+  std::size_t value_bytes;
+  std::int64_t ttl_seconds;
+  std::uint64_t line;
+};
+
+Status take_chunk(std::string_view chunk, const TakeEntry& take) {
+  while (!chunk.empty()) {
+    SpoolHeader header{};
+    std::memcpy(&header, chunk.data(), sizeof header);
+    chunk.remove_prefix(sizeof header);
+    Status taken = take({std::string{chunk.substr(0, header.key_bytes)},
+                         std::string{chunk.substr(header.key_bytes, header.value_bytes)},
+                         header.ttl_seconds, header.line});
+    if (!taken) return taken;
+    chunk.remove_prefix(header.key_bytes + header.value_bytes);
+  }
+  return {};
+}
+
+}  // namespace
+
+Status Spool::add(const Entry& entry) {
+  const SpoolHeader header{entry.key.size(), entry.value.size(), entry.ttl_seconds, entry.line};
+  chunk_.append(reinterpret_cast<const char*>(&header), sizeof header);
+  chunk_.append(entry.key).append(entry.value);
+  ++count_;
+  is_ascending_ = is_ascending_ && entry.key > last_key_;
+  last_key_ = entry.key;
+  return chunk_.size() >= kChunkBytes ? write_chunk() : Status{};
+}
+
+Status Spool::write_chunk() {
+  if (!file_.is_open()) {
+    std::string path = directory_ + "/quorate-import-XXXXXX";
+    file_ = Descriptor{::mkostemp(path.data(), O_CLOEXEC)};
+    if (!file_.is_open()) return failure();
+    ::unlink(path.c_str());
+  }
+  if (!write_all(file_.get(), chunk_)) return failure();
+  chunk_sizes_.push_back(chunk_.size());
+  chunk_.clear();
+  return {};
+}
+
+Status Spool::for_each(const TakeEntry& take) const {
+  std::string chunk;
+  std::uint64_t offset = 0;
+  for (const std::size_t size : chunk_sizes_) {
+    chunk.resize(size);
+    if (read_all_at(file_.get(), offset, chunk) != size) return failure();
+    offset += size;
+    if (Status taken = take_chunk(chunk, take); !taken) return taken;
+  }
+  return take_chunk(chunk_, take);
+}
+
+Error Spool::failure() const {
+  const std::string why = go_errno(errno);
+  return {Code::unknown,
+          fmt::format("cannot keep a temporary file in {}: {}; set TMPDIR to another directory",
+                      directory_, why)};
+}
+
+}  // namespace quorate::ctl::transfer

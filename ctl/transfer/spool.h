@@ -1,0 +1,41 @@
+// Holds the entries of a file between their check and their import. So a pipe can be checked first,
+// and a file that changes meanwhile does no harm. Many entries go to a temporary file without a
+// name.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/sys/descriptor.h"
+#include "ctl/transfer/entry.h"
+
+namespace quorate::ctl::transfer {
+
+class Spool {
+ public:
+  explicit Spool(std::string directory) : directory_{std::move(directory)} {}
+
+  Status add(const Entry& entry);
+  // In the order in which they were added.
+  Status for_each(const TakeEntry& take) const;
+
+  [[nodiscard]] std::uint64_t count() const { return count_; }
+  // True if each key is greater than the one before it, as in an export.
+  [[nodiscard]] bool is_ascending() const { return is_ascending_; }
+
+ private:
+  Status write_chunk();
+  [[nodiscard]] Error failure() const;
+
+  const std::string directory_;
+  Descriptor file_;
+  std::vector<std::size_t> chunk_sizes_;  // of the file; each chunk holds whole entries
+  std::string chunk_;                     // the entries after those of the file
+  std::uint64_t count_ = 0;
+  std::string last_key_;
+  bool is_ascending_ = true;
+};
+
+}  // namespace quorate::ctl::transfer

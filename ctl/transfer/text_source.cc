@@ -1,0 +1,161 @@
+#include "ctl/transfer/text_source.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/text/utf8.h"
+#include "ctl/transfer/entry.h"
+
+namespace quorate::ctl::transfer {
+namespace {
+
+constexpr std::size_t kCharacterBytesMax = 4;
+constexpr std::size_t kPeekBytes = 8;
+constexpr char32_t kByteOrderMark = 0xfeff;
+
+}  // namespace
+
+std::string_view TextSource::peek() {
+  for (std::size_t first = 0;; refill()) {
+    first = std::min(text_.find_first_not_of(" \t\n", first), text_.size());
+    if (is_decoded_ || text_.size() - first >= kPeekBytes) {
+      return std::string_view{text_}.substr(first);
+    }
+  }
+}
+
+void TextSource::append_at_end(std::string_view text) {
+  (is_decoded_ ? text_ : ending_) += text;
+}
+
+Status TextSource::status() const {
+  if (has_ended_ && error_) return *error_;
+  return {};
+}
+
+// Offers one line at a time, so that line() follows the reader.
+TextSource::int_type TextSource::underflow() {
+  if (served_ == text_.size() && !is_decoded_) {
+    text_.clear();
+    served_ = 0;
+    while (text_.empty() && !is_decoded_) refill();
+  }
+  const std::size_t begin = served_;
+  served_ = std::min(text_.find('\n', begin), text_.size() - 1) + 1;  // 0 if `text_` is empty
+  setg(text_.data(), text_.data() + begin, text_.data() + served_);
+  has_ended_ = begin == served_;
+  if (has_ended_) return traits_type::eof();
+  if (std::exchange(is_served_line_whole_, text_[served_ - 1] == '\n')) ++line_;
+  return traits_type::to_int_type(text_[begin]);
+}
+
+void TextSource::refill() {
+  const auto size = file_.read_more(raw_);
+  if (size) {
+    bytes_read_ += *size;
+    decode(*size == 0);
+  } else {
+    error_ = size.error();
+  }
+  is_decoded_ = error_ || *size == 0;
+  if (!is_decoded_ || error_) return;
+  end_lines(std::max<std::uint64_t>(waiting_returns_, is_line_empty_ ? 0 : 1));
+  text_ += ending_;
+}
+
+void TextSource::decode(bool is_last) {
+  std::string_view bytes = raw_;
+  while (!error_ && bytes.size() >= (is_last ? 1 : kCharacterBytesMax)) {
+    // Without a mark, the first character tells: it is ASCII in all formats.
+    if (encoding_ == Encoding::unknown) {
+      const bool has_zero = bytes.size() > 1 && (bytes[0] == 0) != (bytes[1] == 0);
+      encoding_ = Encoding::utf8;
+      if (has_zero) encoding_ = bytes[0] == 0 ? Encoding::utf16_big : Encoding::utf16_little;
+      if (bytes.starts_with("\xff\xfe")) encoding_ = Encoding::utf16_little;
+      if (bytes.starts_with("\xfe\xff")) encoding_ = Encoding::utf16_big;
+      if (bytes.starts_with("\x1f\x8b") || bytes.starts_with("\x28\xb5\x2f\xfd") ||
+          bytes.starts_with("PK\x03\x04")) {
+        fail("the file is compressed; unpack it into a pipe: zcat FILE | quoratectl import");
+        return;
+      }
+    }
+    bytes.remove_prefix(encoding_ == Encoding::utf8 ? decode_utf8(bytes) : decode_utf16(bytes));
+  }
+  raw_.erase(0, raw_.size() - bytes.size());
+}
+
+std::size_t TextSource::decode_utf8(std::string_view bytes) {
+  std::size_t plain = 0;
+  while (plain < bytes.size() && bytes[plain] >= ' ' && bytes[plain] <= '~') ++plain;
+  if (plain > 0) {
+    end_lines(waiting_returns_);
+    text_ += bytes.substr(0, plain);
+    is_line_empty_ = false;
+    return plain;
+  }
+  const std::size_t length = utf8_length(bytes);
+  if (length == 0) {
+    fail("this is not UTF-8; save the file in that encoding");
+  } else {
+    put(utf8_character(bytes));
+  }
+  return length;
+}
+
+// Unicode 15, section 3.9, D91: characters above U+FFFF are pairs of surrogates.
+std::size_t TextSource::decode_utf16(std::string_view bytes) {
+  const auto unit = [&](std::size_t at) -> char32_t {
+    if (at + 1 >= bytes.size()) return 0;
+    const auto first = static_cast<unsigned char>(bytes[at]);
+    const auto second = static_cast<unsigned char>(bytes[at + 1]);
+    return encoding_ == Encoding::utf16_big ? first << 8 | second : second << 8 | first;
+  };
+  const char32_t high = unit(0);
+  if (bytes.size() > 1 && (high < 0xd800 || high > 0xdfff)) {
+    put(high);
+    return 2;
+  }
+  const char32_t low = unit(2);
+  if (high > 0xdbff || low < 0xdc00 || low > 0xdfff) {
+    fail("half a character in UTF-16");
+    return 0;
+  }
+  put(0x10000 + ((high & 0x3ff) << 10 | (low & 0x3ff)));
+  return 4;
+}
+
+void TextSource::put(char32_t code) {
+  if (code == '\r') {
+    ++waiting_returns_;
+    return;
+  }
+  end_lines(code == '\n' ? 1 : waiting_returns_);
+  // Files that were joined have a mark at the start of each part.
+  if (code == '\n' || (code == kByteOrderMark && is_line_empty_)) return;
+  // JSON and YAML forbid these characters, and their parsers take some for the end of the text.
+  if (code < ' ' && code != '\t') {
+    fail(
+        fmt::format("the control character U+{0:04X} is not text; in double quotes, write "
+                    "\\u{0:04x}",
+                    static_cast<std::uint32_t>(code)));
+    return;
+  }
+  append_utf8(code, text_);
+  is_line_empty_ = false;
+}
+
+void TextSource::end_lines(std::uint64_t count) {
+  waiting_returns_ = 0;
+  if (count == 0) return;
+  text_.append(count, '\n');
+  decoded_lines_ += count;
+  is_line_empty_ = true;
+}
+
+void TextSource::fail(std::string_view why) {
+  error_ = bad_line(decoded_lines_ + waiting_returns_ + 1, why);
+}
+
+}  // namespace quorate::ctl::transfer

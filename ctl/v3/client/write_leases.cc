@@ -1,0 +1,45 @@
+#include "ctl/v3/client/write_leases.h"
+
+#include "common/text/go_text.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/typed_seconds.h"
+
+namespace quorate::ctl::v3 {
+
+Result<std::int64_t> parse_ttl(const std::string& text) {
+  static constexpr std::int64_t kTtlSecondsMax = 9'000'000'000;  // etcd's limit
+  auto seconds = parse_int(as_seconds(text), 10);
+  if (seconds && *seconds > 0 && *seconds <= kTtlSecondsMax) return seconds;
+  return Error{Code::invalid_argument,
+               "needs a positive time such as 30, 90s, 5m or 1h, not " + go_quoted(text)};
+}
+
+bool is_outcome_unknown(const Error& error) {
+  return error.code == Code::unavailable || error.code == Code::deadline_exceeded ||
+         error.code == Code::cancelled || error.code == Code::unknown ||
+         error.code == Code::internal;
+}
+
+Result<std::int64_t> WriteLeases::lease_for(std::int64_t ttl_seconds) {
+  if (const auto known = ids_.find(ttl_seconds); known != ids_.end()) return known->second;
+  pb::LeaseGrantRequest request;
+  request.set_ttl(ttl_seconds);
+  const auto lease = client_.call<pb::LeaseGrantResponse>(
+      "/etcdserverpb.Lease/LeaseGrant", request, std::chrono::steady_clock::now() + timeout_);
+  if (!lease) return lease.error();
+  ids_.emplace(ttl_seconds, lease->id());
+  return lease->id();
+}
+
+void WriteLeases::revoke() {
+  const auto deadline = std::chrono::steady_clock::now() + timeout_;
+  for (const auto& [ttl, id] : ids_) {
+    pb::LeaseRevokeRequest request;
+    request.set_id(id);
+    (void)client_.call<pb::LeaseRevokeResponse>("/etcdserverpb.Lease/LeaseRevoke", request,
+                                                deadline);
+  }
+  ids_.clear();
+}
+
+}  // namespace quorate::ctl::v3

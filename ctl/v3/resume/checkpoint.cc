@@ -1,0 +1,187 @@
+#include "ctl/v3/resume/checkpoint.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <ostream>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+constexpr std::chrono::milliseconds kSaveInterval{100};  // while events keep coming
+constexpr std::chrono::seconds kReaderWorkMax{60};
+constexpr std::chrono::microseconds kPipePauseMin{20};
+constexpr std::chrono::microseconds kPipePauseMax{20'000};
+
+bool is_output_of_type(mode_t type) {
+  struct stat file {};
+  return ::fstat(STDOUT_FILENO, &file) == 0 && (file.st_mode & S_IFMT) == type;
+}
+
+// pipe(7): FIONREAD works on either end.
+bool is_output_unread() {
+  int bytes = 0;
+  return ::ioctl(STDOUT_FILENO, FIONREAD, &bytes) != 0 || bytes > 0;
+}
+
+// poll(2): the write end of a pipe reports POLLERR once the read end is closed.
+bool is_reader_gone() {
+  pollfd output{STDOUT_FILENO, 0, 0};
+  return ::poll(&output, 1, 0) > 0;
+}
+
+Result<pb::RangeResponse> count_key(Context& context, Client& client, const std::string& key,
+                                    std::int64_t revision) {
+  pb::RangeRequest request;
+  request.set_key(key.empty() ? std::string(1, '\0') : key);
+  request.set_revision(revision);
+  request.set_count_only(true);
+  return client.call<pb::RangeResponse>("/etcdserverpb.KV/Range", request, context.deadline());
+}
+
+// A cluster has a storage version once all its members have version 3.6 or a later one.
+bool has_storage_version(Context& context, Client& client) {
+  const auto status = client.call<pb::StatusResponse>("/etcdserverpb.Maintenance/Status",
+                                                      pb::StatusRequest{}, context.deadline());
+  if (!status) return false;
+  const std::string& version = status->storageversion();
+  return !version.empty() && !version.starts_with("3.4.") && !version.starts_with("3.5.");
+}
+
+std::string watched_text(const WatchPosition& position) {
+  if (position.range_end.empty()) return "the key " + go_quoted(position.key);
+  return fmt::format("the keys from {} to {}", go_quoted(position.key),
+                     go_quoted(position.range_end));
+}
+
+// Returns why the saved position does not fit the present one, or an empty string.
+std::string position_mismatch(const WatchPosition& saved, const WatchPosition& now) {
+  if (saved.key != now.key || saved.range_end != now.range_end) {
+    return fmt::format("belongs to a watch of {}, not of {}", watched_text(saved),
+                       watched_text(now));
+  }
+  if (saved.cluster_id != now.cluster_id) {
+    return fmt::format("belongs to cluster {:x}, but this is cluster {:x}", saved.cluster_id,
+                       now.cluster_id);
+  }
+  if (saved.next_revision > now.next_revision) {
+    return fmt::format(
+        "has seen revision {}, but the cluster is at revision {}, so it is new or was restored",
+        saved.next_revision - 1, now.next_revision - 1);
+  }
+  return {};
+}
+
+}  // namespace
+
+Checkpoint::Checkpoint(Context& context, std::string path, Consumer consumer,
+                       WatchPosition position)
+    : context_{context},
+      path_{std::move(path)},
+      is_piped_{consumer == Consumer::output && is_output_of_type(S_IFIFO)},
+      signals_{context.loop(), StopSignals::Ignored::left},
+      saved_{std::move(position)},
+      shown_{saved_.next_revision - 1} {}
+
+Outcome<std::unique_ptr<Checkpoint>> Checkpoint::open(Context& context, Client& client,
+                                                      const std::string& path, Consumer consumer,
+                                                      pb::WatchCreateRequest& request) {
+  const auto saved = load_position(path);
+  if (!saved) return Failure{kExitBadInput, saved.error().message};
+  const auto newest = count_key(context, client, request.key(), 0);
+  if (!newest) return Failure{kExitError, error_text(newest.error())};
+  WatchPosition position{newest->header().cluster_id(), request.key(), request.range_end(),
+                         newest->header().revision() + 1};
+  if (*saved) {
+    if (const std::string why = position_mismatch(**saved, position); !why.empty()) {
+      return Failure{kExitBadInput,
+                     fmt::format("{} {}. Name another file, or delete it to begin with the next "
+                                 "change",
+                                 path, why)};
+    }
+    position = **saved;
+  } else if (request.start_revision() < 0 || request.start_revision() > position.next_revision) {
+    return bad_args(fmt::format("with --resume, --rev must be between 1 and the next revision, {}",
+                                position.next_revision));
+  } else if (request.start_revision() > 0) {
+    position.next_revision = request.start_revision();
+  }
+  // The first run may see no event, and the next run must still begin here. A later run learns
+  // now, and not after its first event, whether it can write the file.
+  if (const Status done = save_position(path, position); !done) {
+    return Failure{kExitError, done.error().message};
+  }
+  request.set_start_revision(position.next_revision);
+  const bool is_recent = has_storage_version(context, client);
+  std::unique_ptr<Checkpoint> self{new Checkpoint{context, path, consumer, std::move(position)}};
+  self->has_ordered_progress_ = is_recent;
+  if (const auto kept = is_recent ? Outcome<>{} : self->check_history(client); !kept) {
+    return kept.error();
+  }
+  return self;
+}
+
+// An older etcd accepts a watch that begins at the revision of a compaction, but silently leaves
+// out the deletions of that revision. So the revision before it must exist too.
+Outcome<> Checkpoint::check_history(Client& client) {
+  const auto before = count_key(context_, client, saved_.key, saved_.next_revision - 1);
+  if (before) return {};
+  if (before.error().message.ends_with("has been compacted")) return compacted();
+  return Failure{kExitError, error_text(before.error())};
+}
+
+Failure Checkpoint::compacted() const {
+  return {kExitInterrupted,
+          fmt::format("a compaction has removed the changes from revision {} on, so some may be "
+                      "missed. Read the keys anew, delete {}, and watch with --rev set to the "
+                      "revision of that read plus 1",
+                      shown_ + 1, path_)};
+}
+
+bool Checkpoint::is_output_lost() const {
+  return !context_.out() || (is_piped_ && is_reader_gone());
+}
+
+// Nothing signals that a pipe has become empty, so this polls. False if the pipe was not read.
+bool Checkpoint::await_reader() {
+  for (auto pause = kPipePauseMin; is_output_unread(); pause = std::min(2 * pause, kPipePauseMax)) {
+    if (signals_.has_come() || is_reader_gone()) return !is_output_unread();
+    (void)context_.loop().run_until([&] { return signals_.has_come(); }, Clock::now() + pause);
+  }
+  return true;
+}
+
+Outcome<> Checkpoint::on_shown(std::int64_t revision) {
+  if (!context_.out() || (is_piped_ && !await_reader())) return Failure{kExitError, {}};
+  shown_ = revision;
+  if (is_piped_) {
+    in_work_ = revision;
+    read_at_ = Clock::now();
+  }
+  return Clock::now() - saved_at_ >= kSaveInterval ? save() : Outcome<>{};
+}
+
+Outcome<> Checkpoint::save() {
+  if (in_work_ && Clock::now() - read_at_ >= kReaderWorkMax && !is_output_lost()) in_work_.reset();
+  WatchPosition position = saved_;
+  position.next_revision = in_work_.value_or(shown_ + 1);
+  if (position.next_revision == saved_.next_revision) return {};
+  if (is_output_of_type(S_IFREG) && ::fdatasync(STDOUT_FILENO) != 0 && errno != EINVAL) {
+    return Failure{kExitError, "cannot sync the output: " + go_errno(errno)};
+  }
+  if (const Status done = save_position(path_, position); !done) {
+    return Failure{kExitError, done.error().message};
+  }
+  saved_ = std::move(position);
+  saved_at_ = Clock::now();
+  return {};
+}
+
+}  // namespace quorate::ctl::v3

@@ -1,0 +1,303 @@
+#!/usr/bin/python3 -B
+"""export and import keep every byte, read files as people save them, and can be run again."""
+
+import json
+import os
+import pty
+import random
+import resource
+import signal
+import subprocess
+
+import yaml
+
+from store_case import WAIT_SECONDS, StoreCase, as_saved, main, member, options
+
+TRAPS = [
+    "", " ", "no", "No", "y", "ON", "null", "NULL", "~", "true", "007", "0x1f", "1e3", "e3",
+    "1.10", ".inf", "-", "--", "12:30:45", "2001-12-14", "<<", "=", "a: b", "a #b", "#a", "- a",
+    "!a", "&a", "*a", "%a", "@a", "|", ">", "?", "{a}", "[a]", "'", '"', "it's \"so\"", "C:\\new",
+    " a", "a ", "a\t", "a\n", "\n", "\na", "a\n\n", "a\nb", "a\n\nb\n", "a \nb", "a\n b\n", " a\nb",
+    "a\r\nb\r\n", "a\n\tb", "a\n---\nb\n...\n", "---", "a\n# b\n", "\0", "\x04", "\x1b[2J", "\x7f",
+    "\x85", "\x9b", "\xa0", "\u2028", "\u202e", "\ufeff", "\uffff", "\U000e0001", "größe 日本 😀",
+    "1_000", "k" * 2000,
+]
+BINARY = [b"\xff", b"\xff\xff", b"\xc3", b"\xed\xa0\x80", b"\xc0\x80", bytes(range(256))]
+PARSERS = {
+    "ndjson": lambda text: [json.loads(line) for line in text.splitlines()],
+    "json": json.loads,
+    "yaml": yaml.safe_load,
+}
+PAIRS = {b"app/name": "größe 😀".encode(), b"app/text": b"one\ntwo\n"}
+TYPED = {
+    "lines.jsonl": '{"key": "app/name", "value": "größe 😀"}\n\n'
+                   '{"value": "one\\ntwo\\n", "key": "app/text"}\n',
+    "list.json": '[\n {\n  "key": "app/name",\n  "value": "größe 😀"\n },\n'
+                 ' {"key": "app/text", "value_base64": "b25lCnR3bwo="}\n]\n',
+    "map.json": '// settings\n{\n\t"app/text": "one\\ntwo\\n",\n\t"app/name": "größe 😀"\n}\n'
+                "// end\n",
+    "list.yaml": "---\n- key: app/name\n  value: größe 😀\n\n- key: app/text\n  value: |\n"
+                 "    one\n    two\n",
+    "map.YML": "\n# settings\napp/name: größe 😀 # why\napp/text: |\n  one\n  two\n",
+}
+GOOD = '{"key": "a", "value": "1"}\n'
+# The name of the file, its content, and what the error must say.
+BAD = [
+    ("f.jsonl", GOOD + '{"key": "b", "value": 2\n' + GOOD, "line 3: not JSON.* from line 2"),
+    ("f.jsonl", GOOD + '{"key": "b", "value": "2}\n' + GOOD, "line 2: .*quote is not closed"),
+    ("f.jsonl", GOOD + '{"key": "b", "value": "2"', "line 2: .*cut off"),
+    ("f.jsonl", GOOD + '{"key": "b", "value": "C:\\data"}', "line 2: .*backslash"),
+    ("f.jsonl", GOOD + '{"key": "b", "value": "\\ud800"}', "line 2: not JSON"),
+    ("f.jsonl", GOOD + "Error: no leader\n", "line 2: not JSON"),
+    ("f.jsonl", '{"key": "b", "vlaue": "2"}', 'line 1: unknown field "vlaue"'),
+    ("f", GOOD + '{"key": "b"}', 'line 2: a record needs both'),
+    ("f", '{"kye": "b", "value": "2"}\n' + GOOD, "line 1: a record needs both"),
+    ("f", GOOD + '{"key": "", "value": "2"}', "line 2: the key is empty"),
+    ("f", GOOD + '{"key": "b", "value_base64": "!"}', "line 2: value_base64 is not base64"),
+    ("f", GOOD + '{"key": "b", "value": "", "value_base64": ""}', "line 2: .*second value"),
+    ("f", GOOD + '{"key": "b", "value": "2", "ttl": -1}', "line 2: ttl needs a positive time"),
+    ("f", GOOD + '{"key": "b", "value": "2"}\n' + GOOD, 'line 3: the key "a" is also in line 1'),
+    ("f", GOOD + GOOD, 'line 2: the key "a" is also in line 1'),
+    ("f", GOOD + "\0" + GOOD, "line 2: the control character U\\+0000"),
+    ("f", GOOD.encode() + b'{"key": "b", "value": "gr\xf6\xdfe"}', "line 2: this is not UTF-8"),
+    ("f", GOOD.encode("utf-16") + b"{", "line 2: half a character"),
+    ("f", b"\x1f\x8b\x08\x00\x00", "line 1: the file is compressed"),
+    ("f.json", "[\n" + GOOD, "line 1: .*cut off"),
+    ("f.json", '{"a": "1",\n"b": {"c": 1}}', 'line 2: the value of "b" is a map or a list'),
+    ("f.json", '{"a": "1",\n"\\u001b": null}', 'line 2: "\\\\x1b" has no value'),
+    ("f.json", '{"a": "1",\n}', "line 2: .*remove the comma"),
+    ("f.json", "{'a': 1}", "line 1: .*double quotes"),
+    ("f.json", "```json\n{}\n```\n", "line 1: .*Markdown"),
+    ("f.json", '{"header": {"revision": 2}, "kvs": []}', "line 1: .*use `export`"),
+    ("f.json", '["a"]', "line 1: expected records"),
+    ("f.yaml", "a: 1\nb: ~\n", 'line 2: "b" has no value'),
+    ("f.yaml", "a: 1\nb: #fff\nc: 3\n", 'line 2: "b" has no value'),
+    ("f.yaml", "a: 1\nb: !secret\n", "line 2: unknown tag"),
+    ("f.yaml", 'a: 1\nb: "2\nc: 3\n', "line 2: a quote .* never closed"),
+    ("f.yaml", "a: 1\nb: 2\na: 3\n", 'line 3: the key "a" is also in line 1'),
+    ("f.yaml", "a: 1\nb: c: d\n", "line 2: not YAML"),
+    ("f.yaml", ",\n", "line 1: not YAML"),
+    ("f", "a=1\nb=2\n", "line 1: expected records"),
+]
+
+
+class ExportTest(StoreCase):
+    def test_any_bytes_come_back_from_every_format(self):
+        rng = random.Random(options.seed)
+        texts = [text.encode() for text in TRAPS] + BINARY
+        texts += ["".join(rng.choices("ab1 \n\n#:-'\"\\|é", k=rng.randrange(1, 9))).encode()
+                  for _ in range(150)]
+        pairs = {text or b"empty": text for text in texts}
+        self.store(pairs)
+        for name, parse in PARSERS.items():
+            with self.subTest(name):
+                self.ctl("export", "", "keys." + name)
+                text = self.read("keys." + name).decode()
+                self.assertTrue(text.replace("\n", "").isprintable())
+                self.assertEqual([(member(r, "key"), member(r, "value")) for r in parse(text)],
+                                 sorted(pairs.items()))
+                self.assertEqual(self.ctl("export", "--format", name), text)
+                self.clear()
+                self.ctl("import", "keys." + name)
+                self.assertEqual(self.pairs(), pairs)
+
+    def test_text_is_readable_and_only_the_prefix_is_exported(self):
+        revision = self.store({**PAIRS, b"app/z": b"\xff", b"app0": b"", b"app": b""})
+        self.assertEqual(self.ctl("export", "app/"),
+                         '{"key":"app/name","value":"größe 😀"}\n'
+                         '{"key":"app/text","value":"one\\ntwo\\n"}\n'
+                         '{"key":"app/z","value_base64":"/w=="}\n')
+        self.assertIn("- key: app/text\n  value: |\n    one\n    two\n",
+                      self.ctl("export", "app/", "--format=yaml"))
+        self.assertEqual(len(json.loads(self.ctl("export", "app/", "-w=json"))), 3)
+        self.assertEqual(json.loads(self.ctl("export", "app/", "f", "-w=json")),
+                         {"keys": 3, "leased": 0, "revision": revision})
+
+    def test_an_empty_export_is_a_valid_file(self):
+        for name, parse in PARSERS.items():
+            self.assertIn('no key begins with "x"', self.ctl("export", "x", "f." + name))
+            self.assertEqual(parse(self.read("f." + name)), [])
+            self.assertIn("imported 0 keys", self.ctl("import", "f." + name))
+
+    def test_all_pages_are_of_one_revision(self):
+        pairs = {b"%03d" % i: b"v" * 4000 for i in range(200)}
+        revision = self.store(pairs)
+        export = self.start("export")
+        first = self.read_line(export)  # the first page is larger than the pipe
+        self.store({b"199": b"new", b"200": b"new"})
+        lines = [first, *export.communicate(timeout=WAIT_SECONDS)[0].splitlines()]
+        self.assertEqual({member(r, "key"): member(r, "value") for r in map(json.loads, lines)},
+                         pairs)
+        self.assertEqual(self.ctl("export", "2", f"--rev={revision}"), "")
+        # Pages shrink to the size that the client accepts.
+        self.assertEqual(self.ctl("export", "--max-recv-bytes=50000").count("\n"), 201)
+
+        export = self.start("export")
+        self.read_line(export)
+        self.call("kv/compaction", revision=self.store({b"x": b""}))
+        self.assertIn(b"a compaction removed revision", export.communicate(timeout=WAIT_SECONDS)[1])
+        self.assertEqual(export.returncode, 1)
+
+    def test_an_export_that_fails_or_is_stopped_keeps_the_old_file(self):
+        self.store({b"%03d" % i: b"v" * 1000 for i in range(100)})
+        self.write("f", "old")
+
+        def limit_files():
+            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+            resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000))
+
+        self.assertIn("file too large", self.refused(1, "export", "", "f", preexec_fn=limit_files))
+        self.assertEqual((os.listdir(self.directory), self.read("f")), (["f"], b"old"))
+        os.kill(self.server.pid, signal.SIGSTOP)
+        try:
+            export = self.start("export", "", "f")
+            self.wait_for(lambda: len(os.listdir(self.directory)) == 2)
+            export.terminate()
+            self.assertEqual(export.wait(WAIT_SECONDS), -signal.SIGTERM)
+        finally:
+            os.kill(self.server.pid, signal.SIGCONT)
+        self.assertEqual((os.listdir(self.directory), self.read("f")), (["f"], b"old"))
+
+    def test_a_terminal_sees_progress(self):
+        self.store(PAIRS)
+        for words in (["export", "", "f"], ["import", "f"]):
+            reader, terminal = pty.openpty()
+            subprocess.run(self.command(*words), stdout=subprocess.DEVNULL, stderr=terminal,
+                           cwd=self.directory, check=True, timeout=WAIT_SECONDS)
+            os.close(terminal)
+            shown = b""
+            while b"0 of 2 keys" not in shown:
+                shown += os.read(reader, 4096)  # raises an error at the end
+            os.close(reader)
+
+    def test_keys_with_a_lease_get_the_time_that_was_left(self):
+        lease = self.call("lease/grant", TTL=1000)["ID"]
+        self.store({b"c": b"3"})
+        revision = self.store({b"a": b"1", b"b": b"2"}, lease=lease)
+        self.assertIn("2 of them with a time to live", self.ctl("export", "", "f.yaml"))
+        self.assertEqual(self.ctl("export", "--skip-leased"), '{"key":"c","value":"3"}\n')
+        self.assertIn("3 unchanged", self.ctl("import", "f.yaml"))
+        self.assertEqual(self.leases(), [lease])
+        self.clear()
+        self.assertEqual(self.ctl("export", "a", f"--rev={revision}"),
+                         '{"key":"a","value":"1","ttl":1}\n')
+        self.store({b"a": b"1"})
+        self.assertIn("2 created, 1 changed", self.ctl("import", "f.yaml"))
+        self.assertTrue(900 < self.granted_ttl(b"a") == self.granted_ttl(b"b") <= 1000)
+        self.assertNotIn("lease", self.kvs()[b"c"])
+        self.assertEqual(len(self.leases()), 1)
+
+    def test_a_second_import_writes_only_what_differs(self):
+        self.store({b"a": b"1", b"b": b"old", b"other": b"kept"})
+        self.write("f", "a: 1\nb: 2\nc: 3\n")
+        before = self.revision()
+        self.assertEqual(json.loads(self.ctl("import", "f", "--dry-run", "-w=json")),
+                         {"keys": 3, "created": 1, "changed": 1, "unchanged": 1, "dry_run": True})
+        self.assertEqual(self.revision(), before)
+        self.assertEqual(self.ctl("import", "f"),
+                         "imported 3 keys: 1 created, 1 changed, 1 unchanged\n")
+        self.assertEqual(self.pairs(), {b"a": b"1", b"b": b"2", b"c": b"3", b"other": b"kept"})
+        self.assertEqual(self.kvs()[b"a"]["version"], "1")
+        self.assertIn("3 unchanged", self.ctl("import", "f"))
+        self.assertEqual(self.revision(), before + 1)
+
+    def test_files_give_the_same_keys_however_they_were_saved(self):
+        for name, text in TYPED.items():
+            self.clear()
+            self.ctl("import", self.write(name, text))
+            self.assertEqual(self.pairs(), PAIRS, name)
+            for how, content in {**as_saved(text), "no mark": text.encode("utf-16-le")}.items():
+                with self.subTest(name=name, how=how):
+                    self.assertEqual(self.ctl("import", stdin=content),
+                                     "imported 2 keys: 0 created, 0 changed, 2 unchanged\n")
+
+    def test_characters_and_line_ends_may_span_two_reads(self):
+        value = "é😀a\n" * 30_000
+        self.store({b"k": value.encode()})
+        saved = as_saved("k: |\n" + "".join(f" {line}\n" for line in value.splitlines()))
+        for how in ("Notepad", "PowerShell"):
+            self.assertIn("1 unchanged", self.ctl("import", self.write("f", saved[how])))
+
+    def test_values_stay_as_they_were_typed(self):
+        for text, expected in [
+            ("a: no\nb: 007\nc: 1e3\nd: 1.10\n1: '~'\ne: !!binary /w==\nf: &x \"\\_\\N\"\ng: *x\n",
+             {b"a": b"no", b"b": b"007", b"c": b"1e3", b"d": b"1.10", b"1": b"~", b"e": b"\xff",
+              b"f": b"\xc2\xa0\xc2\x85", b"g": b"\xc2\xa0\xc2\x85"}),
+            ('{"a": 1.10, "b": 1e3, "c": true, "d": -0, "e": 123456789012345678901234567890}',
+             {b"a": b"1.10", b"b": b"1e3", b"c": b"true", b"d": b"-0",
+              b"e": b"123456789012345678901234567890"}),
+            ('{"key": "value"}', {b"key": b"value"}),
+            ('{"key": "a", "value": "b"}', {b"a": b"b"}),
+            ("\ufeff" + GOOD + '\ufeff{"key": "b", "value": ""}', {b"a": b"1", b"b": b""}),
+            (json.dumps({str(i): i for i in range(40, 0, -1)}),
+             {b"%d" % i: b"%d" % i for i in range(1, 41)}),
+            ("# nothing\n", {}),
+        ]:
+            with self.subTest(text):
+                self.clear()
+                self.ctl("import", "-", stdin=text.encode())
+                self.assertEqual(self.pairs(), expected)
+
+    def test_the_flag_chooses_the_format_before_the_name_and_the_content(self):
+        self.refused(3, "import", self.write("f.json", "{a: b}"))
+        self.ctl("import", "f.json", "--format=yaml")
+        self.ctl("import", self.write("f.yaml", "{c: d}"))
+        self.assertEqual(self.pairs(), {b"a": b"b", b"c": b"d"})
+        self.assertIn("2 unchanged", self.ctl("import", self.write("g.yaml", self.ctl("export"))))
+        self.assertIn("choose ndjson, json or yaml", self.refused(4, "export", "--format=xml"))
+        self.assertIn("cannot read none: no such file", self.refused(1, "import", "none"))
+
+    def test_a_bad_line_is_named_before_anything_is_written(self):
+        before = self.revision()
+        many = "".join(f'{{"key": "{i}", "value": "{i}"}}\n' for i in range(300))
+        large = json.dumps({"key": "large", "value": "v" * 1_600_000})
+        for name, content, expected in [*BAD, ("f", many + "}", "line 301: not JSON"),
+                                        ("f", many + large, "line 301: .*--max-request-bytes")]:
+            with self.subTest(content[-60:]):
+                self.assertRegex(self.refused(3, "import", self.write(name, content)),
+                                 f"^Error: {name}, {expected}.*\nNothing was written.\n$")
+        self.assertEqual(self.revision(), before)
+
+    def test_a_large_input_waits_in_a_temporary_file(self):
+        pairs = {b"%d" % i: b"%d" % i * 1_100_000 for i in range(5)}
+        text = json.dumps({key.decode(): value.decode() for key, value in pairs.items()}).encode()
+        self.assertIn("set TMPDIR",
+                      self.refused(1, "import", stdin=text, env={"TMPDIR": self.path("none")}))
+        self.ctl("import", stdin=text, env={"TMPDIR": self.directory})
+        self.assertTrue(self.pairs() == pairs)
+        self.assertEqual(os.listdir(self.directory), [])
+
+
+class SmallLimitsTest(StoreCase):
+    flags = ["--max-txn-ops=5", "--max-request-bytes=3000"]
+
+    def test_batches_shrink_to_the_limits_and_leave_no_unused_lease(self):
+        records = [{"key": f"{i:02}", "value": "v" * (i * 70), "ttl": "1h"} for i in range(40)]
+        self.ctl("import", stdin=json.dumps(records).encode())
+        self.assertEqual(self.pairs(), {member(r, "key"): member(r, "value") for r in records})
+        self.assertEqual({kv["lease"] for kv in self.kvs().values()}, set(self.leases()))
+        self.assertEqual(self.granted_ttl(b"39"), 3600)
+        self.assertIn("line 2: ", self.refused(3, "import", stdin=b"a: 1\nb: " + b"v" * 3000))
+
+
+class AuthTest(StoreCase):
+    def test_a_user_needs_only_the_rights_to_its_keys(self):
+        for line in ("user add root:r", "user grant-role root root", "user add u:p", "role add app",
+                     "role grant-permission app readwrite app/ --prefix", "user grant-role u app",
+                     "auth enable"):
+            self.assertEqual(self.run_ctl(*line.split()).returncode, 0, line)
+        self.write("f", "app/a: 1\napp/b: 2\nother: 3\n")
+        error = self.refused(1, "--user=u:p", "import", "f")
+        self.assertIn('f, line 3: cannot import "other": etcdserver: permission denied', error)
+        self.assertIn("2 of 3 keys are imported", error)
+        # The prompt for the password stays out of the data.
+        done = self.run_ctl("--user=u", "export", "app/", stdin=b"p\n")
+        self.assertEqual(done.stdout, b'{"key":"app/a","value":"1"}\n{"key":"app/b","value":"2"}\n')
+        self.assertIn("permission denied", self.refused(1, "--user=u:p", "export"))
+        self.assertIn("1 created, 0 changed, 2 unchanged", self.ctl("--user=root:r", "import", "f"))
+        watch = self.start("--user=u:p", "watch", "app/", "--prefix", "--rev=1", "--resume=p")
+        self.assertEqual(self.read_line(watch), b"PUT\n")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,220 @@
+#!/usr/bin/python3 -B
+"""put --ttl, put --file, del --dry-run, txn --file, watch -w ndjson and watch --resume."""
+
+import json
+import os
+import re
+import signal
+
+from store_case import WAIT_SECONDS, StoreCase, as_saved, b64, main
+
+RESUME = ("watch", "app/", "--prefix", "-w=ndjson", "--resume=position")
+
+
+class PutTest(StoreCase):
+    def test_a_ttl_is_seconds_or_a_duration(self):
+        for typed, seconds in (("300", 300), ("090", 90), ("90s", 90), ("1h30m", 5400),
+                               ("90.5s", 91)):
+            self.assertEqual(self.ctl("put", "k", typed, "--ttl", typed), "OK\n")
+            self.assertEqual((self.pairs(), self.granted_ttl(b"k")),
+                             ({b"k": typed.encode()}, seconds))
+
+    def test_a_put_that_fails_leaves_no_lease(self):
+        for flags in (["--ttl=0"], ["--ttl=-5s"], ["--ttl="], ["--ttl=soon"], ["--ttl=9000000001"],
+                      ["--ttl=5", "--lease=1"], ["--ttl=5", "--ignore-lease"]):
+            self.assertIn("--ttl", self.refused(128, "put", "k", "v", *flags))
+        self.assertIn("key not found", self.refused(1, "put", "k", "--ignore-value", "--ttl=1h"))
+        self.assertIn("not provided", self.refused(1, "put", "", "v", "--ttl=1h"))
+        self.assertIn("too large", self.refused(1, "put", "k", "--ttl=1h", stdin=b"v" * 1_600_000))
+        self.assertEqual((self.pairs(), self.leases()), ({}, []))
+
+    def test_a_file_is_stored_byte_for_byte(self):
+        for content in (b"\xff\xfe" + bytes(range(256)) + b"\r\n", b""):
+            self.ctl("put", "k", "--file", self.write("f", content))
+            self.ctl("put", "piped", "--file=-", stdin=content)
+            self.assertEqual(self.pairs(), {b"k": content, b"piped": content})
+        before = self.revision()
+        self.assertIn("no such file", self.refused(1, "put", "k", "--file=none"))
+        self.assertIn("is a directory", self.refused(1, "put", "k", "--file=."))
+        self.assertIn("is empty", self.refused(1, "put", "k", "--file=", stdin=b"v"))
+        self.write("large", b"v" * 3_000_000)
+        self.assertIn("--max-request-bytes", self.refused(1, "put", "k", "--file=large"))
+        self.refused(128, "put", "k", "v", "--file=f")
+        self.assertEqual(self.revision(), before)
+
+
+class DelAndTxnTest(StoreCase):
+    def test_a_dry_run_lists_the_keys_that_del_deletes(self):
+        pairs = {b"a": b"1", b"a\x1b[2J": b"\xff", **{b"b%02d" % i: b"" for i in range(70)}}
+        for words in (["a"], ["none"], ["a", "--prefix"], ["b10", "--from-key"], ["", "--prefix"],
+                      ["a", "b40", "--range"]):
+            with self.subTest(words):
+                self.store(pairs)
+                told = json.loads(self.ctl("del", *words, "--dry-run", "-w=json"))
+                self.assertEqual(self.pairs(), pairs)
+                self.assertEqual(told["would_delete"], int(self.ctl("del", *words)))
+                self.assertEqual([kv["key"].encode() for kv in told["kvs"]],
+                                 sorted(pairs.keys() - self.pairs().keys()))
+        self.store(pairs)
+        self.assertEqual(self.ctl("del", "a", "b", "--dry-run", "--prev-kv"),
+                         'a\n1\n"a\\x1b[2J"\n"\\xff"\nwould delete 2 keys\n')
+
+    def test_a_transaction_runs_however_its_file_was_saved(self):
+        text = '# swap\nvalue("k") = "ö"\n\nput k "ü ü"\n# done\n\nput k ö\n'
+        for how, content in as_saved(text).items():
+            with self.subTest(how):
+                self.clear()
+                self.store({b"k": b"other"})
+                self.write("f", content)
+                self.assertEqual(self.ctl("txn", "--file=f"), "FAILURE\n\nOK\n")
+                self.assertEqual(self.ctl("txn", "--file=f"), "SUCCESS\n\nOK\n")
+                self.assertEqual(self.pairs(), {b"k": "ü ü".encode()})
+        self.assertEqual(self.ctl("txn", "--file=-", stdin=b"\ndel k"), "SUCCESS\n\n1\n")
+
+    def test_a_bad_line_of_a_transaction_is_named(self):
+        start = 'version("k") = "0"\n\nput k v\n'
+        for content, expected in (
+                ("put k v\n", "line 1: .*empty line before"), ("", "line 1: "),
+                ('mod("k") >\n', "line 1: malformed"), (start + "putt a b\n", "line 4: invalid"),
+                (start + "put a\n", "line 4: put needs"),
+                (start + "put a b c\n", "line 4: .*quotes"),
+                (start + "\nget a\n\nput a b\n", "line 7: .*three parts"),
+                ("\n\nput k v\n", "line 3: .*never run"), ("\n" + start, "line 2: a comparison"),
+                (start.encode() + b"put a \xf6\n", "line 4: this is not UTF-8")):
+            with self.subTest(content):
+                self.assertRegex(self.refused(3, "txn", "--file", self.write("f", content)),
+                                 "^Error: f, " + expected)
+        self.assertEqual(self.pairs(), {})
+
+
+class WatchTest(StoreCase):
+    def position(self):
+        if not os.path.exists(self.path("position")):
+            return 0
+        return int(re.search(rb"next_revision (\d+)", self.read("position"))[1])
+
+    def keys(self, watch, count):
+        return [json.loads(self.read_line(watch))["key"] for _ in range(count)]
+
+    def begin(self):
+        """A first run that sees no event, and crashes."""
+        watch = self.start(*RESUME)
+        self.wait_for(self.position)
+        watch.kill()
+        watch.wait()
+
+    def test_each_event_is_a_line(self):
+        lease = self.call("lease/grant", TTL=100, ID=255)["ID"]
+        first = self.store({b"a": "é\n\x1b\x9b".encode(), b"b\xff": b""})
+        self.store({b"a": b"\xff"}, lease=lease)
+        self.call("kv/deleterange", key=b64(b"a"))
+        watch = self.start("watch", "", "--prefix", f"--rev={first}", "--prev-kv", "-w", "ndjson")
+        text = '"é\\n\\u001b\\u009b"'
+        self.assertEqual([self.read_line(watch).decode() for _ in range(4)], [
+            f'{{"type":"PUT","revision":{first},"key":"a","value":{text},"version":1}}\n',
+            f'{{"type":"PUT","revision":{first},"key_base64":"Yv8=","value":"","version":1}}\n',
+            f'{{"type":"PUT","revision":{first + 1},"key":"a","value_base64":"/w==","version":2,'
+            f'"lease":"00000000000000ff","prev_value":{text}}}\n',
+            f'{{"type":"DELETE","revision":{first + 2},"key":"a","prev_value_base64":"/w=="}}\n'])
+        self.assertIn("unsupported output format", self.refused(4, "put", "c", "v", "-w=ndjson"))
+
+    def test_runs_that_append_to_a_file_hold_each_event_once(self):
+        self.begin()
+        for count, key in enumerate((b"app/1", b"app/2", b"app/3"), 1):
+            self.store({key: b"", b"other": b""})
+            with open(self.path("log"), "ab") as log:
+                watch = self.start(*RESUME, "--rev=1", stdout=log)  # the file comes before --rev
+            self.wait_for(lambda: self.read("log").count(b"\n") >= count)
+            watch.terminate()
+            self.assertEqual(watch.wait(WAIT_SECONDS), -signal.SIGTERM)
+        self.assertEqual([json.loads(line)["key"] for line in self.read("log").splitlines()],
+                         ["app/1", "app/2", "app/3"])
+
+    def test_a_reader_that_dies_at_any_line_gets_that_line_again(self):
+        self.begin()
+        start = self.read("position")
+        for keys in (["app/1"], ["app/2", "app/3", "app/4"], ["app/5"]):
+            self.store({key.encode(): b"" for key in keys})
+        for taken, again in enumerate(("app/1", "app/1", "app/2", "app/2", "app/2", "app/5")):
+            for is_watch_killed in (False, True):
+                with self.subTest(taken=taken, is_watch_killed=is_watch_killed):
+                    self.write("position", start)
+                    watch = self.start(*RESUME)
+                    self.assertEqual(self.keys(watch, taken),
+                                     [f"app/{i + 1}" for i in range(taken)])
+                    if is_watch_killed:
+                        watch.kill()
+                    watch.stdout.close()
+                    if taken == 5:
+                        watch.terminate()  # an idle watch takes seconds to miss its reader
+                    watch.wait(WAIT_SECONDS)
+                    watch = self.start(*RESUME)
+                    first = self.keys(watch, 1)[0]
+                    watch.kill()
+                    watch.wait()
+                    self.assertLessEqual(first, again)
+                    if not is_watch_killed and taken in (1, 4, 5):
+                        self.assertEqual(first, again)
+
+    def test_a_command_that_fails_gets_its_whole_revision_again(self):
+        self.begin()
+        self.store({b"app/1": b""})
+        self.store({b"app/2": b"", b"app/3": b""})
+        self.store({b"app/4": b""})
+        for failing in ("app/3", "app/4"):
+            script = f'echo $ETCD_WATCH_KEY >>seen; test $ETCD_WATCH_KEY != \\"{failing}\\"'
+            self.assertEqual(self.run_ctl(*RESUME, "--", "sh", "-c", script).returncode, 1)
+        self.assertEqual(re.findall(rb"\d", self.read("seen")), b"1 2 3 2 3 4".split())
+
+    def test_output_that_cannot_be_written_does_not_count(self):
+        self.begin()
+        before = self.position()
+        self.store({b"app/1": b""})
+        with open("/dev/full", "wb") as full:
+            watch = self.start(*RESUME, stdout=full)
+        self.assertIn(b"cannot write the output", watch.communicate(timeout=WAIT_SECONDS)[1])
+        self.assertEqual(self.position(), before)
+
+    def test_a_compaction_of_unseen_changes_is_an_error_at_every_start(self):
+        self.store({b"app/1": b""})
+        self.begin()
+        self.call("kv/deleterange", key=b64(b"app/1"))
+        self.call("kv/compaction", revision=self.revision(), physical=True)
+        # The deletion is in the compaction's own revision. It is shown, or its loss is reported.
+        start = self.read("position")
+        done = self.run_ctl(*RESUME, "--", "false")
+        self.assertRegex(done.stdout + done.stderr, b'"DELETE"|a compaction has removed')
+        self.call("kv/compaction", revision=self.store({b"other": b""}))
+        for _ in range(2):
+            self.assertIn("a compaction has removed the changes", self.refused(5, *RESUME))
+        self.assertEqual(self.read("position"), start)
+
+    def test_a_quiet_watch_moves_its_position_and_prints_nothing(self):
+        if "storageVersion" not in self.call("maintenance/status"):
+            self.skipTest("this server's responses to progress requests may overtake events")
+        self.begin()
+        revision = self.store({b"other": b""})
+        watch = self.start(*RESUME)
+        self.wait_for(lambda: self.position() == revision + 1)
+        self.store({b"app/1": b""})
+        self.assertEqual(self.keys(watch, 1), ["app/1"])
+
+    def test_a_file_of_another_watch_is_refused_and_kept(self):
+        self.begin()
+        good = self.read("position")
+        self.assertIn('a watch of the keys from "app/" to "app0", not of the key "app/"',
+                      self.refused(3, "watch", "app/", "--resume=position"))
+        for content, expected in (
+                (re.sub(rb"cluster \w+", b"cluster 1", good), "belongs to cluster 1, but"),
+                (re.sub(rb"revision \d+", b"revision 99999", good), "it is new or was restored"),
+                (good[:30], "is damaged"), (b"my notes\n", "not written by watch --resume")):
+            self.write("position", content)
+            self.assertIn(expected, self.refused(3, *RESUME))
+            self.assertEqual(self.read("position"), content)
+        self.assertIn("regular file", self.refused(3, "watch", "a", "--resume=."))
+        self.assertIn("could not open", self.refused(1, "watch", "a", "--resume=none/position"))
+        self.refused(128, "watch", "-i", "--resume=other")
+
+
+if __name__ == "__main__":
+    main()

@@ -79,13 +79,14 @@ void add_flags(ManPage& page, const cli::Command& command) {
 }
 
 // A subsection for the command, and for each command below it.
-void add_command(ManPage& page, const cli::Command& command) {
+void add_command(ManPage& page, cli::Command& command) {
   page.subsection(command.path());
   if (command.children().empty()) page.literal(usage_line(command));
   page.paragraph(description(command));
   add_flags(page, command);
-  if (!command.about().examples.empty()) page.literal(command.about().examples);
-  for (const cli::Command* child : children_in(command, Group::none)) add_command(page, *child);
+  const std::string& examples = command.about().examples;
+  if (!examples.empty()) page.literal(with_name(examples, command.root().name()));
+  for (cli::Command* child : children_in(command, Group::none)) add_command(page, *child);
 }
 
 }  // namespace
@@ -135,12 +136,16 @@ std::string manual_page(cli::Command& root) {
   page.section("Synopsis");
   page.literal(root.name() + " [command] [flags]");
   page.section("Flags of every command");
-  page.paragraph(
-      "Each can also be given as an environment variable: --endpoints as ETCDCTL_ENDPOINTS.");
+  // etcdutl reads no variables.
+  if (std::ranges::count(root.own_flags(), "endpoints", &Flag::name) > 0) {
+    page.paragraph(
+        "Each can also be given as an environment variable: --endpoints as ETCDCTL_ENDPOINTS.");
+  }
   add_flags(page, root);
   for (const char* heading : kHeadings) {
-    page.section(heading);
-    for (const cli::Command* command : children_in(root, heading)) add_command(page, *command);
+    const std::vector<cli::Command*> commands = children_in(root, heading);
+    if (!commands.empty()) page.section(heading);
+    for (cli::Command* command : commands) add_command(page, *command);
   }
   page.section("See also");
   page.paragraph("quorate(1)");

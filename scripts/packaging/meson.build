@@ -1,7 +1,12 @@
 # The files that `meson install` installs besides the programs, in Debian's locations.
 installed = [quorate, quoratectl, wal_dump]
 
-foreach page, program : {'quorate.1' : print_server_manual, 'quoratectl.1' : print_ctl_manual}
+foreach page, program : {
+  'quorate.1' : print_server_manual,
+  'quoratectl.1' : print_ctl_manual,
+  # Debian's later etcd packages own the name etcdutl.1.
+  'quoratectl-etcdutl.1' : [print_ctl_manual, 'etcdutl'],
+}
   installed += custom_target(
     page,
     output : page,

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 """Installs the package in a fresh Debian with systemd as docs/installation.md says, and uses,
-upgrades and removes it, alone and beside Debian's etcd.
+upgrades and removes it. Moves Debian's etcd to Quorate and back.
 
     debian_test.py --source DIR [--earlier PACKAGE]
 
@@ -42,6 +42,23 @@ def make_next_version(package, to):
                        stdout=subprocess.DEVNULL)
 
 
+def make_etcdutl_package(to):
+    """Has the files that the etcd of later releases of Debian adds."""
+    with tempfile.TemporaryDirectory() as directory:
+        for path, text in {
+            "DEBIAN/control": "Package: etcdutl\nVersion: 1\nArchitecture: all\n"
+                              "Maintainer: Quorate <quorate@localhost>\nDescription: a test\n",
+            "usr/bin/etcdutl": "#!/bin/sh\necho of Debian\n",
+            "usr/share/man/man1/etcdutl.1.gz": "",
+        }.items():
+            file = Path(directory, path)
+            file.parent.mkdir(parents=True)
+            file.write_text(text)
+            file.chmod(0o755)
+        subprocess.run(["dpkg-deb", "-b", "-Zgzip", directory, to], check=True,
+                       stdout=subprocess.DEVNULL)
+
+
 class Debian(unittest.TestCase):
     source = earlier = None
 
@@ -59,11 +76,11 @@ class Debian(unittest.TestCase):
             shutil.copy(package, home / "upgrade.deb")
         else:
             make_next_version(package, home / "upgrade.deb")
+        make_etcdutl_package(home / "etcdutl.deb")
         # The booted system reaches no network.
         DebianSystem(cls.original).run(
             "apt-get install --download-only ./upgrade.deb etcd-server etcd-client")
-        steps = Page(cls.source, "docs/installation.md").steps()
-        cls.commands = [line for step in steps for line in step.text.splitlines()]
+        cls.blocks = [step.text for step in Page(cls.source, "docs/installation.md").steps()]
 
     def setUp(self):
         root = self.original.with_name(self._testMethodName)
@@ -74,10 +91,8 @@ class Debian(unittest.TestCase):
         self.system.boot()
 
     def run_from_page(self, begin):
-        commands = [line for line in self.commands if line.startswith(begin)]
-        self.assertTrue(commands, begin)
-        for command in commands:
-            self.run_in(command)
+        block, = (block for block in self.blocks if block.startswith(begin))
+        self.run_in("set -e\n" + block)
 
     def meaning(self, name):
         return self.run_in(f"readlink -f /usr/bin/{name}").strip()
@@ -110,25 +125,64 @@ class Debian(unittest.TestCase):
         self.run_in("apt install ./upgrade.deb")
         self.check_data()
 
-    def test_beside_debians_etcd(self):
+    def service_program(self):
+        process = self.run_in("systemctl show --value --property MainPID etcd").strip()
+        return self.run_in(f"readlink /proc/{process}/exe").strip()
+
+    def test_debians_etcd_moves_and_goes_back(self):
         self.run_in("apt install etcd-server etcd-client")
+        self.run_in("echo ETCD_ENABLE_V2=true >>/etc/default/etcd; systemctl restart etcd")
+        self.run_in("etcdctl put colour blue && ETCDCTL_API=2 etcdctl set shape round")
+        members = self.run_in("etcdctl member list")
         self.run_from_page("apt install")
         for name in ("etcd", "etcdctl"):
             self.assertEqual(self.meaning(name), f"/usr/bin/{name}.debian")
-        self.assertIn("3.4", self.run_in("curl -s http://localhost:2379/version"))
-        self.run_in("systemctl stop etcd; mv /var/lib/etcd/default /var/lib/etcd/old")
-        self.run_from_page("update-alternatives")
-        self.run_in("systemctl start etcd")
-        self.assertEqual(self.run_in("ETCDCTL_API=3 etcdctl.debian put colour blue"), "OK\n")
-        self.assertEqual(self.run_in("etcdctl get colour"), "colour\nblue\n")
+        self.assertEqual(self.service_program(), "/usr/bin/etcd.debian")
+
+        self.run_from_page("update-alternatives --set etcd ")
+        self.assertEqual(self.service_program(), "/usr/bin/quorate")
+        self.assertEqual(self.run_in("etcdctl member list"), members)
+        self.check_data()
+        self.run_in("etcdctl put size large && ETCDCTL_API=2 etcdctl set weight light")
+        self.run_from_page("update-alternatives --set etcdctl ")
+        # The service quorate must not take the port, neither at an upgrade nor at a boot.
+        self.run_in("apt install ./upgrade.deb")
+        self.system.shut_down()
+        self.system.boot()
+        self.assertEqual(self.service_program(), "/usr/bin/quorate")
         self.assertEqual(self.meaning("etcdctl"), "/usr/bin/quoratectl")
-        self.assertIn("table.db", self.run_in("ls /var/lib/etcd/default/member"))
-        self.run_in("systemctl stop etcd; rm -r /var/lib/etcd/default")
-        self.run_in("mv /var/lib/etcd/old /var/lib/etcd/default; apt purge quorate")
+        self.check_data()
+
+        self.run_from_page("systemctl stop etcd")
+        self.assertEqual(self.service_program(), "/usr/bin/etcd.debian")
+        self.check_data()
+        self.run_in("apt purge quorate && systemctl restart etcd")
         for name in ("etcd", "etcdctl"):
             self.assertEqual(self.meaning(name), f"/usr/bin/{name}")
-        self.run_in("systemctl start etcd")
-        self.assertIn("3.4", self.run_in("curl -s http://localhost:2379/version"))
+        self.assertEqual(self.run_in("etcdctl member list"), members)
+        self.assertEqual(self.run_in("etcdctl get size"), "size\nlarge\n")
+        self.assertEqual(self.run_in("ETCDCTL_API=2 etcdctl get weight"), "light\n")
+
+    def test_etcdutl(self):
+        page = "/usr/share/man/man1/etcdutl.1.gz"
+        self.run_from_page("apt install")
+        self.run_in("etcdctl put colour blue && etcdctl snapshot save saved.db")
+        self.assertIn("etcdutl version", self.run_in("etcdutl version"))
+        self.assertIn('"totalKey"', self.run_in("etcdutl snapshot status saved.db -w json"))
+        self.assertIn(".TH ETCDUTL 1 ", self.run_in(f"zcat {page}"))
+
+        self.run_in("apt install ./etcdutl.deb")
+        self.assertEqual(self.meaning("etcdutl"), "/usr/bin/quoratectl")
+        self.assertIn("etcdutl.debian", self.run_in("update-alternatives --list etcdutl"))
+        self.run_in("apt purge quorate")
+        self.assertEqual(self.run_in("etcdutl"), "of Debian\n")
+        self.run_from_page("apt install")
+        self.assertEqual(self.run_in("etcdutl"), "of Debian\n")
+        self.run_from_page("update-alternatives --set etcdctl ")
+        self.assertIn("etcdutl version", self.run_in("etcdutl version"))
+        self.run_in("apt purge quorate etcdutl")
+        self.assertEqual(self.run_in("find /usr /etc -name '*etcdutl*'"), "")
+        self.assertEqual(self.run_in("dpkg-divert --list '*etcd*'"), "")
 
 
 def main():

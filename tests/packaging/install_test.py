@@ -58,6 +58,15 @@ class Install(unittest.TestCase):
             page = self.installed(f"{self.prefix}/share/man/man1/{name}.1").read_text()
             self.assertTrue(page.startswith(f".TH {name.upper()} 1 "))
 
+    def test_etcdutl_has_a_manual_page_of_its_own_commands(self):
+        page = self.installed(f"{self.prefix}/share/man/man1/quoratectl-etcdutl.1").read_text()
+        self.assertTrue(page.startswith(".TH ETCDUTL 1 "))
+        for command in ("snapshot restore", "defrag", "hashkv", "migrate"):
+            self.assertIn(f'.SS "etcdutl {command}"', page)
+        self.assertNotIn("quoratectl", page)
+        self.assertNotIn("ETCDCTL_", page.partition(".SS ")[0])
+        self.assertNotRegex(page, r"(?m)^\.SH .*\n\.SH ", "a section is empty")
+
     def test_bash_completes_commands(self):
         script = self.installed(self.prefix + "/share/bash-completion/completions/quoratectl")
         words = f""". {script}

@@ -48,7 +48,7 @@ NOT_RUN = {
 }
 # They change the system, as root; tests/packaging runs them in a directory or system of its own.
 INSTALLS = ("apt ", "sudo apt ", "meson ", "sudo tar ", "systemctl ", "systemd-sysusers",
-            "update-alternatives ")
+            "update-alternatives ", "quoratectl migrate to-etcd --data-dir /var/lib/")
 # Commands that the test replaces.
 STAND_INS = {
     # The program under test instead of a fresh optimised build.

@@ -16,12 +16,14 @@ TYPE_A, TYPE_SRV = 1, 33
 INSIDE = "QUORATE_OWN_NAMES"  # the folder of files, in the environment of the second run
 
 
-def run_inside(main):
-    """Runs `main` in the namespaces. Returns the exit status of the whole program."""
+def run_inside(main, options=()):
+    """Runs `main` in the namespaces, with further `options` of unshare. Returns the exit status of
+    the whole program."""
     if INSIDE in os.environ:
         return main()
     folder = tempfile.mkdtemp(prefix="quorate-names-")
-    command = ["unshare", "--net", "--mount"] + ([] if os.geteuid() == 0 else ["--map-root-user"])
+    command = ["unshare", "--net", "--mount", *options]
+    command += [] if os.geteuid() == 0 else ["--map-root-user"]
     try:
         if subprocess.run([*command, "true"], capture_output=True, check=False).returncode != 0:
             print("skipped: no namespaces for network and mounts here")

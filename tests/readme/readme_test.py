@@ -49,6 +49,8 @@ NOT_RUN = {
 # They change the system, as root; tests/packaging runs them in a directory or system of its own.
 INSTALLS = ("apt ", "sudo apt ", "meson ", "sudo tar ", "systemctl ", "systemd-sysusers",
             "update-alternatives ", "quoratectl migrate to-etcd --data-dir /var/lib/")
+# All their commands change the system. tests/kubernetes runs them on nodes of its own.
+PAGES_NOT_RUN = ("docs/kubernetes.md",)
 # Commands that the test replaces.
 STAND_INS = {
     # The program under test instead of a fresh optimised build.
@@ -305,7 +307,8 @@ def check_all(args):
             yield str(failure)
     for name in set(args.page) - set(names):
         yield f"there is no page {name}"
-    wanted = [page for page in pages if not args.page or page.name in args.page]
+    wanted = [page for page in pages
+              if page.name not in PAGES_NOT_RUN and (not args.page or page.name in args.page)]
     with ThreadPoolExecutor(PAGES_AT_A_TIME) as pool:
         yield from filter(None, pool.map(lambda page: run_page(args, page), wanted))
 

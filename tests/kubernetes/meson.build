@@ -1,0 +1,8 @@
+# Kubernetes' API server and controllers on three members, set up by kubeadm.
+test(
+  'kubernetes',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('kubernetes_test.py'), '--source', meson.project_source_root()],
+  suite : 'on-demand',
+  timeout : 1800,
+)

@@ -81,7 +81,7 @@ LIBRARIES = {
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " common/cli ctl/browse ctl/transfer scripts/packaging/static server/config"
             " server/membership",
-    "google/protobuf": "common common/json server server/v3 server/metrics",
+    "google/protobuf": "common common/json server server/auth server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http"

@@ -12,6 +12,8 @@
 namespace quorate::ctl::migrate {
 namespace {
 
+constexpr int kMinorWithPlainPasswords = 4;
+
 // A command that takes a survey, and then does something with it.
 class GuideCommand final : public v3::ClientCommand {
  public:
@@ -73,6 +75,12 @@ Outcome<> finish_move(v3::Context& context, const Survey& survey) {
     context.out() << fmt::format("The cluster version is 3.{} already.\n", before);
   } else {
     context.out() << fmt::format("The cluster version has risen from 3.{} to 3.{}.\n", before, now);
+  }
+  if (before == kMinorWithPlainPasswords) {
+    context.out()
+        << "At version 3.4, the members wrote new passwords into their write-ahead logs "
+           "in plain text.\n"
+           "If the cluster has users, change their passwords now: `quoratectl user passwd NAME`.\n";
   }
   return {};
 }

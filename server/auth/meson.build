@@ -25,6 +25,8 @@ secrets_dep = declare_dependency(
 auth_lib = static_library(
   'auth',
   'authorizer.cc',
+  'go_message.cc',
+  'grant.cc',
   'identify.cc',
   'interval_set.cc',
   'records.cc',

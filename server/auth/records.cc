@@ -6,6 +6,7 @@
 #include "common/byte_order.h"
 #include "common/parse_message.h"
 #include "proto/auth.pb.h"
+#include "server/auth/go_message.h"
 
 namespace quorate::auth {
 namespace {
@@ -63,7 +64,7 @@ std::string encode_revision(AuthRevision revision) {
 
 Result<User> decode_user(std::string_view key, std::string_view value) {
   authpb::User message;
-  if (!parse_message(value, message)) return damaged("user", key);
+  if (!parse_go_message(value, message)) return damaged("user", key);
   if (key.empty() || message.name() != key) return damaged("user", key);
   User user{message.password(),
             {message.roles().begin(), message.roles().end()},

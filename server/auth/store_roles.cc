@@ -4,17 +4,13 @@
 
 #include "proto/rpc.pb.h"
 #include "server/auth/errors.h"
+#include "server/auth/grant.h"
 #include "server/auth/store.h"
 
 namespace quorate::auth {
 namespace {
 
 constexpr std::string_view kOpenEnd{"\0", 1};
-
-bool is_range(const std::string& key, const std::string& range_end) {
-  if (key.empty()) return false;
-  return range_end.empty() || range_end == kOpenEnd || key < range_end;
-}
 
 auto with_key(std::vector<Permission>& permissions, const std::string& key) {
   return std::ranges::equal_range(permissions, key, {}, &Permission::key);
@@ -60,9 +56,8 @@ Status Store::apply(const etcdserverpb::AuthRoleDeleteRequest& request) {
 
 Status Store::apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request) {
   thread_checker_.check();
-  if (!request.has_perm()) return permission_not_given();
+  if (Status valid = check_grant(request); !valid) return valid;
   const auto& perm = request.perm();
-  if (!is_range(perm.key(), perm.range_end())) return invalid_management();
   const auto found = roles_.find(request.name());
   if (found == roles_.end()) return role_not_found();
   grant(found->second.permissions,

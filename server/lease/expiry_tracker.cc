@@ -33,8 +33,8 @@ TimerWheel::Tick tick_until(Steady now) {
 // checkpoint.
 constexpr std::uint8_t kManyCheckpoints = 255;
 
-seconds known_remaining(const Record& record) {
-  return seconds{record.remaining > 0 ? record.remaining : record.ttl};
+seconds known_remaining(const Record& record, std::int64_t ttl_min) {
+  return seconds{record.remaining > 0 ? record.remaining : std::max(record.ttl, ttl_min)};
 }
 
 }  // namespace
@@ -49,7 +49,8 @@ void ExpiryTracker::promote(Steady now, milliseconds extension) {
   is_primary_ = true;
   for (Slot slot = 0; slot < lease_table_.slot_count(); ++slot) {
     if (!lease_table_.is_used(slot)) continue;
-    start(slot, later(later(now, known_remaining(lease_table_.at(slot))), extension));
+    start(slot,
+          later(later(now, known_remaining(lease_table_.at(slot), options_.ttl_min)), extension));
   }
 }
 
@@ -67,12 +68,13 @@ Renewal ExpiryTracker::renew(LeaseId id, Steady now) {
   if (!slot) return {};
   if (is_overdue(*slot, now)) return {Renewal::State::ended};
   const Record& record = lease_table_.at(*slot);
+  const std::int64_t ttl = std::max(record.ttl, options_.ttl_min);
   Steady& end = lifetimes_[*slot].end;
   // Never move the end before the one that promote() set: an old leader that does not know yet that
   // it was replaced may still renew the lease.
-  end = std::max(end, later(now, seconds{std::max(record.ttl, options_.ttl_min)}));
+  end = std::max(end, later(now, seconds{ttl}));
   const bool has_checkpoint = record.remaining > 0 || lifetimes_[*slot].checkpoints_under_way > 0;
-  return {Renewal::State::renewed, record.ttl, has_checkpoint};
+  return {Renewal::State::renewed, ttl, has_checkpoint};
 }
 
 std::optional<std::int64_t> ExpiryTracker::remaining(LeaseId id, Steady now) const {
@@ -201,7 +203,7 @@ bool ExpiryTracker::is_overdue(Slot slot, Steady now) const {
 // The next leader would run the lease for the remaining TTL in the lease table, which exceeds the
 // true remainder. A checkpoint is due when the excess reaches one interval.
 Steady ExpiryTracker::next_checkpoint(Slot slot) const {
-  const seconds known = known_remaining(lease_table_.at(slot));
+  const seconds known = known_remaining(lease_table_.at(slot), options_.ttl_min);
   const seconds interval = options_.checkpoint_interval;
   if (interval == seconds{0} || known <= interval) return Steady::max();
   return lifetimes_[slot].end - (known - interval);

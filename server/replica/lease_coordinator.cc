@@ -264,10 +264,14 @@ void LeaseCoordinator::give_up_look_ups() {
 }
 
 // `remaining` comes from the leader. The granted TTL and the keys come from the local lease table.
+// etcd raises a short TTL when it applies the grant, each member by its own flags. We store the TTL
+// of the entry, so that our members stay equal, and raise it wherever it is used.
 LeaseView LeaseCoordinator::view(LeaseId id, std::optional<std::int64_t> remaining) const {
   const auto& lease_table = core_.state.leases().lease_table();
   LeaseView lease{.remaining = remaining};
-  if (const auto record = lease_table.find(id)) lease.granted = record->ttl;
+  if (const auto record = lease_table.find(id)) {
+    lease.granted = std::max(record->ttl, core_.config.lease_ttl_min);
+  }
   lease_table.visit_keys(id, [&](std::string_view key) { lease.keys.emplace_back(key); });
   return lease;
 }

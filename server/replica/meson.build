@@ -31,6 +31,7 @@ replica_lib = static_library(
   'members/dialect.cc',
   'members/member_changes.cc',
   'propose/pending.cc',
+  'apply/plain_passwords.cc',
   'apply/prepared_rows.cc',
   'propose/proposal_queue.cc',
   'members/publication.cc',

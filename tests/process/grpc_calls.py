@@ -63,6 +63,11 @@ class Client:
         call = self._open(self._channel.unary_unary, method)
         return call.future(request or {}, **self._options(options))
 
+    def call_with_bytes(self, method, request, **options):
+        """For a request that the library would not encode. Returns the response's bytes."""
+        call = self._channel.unary_unary(messages.full_method(method))
+        return call(request, **self._options(options))
+
     def stream(self, method, *requests, **options):
         """An iterator over the responses."""
         call = self._open(self._channel.stream_stream, method)

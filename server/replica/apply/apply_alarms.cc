@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "common/version.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/apply/state_machine.h"
 #include "server/replica/errors.h"
@@ -11,7 +12,10 @@ namespace quorate::replica {
 Status StateMachine::check_alarms(const Request& request) const {
   if (alarms_.is_raised(etcdserverpb::CORRUPT) && is_blocked_by_corrupt_alarm(request))
     return corrupt();
-  if (alarms_.is_raised(etcdserverpb::NOSPACE) && needs_space(request)) return no_space();
+  if (!alarms_.is_raised(etcdserverpb::NOSPACE)) return {};
+  // Since 3.6.14, etcd also counts the puts in nested transactions.
+  const bool counts_nested = minor_of(cluster_version_) >= 6;
+  if (needs_space(request) || (counts_nested && space_cost(request) > 0)) return no_space();
   return {};
 }
 
@@ -23,7 +27,8 @@ Result<Applied> StateMachine::run(const Work& /*work*/, const etcdserverpb::Alar
     case AlarmRequest::GET:
       return applied(alarms_.list(alarm.type));
     case AlarmRequest::ACTIVATE:
-      if (alarm.type == etcdserverpb::NONE) break;
+      // etcd 3.4 stores even this alarm, which blocks nothing.
+      if (alarm.type == etcdserverpb::NONE && minor_of(cluster_version_) != 4) break;
       if (!alarms_.has(alarm)) raise(alarm);
       return applied(std::vector{alarm});
     case AlarmRequest::DEACTIVATE:

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "common/version.h"
 #include "proto/raft.pb.h"
 #include "server/membership/member_json.h"
 #include "server/replica/apply/cluster_keys.h"
@@ -93,7 +94,9 @@ Status StateMachine::change_members(const raftpb::ConfChange& change) {
   } else {
     parsed->member.is_learner = change.type() == raftpb::ConfChangeAddLearnerNode;
     // An entry without a limit comes from a version whose members each apply their own flag.
-    const std::size_t learners_max = parsed->learners_max.value_or(options_.learners_max);
+    // etcd 3.4 has no such flag. At 3.5, the entry may be that of an earlier release of Quorate.
+    const std::size_t learners_max =
+        parsed->learners_max.value_or(minor_of(cluster_version_) == 4 ? 1 : options_.learners_max);
     status = members_.add(std::move(parsed->member), learners_max);
   }
   if (!status) return status;

@@ -9,6 +9,7 @@
 #include "common/parse_message.h"
 #include "common/wire.h"
 #include "proto/raft.pb.h"
+#include "server/auth/go_message.h"
 #include "server/replica/apply/cluster_keys.h"
 
 namespace quorate::replica {
@@ -63,7 +64,7 @@ bool parse_as(std::string_view bytes, Request& out) {
     request = parse_txn(bytes);
     return request != nullptr;
   } else {
-    return parse_message(bytes, request);
+    return auth::parse_go_message(bytes, request);
   }
 }
 

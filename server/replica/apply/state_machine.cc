@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "server/replica/apply/conf_state_json.h"
+#include "server/replica/apply/plain_passwords.h"
 #include "server/replica/apply/translate.h"
 
 namespace quorate::replica {
@@ -43,8 +44,9 @@ Result<Applied> StateMachine::apply(const Work& work) {
   if (allowed) allowed = check_alarms(command.request);
   if (allowed && options_.marks_entries) mark(work);
   const auto run_it = [&](const auto& request) { return run(work, request); };
-  Result<Applied> result =
-      allowed ? std::visit(run_it, command.request) : Result<Applied>{allowed.error()};
+  const auto hashed = with_missing_hash(command.request, cluster_version_, options_.hash_password);
+  Result<Applied> result = allowed ? std::visit(run_it, hashed ? *hashed : command.request)
+                                   : Result<Applied>{allowed.error()};
   counters_.applies.count(command.request.index(), result.has_value());
   return result;
 }

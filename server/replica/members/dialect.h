@@ -6,19 +6,36 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 
 #include "server/replica/apply/state_machine.h"
 
 namespace quorate::replica {
 
-// etcd 3.6 and later crash on a v2 request in the log. An error if such an etcd may be a member.
+// etcd 3.6 and later have no v2 store. An error if such an etcd may be among the started members.
 [[nodiscard]] Status may_propose_v2(const StateMachine& state);
+
+// Such an etcd also crashes on a v2 request in the log, and it gets entries before it has said who
+// it is. So wherever it can be a member, the entry has a form that it passes over.
+[[nodiscard]] Command make_v2_command(const StateMachine& state, MemberId self,
+                                      v2store::Command request);
+
+// Before 3.7, etcd parses more strictly than we do, and crashes on an entry that it cannot parse.
+// Encodes the request as we understood it. Nothing if the client's own bytes may go into the log.
+[[nodiscard]] std::optional<std::string> encoded_for_etcd(const StateMachine& state,
+                                                          const Request& request);
+
+// The identity for the entry's header. We let root revoke a lease with an old auth revision, and
+// etcd before 3.4.27 and 3.5.10 does not. So such an entry gets a revision that never becomes old.
+[[nodiscard]] auth::Identity identity_for_etcd(const StateMachine& state, auth::Identity who,
+                                               const Request& request);
 
 // etcd 3.4 ignores the hash of a password, and would give the user the empty password. True if the
 // entry must hold the password beside its hash.
 [[nodiscard]] bool needs_plain_passwords(const StateMachine& state);
 
 // The limit for a new learner. Before 3.6, etcd refuses a second learner whatever the entry says.
+// That includes an etcd that finds the entry in its log after `migrate to-etcd`.
 [[nodiscard]] std::size_t learner_limit(const StateMachine& state, std::size_t configured);
 
 // Before 3.7, an etcd that has not proposed a transaction drops the ranges of its two branches

@@ -39,8 +39,14 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
   member.is_learner = kind == membership::MemberKind::learner;
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
-    const membership::MemberChange change{member, false,
-                                          learner_limit(core_.state, core_.config.learners_max)};
+    const std::size_t limit = learner_limit(core_.state, core_.config.learners_max);
+    // Clients compare the text of a refusal with etcd's, so only the log can say more.
+    if (limit < core_.config.learners_max) {
+      core_.log.warn(
+          "--max-learners has no effect below cluster version 3.6; for a second learner, first run "
+          "`quoratectl migrate finish`");
+    }
+    const membership::MemberChange change{member, false, limit};
     return propose(call.id(), make_change(raftpb::ConfChangeAddLearnerNode, change),
                    std::move(done));
   }

@@ -9,6 +9,7 @@
 #include "server/replica/apply_loop.h"
 #include "server/replica/consensus.h"
 #include "server/replica/errors.h"
+#include "server/replica/members/dialect.h"
 #include "server/replica/members/member_changes.h"
 #include "server/replica/members/member_update.h"
 #include "server/replica/propose/quota.h"
@@ -49,7 +50,10 @@ void Proposer::propose(auth::Identity who, Request request, std::string_view wir
     grant->set_ttl(core_.config.lease_ttl_min);
     wire = raised = grant->SerializeAsString();
   }
-  admit({call.id(), std::move(who)}, std::move(request), wire, std::move(done));
+  const auto encoded = encoded_for_etcd(core_.state, request);
+  if (encoded) wire = *encoded;
+  CommandHeader header{call.id(), identity_for_etcd(core_.state, std::move(who), request)};
+  admit(std::move(header), std::move(request), wire, std::move(done));
 }
 
 void Proposer::admit(CommandHeader header, Request request, std::string_view wire,
@@ -79,7 +83,7 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   if (admitted) admitted = parts_.quota.admit(request);
   if (!admitted) return done(admitted.error());
   if (request.operation != v2store::Operation::expire) request.time = core_.clock.wall();
-  enqueue(make_command(std::move(request)),
+  enqueue(make_v2_command(core_.state, core_.config.id, std::move(request)),
           [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
             if (!result) return done(result.error());
             done(std::get<V2Outcome>(std::move(result->outcome)));

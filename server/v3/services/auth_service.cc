@@ -1,7 +1,11 @@
 #include "server/v3/services/auth_service.h"
 
+#include <array>
 #include <utility>
 
+#include "common/json/base64.h"
+#include "server/auth/grant.h"
+#include "server/auth/secret_source.h"
 #include "server/replica/members/dialect.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
@@ -105,14 +109,21 @@ void add_user(Services& services, const CallPtr& call, AuthUserAddRequest reques
   propose_hashed<Response>(services, call, std::move(request));
 }
 
+std::string unknown_password() {
+  std::array<unsigned char, 24> bytes{};
+  auth::SystemSecrets{}.fill(bytes);
+  std::string password;
+  json::append_base64(std::string(bytes.begin(), bytes.end()), password);
+  return password;
+}
+
+// The empty password means that nobody can log in as the user any more, as in etcd 3.5 and later.
+// etcd 3.4 would let everybody log in, so the entry gets a password that nobody knows.
 void change_password(Services& services, const CallPtr& call,
                      AuthUserChangePasswordRequest request) {
   using Response = etcdserverpb::AuthUserChangePasswordResponse;
-  if (!request.password().empty()) {
-    return hash_and_propose<Response>(services, call, std::move(request));
-  }
-  // No hash: nobody can log in as the user any more, as in etcd.
-  propose_hashed<Response>(services, call, std::move(request));
+  if (request.password().empty()) request.set_password(unknown_password());
+  hash_and_propose<Response>(services, call, std::move(request));
 }
 
 // A client that knows the password of such a user can enable authentication and save a snapshot.
@@ -242,8 +253,12 @@ void auth_role_delete(Services& services, const CallPtr& call, std::string_view 
 }
 
 void auth_role_grant_permission(Services& services, const CallPtr& call, std::string_view message) {
-  change<etcdserverpb::AuthRoleGrantPermissionRequest,
-         etcdserverpb::AuthRoleGrantPermissionResponse>(services, call, message);
+  using Response = etcdserverpb::AuthRoleGrantPermissionResponse;
+  etcdserverpb::AuthRoleGrantPermissionRequest request;
+  if (!may_change(services, *call, message, request)) return;
+  // Applying would refuse it too. But etcd before 3.4.25 and 3.5.8 would grant it, or crash.
+  if (const Status valid = auth::check_grant(request); !valid) return call->fail(valid.error());
+  propose_change<Response>(services, call, std::move(request), message);
 }
 
 void auth_role_revoke_permission(Services& services, const CallPtr& call,

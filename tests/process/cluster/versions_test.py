@@ -193,7 +193,8 @@ def check_way_back(world):
     await_version(world.members, world.minor)
     world.add_etcd("e2")
     world.remove_etcd()
-    world.ctl("migrate", "finish")
+    said = world.ctl("migrate", "finish")
+    expect(f"whether {said} warns of passwords", "in plain text" in said, world.minor == 4)
     await_version(world.members, NEWEST)
     ask(world.members[0], "GET", "/", quorum="true")
     for minor in range(NEWEST - 1, world.minor - 1, -1):

@@ -54,12 +54,13 @@ class Client(threading.Thread):
         self.rng = random.Random(seed)
         self.error = None
         self.must_stop = threading.Event()
+        self.pause = 0  # seconds between requests
         self._members = members
         self._connection = None
 
     def run(self):
         try:
-            while not self.must_stop.is_set():
+            while not self.must_stop.wait(self.pause):
                 self.work()
         except Exception as error:  # Crowd.check() raises it in the main thread
             self.error = error
@@ -144,17 +145,19 @@ class Watcher(Client):
 
 
 class Crowd:
-    """Runs several watchers, writers and readers."""
+    """Runs several watchers, writers and readers, and the clients in `others`."""
 
-    def __init__(self, members, seed):
+    def __init__(self, members, seed, pause=0, others=()):
         self.ledger = Ledger()
         self.watchers = [Watcher(members, self.ledger, seed + i) for i in range(2)]
         self._clients = [
             *self.watchers,
             *(Writer(members, self.ledger, seed + 10 + i) for i in range(3)),
             *(Reader(members, self.ledger, seed + 20 + i) for i in range(2)),
+            *others,
         ]
         for client in self._clients:
+            client.pause = client.pause or pause
             client.start()
 
     def check(self):

@@ -49,6 +49,8 @@ def make_networks():
 class Machine(ClusterMember):
     """A member whose disk can be filled and whose peer network can be disconnected."""
 
+    disk_bytes = DISK_BYTES
+
     def __init__(self, program, directory, name, *flags):
         super().__init__(program, directory, name, SMALL_LOG, *flags)
         number = ord(name) - ord("a") + 1
@@ -58,8 +60,8 @@ class Machine(ClusterMember):
         self.peer_url = f"http://10.9.1.{number}:2380"
         self._disk = self.directory
         os.mkdir(self._disk, 0o700)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={DISK_BYTES}", "tmpfs",
-                        self._disk], check=True)
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={self.disk_bytes}",
+                        "tmpfs", self._disk], check=True)
         self.directory = os.path.join(self._disk, "data")
         self._others = os.path.join(self._disk, "others")
         # This process keeps the member's network namespace alive.

@@ -12,7 +12,7 @@ FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 
 def connect(member):
-    return http.client.HTTPConnection("127.0.0.1", member.port, timeout=WAIT_SECONDS)
+    return http.client.HTTPConnection(member.host, member.port, timeout=WAIT_SECONDS)
 
 
 def ask_on(connection, method, key, **parameters):

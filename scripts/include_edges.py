@@ -48,7 +48,7 @@ FOLDERS = {
                       " server/peer server/replica server/v2/auth server/v2/store",
     "server/v3": "common common/grpc common/json proto server/auth server/concurrency"
                  " server/http server/inspect server/lease server/membership server/metrics"
-                 " server/mvcc server/net server/replica server/watch",
+                 " server/mvcc server/net server/replica server/ui server/watch",
     "server/wal": "common proto server/raft",
     # The wiring, and the periodic tasks.
     "server": "common common/dial common/http proto server/auth server/backend server/backup"

@@ -48,7 +48,7 @@ def is_cpp(path: str) -> bool:
 def is_source(path: str) -> bool:
     """True for the hand-written files that lint checks."""
     name = os.path.basename(path)
-    return (is_cpp(path) or path.endswith((".py", ".sh")) or name == "meson.build"
+    return (is_cpp(path) or path.endswith((".py", ".sh", ".js", ".css")) or name == "meson.build"
             or os.path.dirname(path) in ("scripts", ".ci"))
 
 

@@ -188,6 +188,14 @@ need_patroni() {
   "${sudo[@]}" rm -f "$settings/tests.conf"
 }
 
+# need_chromium: for the tests of the console, which are skipped without it. Debian's headless shell
+# is Chromium without its windows. Ubuntu has Chromium only as a snap.
+need_chromium() {
+  command -v chromium-headless-shell chromium >/dev/null && return 0
+  grep -qsx ID=debian /etc/os-release || return 0
+  need chromium-headless-shell fonts-dejavu-core || echo "the console stays untested" >&2
+}
+
 # npm_clients: the clients that tests take from npm, under build/npm; sets NODE_PATH. Without npm or
 # its registry these tests are skipped.
 npm_clients() {

@@ -10,7 +10,6 @@
 namespace quorate::ui {
 namespace {
 
-constexpr std::string_view kRoot = "/ui";
 constexpr std::string_view kFolder = "/ui/";
 
 // The page loads only its own files, and no other page may frame it. The rules for trusted types
@@ -34,16 +33,12 @@ net::HeaderLines headers_of(const File& file) {
 
 }  // namespace
 
-bool is_console_path(std::string_view path) {
-  return path == kRoot || path.starts_with(kFolder);
-}
-
 net::ResponderPtr open_console(const net::RequestHead& head, net::ExchangePtr exchange) {
   if (head.method != "GET" && head.method != "HEAD") {
     return http::open_wrong_method(std::move(exchange), "GET, HEAD");
   }
   // The location is relative, like all links of the page, so a proxy may put a path before them.
-  if (head.path == kRoot) {
+  if (!head.path.starts_with(kFolder)) {
     return http::open_handler(std::move(exchange), 302, {{"location", "ui/"}}, {});
   }
   const std::string_view name =

@@ -8,7 +8,9 @@
 namespace quorate::ui {
 
 // True for "/ui" and every path below it.
-[[nodiscard]] bool is_console_path(std::string_view path);
+[[nodiscard]] inline bool is_console_path(std::string_view path) {
+  return path == "/ui" || path.starts_with("/ui/");
+}
 
 // Requires: is_console_path(head.path).
 [[nodiscard]] net::ResponderPtr open_console(const net::RequestHead& head,

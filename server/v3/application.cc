@@ -7,6 +7,7 @@
 #include "server/http/redirect.h"
 #include "server/http/text_handler.h"
 #include "server/net/websocket/websocket.h"
+#include "server/ui/console.h"
 #include "server/v3/gateway/gateway_call.h"
 #include "server/v3/gateway/gateway_websocket.h"
 #include "server/v3/handlers/handlers.h"
@@ -27,6 +28,11 @@ bool is_grpc(const net::RequestHead& head) {
   if (head.version != net::HttpVersion::http2) return false;
   if (!head.peer->is_tls && !plain::is_route(head.path)) return true;
   return head.headers->find("content-type").find("application/grpc") != std::string_view::npos;
+}
+
+// The console can tell why a member does not get ready.
+bool is_served_while_starting(std::string_view path) {
+  return is_monitor_path(path) || ui::is_console_path(path);
 }
 
 net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view authority) {
@@ -59,7 +65,7 @@ bool Application::must_wait(const net::RequestHead& head) const {
   const Route* const route = is_grpc(head) ? context_.methods.find_grpc(head.path)
                                            : find_gateway_route(context_.methods, head.path);
   if (route != nullptr && is_overview(route->method)) return false;
-  return !is_monitor_path(head.path);
+  return !is_served_while_starting(head.path);
 }
 
 net::ResponderPtr Application::open_now(const net::RequestHead& head, net::ExchangePtr exchange) {
@@ -108,7 +114,7 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
     }
     return open_gateway(context_, routed, std::move(exchange));
   }
-  if (context_.services.phase == Phase::starting && !is_monitor_path(*path)) {
+  if (context_.services.phase == Phase::starting && !is_served_while_starting(*path)) {
     return http::open_text_handler(std::move(exchange), 503, still_starting().message + "\n");
   }
   if (auto handler = open_status_handler(context_.services, handlers_, routed, exchange))

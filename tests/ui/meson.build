@@ -1,11 +1,18 @@
 # The console: its files over HTTP, and the page in Chromium.
-foreach name : ['serving']
+foreach name : ['serving', 'cluster', 'keys', 'changes', 'login', 'many_keys']
   test(
     'ui_' + name,
     process_python,
     args : ['-B', files(name + '_test.py'), '--server', quorate],
     env : process_env,
-    suite : 'ui',
-    timeout : 180,
+    suite : name == 'many_keys' ? ['ui', 'release'] : 'ui',
+    timeout : 300,
   )
 endforeach
+benchmark(
+  'ui_screenshots',
+  process_python,
+  args : ['-B', files('screenshots.py'), '--server', quorate],
+  env : process_env,
+  timeout : 600,
+)

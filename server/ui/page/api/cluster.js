@@ -1,0 +1,114 @@
+// What the member knows of the cluster. The gateway sends numbers of 64 bits as strings, and leaves
+// out zeros. Ids stay strings, because a number would round them.
+import {fromBase64} from '../data/bytes.js';
+import {hexId} from '../data/units.js';
+import {call} from './gateway.js';
+
+/** @typedef {import('../data/bytes.js').Bytes} Bytes */
+/** @typedef {ReturnType<typeof memberOf>} Member */
+/** @typedef {ReturnType<typeof spaceOf>} Space */
+/** @typedef {Awaited<ReturnType<typeof readOverview>>} Overview */
+/** @typedef {Awaited<ReturnType<typeof readActivity>>} Activity */
+/** @typedef {Awaited<ReturnType<typeof readLease>>} Lease */
+
+const PROMPT = {timeoutMs: 5000};
+
+/** @param {string | number | undefined} field */
+export const number = (field) => Number(field ?? 0);
+
+/** @param {any[] | undefined} field */
+export const list = (field) => field ?? [];
+
+/** @param {any} member */
+const memberOf = (member) => ({
+  id: String(member.id),
+  name: String(member.name ?? hexId(member.id)),
+  clientUrls: list(member.client_urls).map(String),
+  isLearner: Boolean(member.learner),
+  isConnected: Boolean(member.connected),
+  lag: member.lag_known ? number(member.lag_entries) : null,
+});
+
+export async function readOverview() {
+  const response = await call('inspect/overview', {}, PROMPT);
+  const members = list(response.members).map(memberOf)
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
+  const backup = response.backup ?? {};
+  return {
+    members,
+    self: members.find(({id}) => id === response.header.member_id),
+    leader: members.find(({id}) => id === response.leader),
+    alarms: list(response.alarms).map(({memberID = '0', alarm}) =>
+      ({memberId: String(memberID), alarm: String(alarm)})),
+    revision: number(response.header.revision),
+    compactRevision: number(response.compact_revision),
+    bytes: number(response.db_size),
+    bytesInUse: number(response.db_size_in_use),
+    quota: number(response.quota),
+    keys: number(response.keys),
+    leases: number(response.leases),
+    watchers: number(response.watchers),
+    backup: {
+      interval: number(backup.interval_seconds),
+      time: number(backup.last_time),
+      revision: number(backup.last_revision),
+      bytes: number(backup.last_bytes),
+      error: String(backup.last_error ?? ''),
+      isContinuous: Boolean(backup.continuous),
+      archivedRevision: number(backup.archived_revision),
+    },
+    certificates: list(response.certificates).map(({purpose, subject = '', not_after: end}) =>
+      ({purpose: String(purpose), subject: String(subject), notAfter: number(end)})),
+    isStarting: Boolean(response.starting),
+    version: String(response.version ?? ''),
+    time: number(response.time),
+    uptime: number(response.uptime_seconds),
+  };
+}
+
+export async function readActivity() {
+  const response = await call('inspect/activity', {}, PROMPT);
+  return {
+    seconds: number(response.time_seconds),
+    bounds: list(response.latency_bounds).map(number),
+    methods: list(response.methods).map((method) => ({
+      name: String(method.method),
+      requests: number(method.requests),
+      failures: number(method.failures),
+      counts: list(method.latency_counts).map(number),
+    })),
+  };
+}
+
+/** @param {any} space */
+const spaceOf = (space) => ({
+  key: fromBase64(space.key),
+  isFolder: Boolean(space.folder),
+  keys: number(space.keys),
+  bytes: number(space.bytes),
+  historyBytes: number(space.history_bytes),
+});
+
+/** @param {Bytes} prefix  @param {number} limit  @param {AbortSignal} signal */
+export async function readUsage(prefix, limit, signal) {
+  const response = await call('inspect/usage', {prefix: btoa(prefix), limit}, {signal});
+  return {entries: list(response.entries).map(spaceOf), total: spaceOf(response.total ?? {})};
+}
+
+/** @param {AbortSignal} signal */
+export async function listLeases(signal) {
+  const response = await call('lease/leases', {}, {signal, ...PROMPT});
+  return list(response.leases).map(({ID}) => String(ID));
+}
+
+/** @param {string} id  @param {boolean} withKeys  @param {AbortSignal} [signal] */
+export async function readLease(id, withKeys, signal) {
+  const response = await call('lease/timetolive', {ID: id, keys: withKeys}, {signal, ...PROMPT});
+  return {
+    id,
+    hasEnded: response.grantedTTL === undefined,
+    granted: number(response.grantedTTL),
+    endsAtMs: performance.now() + number(response.TTL) * 1000,
+    keys: list(response.keys).map(fromBase64),
+  };
+}

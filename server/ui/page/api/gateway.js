@@ -1,0 +1,113 @@
+// Calls the JSON gateway of the member that served the page, with the token of the user.
+
+const TIMEOUT_MS = 30_000;
+// Other calls fail at once while the member has no leader. If they waited, they would use up the
+// six connections that a browser opens to a server.
+const WITHOUT_LEADER = /^(kv\/range|watch|inspect\/(list|overview|activity))$/;
+const STORAGE_KEY = 'quorate-login';
+
+/** @typedef {{user: string, token: string}} Login */
+
+/** @type {Login | null} It lasts as long as the browser's tab. */
+let login = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? 'null');
+/** @type {() => Promise<void>} */
+let askForLogin;
+/** @type {Promise<void> | null} */
+let asking = null;
+
+export class ApiError extends Error {
+  /** @param {string} message  @param {number} code of gRPC; 0 if the server did not respond */
+  constructor(message, code) {
+    super(message.replace(/^etcdserver: (mvcc: )?/, ''));
+    this.code = code;
+    this.isDenied = code === 7;
+    // A JWT also ends with the next change of users or roles.
+    this.needsLogin =
+      code === 16 || /revision of auth store is old|user name is empty/.test(message);
+    // Unavailable and DeadlineExceeded: a change may still be applied.
+    this.isUncertain = [0, 4, 14].includes(code);
+  }
+}
+
+/** @returns {string | null} null without a login */
+export const currentUser = () => login?.user ?? null;
+
+/** @param {Login | null} given */
+export function setLogin(given) {
+  login = given;
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify(given));
+}
+
+/** @param {() => Promise<void>} ask resolves once the user has logged in */
+export function onLoginNeeded(ask) {
+  askForLogin = ask;
+}
+
+/** @param {Response} response */
+async function errorOf(response) {
+  const text = await response.text();
+  try {
+    const body = JSON.parse(text);
+    const {message, code, grpc_code: streamCode} = body.error?.message ? body.error : body;
+    return new ApiError(message, code ?? streamCode);
+  } catch {
+    // A proxy may respond with 5xx although the member has got the request.
+    return new ApiError(text.trim().slice(0, 200) || `HTTP ${response.status}`,
+      response.status >= 500 ? 14 : 2);
+  }
+}
+
+/**
+ * @param {string} path below /v3/  @param {string} body  @param {AbortSignal} signal
+ * @param {string} [token]
+ */
+export async function post(path, body, signal, token = login?.token) {
+  const headers = new Headers({'Content-Type': 'application/json'});
+  if (token) headers.set('Authorization', token);
+  if (!WITHOUT_LEADER.test(path)) headers.set('Grpc-Metadata-Hasleader', 'true');
+  const response = await fetch(`../v3/${path}`, {method: 'POST', headers, body, signal});
+  if (!response.ok) throw await errorOf(response);
+  return response;
+}
+
+/** @typedef {{signal?: AbortSignal, timeoutMs?: number}} Options */
+
+/**
+ * @param {string} path  @param {object} request  @param {Options & {token?: string}} options
+ * @returns {Promise<any>}
+ */
+export async function callOnce(path, request, {signal, timeoutMs = TIMEOUT_MS, token}) {
+  const stop = new AbortController();
+  const abort = () => stop.abort();
+  const timer = setTimeout(abort, timeoutMs);
+  signal?.addEventListener('abort', abort);
+  try {
+    signal?.throwIfAborted();
+    return await (await post(path, JSON.stringify(request), stop.signal, token)).json();
+  } catch (error) {
+    if (error instanceof ApiError) throw error;
+    const cause = stop.signal.aborted ? 'the response took too long' : 'the connection failed';
+    throw new ApiError(cause, 0);
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
+/**
+ * If the server refuses the token, it has done nothing. The call then waits for a login and
+ * repeats.
+ * @param {string} path  @param {object} request  @param {Options} options  @returns {Promise<any>}
+ */
+export async function call(path, request, options = {}) {
+  for (;;) {
+    await asking;
+    const used = login;
+    try {
+      return await callOnce(path, request, options);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.needsLogin)) throw error;
+      if (used === login) asking ??= askForLogin().finally(() => (asking = null));
+    }
+  }
+}

@@ -1,0 +1,116 @@
+// The leases, a page at a time, with their time left and their keys.
+import {listLeases, readLease} from '../api/cluster.js';
+import {ApiError} from '../api/gateway.js';
+import {repeat} from '../api/pace.js';
+import {pulse} from '../api/pulse.js';
+import {keyLink} from '../data/route.js';
+import {count, counted, duration, hexId} from '../data/units.js';
+import {h, show} from '../widgets/dom.js';
+import {button, cardHead, emptyState, errorState, keyText, loading} from '../widgets/parts.js';
+
+/** @typedef {import('../api/cluster.js').Lease} Lease */
+
+const PAGE_LEASES = 5;
+const REFRESH_MS = 3000;
+// The API has no pages. A longer list of leases or of a lease's keys is read once, not repeatedly.
+const LIVE_ITEMS_MAX = 2000;
+// And more leases than this are read only when the user asks.
+const UNASKED_LEASES_MAX = 50_000;
+
+/** @param {Lease} lease */
+function leaseRow({id, granted, endsAtMs, keys}) {
+  const left = Math.max(0, (endsAtMs - performance.now()) / 1000);
+  return h('li', {},
+    h('span.lease-keys', {}, keys.length === 0 ? h('span.muted', {}, 'No keys') :
+      h('a', {href: keyLink(keys[0])}, keyText(keys[0])),
+    keys.length > 1 && h('small.muted', {}, `+${count(keys.length - 1)}`)),
+    h('span', {}, duration(Math.ceil(left)), h('span.muted', {}, ` of ${duration(granted)}`)),
+    h('code.muted', {}, hexId(id).padStart(16, '0')),
+    h('span.meter', {}, h('span', {style: {width: `${Math.min(100, 100 * left / granted)}%`}})));
+}
+
+export class LeasesCard {
+  element = h('section.card.leases');
+  /** @type {string[] | null} */
+  ids = null;
+  /** @type {Lease[]} */
+  leases = [];
+  first = 0;
+  isAsked = false;
+  /** @type {unknown} */
+  error = null;
+
+  /** @param {AbortSignal} signal */
+  constructor(signal) {
+    this.signal = signal;
+    const beat = new Promise((resolve) => {
+      pulse.events.addEventListener('beat', () => pulse.overview && resolve(null), {signal});
+    });
+    (pulse.overview ? Promise.resolve() : beat)
+      .then(() => repeat(REFRESH_MS, () => this.read(), signal));
+  }
+
+  get isOffered() {
+    return !this.ids && !this.isAsked && (pulse.overview?.leases ?? 0) > UNASKED_LEASES_MAX;
+  }
+
+  /** @param {string} id */
+  async readOne(id) {
+    const known = this.leases.find((lease) => lease.id === id)?.keys ?? [];
+    if (known.length <= LIVE_ITEMS_MAX) return readLease(id, true, this.signal);
+    return {...await readLease(id, false, this.signal), keys: known};
+  }
+
+  async read() {
+    if (this.isOffered) return;
+    try {
+      if (!this.ids || this.ids.length <= LIVE_ITEMS_MAX) {
+        this.ids = (await listLeases(this.signal)).sort();
+      }
+      if (this.first >= this.ids.length) this.first = 0;
+      const {first} = this;
+      const page = this.ids.slice(first, first + PAGE_LEASES);
+      const leases = await Promise.all(page.map((id) => this.readOne(id)));
+      if (first === this.first) this.leases = leases.filter((lease) => !lease.hasEnded);
+      this.error = null;
+    } catch (error) {
+      this.error = error;
+    }
+    this.draw();
+  }
+
+  /** @param {string} label  @param {number} first */
+  pageButton(label, first) {
+    const disabled = first < 0 || first >= (this.ids?.length ?? 0);
+    return button(label, () => Object.assign(this, {first}).read(), {class: 'small', disabled});
+  }
+
+  body() {
+    if (this.error instanceof ApiError && this.error.isDenied) {
+      return emptyState('lock', 'No permission',
+        h('p', {}, 'The list needs permission to read the keys of all leases.'));
+    }
+    if (this.error) return errorState(this.error, () => this.read());
+    if (this.isOffered) {
+      return emptyState('keys', counted(pulse.overview?.leases ?? 0, 'lease'),
+        button('List them', () => Object.assign(this, {isAsked: true}).read()));
+    }
+    if (!this.ids) return loading();
+    const {first, ids: {length}} = this;
+    if (length === 0) {
+      return emptyState('keys', 'No leases', h('p', {}, 'A key with a time to live has one.'));
+    }
+    const last = Math.min(length, first + PAGE_LEASES);
+    return [
+      h('ul', {}, this.leases.map(leaseRow)),
+      length > PAGE_LEASES && h('div.card-foot', {},
+        h('span.grow', {}, `${count(first + 1)}–${count(last)} of ${count(length)}`),
+        this.pageButton('Previous', first - PAGE_LEASES),
+        this.pageButton('Next', first + PAGE_LEASES)),
+    ];
+  }
+
+  draw() {
+    show(this.element, cardHead('Leases'), this.body());
+  }
+}

@@ -1,0 +1,42 @@
+// The table of the members, as the member that serves the console sees them.
+import {LAG_ENTRIES_MAX} from '../data/health.js';
+import {count, hexId} from '../data/units.js';
+import {h} from '../widgets/dom.js';
+import {badge, table} from '../widgets/parts.js';
+
+/** @typedef {import('../api/cluster.js').Member} Member */
+
+/**
+ * A member names its own addresses, so only those of HTTP become links.
+ * @param {Member} member
+ */
+function address({clientUrls: [url]}) {
+  if (url === undefined) return h('span.muted', {}, 'not started');
+  if (!/^https?:\/\/[^/]+$/.test(url)) return url;
+  return h('a', {href: `${url}/ui/`, title: 'Open the console of this member'}, url);
+}
+
+/** @param {Member} member */
+function lagOf({lag}) {
+  if (lag === null) return h('span.muted', {title: 'Only the leader knows this lag.'}, '–');
+  return lag > LAG_ENTRIES_MAX ? badge(count(lag), 'warning') : count(lag);
+}
+
+/** @param {import('../api/cluster.js').Overview} overview */
+export function members({members: all, leader, self}) {
+  /** @param {Member} member */
+  const role = (member) => {
+    if (!member.isConnected) return badge('Unreachable', 'bad');
+    if (member === leader) return badge('Leader', 'accent');
+    return badge(member.isLearner ? 'Learner' : leader ? 'Follower' : 'No leader');
+  };
+  return [
+    table(['Name', 'State', 'Address', 'ID', 'Lag>'], all.map((member) => [
+      h('span.member', {class: member.isConnected ? 'good' : 'bad'}, h('span.dot'),
+        h('bdi', {}, member.name), member === self && h('small.muted', {}, 'this one')),
+      role(member), address(member), h('code', {}, hexId(member.id)), lagOf(member),
+    ])),
+    leader && leader !== self && h('div.card-foot', {},
+      `The console of ${leader.name}, the leader, shows the lag of every member.`),
+  ];
+}

@@ -1,0 +1,81 @@
+// Says in words what is wrong with the cluster, and what to do.
+import {counted, duration, hexId, size} from './units.js';
+
+/** @typedef {import('../api/cluster.js').Overview} Overview */
+/** @typedef {{level: 'bad' | 'warning', title: string, advice: string}} Finding */
+
+export const LAG_ENTRIES_MAX = 1000;
+export const QUOTA_SHARE_MAX = 0.8;
+const CERTIFICATE_SECONDS_MIN = 30 * 86400;
+
+/** @type {(title: string, advice: string) => Finding} */
+const bad = (title, advice) => ({level: 'bad', title, advice});
+/** @type {(title: string, advice: string) => Finding} */
+const warning = (title, advice) => ({level: 'warning', title, advice});
+
+/** @param {Overview} overview  @returns {Finding | null} */
+export function outOfService({leader, members, self, isStarting}) {
+  if (leader && !isStarting) return null;
+  const voters = members.filter((member) => !member.isLearner);
+  const away = voters.filter((member) => !member.isConnected).length;
+  const cause = away > 0 ? `It cannot reach ${away} of ${counted(voters.length, 'member')}.` :
+    leader ? 'It is catching up.' : 'An election is running.';
+  const name = self?.name ?? 'This member';
+  if (isStarting) return bad(`${name} is starting`, `${cause} It serves no keys yet.`);
+  return bad(`${name} has no leader`,
+    `${cause} Changes fail until there is a leader, and the keys shown here may be out of date.`);
+}
+
+/** @param {Overview} overview */
+function* ofMembers({members, self}) {
+  for (const {name, isConnected, lag} of members) {
+    if (!isConnected) {
+      yield warning(`${name} is unreachable`,
+        `Check that it runs, and that ${self?.name ?? 'this member'} can reach its peer address.`);
+    } else if (lag !== null && lag > LAG_ENTRIES_MAX) {
+      yield warning(`${name} lags behind`, 'Check its disk and its network if the lag stays.');
+    }
+  }
+}
+
+/** @param {Overview} overview */
+function* ofSpace({alarms, members, bytesInUse, quota}) {
+  for (const {memberId, alarm} of alarms) {
+    const name = members.find(({id}) => id === memberId)?.name ?? hexId(memberId);
+    yield bad(`Alarm ${alarm} on ${name}`, alarm === 'NOSPACE' ?
+      'The cluster refuses new data. Delete keys, compact, and run “quoratectl alarm disarm”.' :
+      'Its data differs from that of the others. Replace it, and run “quoratectl alarm disarm”.');
+  }
+  if (quota > 0 && bytesInUse > quota * QUOTA_SHARE_MAX) {
+    yield warning(`The data takes ${size(bytesInUse)} of the quota of ${size(quota)}`,
+      'Delete keys and compact the history, or raise --quota-backend-bytes.');
+  }
+}
+
+/** @param {Overview} overview */
+function* ofBackups({backup, time, uptime}) {
+  const age = time - backup.time;
+  if (backup.error) {
+    yield bad('The last backup failed', backup.error);
+  } else if (backup.interval > 0 && Math.min(age, uptime) > 2 * backup.interval) {
+    const title = backup.time ? `The last backup is ${duration(age)} old` : 'No backup is made yet';
+    yield warning(title, 'Look for the cause in the log of this member.');
+  }
+}
+
+/** @param {Overview} overview */
+function* ofCertificates({certificates, time}) {
+  for (const {purpose, subject, notAfter} of certificates) {
+    const advice = `Replace the certificate of ${subject}.`;
+    if (notAfter <= time) {
+      yield bad(`The ${purpose} certificate has expired`, advice);
+    } else if (notAfter - time < CERTIFICATE_SECONDS_MIN) {
+      yield warning(`The ${purpose} certificate expires in ${duration(notAfter - time)}`, advice);
+    }
+  }
+}
+
+/** @param {Overview} overview  @returns {Finding[]} the worst first; without outOfService() */
+export const findings = (overview) => [ofSpace, ofMembers, ofBackups, ofCertificates]
+  .flatMap((check) => [...check(overview)])
+  .sort((a, b) => a.level.localeCompare(b.level));

@@ -1,0 +1,73 @@
+// What surrounds every view: the bar at the top, and the notice if the member is in trouble.
+import {ApiError, currentUser} from './api/gateway.js';
+import {pulse} from './api/pulse.js';
+import {findings, outOfService} from './data/health.js';
+import {parseRoute} from './data/route.js';
+import {counted} from './data/units.js';
+import {logOut} from './login.js';
+import {byId, h, show} from './widgets/dom.js';
+import {icon} from './widgets/icons.js';
+import {iconButton, messageOf, notice} from './widgets/parts.js';
+
+const THEME_KEY = 'quorate-theme';
+const root = document.documentElement;
+root.dataset.theme = localStorage.getItem(THEME_KEY) ?? '';
+
+const prefersDark = matchMedia('(prefers-color-scheme: dark)');
+prefersDark.onchange = showFrame;
+
+const systemTheme = () => (prefersDark.matches ? 'dark' : 'light');
+const otherTheme = () => ((root.dataset.theme || systemTheme()) === 'dark' ? 'light' : 'dark');
+
+/** A switch back to the system's theme follows the system again. */
+function switchTheme() {
+  root.dataset.theme = otherTheme() === systemTheme() ? '' : otherTheme();
+  localStorage.setItem(THEME_KEY, root.dataset.theme);
+  showFrame();
+}
+
+/** @returns {[level: string, text: string]} */
+function health() {
+  const {overview, error} = pulse;
+  if (error) return ['bad', 'No connection'];
+  if (!overview) return ['', 'Connecting'];
+  if (overview.isStarting) return ['bad', 'Starting'];
+  if (!overview.leader) return ['bad', 'No leader'];
+  const all = findings(overview);
+  return all.length > 0 ? [all[0].level, counted(all.length, 'problem')] : ['good', 'Healthy'];
+}
+
+/** @returns {import('./data/health.js').Finding | null} */
+function trouble() {
+  const {overview, error} = pulse;
+  if (!error) return overview && outOfService(overview);
+  const isSilent = error instanceof ApiError && error.code === 0;
+  return {
+    level: 'bad',
+    title: `${overview?.self?.name ?? 'The member'} ${isSilent ? 'does not respond' : 'fails'}`,
+    advice: `${isSilent ? '' : messageOf(error)} The console keeps trying. ` +
+      'What it shows may be out of date.',
+  };
+}
+
+export function showFrame() {
+  const {view} = parseRoute(location.hash);
+  const member = pulse.overview?.self?.name;
+  const user = currentUser();
+  const [level, text] = health();
+  /** @param {string} name  @param {string} label */
+  const tab = (name, label) => h('a', {href: `#${name}`, 'aria-current': name === view && 'page'},
+    icon(name), label);
+  document.title =
+    [view === 'keys' ? 'Keys' : 'Cluster', member, 'Quorate'].filter(Boolean).join(' · ');
+  show(byId('bar'),
+    h('span.brand', {}, h('img', {src: 'logo.svg', alt: ''}), h('span', {}, 'Quorate')),
+    h('nav', {'aria-label': 'Views'}, tab('cluster', 'Cluster'), tab('keys', 'Keys')),
+    h('a.health', {href: '#cluster', class: level}, h('span.dot'), h('span', {}, text),
+      member && h('span.muted.wide', {}, `on ${member}`)),
+    iconButton(otherTheme(), `Switch to the ${otherTheme()} theme`, switchTheme),
+    user !== null && h('span.user.wide', {}, icon('user'), h('span', {}, user)),
+    user !== null && iconButton('leave', 'Log out', logOut));
+  const finding = trouble();
+  show(byId('notice'), finding && notice(finding));
+}

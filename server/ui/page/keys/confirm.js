@@ -1,0 +1,29 @@
+// Every change asks first, and says how many keys it touches.
+import {counted} from '../data/units.js';
+import {openForm} from '../widgets/dialog.js';
+import {h} from '../widgets/dom.js';
+import {keyText} from '../widgets/parts.js';
+
+/**
+ * @typedef {object} Question
+ * @property {'Create' | 'Change' | 'Delete' | 'Put back'} verb
+ * @property {number} keys
+ * @property {import('../data/bytes.js').Bytes} path Of the key or the folder.
+ * @property {import('../widgets/dom.js').Child} details
+ * @property {() => Promise<void>} run
+ */
+
+/**
+ * @param {Question} question  @returns {Promise<boolean>} true if the user agreed and it is done
+ */
+export function confirm({verb, keys, path, details, run}) {
+  const action = `${verb} ${counted(keys, 'key')}`;
+  return openForm({
+    title: `${action}?`,
+    body: [h('p.subject', {}, path === '' ? 'All keys' : keyText(path)),
+      h('div.stack', {}, details)],
+    action,
+    submit: run,
+    isDangerous: verb === 'Delete' || keys > 1,
+  });
+}

@@ -1,0 +1,117 @@
+// The dialogs that create a key and edit one. Neither overwrites a change that the user has not
+// seen.
+import {readRange} from '../api/reads.js';
+import {Conflict, create, write} from '../api/writes.js';
+import {diff} from '../data/diff.js';
+import {parseKey, printKey} from '../data/escapes.js';
+import {parseJson} from '../data/json.js';
+import {keyRange} from '../data/ranges.js';
+import {keyLink} from '../data/route.js';
+import {count, duration, parseDuration} from '../data/units.js';
+import {openForm, toast} from '../widgets/dialog.js';
+import {h, show} from '../widgets/dom.js';
+import {field, keyText, notice} from '../widgets/parts.js';
+import {confirm} from './confirm.js';
+import {FIRST_LINES, difference} from './difference.js';
+import {ValueInput} from './value_input.js';
+
+/** @typedef {import('../data/bytes.js').Bytes} Bytes */
+/** @typedef {import('../api/reads.js').KeyValue} KeyValue */
+
+const PLAIN = {spellcheck: 'false', autocapitalize: 'none', autocomplete: 'off'};
+
+/** @param {Bytes} before  @param {Bytes} after */
+const preview = (before, after) => before !== after && difference(diff(before, after), FIRST_LINES);
+
+/**
+ * Like confirm(). A conflict closes the confirmation, so that the user is back in the editor.
+ * @param {import('./confirm.js').Question} question
+ * @returns {Promise<'done' | 'cancelled' | 'conflict'>}
+ */
+async function confirmWrite(question) {
+  let hasConflict = false;
+  const run = () => question.run().catch((error) => {
+    if (!(error instanceof Conflict)) throw error;
+    hasConflict = true;
+  });
+  const isAgreed = await confirm({...question, run});
+  return hasConflict ? 'conflict' : isAgreed ? 'done' : 'cancelled';
+}
+
+/** @param {Bytes} folder  @param {() => unknown} onChange */
+export function createKey(folder, onChange) {
+  const name = h('input.key', {name: 'key', value: printKey(folder), autofocus: true, ...PLAIN});
+  const input = new ValueInput('', false);
+  const ttl = h('input', {name: 'ttl', placeholder: 'For ever; or 90s, 5m, 2h, 7d', ...PLAIN});
+  name.setSelectionRange(name.value.length, name.value.length);
+  return openForm({
+    title: 'New key',
+    body: [field('Key', name), input.element, field('Time to live', ttl)],
+    action: 'Review',
+    hasUnsavedInput: () => input.isEdited,
+    async submit() {
+      const [key, {value}] = [parseKey(name.value), input];
+      if (key === '') throw new Error('The key needs a name.');
+      const seconds = ttl.value.trim() === '' ? 0 : parseDuration(ttl.value);
+      const outcome = await confirmWrite({
+        verb: 'Create', keys: 1, path: key, run: () => create(key, value, seconds),
+        details: [preview('', value),
+          seconds > 0 && h('p', {}, `The key expires after ${duration(seconds)}.`)],
+      });
+      if (outcome === 'conflict') throw new Error('This key exists already. Choose another name.');
+      if (outcome === 'cancelled') return false;
+      toast('Created 1 key.');
+      location.hash = keyLink(key);
+      onChange();
+      return true;
+    },
+  });
+}
+
+/** @param {KeyValue} seen  @param {KeyValue | undefined} current */
+const conflictOf = (seen, current) => [
+  notice({
+    level: 'warning',
+    title: current ?
+      `The key has changed at revision ${count(current.modRevision)}, while you edited` :
+      'The key was deleted while you edited',
+    advice: `Nothing was saved. If you save again, your value ${
+      current ? 'replaces this change:' : 'creates the key anew.'}`,
+  }),
+  current && preview(seen.value, current.value),
+];
+
+/** @param {KeyValue} kv  @param {() => unknown} onChange */
+export function editKey(kv, onChange) {
+  const {key} = kv;
+  const input = new ValueInput(kv.value, true);
+  const conflict = h('div.stack.conflict', {role: 'alert'});
+  /** @type {KeyValue | undefined} The state of the key that the user knows. */
+  let seen = kv;
+  return openForm({
+    title: 'Edit a key',
+    body: [h('p.subject', {}, keyText(key)), conflict, input.element],
+    action: 'Review',
+    hasUnsavedInput: () => input.isEdited,
+    async submit() {
+      const {value} = input;
+      const {value: old = '', modRevision = 0, lease = null} = seen ?? {};
+      if (seen && value === old) throw new Error('The key has this value already.');
+      const outcome = await confirmWrite({
+        verb: seen ? 'Change' : 'Create', keys: 1, path: key,
+        details: [preview(old, value), lease !== null && h('p', {}, 'The key keeps its lease.'),
+          parseJson(old) && !parseJson(value) && notice({level: 'warning',
+            title: 'The new value is not JSON', advice: 'The old one was.'})],
+        run: async () => void await write([{key, seenRevision: modRevision, value, lease}]),
+      });
+      if (outcome === 'conflict') {
+        [seen] = (await readRange(keyRange(key), {})).kvs;
+        show(conflict, conflictOf(kv, seen));
+      }
+      if (outcome !== 'done') return false;
+      toast('Saved 1 key.');
+      onChange();
+      return true;
+    },
+  });
+}

@@ -1,0 +1,108 @@
+// The changes of a key, the newest first, each with its difference from the one before.
+import {readHistory} from '../api/reads.js';
+import {mayChange} from '../api/rights.js';
+import {diff} from '../data/diff.js';
+import {keyRange} from '../data/ranges.js';
+import {count, size} from '../data/units.js';
+import {h, show} from '../widgets/dom.js';
+import {badge, button, emptyState, errorState, loading} from '../widgets/parts.js';
+import {FIRST_LINES, difference} from './difference.js';
+import {changeButton} from './heading.js';
+import {confirmPutBack} from './put_back.js';
+
+/** @typedef {import('../api/reads.js').Change} Change */
+
+const PAGE_CHANGES = 10;
+// Larger values are compared only when the user asks.
+const UNASKED_BYTES_MAX = 100_000;
+
+export class History {
+  element = h('div.history-list');
+  /** @type {Awaited<ReturnType<typeof readHistory>> | null} */
+  found = null;
+  /** @type {Map<number, {lines: import('../data/diff.js').Line[], shown: number}>} by revision */
+  diffs = new Map();
+  wanted = PAGE_CHANGES;
+  /** @type {unknown} */
+  error = null;
+
+  /**
+   * @param {import('../data/bytes.js').Bytes} key  @param {() => unknown} onChange
+   * @param {AbortSignal} signal
+   */
+  constructor(key, onChange, signal) {
+    this.key = key;
+    this.onChange = onChange;
+    this.signal = signal;
+    this.draw();
+  }
+
+  /** @param {number} [modRevision] of the key now; if that change is shown, nothing is read */
+  async refresh(modRevision) {
+    if (modRevision && modRevision === this.found?.changes[0]?.modRevision) {
+      this.draw();
+      return true;
+    }
+    const {wanted} = this;
+    try {
+      // The last change that is shown needs the one before it.
+      const found = await readHistory(this.key, wanted + 1, this.signal);
+      if (wanted !== this.wanted) return true;
+      const revisions = new Set(found.changes.map((change) => change.modRevision));
+      this.diffs = new Map([...this.diffs].filter(([revision]) => revisions.has(revision)));
+      Object.assign(this, {found, error: null});
+    } catch (error) {
+      this.error = error;
+    }
+    this.draw();
+    return !this.error;
+  }
+
+  /** @param {Change} change  @param {Change | undefined} before */
+  differenceOf({modRevision, value, version}, before) {
+    const old = version > 1 ? before?.value ?? '' : '';
+    const compare = () =>
+      this.diffs.set(modRevision, {lines: diff(old, value), shown: FIRST_LINES});
+    if (!this.diffs.has(modRevision) && old.length + value.length <= UNASKED_BYTES_MAX) compare();
+    const known = this.diffs.get(modRevision);
+    if (!known) return button('Show the difference', () => compare() && this.draw());
+    if (known.lines.length === 0) {
+      return h('p.muted', {}, value === '' ? 'The value is empty.' : 'The value stayed the same.');
+    }
+    return difference(known.lines, known.shown, () => {
+      known.shown *= 10;
+      this.draw();
+    });
+  }
+
+  /** @param {Change} change  @param {number} at  @param {Change[]} all */
+  item(change, at, all) {
+    const {modRevision, isDeletion, version, value} = change;
+    const [what, level] = isDeletion ? ['Deleted', 'bad'] : version === 1 ? ['Created', 'good'] :
+      [all[at + 1] ? 'Changed' : 'Oldest value', ''];
+    const putBack = () => confirmPutBack('key', this.key, modRevision, this.onChange);
+    return h('li', {},
+      h('div.change', {}, h('strong', {}, `Revision ${count(modRevision)}`), badge(what, level),
+        h('span.muted.grow', {}, !isDeletion && size(value.length)),
+        !isDeletion && (at === 0 ? badge('Current', 'accent') :
+          changeButton('Put back', 'undo', mayChange(keyRange(this.key)), putBack))),
+      !isDeletion && this.differenceOf(change, all[at + 1]));
+  }
+
+  body() {
+    if (!this.found) return this.error ? errorState(this.error, () => this.refresh()) : loading();
+    const {changes, compactRevision} = this.found;
+    const compacted = compactRevision > 0 && changes[changes.length - 1]?.version !== 1 &&
+      h('p.muted', {}, `The history before revision ${count(compactRevision)} is compacted.`);
+    if (changes.length === 0) return emptyState('undo', 'This key has no history', compacted);
+    const older = () => Object.assign(this, {wanted: this.wanted + PAGE_CHANGES}).refresh();
+    return [
+      h('ol', {}, changes.slice(0, this.wanted).map((each, at) => this.item(each, at, changes))),
+      changes.length > this.wanted ? button('Show older changes', older) : compacted,
+    ];
+  }
+
+  draw() {
+    show(this.element, this.body());
+  }
+}

@@ -1,0 +1,170 @@
+// The view "Keys": the search and the tree, and beside them the selected key or folder.
+import {follow} from '../api/follow.js';
+import {currentUser} from '../api/gateway.js';
+import {mayWriteAny, readableRanges} from '../api/rights.js';
+import {parseKey} from '../data/escapes.js';
+import {foldersOf} from '../data/ranges.js';
+import {count} from '../data/units.js';
+import {h, show} from '../widgets/dom.js';
+import {icon} from '../widgets/icons.js';
+import {button, emptyState, errorState, loading} from '../widgets/parts.js';
+import {createKey} from './editor.js';
+import {FolderPanel} from './folder_panel.js';
+import {KeyPanel} from './key_panel.js';
+import {Listing} from './listing.js';
+import {Tree} from './tree.js';
+
+const TYPING_MS = 150;
+
+/** @param {AbortSignal} outer  @returns {AbortController} that also aborts with `outer` */
+function childOf(outer) {
+  const child = new AbortController();
+  outer.addEventListener('abort', () => child.abort(), {signal: child.signal});
+  return child;
+}
+
+export class KeysView {
+  search = h('input', {type: 'search', 'placeholder': 'Search keys', 'aria-label': 'Search keys',
+    spellcheck: 'false', autocapitalize: 'none', autocomplete: 'off'});
+  create = h('div');
+  state = h('div.tree-state');
+  foot = h('div.card-foot');
+  details = h('section.card.details', {'aria-label': 'Details'});
+  /** @type {KeyPanel | FolderPanel | undefined} */
+  panel;
+  /** @type {Record<'search' | 'panel' | 'follow', AbortController | null>} */
+  running = {search: null, panel: null, follow: null};
+
+  /** @param {AbortSignal} signal aborts when the view goes */
+  constructor(signal) {
+    this.signal = signal;
+    this.root = new Listing('', '', signal);
+    this.tree = new Tree(this.root);
+    this.element = h('div.keys', {}, h('h1.unseen', {}, 'Keys'),
+      h('section.card.browser', {},
+        h('div.tools', {}, h('div.search', {}, icon('search'), this.search, h('kbd', {}, '/')),
+          this.create),
+        this.state, this.tree.element, this.foot),
+      this.details);
+    this.listen();
+    this.root.unfold().then(() => this.draw());
+    this.setLive(true);
+  }
+
+  listen() {
+    let timer = 0;
+    this.search.oninput = () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => this.startSearch(), TYPING_MS);
+    };
+    this.search.onkeydown = (event) => {
+      if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
+      event.preventDefault();
+      this.tree.element.focus();
+    };
+    document.addEventListener('keydown', (event) => {
+      const isTyping = event.target === this.search || document.querySelector('dialog');
+      if (event.key !== '/' || isTyping || event.ctrlKey || event.metaKey) return;
+      event.preventDefault();
+      this.search.select();
+      this.search.focus();
+    }, {signal: this.signal});
+  }
+
+  /**
+   * Stops the work of that name.
+   * @param {keyof KeysView['running']} name  @returns its next signal
+   */
+  restart(name) {
+    this.running[name]?.abort();
+    return (this.running[name] = childOf(this.signal)).signal;
+  }
+
+  /** @param {boolean} isLive */
+  setLive(isLive) {
+    const signal = this.restart('follow');
+    if (isLive) follow(() => this.refresh(), signal);
+    else this.running.follow = null;
+    this.draw();
+  }
+
+  async refresh() {
+    const results = await Promise.all([this.tree.listing.refresh(), this.panel?.refresh() ?? true]);
+    this.draw();
+    return results.every(Boolean);
+  }
+
+  async startSearch() {
+    const contains = parseKey(this.search.value);
+    const signal = this.restart('search');
+    const listing = contains ? new Listing('', contains, signal) : this.root;
+    Object.assign(this.tree, {listing, rows: [], cursor: undefined, cursorAt: 0});
+    this.tree.element.scrollTop = 0;
+    this.draw();
+    await listing.refresh();
+    this.draw();
+    if (listing === this.root) this.tree.moveToSelected();
+  }
+
+  /** @param {import('../data/route.js').Route} route */
+  async select({key, folder = '', tab = 'value'}) {
+    if (this.panel instanceof KeyPanel && this.panel.key === key) return this.panel.showTab(tab);
+    const signal = this.restart('panel');
+    const onChange = () => this.refresh();
+    this.panel = key === undefined ? new FolderPanel(folder, onChange, signal) :
+      new KeyPanel(key, tab, onChange, signal);
+    this.details.replaceChildren(this.panel.element);
+    this.panel.refresh();
+    this.tree.selected = {kind: key === undefined ? 'folder' : 'key', key: key ?? folder};
+    const isFromTree = this.tree.cursor?.key === this.tree.selected.key;
+    this.draw();
+    // On a narrow screen the details are below the tree.
+    if (key !== undefined) this.details.scrollIntoView({block: 'nearest'});
+    await Promise.all([this.root.reveal(key ?? folder.slice(0, -1)), this.root.reading]);
+    this.draw();
+    if (!signal.aborted && !isFromTree) this.tree.moveToSelected();
+  }
+
+  /** @returns what stands in the place of a tree without rows */
+  placeholder() {
+    const {entries, error, contains} = this.tree.listing;
+    if (!entries && error) return errorState(error, () => this.refresh());
+    if (!entries) return loading(contains ? 'Searching…' : undefined);
+    if (entries.length > 0) return null;
+    if (contains) {
+      return emptyState('search', 'No key contains this',
+        h('p', {}, 'The search reads the names of keys, and minds upper and lower case.'));
+    }
+    if (readableRanges().length === 0) {
+      return emptyState('lock', 'No permission', h('p', {}, 'Your roles let you read no key.'));
+    }
+    return emptyState('keys', currentUser() === null ? 'No keys yet' : 'No keys that you may read',
+      h('p', {}, 'New keys show here at once.'));
+  }
+
+  /** @returns {string} the folder in which a new key begins */
+  get currentFolder() {
+    const {kind, key = ''} = this.tree.selected ?? {};
+    return kind === 'folder' ? key : foldersOf(key).pop() ?? '';
+  }
+
+  draw() {
+    const placeholder = this.placeholder();
+    show(this.state, placeholder);
+    this.tree.element.hidden = placeholder !== null;
+    this.tree.update();
+    show(this.create, button('New key', () => createKey(this.currentFolder, () => this.refresh()),
+      {symbol: 'plus', class: 'primary', disabled: !mayWriteAny()}));
+
+    const {entries, next, contains, error} = this.tree.listing;
+    const isLive = this.running.follow !== null;
+    const found = contains && entries && `${count(entries.length)}${next ? ' or more' : ''} found`;
+    show(this.foot,
+      h('span.grow', {}, found || h('a', {href: '#keys'}, 'All keys')),
+      h('button.quiet.small.live', {
+        class: !isLive ? '' : error ? 'bad' : 'good',
+        title: isLive ? 'Stop following changes' : 'Follow changes',
+        onclick: () => this.setLive(!isLive),
+      }, h('span.dot'), !isLive ? 'Paused' : error ? 'Reconnecting' : 'Live'));
+  }
+}

@@ -1,0 +1,101 @@
+// The small parts that all views share.
+import {ApiError} from '../api/gateway.js';
+import {keyRuns, valueRuns} from '../data/escapes.js';
+import {h} from './dom.js';
+import {icon} from './icons.js';
+
+/** @typedef {import('../data/bytes.js').Bytes} Bytes */
+/** @typedef {import('./dom.js').Child} Child */
+
+const KEY_BYTES_SHOWN = 1000;
+
+/** @param {import('../data/escapes.js').Run[]} runs */
+const runNodes = (runs) =>
+  runs.map(({text, isEscape}) => (isEscape ? h('span.escape', {}, text) : text));
+
+/** @param {Bytes} key */
+export const keyText = (key) => h('bdi.key', {dir: 'ltr'},
+  runNodes(keyRuns(key.slice(0, KEY_BYTES_SHOWN))), key.length > KEY_BYTES_SHOWN && '…');
+
+/** @param {Bytes} value */
+export const valueText = (value) => runNodes(valueRuns(value));
+
+/** @param {unknown} error  @returns {string} a sentence */
+export function messageOf(error) {
+  if (error instanceof ApiError && error.isDenied) return 'Your roles do not allow this.';
+  const message = error instanceof Error ? error.message : String(error);
+  return message.replace(/^[a-z]/, (first) => first.toUpperCase()).replace(/[^.]$/, '$&.');
+}
+
+/**
+ * @param {string} label  @param {() => unknown} onclick
+ * @param {import('./dom.js').Attributes} more
+ */
+export const button = (label, onclick, {symbol, ...more} = {}) =>
+  h('button', {type: 'button', onclick, ...more}, symbol && icon(symbol), label);
+
+/** @param {string} symbol  @param {string} label  @param {() => unknown} onclick */
+export const iconButton = (symbol, label, onclick, disabled = false) =>
+  button('', onclick, {symbol, class: 'quiet square', title: label, 'aria-label': label, disabled});
+
+/**
+ * Buttons of which one is pressed.
+ * @param {string} label  @param {string[]} names  @param {string} chosen
+ * @param {(name: string) => void} choose
+ */
+export const choice = (label, names, chosen, choose) =>
+  h('div.choice', {role: 'group', 'aria-label': label}, names.map((name) =>
+    button(name, () => choose(name), {'aria-pressed': String(name === chosen)})));
+
+/** @param {string} label  @param {HTMLElement} input  @param {Child} [hint] */
+export const field = (label, input, hint) =>
+  h('label.field', {}, h('span', {}, label), input, hint && h('small.muted', {}, hint));
+
+/** @param {Child} text  @param {string} level */
+export const badge = (text, level = '') => h('span.badge', {class: level}, text);
+
+/** @param {([string, Child] | false | null)[]} pairs */
+export const facts = (pairs) => h('dl.facts', {}, pairs.map((pair) =>
+  pair && h('div', {}, h('dt', {}, pair[0]), h('dd', {}, pair[1]))));
+
+/**
+ * @param {(string | false)[]} titles a title that ends in ">" is of numbers
+ * @param {Child[][]} rows
+ */
+export function table(titles, rows) {
+  /** @param {'th' | 'td'} tag  @param {Child[]} cells */
+  const row = (tag, cells) => h('tr', {}, cells.map((cell, at) =>
+    h(tag, {class: String(titles[at]).endsWith('>') ? 'number' : ''}, cell)));
+  return h('table', {},
+    h('thead', {}, row('th', titles.map((title) => title && title.replace('>', '')))),
+    h('tbody', {}, rows.map((cells) => row('td', cells))));
+}
+
+/** @param {{level: string, title: string, advice: Child}} finding */
+export const notice = ({level, title, advice}) => h('div.notice', {class: level},
+  icon(level), h('div', {}, h('strong', {}, `${title}. `), advice));
+
+/** @param {string} title  @param {Child} [tools] */
+export const cardHead = (title, tools) => h('div.card-head', {}, h('h2', {}, title), tools);
+
+export const loading = (text = 'Loading…') =>
+  h('div.state.loading', {role: 'status'}, h('span.spinner'), text);
+
+/** @param {string} symbol  @param {string} title  @param {...Child} more */
+export const emptyState = (symbol, title, ...more) =>
+  h('div.state', {}, icon(symbol), h('strong', {}, title), ...more);
+
+/** @param {unknown} error  @param {() => unknown} retry */
+export const errorState = (error, retry) => (error instanceof ApiError && error.isDenied ?
+  emptyState('lock', 'No permission', h('p', {}, 'Your roles do not allow you to read this.')) :
+  emptyState('bad', 'This could not be read', h('p', {}, messageOf(error)),
+    button('Try again', retry)));
+
+/** @param {Bytes} path  @param {(folder: Bytes, name: Node) => Node} linkTo */
+export function crumbs(path, linkTo) {
+  const names = path.slice(0, KEY_BYTES_SHOWN).match(/[^/]*\/|[^/]+/g) ?? [];
+  const last = Math.min(names.length - 1, 16);
+  let end = 0;
+  return names.slice(0, last + 1).map((name, at) => (at === last ?
+    keyText(path.slice(end)) : linkTo(path.slice(0, (end += name.length)), keyText(name))));
+}

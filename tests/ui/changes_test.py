@@ -1,0 +1,152 @@
+"""The console creates, edits, deletes and puts back keys, and only what the user has confirmed."""
+
+from console_case import ConsoleCase, encoded, main
+from tab import CONTROL
+
+
+class Changes(ConsoleCase):
+    flags = ("--max-txn-ops=20",)
+
+    def setUp(self):
+        super().setUp()
+        self.clear()
+
+    def append(self, key, text):
+        self.open("keys", key=key)
+        self.tab.sees_exactly(".heading h2", [key])
+        self.tab.click("Edit")
+        self.tab.press("End", modifiers=CONTROL)
+        self.tab.type(text)
+        self.tab.press("Enter", modifiers=CONTROL)
+
+    def test_a_new_key_never_replaces_another(self):
+        self.put("app/taken", "old")
+        self.open("keys", folder="app/")
+        self.tab.click("New key")
+        self.tab.type("taken")
+        self.tab.fill("textarea", "né\nw")
+        self.tab.fill("[name=ttl]", "soon")
+        self.tab.click("Review")
+        self.tab.sees(".problem", "Write the time to live")
+        self.tab.fill("[name=ttl]", "2h")
+        self.tab.click("Review")
+        self.agree("Create 1 key")
+        self.tab.sees(".problem", "This key exists already")
+        self.tab.fill("[name=key]", r"app/\xff")
+        self.tab.press("Enter")
+        self.agree("Create 1 key")
+        self.sees_no_dialog()
+        self.tab.sees(".facts", "left")
+        self.assertEqual(self.value("app/taken"), b"old")
+        self.assertEqual(self.value(b"app/\xff"), "né\nw".encode())
+        lease = self.ask("lease/timetolive", ID=self.stored(b"app/\xff")["lease"])
+        self.assertEqual(lease["grantedTTL"], "7200")
+
+    def test_an_edit_keeps_every_other_byte_and_the_lease(self):
+        lease = self.ask("lease/grant", TTL=600, ID=2**62 + 1)["ID"]
+        for key, value, typed, added in (
+                ("crlf", "\ufeffa\r\n\u00a0b\r\n".encode(), "c\nd", b"c\r\nd"),
+                ("lf", b"\n\ta \n", "c\n", b"c\n"),
+                ("mixed", b"a\r\nb\nc\r", " 0d0a", b"\r\n"),
+                ("binary", bytes(range(256)), " FF", b"\xff")):
+            with self.subTest(key):
+                self.put(key, value, lease=lease)
+                self.append(key, typed)
+                self.agree("Change 1 key")
+                self.sees_no_dialog()
+                self.assertEqual(self.value(key), value + added)
+                self.assertEqual(self.stored(key)["lease"], lease)
+        self.append("binary", " f")
+        self.tab.sees(".problem", "is no byte")
+
+    def test_an_edit_does_not_overwrite_an_unseen_change(self):
+        self.put("key", "first")
+        self.append("key", " and mine")
+        self.tab.sees("ins", "first and mine")
+        self.put("key", "theirs")
+        self.agree("Change 1 key")
+        self.tab.sees(".conflict ins", "theirs")
+        self.assertEqual(self.value("key"), b"theirs")
+        self.tab.press("Escape", "Escape")
+        self.tab.click("Review")
+        self.tab.sees("del", "theirs")
+        self.agree("Change 1 key")
+        self.sees_no_dialog()
+        self.assertEqual(self.value("key"), b"first and mine")
+
+    def test_a_key_is_deleted_only_as_seen_and_its_history_puts_it_back(self):
+        self.put("key", "first")
+        self.open("keys", key="key", tab="history")
+        self.tab.click("Delete")
+        self.tab.press("Enter")  # on Cancel
+        self.sees_no_dialog()
+        self.tab.click("Delete")
+        self.put("key", b"second\xff")
+        self.agree("Delete 1 key")
+        self.tab.sees(".problem", "Nothing was deleted")
+        self.tab.press("Escape")
+        self.tab.sees(".change", "Changed")
+        self.tab.click("Delete")
+        self.agree("Delete 1 key")
+        self.tab.sees("li:first-child .change", "Deleted")
+        self.assertIsNone(self.value("key"))
+        self.tab.click("Put back", "li:nth-child(2) button")
+        self.agree("Put back 1 key")
+        self.sees_no_dialog()
+        self.assertEqual(self.value("key"), b"second\xff")
+
+    def test_a_folder_is_deleted_only_with_the_count_that_was_shown(self):
+        for tens in range(15):
+            self.put_all([f"app/{tens}/{ones}" for ones in range(10)], str(tens))
+        self.put_all(["app", "app0"], "beside")
+        self.open("keys", folder="app/")
+        self.tab.click("Delete")
+        self.tab.sees("h2", "Delete 150 keys?")
+        self.put("app/late")
+        before = self.values("app")
+        self.agree("Delete 150 keys")
+        self.tab.sees(".problem", "Nothing was deleted")
+        self.tab.click("Cancel")
+        self.tab.click("Delete")
+        self.agree("Delete 151 keys")
+        self.tab.sees(".toast", "Deleted 151 keys")
+        self.assertEqual(self.values("app"), {"app": "beside", "app0": "beside"})
+        self.tab.click("Put back")
+        self.agree("Put back 151 keys")
+        self.tab.sees(".toast", "Put back 151 keys")
+        self.assertEqual(self.values("app"), before)
+
+    def test_a_folder_goes_back_to_a_revision(self):
+        ended, living = (self.ask("lease/grant", TTL=600)["ID"] for _ in range(2))
+        self.put_all(["app/same", "app/rewritten", "app/changed", "other"], "old")
+        self.put("app/expired", "old", lease=ended)
+        revision = self.put("app/deleted", "old", lease=living)
+        before = self.values("app/")
+        self.put_all(["app/changed", "app/added", "other"], "new")
+        self.put("app/rewritten", "old")
+        self.ask("kv/deleterange", key=encoded("app/deleted"))
+        self.ask("lease/revoke", ID=ended)
+        self.open("keys", folder="app/")
+        self.tab.click("Put back…")
+        self.tab.fill("input", "999999")
+        self.tab.press("Enter")
+        self.tab.sees(".problem", "future revision")
+        self.tab.fill("input", str(revision))
+        self.tab.press("Enter")
+        self.tab.sees("form", "creates 2 keys, changes 1 key, and deletes 1 key")
+        self.tab.sees("form", "1 key will not expire")
+        self.put("app/changed", "newer")
+        self.agree("Put back 4 keys")
+        self.tab.sees(".problem", "has changed in the meantime")
+        self.assertEqual(self.value("app/added"), b"new")
+        self.tab.click("Cancel")
+        self.tab.click("Review")
+        self.agree("Put back 4 keys")
+        self.sees_no_dialog()
+        self.assertEqual(self.values("app/"), before)
+        self.assertEqual(self.stored("app/deleted")["lease"], living)
+        self.assertEqual(self.value("other"), b"new")
+
+
+if __name__ == "__main__":
+    main()

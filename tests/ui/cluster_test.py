@@ -1,0 +1,91 @@
+"""The console shows the members, the load, the space, leases and backups, and what goes wrong."""
+
+from cluster_member import leader_of
+from console_case import ConsoleCase, main
+
+
+class Cluster(ConsoleCase):
+    def test_a_healthy_cluster_at_a_glance(self):
+        self.put("big/inner/one", "x" * 30000)
+        self.put("big/inner/one", "x" * 20000)
+        self.put("small", "x" * 1000)
+        for number in range(1, 8):
+            lease = self.ask("lease/grant", TTL=3600, ID=2**62 + number)["ID"]
+            self.put(f"session/{number}", lease=lease)
+        self.tab.open(f"{self.member.url}/ui")
+        self.tab.sees(".health", "Healthy")
+        self.tab.sees_exactly(".members td:nth-child(2)", [
+            "Leader" if member is self.member else "Follower" for member in self.members])
+        self.tab.sees_exactly(".members td:nth-child(4)", [f"{m.id():x}" for m in self.members])
+        self.tab.sees_exactly(".members td:nth-child(5)", ["0", "0", "0"])
+        self.tab.sees(".backups", "This member makes no backups")
+
+        self.tab.sees(".space tbody tr:first-child", "big/ 1 20 kB 30 kB")
+        self.tab.click("big/")
+        self.tab.sees_exactly(".space td:first-child", ["inner/"])
+
+        self.tab.sees(".leases li", "of 1 h 4000000000000001")
+        self.tab.click("Next")
+        self.tab.sees_exactly(".leases li a", ["session/6", "session/7"])
+
+        def charts_show_writes():
+            self.put("load")
+            reads, writes, failed, median = self.tab.texts(".legend strong")[:4]
+            return (reads, failed) == ("0", "0") and writes not in "0–" and median.endswith("s")
+        self.tab.wait("the charts show writes and their latency", charts_show_writes)
+        self.assertTrue(all(self.tab.each(".plot .line", "(line) => line.getAttribute('d')")))
+
+    def test_an_alarm_names_its_member_and_what_to_do(self):
+        alarm = {"memberID": self.members[1].id(), "alarm": "NOSPACE"}
+        self.open("cluster")
+        self.ask("maintenance/alarm", action="ACTIVATE", **alarm)
+        self.tab.sees(".findings", "Alarm NOSPACE on beta")
+        self.tab.sees(".findings", "quoratectl alarm disarm")
+        self.ask("maintenance/alarm", action="DEACTIVATE", **alarm)
+        self.tab.sees(".health", "Healthy")
+
+    def test_the_loss_of_members_the_leader_and_the_connection(self):
+        member = self.member
+        first, second = (other for other in self.members if other is not member)
+        self.put("kept", "still here")
+        self.open("cluster")
+        self.tab.sees(".health", "Healthy")
+        first.kill()
+        self.tab.sees(".findings", f"{first.name} is unreachable")
+        second.kill()
+        self.tab.sees("#notice", f"{member.name} has no leader. It cannot reach 2 of 3 members.")
+        self.tab.sees(".leases", "No leader")
+        self.open("keys", key="kept")
+        self.tab.sees("pre", "still here")
+        self.tab.sees(".row", "kept")
+        self.tab.click("Delete")
+        self.agree("Delete 1 key")
+        self.tab.sees(".problem", "No leader")
+        self.tab.press("Escape")
+        member.kill()
+        self.tab.sees("#notice", f"{member.name} does not respond")
+        self.open("keys", key="another")
+        self.tab.sees(".details", "This could not be read")
+
+        def spawn(each):
+            each.spawn(f"--backup-dir={self.directory}/backups-{each.name}", "--backup-interval=1s",
+                       "--backup-continuous")
+        spawn(member)
+        self.tab.sees("#notice", f"{member.name} is starting")
+        self.tab.reload()
+        self.tab.sees("#notice", f"{member.name} is starting")
+        spawn(first)
+        spawn(second)
+        for each in self.members:
+            each.await_ready()
+        type(self).member = leader_of(self.members)
+        self.put("another", "after the return")
+        self.tab.sees("pre", "after the return")
+        self.tab.sees_exactly("#notice", [""])
+        self.tab.click("Cluster")
+        self.tab.sees(".backups", "s ago")
+        self.tab.sees(".backups", "up to revision")
+
+
+if __name__ == "__main__":
+    main()

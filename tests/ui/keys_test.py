@@ -1,0 +1,190 @@
+"""The console shows keys: the tree, the search, values and their history, whatever their bytes."""
+
+from console_case import ConsoleCase, encoded, kubernetes_pod, main
+
+MARKUP = '<img src=x onerror="alert(1)"><script>alert(2)<script>'
+
+
+class Keys(ConsoleCase):
+    def setUp(self):
+        super().setUp()
+        self.clear()
+
+    def shown_value(self):
+        return self.tab.wait("a value", lambda: self.tab.each("pre", "(e) => e.textContent"))[0]
+
+    def test_the_tree_follows_changes_through_another_member(self):
+        follower = next(member for member in self.members if member is not self.member)
+        self.open("keys", follower)
+        self.tab.sees(".browser", "No keys yet")
+        self.sees_watchers(1, follower)
+        self.put_all(["app/db/host", "app/port", "zone"], "one")
+        self.sees_rows("app/ 2", "zone")
+        self.tab.click("app/", ".name")
+        self.tab.click("port", ".name")
+        self.tab.sees("pre", "one")
+        self.put_all(["app/port", "app/name"], "two")
+        self.sees_rows("app/ 3", "db/ 1", "name", "port", "zone")
+        self.tab.sees("pre", "two")
+        self.ask("kv/deleterange", key=encoded("app/port"))
+        self.sees_rows("app/ 2", "db/ 1", "name", "zone")
+        self.tab.sees(".details", "This key does not exist")
+
+    def test_the_keyboard_reaches_the_tree_and_the_search(self):
+        self.put_all(["a/one", "a/two", "b/deep/two", "c"], "found")
+        self.open("keys")
+        self.sees_rows("a/ 2", "b/ 1", "c")
+        self.tab.press("/", "ArrowDown", "ArrowRight")
+        self.sees_rows("a/ 2", "one", "two", "b/ 1", "c")
+        self.tab.press("ArrowDown", "ArrowDown", "Enter")
+        self.tab.sees_exactly(".heading h2", ["a/two"])
+        self.tab.press("ArrowLeft", "ArrowLeft")
+        self.sees_rows("a/ 2", "b/ 1", "c")
+        self.tab.press("/")
+        self.tab.type("two")
+        self.sees_rows("a/two", "b/deep/two")
+        self.put("c/two")
+        self.sees_rows("a/two", "b/deep/two", "c/two")
+        self.tab.press("ArrowDown", "End", "ArrowUp", "Enter")
+        self.tab.sees_exactly(".heading h2", ["b/deep/two"])
+        self.tab.fill("[type=search]", "three")
+        self.tab.sees(".browser", "No key contains this")
+
+    def test_json_is_formatted_and_keeps_its_numbers_and_escapes(self):
+        self.put("json",
+                 '{"id":12345678901234567890,"f":1.10,"s":"\\u00e9\\",{ é","e":[ ],"id":[1]}')
+        self.open("keys", key="json")
+        self.assertEqual(self.shown_value().split("\n"), [
+            "{", '  "id": 12345678901234567890,', '  "f": 1.10,', '  "s": "\\u00e9\\",{ é",',
+            '  "e": [],', '  "id": [', "    1", "  ]", "}"])
+        self.tab.click("Hex")
+        self.tab.sees("pre", '00000000 7b 22 69 64 22 3a 31 32 33 34 35 36 37 38 39 30 {"id":123')
+
+    def test_objects_of_kubernetes_show_their_kind(self):
+        self.put("/registry/pods/shop/web-1", kubernetes_pod(b"shop", b"web-1"))
+        self.put("custom", '{"apiVersion":"x.io/v1","kind":"Gadget","metadata":{"name":"g"}}')
+        self.put("cut", kubernetes_pod(b"shop", b"web-1")[:-9])
+        self.open("keys", key="/registry/pods/shop/web-1")
+        self.tab.sees_exactly(".labels", ["Pod v1 shop/web-1"])
+        self.tab.sees("pre", 'labels { key: "app" value: "web" }')
+        self.tab.click("custom", ".name")
+        self.tab.sees_exactly(".labels", ["Gadget x.io/v1 g"])
+        self.tab.click("cut", ".name")
+        self.tab.sees_exactly(".labels", ["Binary"])
+
+    def test_the_history_shows_differences_until_a_compaction(self):
+        created = self.put("conf", '{"a":1,"b":2}')
+        changed = self.put("conf", '{"a":1,"b":3}')
+        self.ask("kv/deleterange", key=encoded("conf"))
+        self.open("keys", key="conf", tab="history")
+        self.tab.sees_exactly(".change .badge", ["Deleted", "Changed", "Created"])
+        self.tab.sees_exactly("li:nth-child(2) :is(del, ins)", ['"b": 2', '"b": 3'])
+        self.tab.sees("li:nth-child(3)", f"Revision {created}")
+        for number in range(9):
+            self.put("conf", str(number))
+        self.tab.click("Show older changes")
+        self.tab.sees("li:nth-child(12)", f"Revision {created}")
+        self.ask("kv/compaction", revision=changed + 4, physical=True)
+        self.put("conf", "last")
+        self.tab.sees(".details", f"The history before revision {changed + 4} is compacted")
+
+    def test_hostile_keys_and_values_stay_text(self):
+        shown = {  # in the order of the keys
+            b"\0\x1b[2J\n": r"\x00\x1b[2J\x0a",
+            b"#?&key=%41+": "#?&key=%41+",
+            MARKUP.encode(): MARKUP,
+            rb"\xff": r"\x5cxff",
+            b"__proto__": "__proto__",
+            b"blank ": r"blank\x20",
+            "gnp\u202e.exe é".encode(): r"gnp\xe2\x80\xae.exe é",
+            b"javascript:alert(1)": "javascript:alert(1)",
+            b"\xff": r"\xff",
+        }
+        for number, key in enumerate(shown):
+            self.put(key, f"{MARKUP} {number}")
+        self.open("keys")
+        self.sees_rows(*shown.values())
+        self.tab.sees(".space", MARKUP)
+        for number, name in enumerate(shown.values()):
+            self.tab.click(name, ".name")
+            self.tab.sees_exactly("pre", [f"{MARKUP} {number}"])
+            self.tab.sees_exactly(".heading h2", [name])
+        self.tab.click("History")
+        self.tab.sees("ins", MARKUP)
+        self.tab.fill("[type=search]", r"\xff")
+        self.sees_rows(r"\xff")
+        self.assertEqual(self.tab.each("main img, main script", "(e) => e.outerHTML"), [])
+        self.assertEqual(self.tab.faults, [])
+        refused = self.tab.run("try { document.body.innerHTML = '<b>' } catch (e) { e.name }")
+        self.assertEqual(refused, "TypeError")
+        self.tab.wait("the breach is reported", lambda: self.tab.run("1") and self.tab.faults)
+        self.tab.faults.clear()
+
+    def test_huge_and_deep_keys_and_values_fit_the_page(self):
+        deep = "d/" * 3000 + "k" * 5000
+        self.put(deep, "[" * 20000 + "]" * 20000)
+        self.put("large", bytes(range(256)) * 4000)
+        self.open("keys", key=deep)
+        self.tab.sees("pre", "[ [ [")
+        self.open("keys", key="large")
+        self.tab.sees(".value", "Show more (992 kB left)")
+        self.assertLess(self.tab.run("document.querySelectorAll('*').length"), 2000)
+        self.put("large", b"\xff" + (bytes(range(256)) * 4000)[1:])
+        self.tab.click("History")
+        self.tab.sees("li:nth-child(2)", "Created")
+        self.tab.click("Show the difference")
+        self.tab.sees("ins", "00000000 ff 01 02")
+
+    def test_no_short_string_of_awkward_bytes_is_damaged_on_its_way_through_the_page(self):
+        self.open("keys")
+        self.tab.sees(".browser", "No keys yet")
+        damaged = self.tab.run(r"""(async () => {
+          const {parseKey, printKey} = await import('./data/escapes.js');
+          const {hexDraft, textDraft, valueOf} = await import('./data/editable.js');
+          const {keyLink, parseRoute} = await import('./data/route.js');
+          const parts = ['', '\r', '\n', '\0', ' ', '\\', 'x', '41', '%',
+            '\xc3', '\xa9', '\xef\xbb\xbf'];
+          const longer = (strings) => strings.flatMap((each) => parts.map((part) => each + part));
+          const [input, textarea] = ['input', 'textarea'].map((tag) => document.createElement(tag));
+          const through = (field, value) => Object.assign(field, {value}).value;
+          return longer(longer(longer(parts.slice(1)))).filter((bytes) => {
+            const drafts = [textDraft(bytes), hexDraft(bytes)].filter(Boolean);
+            return [parseKey(through(input, printKey(bytes))),
+              parseRoute(new URL(keyLink(bytes), location).hash).key,
+              ...drafts.map(({form, text}) => valueOf({form, text: through(textarea, text)})),
+            ].some((back) => back !== bytes);
+          });
+        })()""")
+        self.assertEqual(damaged, [])
+
+    def test_a_narrow_screen_needs_no_sideways_scrolling(self):
+        key = "a-folder-with-a-long-name/" * 3 + "key"
+        self.put(key, '{"text":"' + "x" * 300 + '"}')
+        self.tab.resize(360, 700)
+        for view, parameters, part in (("cluster", {}, ".space td"), ("keys", {}, ".space td"),
+                                       ("keys", {"key": key}, "pre"),
+                                       ("keys", {"key": key, "tab": "history"}, "ins")):
+            self.open(view, **parameters)
+            self.tab.sees(part)
+            overflows = self.tab.each("html, #bar, main, .card",
+                                      "(e) => e.scrollWidth - e.clientWidth")
+            self.assertEqual(set(overflows), {0}, (view, parameters))
+
+    def test_the_theme_follows_the_system_or_the_button(self):
+        def is_dark():
+            colour = self.tab.run("getComputedStyle(document.body).backgroundColor")
+            return int(colour[len("rgb("):].split(",")[0]) < 128
+
+        self.open("keys")
+        self.tab.sees(".browser", "No keys yet")
+        self.assertFalse(is_dark())
+        self.tab.prefer("dark")
+        self.assertTrue(is_dark())
+        self.tab.click("Switch to the light theme")
+        self.assertFalse(is_dark())
+        self.tab.click("Switch to the dark theme")
+        self.assertTrue(is_dark())
+
+
+if __name__ == "__main__":
+    main()

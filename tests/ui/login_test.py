@@ -1,0 +1,129 @@
+"""With authentication, the console has the rights of the user who logs in, and no others."""
+
+import tempfile
+
+from access_client import token
+from console_case import ConsoleCase, encoded, main, prefix_range
+
+
+class Login(ConsoleCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.put_all(["app/web/port", "app/secret", "docs/readme", "vault/secret"], "hidden")
+        cls.put_all(["app/web/port", "docs/readme"], "open")
+        cls.put("vault/leased", lease=cls.ask("lease/grant", TTL=600)["ID"])
+        cls.ask("auth/role/add", name="web")
+        for kind, prefix in (("READWRITE", "app/web/"), ("READ", "docs/")):
+            cls.ask("auth/role/grant", name="web", perm={"permType": kind, **prefix_range(prefix)})
+        for user, role in (("root", "root"), ("ann", "web"), ("nobody", None)):
+            cls.ask("auth/user/add", name=user, password=f"{user}'s")
+            if role:
+                cls.ask("auth/user/grant", user=user, role=role)
+        cls.ask("auth/enable")
+        cls.token = token(cls.member, "root", "root's")
+
+    def end_tokens_of_ann(self):
+        self.ask("auth/user/changepw", name="ann", password="ann's")
+
+    def test_root_logs_in_and_out(self):
+        self.open("keys", key="vault/secret")
+        self.log_in("root", "wrong")
+        self.tab.sees(".problem", "The name or the password is wrong")
+        self.tab.press("Escape", "Escape", "Escape")
+        self.log_in("root")
+        self.tab.sees("pre", "hidden")
+        self.assertNotIn("root's", self.tab.run("JSON.stringify([sessionStorage, localStorage])"))
+        self.tab.reload()
+        self.tab.sees("pre", "hidden")
+        self.tab.click("Log out")
+        self.tab.sees("form", "The console shows what your roles allow")
+        self.assertNotIn("vault", self.tab.run("document.body.textContent"))
+
+    def test_a_user_sees_follows_and_changes_only_the_keys_of_its_roles(self):
+        self.open("keys", key="app/web/port")
+        self.log_in("ann")
+        self.sees_rows("app/ 1", "web/ 1", "port", "docs/ 1")
+        self.sees_watchers(2)
+        self.put_all(["app/web/new", "app/other"])
+        self.sees_rows("app/ 2", "web/ 2", "new", "port", "docs/ 1")
+        self.tab.click("Delete")
+        self.agree("Delete 1 key")
+        self.sees_rows("app/ 1", "web/ 1", "new", "docs/ 1")
+        self.put("app/web/port", "open")
+        self.ask("kv/deleterange", key=encoded("app/web/new"))
+
+        self.open("keys", key="docs/readme")
+        self.tab.sees_exactly(".heading button:disabled", ["Edit", "Delete"])
+        self.open("keys", folder="app/")
+        self.tab.sees_exactly(".heading button:disabled", ["Put back…", "Delete"])
+        self.tab.click("New key")
+        self.tab.fill("[name=key]", "vault/mine")
+        self.tab.press("Enter")
+        self.agree("Create 1 key")
+        self.tab.sees(".problem", "Your roles do not allow this")
+        self.tab.press("Escape", "Escape")
+        self.assertIsNone(self.value("vault/mine"))
+
+        self.open("keys", key="vault/secret", tab="history")
+        self.tab.sees(".details", "No permission")
+        self.tab.fill("[type=search]", "secret")
+        self.tab.sees(".browser", "No key contains this")
+        self.tab.click("Cluster")
+        self.tab.sees(".leases", "No permission")
+        self.tab.sees(".space", "docs/")
+        self.assertNotIn("vault", self.tab.run("document.body.textContent"))
+
+    def test_a_user_without_roles_is_told_so(self):
+        self.open("keys")
+        self.log_in("nobody")
+        self.tab.sees(".browser", "No permission")
+        self.tab.sees(".browser button:disabled", "New key")
+
+    def test_an_edit_outlasts_the_end_of_the_token(self):
+        self.open("keys", key="app/web/port")
+        self.log_in("ann")
+        self.tab.click("Edit")
+        self.tab.fill("textarea", "unsaved")
+        self.end_tokens_of_ann()
+        self.tab.sees("form", "Your login has expired")
+        self.log_in("ann")
+        self.tab.click("Review")
+        self.agree("Change 1 key")
+        self.tab.sees("pre", "unsaved")
+        self.put("app/web/port", "open")
+        self.tab.sees("pre", "open")
+
+    def test_the_next_user_gets_nothing_of_the_last(self):
+        self.open("keys", key="docs/readme")
+        self.log_in("ann")
+        self.tab.sees("pre", "open")
+        self.end_tokens_of_ann()
+        self.tab.sees("form", "Your login has expired")
+        self.log_in("nobody")
+        self.tab.sees(".details", "No permission")
+        self.assertEqual(self.tab.texts(".row"), [])
+
+
+class ExpiringTokens(ConsoleCase):
+    names = ("alone",)
+
+    @classmethod
+    def setUpClass(cls):
+        key = cls.enterClassContext(tempfile.NamedTemporaryFile(buffering=0))
+        key.write(b"k" * 32)
+        cls.flags = (f"--auth-token=jwt,sign-method=HS256,priv-key={key.name},ttl=2s",)
+        super().setUpClass()
+
+    def test_the_login_comes_with_authentication_and_again_when_the_token_expires(self):
+        self.open("cluster")
+        self.tab.sees(".health", "Healthy")
+        self.ask("auth/user/add", name="root", password="root's")
+        self.ask("auth/user/grant", user="root", role="root")
+        self.ask("auth/enable")
+        self.log_in("root")
+        self.tab.sees("form", "Your login has expired")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,131 @@
+"""A tab of Chromium, used as a person uses it: with the mouse and the keyboard."""
+
+import base64
+import json
+import time
+
+from member import WAIT_SECONDS, Wrong
+
+KEY_CODES = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, "End": 35, "Home": 36,
+             "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40, "/": 191}
+CONTROL = 2
+
+# The elements that the user can see and reach: those of the uppermost dialog, if there is one.
+REACHABLE = """(selector) => [...([...document.querySelectorAll('dialog')].pop() ?? document)
+  .querySelectorAll(selector)].filter((element) => element.checkVisibility())"""
+
+
+class Tab:
+    def __init__(self, browser):
+        self._browser = browser
+        self._target = browser.send("Target.createTarget", url="about:blank")["targetId"]
+        self._session = browser.send("Target.attachToTarget", targetId=self._target,
+                                     flatten=True)["sessionId"]
+        self.faults = []  # exceptions, breaches of the content security policy, alerts
+        self.requests = []  # their URLs
+        self.received_bytes = 0
+        browser.listeners[self._session] = self._on_event
+        for domain in ("Runtime", "Log", "Page", "Network"):
+            self.send(f"{domain}.enable")
+        self.send("Emulation.setFocusEmulationEnabled", enabled=True)
+        self.resize(1280, 800)
+
+    def _on_event(self, name, event):
+        if name in ("Runtime.exceptionThrown", "Page.javascriptDialogOpening"):
+            self.faults.append(event)
+        elif name == "Log.entryAdded" and event["entry"]["level"] == "error":
+            if "/v3/" not in event["entry"].get("url", "") or event["entry"]["source"] != "network":
+                self.faults.append(event)
+        elif name == "Network.requestWillBeSent":
+            self.requests.append(event["request"]["url"])
+        elif name == "Network.dataReceived":
+            self.received_bytes += event["dataLength"]
+
+    def send(self, method, **params):
+        return self._browser.send(method, self._session, **params)
+
+    def close(self):
+        self._browser.send("Target.closeTarget", targetId=self._target)
+
+    def open(self, url):
+        self.send("Page.navigate", url=url)
+
+    def reload(self):
+        self.run("window.isOld = true")
+        self.send("Page.reload")
+        self.wait("a new page", lambda: self.run("!window.isOld"))
+
+    def resize(self, width, height, scale=1):
+        self.send("Emulation.setDeviceMetricsOverride", width=width, height=height,
+                  deviceScaleFactor=scale, mobile=False)
+
+    def prefer(self, scheme):
+        self.send("Emulation.setEmulatedMedia",
+                  features=[{"name": "prefers-color-scheme", "value": scheme}])
+
+    def screenshot(self):
+        return base64.b64decode(self.send("Page.captureScreenshot")["data"])
+
+    def run(self, script):
+        result = self.send("Runtime.evaluate", expression=script, returnByValue=True,
+                           awaitPromise=True)
+        if "exceptionDetails" in result:
+            raise Wrong(result["result"].get("description", result))
+        return result["result"].get("value")
+
+    def each(self, selector, function):
+        return self.run(f"({REACHABLE})({json.dumps(selector)}).map({function})")
+
+    def texts(self, selector):
+        """The text of each element, with one blank for any white space."""
+        return [" ".join(text.split()) for text in self.each(selector, "(e) => e.innerText")]
+
+    def wait(self, what, is_so):
+        """Returns the first true result. A page that is loading cannot run scripts."""
+        deadline = time.monotonic() + WAIT_SECONDS / 2
+        while True:
+            try:
+                if result := is_so():
+                    return result
+            except Wrong as error:
+                if "context" not in str(error) and "navigated" not in str(error):
+                    raise
+            if time.monotonic() > deadline or self.faults:
+                raise Wrong(f"never: {what}\nfaults: {self.faults}\nthe page says:\n"
+                            + self.run("document.body.innerText")[:3000])
+            time.sleep(0.05)
+
+    def sees(self, selector, words=""):
+        self.wait(f"{selector} says {words!r}",
+                  lambda: any(words in text for text in self.texts(selector)))
+
+    def sees_exactly(self, selector, texts):
+        self.wait(f"{selector} are {texts}", lambda: self.texts(selector) == texts)
+
+    def click(self, words, selector="a, button:enabled"):
+        """Clicks on the first element that has this text or label."""
+        middle = f"""(element) => {{
+          if (![element.innerText.trim(), element.ariaLabel].includes({json.dumps(words)})) return;
+          element.scrollIntoView({{block: 'nearest'}});
+          const {{x, y, width, height}} = element.getBoundingClientRect();
+          return {{x: x + width / 2, y: y + height / 2}};
+        }}"""
+        place = self.wait(f"{selector} with {words!r} is there",
+                          lambda: next(filter(None, self.each(selector, middle)), None))
+        for kind in ("mousePressed", "mouseReleased"):
+            self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, **place)
+
+    def press(self, *keys, modifiers=0):
+        for key in keys:
+            event = {"key": key, "windowsVirtualKeyCode": KEY_CODES[key], "modifiers": modifiers}
+            text = "" if modifiers else {"Enter": "\r", "/": "/"}.get(key, "")
+            self.send("Input.dispatchKeyEvent", type="keyDown", text=text, **event)
+            self.send("Input.dispatchKeyEvent", type="keyUp", **event)
+
+    def type(self, text):
+        self.send("Input.insertText", text=text)
+
+    def fill(self, selector, text):
+        self.wait(f"{selector} is there",
+                  lambda: self.each(selector, "(e) => (e.focus(), e.select())"))
+        self.type(text) if text else self.press("Backspace")

@@ -6,6 +6,17 @@ subdir('offline')
 subdir('migrate')
 subdir('browse')
 subdir('transfer')
+subdir('overview')
+
+ctl_command_deps = [
+  ctl_browse_dep,
+  ctl_migrate_dep,
+  ctl_offline_dep,
+  ctl_overview_dep,
+  ctl_transfer_dep,
+  ctl_v2_dep,
+  ctl_v3_dep,
+]
 
 ctl_lib = static_library(
   'ctl',
@@ -13,15 +24,11 @@ ctl_lib = static_library(
   'tree.cc',
   include_directories : root_inc,
   cpp_args : ['-DQUORATE_VERSION="@0@"'.format(meson.project_version())],
-  dependencies : [
-    ctl_browse_dep, ctl_migrate_dep, ctl_offline_dep, ctl_transfer_dep, ctl_v2_dep, ctl_v3_dep,
-  ],
+  dependencies : ctl_command_deps,
 )
 ctl_dep = declare_dependency(
   link_with : ctl_lib,
-  dependencies : [
-    ctl_browse_dep, ctl_migrate_dep, ctl_offline_dep, ctl_transfer_dep, ctl_v2_dep, ctl_v3_dep,
-  ],
+  dependencies : ctl_command_deps,
 )
 
 quoratectl = executable(

@@ -3,6 +3,7 @@
 #include "ctl/browse/commands.h"
 #include "ctl/migrate/commands.h"
 #include "ctl/offline/commands.h"
+#include "ctl/overview/commands.h"
 #include "ctl/shell/tree_commands.h"
 #include "ctl/transfer/commands.h"
 #include "ctl/v3/commands/commands.h"
@@ -116,6 +117,9 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(browse::make_history());
   root->add(browse::make_diff());
   root->add(browse::make_undo());
+  root->add(overview::make_status());
+  root->add(overview::make_top());
+  root->add(overview::make_du());
   root->add(make_options());
   root->add(make_help());
   return root;

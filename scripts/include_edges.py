@@ -67,9 +67,11 @@ FOLDERS = {
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
                    " server/datadir",
     "ctl/browse": "common common/boltfile proto ctl/offline ctl/shell ctl/v3 ctl/v3/client",
+    "ctl/overview": "common common/dial common/grpc common/json proto ctl/shell ctl/v3"
+                    " ctl/v3/client",
     "ctl/transfer": "common common/json ctl/shell ctl/v3 ctl/v3/client ctl/v3/output",
     "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/transfer ctl/v2 ctl/v3"
-           " ctl/v3/output",
+           " ctl/overview ctl/v3/output",
     "scripts/packaging/static": "",
 }
 
@@ -80,14 +82,14 @@ LIBRARIES = {
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " common/cli ctl/browse ctl/transfer scripts/packaging/static server/config"
-            " server/membership",
+            " ctl/overview server/membership",
     "google/protobuf": "common common/json server server/auth server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http"
-                 " ctl/transfer",
+                 " ctl/overview ctl/transfer",
     "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
-                " server/membership server/net",
+                " ctl/overview server/membership server/net",
     "prometheus/": "server/metrics",
     "sqlite3": "server/backend",
     "yaml-cpp/": "ctl/transfer server/config",

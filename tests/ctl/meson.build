@@ -38,6 +38,15 @@ foreach name : ['export', 'key_flags']
   endforeach
 endforeach
 
+foreach name : ['comforts', 'du_top', 'status']
+  test(
+    'ctl_' + name,
+    find_program('/usr/bin/python3'),
+    args : ['-B', files(name + '_test.py'), '--quoratectl', quoratectl, '--server', quorate],
+    timeout : 180,
+  )
+endforeach
+
 test(
   'ctl',
   executable(

@@ -1,0 +1,69 @@
+// What the members of a cluster have told about themselves. Texts are as they came: not yet safe
+// for a terminal.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace quorate::ctl::overview {
+
+struct Certificate {
+  std::string purpose;  // "client", "peer", "client authority" or "peer authority"
+  std::string subject;
+  std::int64_t not_after = 0;  // Unix time
+};
+
+struct Backup {
+  std::int64_t interval_seconds = 0;        // 0: no periodic backups
+  std::optional<std::int64_t> age_seconds;  // of the newest one
+  std::int64_t revision = 0;
+  std::int64_t bytes = 0;
+  std::string error;  // of the newest attempt
+  std::optional<std::int64_t> archived_revision;
+};
+
+struct MemberState {
+  std::uint64_t id = 0;  // 0: an endpoint that has not told its id
+  std::string name{};    // or else its id or its endpoint
+  std::string endpoint{};
+  bool is_learner = false;
+  bool has_started = true;
+  std::optional<bool> is_connected{};  // to the leader, or else to any member that responds
+  std::optional<std::int64_t> lag{};   // in entries
+  std::vector<Certificate> certificates{};
+
+  bool responds = false;
+  std::string error{};  // why it does not; then the fields below are empty
+  bool is_quorate = false;
+  std::string version{};
+  bool is_leader = false;
+  bool has_leader = false;
+  bool is_starting = false;
+  std::optional<bool> serves{};  // a linearizable read; not tried on learners or without a leader
+  std::int64_t size = 0;
+  std::int64_t size_in_use = 0;
+  std::int64_t quota = 0;  // 0: none, or not known
+  std::int64_t uptime_seconds = 0;
+  std::optional<Backup> backup{};  // etcd does not tell
+
+  // etcd holds the whole file against the quota, Quorate only the part in use.
+  [[nodiscard]] std::int64_t charged() const { return is_quorate ? size_in_use : size; }
+};
+
+struct ClusterState {
+  std::vector<MemberState> members;  // by name
+  bool has_member_list = false;      // if not, `members` are the endpoints
+  std::string list_error{};
+  std::vector<MemberState> strays{};  // endpoints that do not respond, or not as a member
+  std::vector<std::string> alarms{};
+  std::optional<std::int64_t> revision{};
+  std::optional<std::int64_t> compact_revision{};
+  std::optional<std::int64_t> keys{};
+  std::optional<std::int64_t> leases{};
+  std::optional<std::int64_t> watchers{};  // of all members that respond
+  std::int64_t now = 0;                    // Unix time
+};
+
+}  // namespace quorate::ctl::overview

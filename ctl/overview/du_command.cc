@@ -1,0 +1,144 @@
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "ctl/overview/commands.h"
+#include "ctl/overview/json.h"
+#include "ctl/overview/output.h"
+#include "ctl/overview/space.h"
+#include "ctl/shell/io/hint.h"
+#include "ctl/shell/io/progress_line.h"
+#include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+constexpr std::int64_t kEntriesMax = 10'000;  // the server's limit
+constexpr std::chrono::minutes kUsageTimeout{10};
+
+Space space_of(const quoratepb::Space& space) {
+  return {
+      space.key(),          space.folder(), space.keys(), space.bytes(), space.history_revisions(),
+      space.history_bytes()};
+}
+
+Usage usage_of(const quoratepb::UsageResponse& response) {
+  Usage usage{{}, space_of(response.total()), response.header().revision(), true};
+  for (const quoratepb::Space& entry : response.entries()) usage.entries.push_back(space_of(entry));
+  return usage;
+}
+
+class DuCommand final : public v3::ClientCommand {
+ public:
+  DuCommand()
+      : ClientCommand{
+            {.use = "du [prefix]",
+             .summary = "Show what takes the space, by prefix",
+             .description =
+                 "Shows the keys, bytes and history of each folder below the prefix, the largest\n"
+                 "first. History is the old values and deletions that a compaction would remove.\n"
+                 "etcd does not tell the history, and has to send all values for the count.",
+             .examples = "  quoratectl du\n"
+                         "  quoratectl du /registry/ --depth=2\n"
+                         "  quoratectl du --separator=: --limit=5 -w json",
+             .group = Group::key_value}} {
+    flags().add("depth", depth_, "levels of folders below the prefix");
+    flags().add("limit", limit_, "show this many entries, and sum up the rest");
+    flags().add("separator", separator_, "what ends the name of a folder");
+  }
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
+
+ private:
+  Outcome<Usage> measure(v3::Context& context, const std::string& prefix) const;
+  Outcome<Usage> scan(v3::Context& context, v3::Client& client, const std::string& prefix,
+                      ProgressLine& progress) const;
+
+  std::int64_t depth_ = 1;
+  std::int64_t limit_ = 20;
+  std::string separator_ = "/";
+};
+
+Outcome<> DuCommand::run(v3::Context& context, const std::vector<std::string>& args) {
+  if (args.size() > 1) return bad_args("du takes one prefix at most");
+  if (depth_ < 1) return bad_args("--depth must be 1 or more");
+  if (limit_ < 1 || limit_ > kEntriesMax) return bad_args("--limit must be between 1 and 10000");
+  if (separator_.empty()) return bad_args("--separator must not be empty");
+  const auto output = output_of(context);
+  if (!output) return output.error();
+  const auto usage = measure(context, args.empty() ? "" : args[0]);
+  if (!usage) return usage.error();
+  context.out() << (output->is_json ? usage_json(*usage) : usage_text(*usage, output->style));
+  if (output->is_json || !wants_hints()) return {};
+  if (!usage->has_history) context.err() << "etcd does not tell how much the history takes.\n";
+  if (limit_ > 1 && usage->entries.size() == 1 && usage->entries[0].is_folder) {
+    context.err() << fmt::format("All is in one folder; --depth={} looks into it.\n", depth_ + 1);
+  }
+  return {};
+}
+
+Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefix) const {
+  auto config = *context.client_config();
+  if (config.receive_bytes_max == 0) config.receive_bytes_max = v3::kPageBytesMax;
+  const auto client = v3::Client::make(context.loop(), config, context.err());
+  if (!client) return client.error();
+  // The count may take long. A short read shows first whether the cluster responds at all.
+  etcdserverpb::RangeRequest probe;
+  probe.set_key(prefix + '\0');
+  probe.set_count_only(true);
+  const auto read = (*client)->call<etcdserverpb::RangeResponse>("/etcdserverpb.KV/Range", probe,
+                                                                 context.deadline());
+  if (!read && read.error().code != Code::permission_denied) {
+    return Failure{kExitError, v3::error_text(read.error())};
+  }
+  ProgressLine progress{context.err()};
+  progress.show("counting");
+  quoratepb::UsageRequest request;
+  request.set_prefix(prefix);
+  request.set_separator(separator_);
+  request.set_depth(depth_);
+  request.set_limit(limit_);
+  const auto response = (*client)->call<quoratepb::UsageResponse>(
+      "/quoratepb.Inspect/Usage", request,
+      context.has_deadline_flag() ? context.deadline()
+                                  : std::chrono::steady_clock::now() + kUsageTimeout);
+  if (response) return usage_of(*response);
+  if (response.error().code == Code::unimplemented)
+    return scan(context, **client, prefix, progress);
+  return Failure{kExitError, v3::error_text(response.error())};
+}
+
+Outcome<Usage> DuCommand::scan(v3::Context& context, v3::Client& client, const std::string& prefix,
+                               ProgressLine& progress) const {
+  SpaceTally tally{prefix, separator_, depth_, static_cast<std::size_t>(limit_)};
+  etcdserverpb::RangeRequest request;
+  request.set_key(prefix.empty() ? std::string(1, '\0') : prefix);
+  request.set_range_end(v3::prefix_end(prefix));
+  std::int64_t all = 0;
+  const auto take = [&](const etcdserverpb::RangeResponse& page) -> Outcome<> {
+    all = std::max(all, page.count());
+    for (const auto& kv : page.kvs()) tally.add(kv.key(), kv.value().size());
+    progress.show(fmt::format(
+        "{} of {}",
+        progress_bar(static_cast<std::uint64_t>(tally.keys()), static_cast<std::uint64_t>(all)),
+        counted(all, "key")));
+    return {};
+  };
+  const auto revision = v3::read_range(client, request, context.flags().command_timeout, take);
+  if (!revision) return revision.error();
+  Usage usage = std::move(tally).finish();
+  usage.revision = *revision;
+  return usage;
+}
+
+}  // namespace
+
+std::unique_ptr<Command> make_du() {
+  return std::make_unique<DuCommand>();
+}
+
+}  // namespace quorate::ctl::overview

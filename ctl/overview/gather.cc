@@ -1,0 +1,280 @@
+#include "ctl/overview/gather.h"
+
+#include <algorithm>
+#include <ctime>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "common/grpc/endpoint.h"
+#include "ctl/overview/metrics_page.h"
+#include "ctl/overview/visit.h"
+#include "ctl/shell/io/progress_line.h"
+#include "ctl/v3/client/cause.h"
+#include "ctl/v3/client/quiet_client.h"
+#include "ctl/v3/client/status_alarms.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+namespace pb = etcdserverpb;
+using Visits = std::list<Visit>;
+
+constexpr std::chrono::seconds kVisitTimeout{2};
+constexpr std::int64_t kNoQuota = std::int64_t{1} << 62;  // or more
+
+// ---- Asking
+
+// Logs in once for all members. A login needs a quorum; without one the visits go on without it.
+Outcome<v3::ClientConfig> logged_in(v3::Context& context) {
+  v3::ClientConfig config = *context.client_config();
+  const auto client = v3::make_quiet_client(context.loop(), config);
+  config.credentials.reset();
+  if (!client) {
+    const std::string& error = client.error().text;
+    if (v3::may_lack_quorum(error) || error.ends_with("for learner")) return config;
+    return client.error();
+  }
+  const grpc::CallOptions options = (*client)->options(std::nullopt);
+  config.token = grpc::find(options.metadata, "token").value_or("");
+  return config;
+}
+
+bool is_same_place(const std::string& one, const std::string& other) {
+  const grpc::Endpoint a = grpc::parse_endpoint(one);
+  const grpc::Endpoint b = grpc::parse_endpoint(other);
+  return a.host == b.host && a.port == b.port && a.path == b.path;
+}
+
+std::vector<pb::Member> members_in(const Visit& visit) {
+  if (visit.list) return {visit.list->members().begin(), visit.list->members().end()};
+  std::vector<pb::Member> members;
+  if (!visit.overview) return members;
+  for (const quoratepb::MemberView& view : visit.overview->members()) {
+    pb::Member& member = members.emplace_back();
+    member.set_id(view.id());
+    member.set_name(view.name());
+    member.set_islearner(view.learner());
+    *member.mutable_clienturls() = view.client_urls();
+  }
+  return members;
+}
+
+// The client URLs of the members that no visit has reached yet.
+std::vector<std::string> urls_to_visit(const Visit& from, const Visits& visits) {
+  std::vector<std::string> urls;
+  for (const pb::Member& member : members_in(from)) {
+    if (std::ranges::count(visits, member.id(), &Visit::member_id) > 0) continue;
+    urls.insert(urls.end(), member.clienturls().begin(), member.clienturls().end());
+  }
+  return urls;
+}
+
+Outcome<> visit_all(v3::Context& context, v3::ClientConfig config, Visits& visits) {
+  const std::chrono::nanoseconds timeout =
+      context.has_deadline_flag() ? context.flags().command_timeout : kVisitTimeout;
+  std::set<const Visit*> followed;
+  const auto has_news = [&](const Visit& visit) {
+    return (visit.overview || (visit.list && visit.status)) && !followed.contains(&visit);
+  };
+  for (std::vector<std::string> urls = config.endpoints;;) {
+    for (const std::string& url : urls) {
+      const auto is_there = [&](const Visit& visit) {
+        return is_same_place(visit.endpoint(), url);
+      };
+      if (std::ranges::any_of(visits, is_there)) continue;
+      config.endpoints = {url};
+      auto client = v3::make_quiet_client(context.loop(), config);
+      if (!client) return client.error();
+      visits.emplace_back(std::move(*client), timeout);
+    }
+    context.loop().run_until([&] {
+      return std::ranges::any_of(visits, has_news) || std::ranges::all_of(visits, &Visit::is_over);
+    });
+    const auto next = std::ranges::find_if(visits, has_news);
+    if (next == visits.end()) return {};
+    followed.insert(&*next);
+    urls = urls_to_visit(*next, visits);
+  }
+}
+
+// ---- Putting the responses together. Each source replaces what the one before has told.
+
+void take_metrics(std::string_view page, MemberState& member) {
+  for (const Metric& metric : metrics_named(page, "etcd_server_version")) {
+    member.version = metric.label("server_version");
+  }
+  for (const Metric& metric : metrics_named(page, "quorate_version")) {
+    member.version = metric.label("version");
+    member.is_quorate = true;
+  }
+  member.has_leader = gauge(page, "etcd_server_has_leader") == 1;
+  member.is_leader = gauge(page, "etcd_server_is_leader") == 1;
+  member.is_learner = gauge(page, "etcd_server_is_learner") == 1;
+  member.size = gauge(page, "etcd_mvcc_db_total_size_in_bytes").value_or(0);
+  member.size_in_use = gauge(page, "etcd_mvcc_db_total_size_in_use_in_bytes").value_or(0);
+  member.quota = gauge(page, "etcd_server_quota_backend_bytes").value_or(0);
+}
+
+void take_status(const pb::StatusResponse& status, MemberState& member) {
+  if (!member.is_quorate) member.version = status.version();
+  member.has_leader = status.leader() != 0;
+  member.is_leader = status.leader() == member.id;
+  member.size = status.dbsize();
+  member.size_in_use = status.dbsizeinuse();
+  if (status.dbsizequota() != 0) member.quota = status.dbsizequota();
+}
+
+void take_overview(const quoratepb::OverviewResponse& overview, MemberState& member) {
+  member.is_quorate = true;
+  member.version = overview.version();
+  member.has_leader = overview.leader() != 0;
+  member.is_leader = overview.leader() == member.id;
+  member.is_starting = overview.starting();
+  member.size = overview.db_size();
+  member.size_in_use = overview.db_size_in_use();
+  member.quota = overview.quota();
+  member.uptime_seconds = overview.uptime_seconds();
+  if (!overview.certificates().empty()) member.certificates.clear();
+  for (const quoratepb::CertificateView& view : overview.certificates()) {
+    member.certificates.push_back({view.purpose(), view.subject(), view.not_after()});
+  }
+  const quoratepb::BackupView& view = overview.backup();
+  Backup backup;
+  backup.interval_seconds = view.interval_seconds();
+  if (view.last_time() != 0) {
+    backup.age_seconds = std::max<std::int64_t>(overview.time() - view.last_time(), 0);
+  }
+  backup.revision = view.last_revision();
+  backup.bytes = view.last_bytes();
+  backup.error = view.last_error();
+  if (view.continuous()) backup.archived_revision = view.archived_revision();
+  member.backup = backup;
+}
+
+MemberState state_of(const Visit& visit) {
+  MemberState member{
+      .id = visit.member_id(), .name = visit.endpoint(), .endpoint = visit.endpoint()};
+  if (visit.certificate) member.certificates = {*visit.certificate};
+  member.responds = member.id != 0;
+  if (!member.responds) {
+    member.error = visit.error();
+    return member;
+  }
+  take_metrics(visit.metrics(), member);
+  if (visit.status) take_status(*visit.status, member);
+  if (visit.overview) take_overview(*visit.overview, member);
+  if (member.quota < 0 || member.quota >= kNoQuota) member.quota = 0;
+  member.serves = visit.serves;
+  return member;
+}
+
+// The visit that knows the cluster best: the leader's, if there is one.
+const Visit& best_of(const Visits& visits) {
+  return *std::ranges::max_element(visits, {}, [](const Visit& visit) {
+    const MemberState member = state_of(visit);
+    return std::tuple{!members_in(visit).empty(), member.serves == true, member.is_leader,
+                      member.has_leader, member.responds};
+  });
+}
+
+// The visit that has reached the member, or else one that has tried to. Null if none has.
+const Visit* visit_of(const pb::Member& member, const Visits& visits) {
+  const auto reached = std::ranges::find(visits, member.id(), &Visit::member_id);
+  if (reached != visits.end()) return &*reached;
+  for (const Visit& visit : visits) {
+    for (const std::string& url : member.clienturls()) {
+      if (is_same_place(url, visit.endpoint())) return &visit;
+    }
+  }
+  return nullptr;
+}
+
+MemberState listed_state(const pb::Member& listed, const Visit* visit, const Visit& best) {
+  MemberState member = visit != nullptr ? state_of(*visit) : MemberState{};
+  if (member.responds && member.id != listed.id()) {
+    member = {.endpoint = member.endpoint, .error = "another member responds there"};
+  }
+  member.id = listed.id();
+  member.name = listed.name().empty() ? fmt::format("{:x}", listed.id()) : listed.name();
+  member.is_learner = listed.islearner();
+  member.has_started = visit != nullptr;
+  if (member.responds && member.has_leader && visit->status && best.status) {
+    const std::uint64_t committed = best.status->raftindex();
+    member.lag = committed - std::min(committed, visit->status->raftappliedindex());
+  }
+  if (!best.overview) return member;
+  for (const quoratepb::MemberView& view : best.overview->members()) {
+    if (view.id() != member.id) continue;
+    member.is_connected = view.connected();
+    if (view.lag_known() && view.connected()) member.lag = view.lag_entries();
+  }
+  return member;
+}
+
+void take_store(const Visit& best, ClusterState& state) {
+  state.keys = gauge(best.metrics(), "etcd_debugging_mvcc_keys_total");
+  if (best.status) {
+    state.revision = best.status->header().revision();
+    state.compact_revision = gauge(best.metrics(), "etcd_debugging_mvcc_compact_revision");
+    state.alarms = v3::alarms_in(*best.status);
+  }
+  if (best.overview) {
+    state.revision = best.overview->header().revision();
+    state.compact_revision = best.overview->compact_revision();
+    state.keys = best.overview->keys();
+    state.leases = best.overview->leases();
+    for (const pb::AlarmMember& alarm : best.overview->alarms()) {
+      state.alarms.push_back(pb::AlarmType_Name(alarm.alarm()));
+    }
+  }
+  std::ranges::sort(state.alarms);
+  state.alarms.erase(std::unique(state.alarms.begin(), state.alarms.end()), state.alarms.end());
+}
+
+void add_watchers(const Visit& visit, ClusterState& state) {
+  const auto watchers = visit.overview
+                            ? visit.overview->watchers()
+                            : gauge(visit.metrics(), "etcd_debugging_mvcc_watcher_total");
+  if (watchers) state.watchers = state.watchers.value_or(0) + *watchers;
+}
+
+ClusterState put_together(const Visits& visits, const std::vector<std::string>& endpoints) {
+  ClusterState state;
+  state.now = std::time(nullptr);
+  const Visit& best = best_of(visits);
+  take_store(best, state);
+  for (const pb::Member& listed : members_in(best)) {
+    const Visit* visit = visit_of(listed, visits);
+    state.members.push_back(listed_state(listed, visit, best));
+    if (state.members.back().responds) add_watchers(*visit, state);
+  }
+  state.has_member_list = !state.members.empty();
+  if (!state.has_member_list) state.list_error = best.error();
+  for (const Visit& visit : visits) {
+    if (std::ranges::count(endpoints, visit.endpoint()) == 0) continue;
+    const bool is_listed = std::ranges::any_of(state.members, [&](const MemberState& member) {
+      return member.endpoint == visit.endpoint() ||
+             (member.responds && member.id == visit.member_id());
+    });
+    if (!is_listed)
+      (state.has_member_list ? state.strays : state.members).push_back(state_of(visit));
+  }
+  std::ranges::stable_sort(state.members, {}, &MemberState::name);
+  return state;
+}
+
+}  // namespace
+
+Outcome<ClusterState> gather(v3::Context& context) {
+  ProgressLine progress{context.err()};
+  progress.show("asking the members");
+  const auto config = logged_in(context);
+  if (!config) return config.error();
+  Visits visits;
+  if (const auto done = visit_all(context, *config, visits); !done) return done.error();
+  return put_together(visits, config->endpoints);
+}
+
+}  // namespace quorate::ctl::overview

@@ -1,0 +1,17 @@
+// The output of `status`, `top` and `du` for -w json: one line of ASCII each. What a server does
+// not tell is null. Pure.
+#pragma once
+
+#include <string>
+
+#include "ctl/overview/load.h"
+#include "ctl/overview/space.h"
+#include "ctl/overview/verdict.h"
+
+namespace quorate::ctl::overview {
+
+[[nodiscard]] std::string status_json(const ClusterState& state, const Verdict& verdict);
+[[nodiscard]] std::string load_json(const Load& load);
+[[nodiscard]] std::string usage_json(const Usage& usage);
+
+}  // namespace quorate::ctl::overview

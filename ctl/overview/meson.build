@@ -1,0 +1,21 @@
+# The commands that show how a cluster is doing: status, top and du.
+ctl_overview_lib = static_library(
+  'ctl_overview',
+  'du_command.cc',
+  'gather.cc',
+  'json.cc',
+  'load.cc',
+  'metrics_page.cc',
+  'output.cc',
+  'screen.cc',
+  'space.cc',
+  'status_command.cc',
+  'status_text.cc',
+  'top_command.cc',
+  'top_text.cc',
+  'verdict.cc',
+  'visit.cc',
+  include_directories : root_inc,
+  dependencies : [ctl_v3_dep, fmt_dep, json_dep, openssl_dep],
+)
+ctl_overview_dep = declare_dependency(link_with : ctl_overview_lib, dependencies : ctl_v3_dep)

@@ -1,0 +1,57 @@
+#include <ostream>
+
+#include "ctl/overview/commands.h"
+#include "ctl/overview/gather.h"
+#include "ctl/overview/json.h"
+#include "ctl/overview/output.h"
+#include "ctl/overview/status_text.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+class StatusCommand final : public v3::ClientCommand {
+ public:
+  StatusCommand()
+      : ClientCommand{
+            {.use = "status",
+             .summary = "Show how the cluster is doing, and what to do if it is not well",
+             .description =
+                 "Shows the members, the leader, the space, alarms, backups and certificates, and\n"
+                 "says what is wrong and what to do. It asks every member, and needs no quorum.\n\n"
+                 "Exit status: 0 if the cluster is healthy, 1 if it works but needs attention,\n"
+                 "2 if it does not work or does not respond.",
+             .examples = "  quoratectl status\n"
+                         "  quoratectl status -w json\n"
+                         "  quoratectl status >report.txt || mail -s cluster admin <report.txt",
+             .group = Group::maintenance}} {
+    flags().add("certificate-days", certificate_days_,
+                "warn of certificates that end within this many days");
+  }
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
+    if (!args.empty()) return bad_args("status takes no arguments; name servers with --endpoints");
+    if (certificate_days_ < 0) return bad_args("--certificate-days must not be negative");
+    const auto output = output_of(context);
+    if (!output) return output.error();
+    const auto state = gather(context);
+    if (!state) return state.error();
+    const Verdict verdict = judge(*state, certificate_days_);
+    context.out() << (output->is_json ? status_json(*state, verdict)
+                                      : status_text(*state, verdict, output->style));
+    if (verdict.health == Health::healthy) return {};
+    return Failure{static_cast<int>(verdict.health), {}};
+  }
+
+ private:
+  std::int64_t certificate_days_ = 30;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_status() {
+  return std::make_unique<StatusCommand>();
+}
+
+}  // namespace quorate::ctl::overview

@@ -1,0 +1,171 @@
+#include "ctl/overview/status_text.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace quorate::ctl::overview {
+namespace {
+
+constexpr std::size_t kLabelColumns = 14;
+constexpr std::size_t kNameColumnsMax = 22;
+constexpr std::size_t kSpaceBarColumns = 20;
+
+Ink ink_of(Health health) {
+  if (health == Health::healthy) return Ink::green;
+  return health == Health::warning ? Ink::yellow : Ink::red;
+}
+
+using MemberRow = std::array<std::string, 6>;
+
+MemberRow row_of(const MemberState& member) {
+  std::string endpoint = member.endpoint;
+  if (const auto at = endpoint.find("://");
+      endpoint.starts_with("http") && at != std::string::npos) {
+    endpoint.erase(0, at + 3);
+  }
+  const std::string version = (member.is_quorate ? "Quorate " : "etcd ") + shown(member.version);
+  return {
+      cut(shown(member.name), kNameColumnsMax),   role_of(member),
+      member.lag ? count_text(*member.lag) : "-", member.responds ? bytes_text(member.size) : "-",
+      member.responds ? cut(version, 15) : "-",   endpoint.empty() ? "-" : shown(endpoint)};
+}
+
+std::string members_table(const ClusterState& state, const Style& style) {
+  std::vector<MemberRow> rows{{"MEMBER", "ROLE", "LAG", "SIZE", "VERSION", "ENDPOINT"}};
+  for (const MemberState& member : state.members) rows.push_back(row_of(member));
+  std::array<std::size_t, 5> widths{};
+  std::size_t used = 2;
+  for (std::size_t x = 0; x < widths.size(); ++x) {
+    for (const MemberRow& row : rows) widths[x] = std::max(widths[x], columns_of(row[x]));
+    used += widths[x] + 2;
+  }
+  std::string out;
+  for (const MemberRow& row : rows) {
+    const bool is_head = &row == &rows.front();
+    const bool is_usual = is_head || row[1] == "follower" || row[1] == "learner";
+    const Ink ink = is_usual ? Ink::plain : row[1] == "leader" ? Ink::bold : Ink::red;
+    const std::string line = fmt::format(
+        "  {}  {}  {:>{}}  {:>{}}  {}  {}", padded(row[0], widths[0]),
+        style.paint(ink, padded(row[1], widths[1])), row[2], widths[2], row[3], widths[3],
+        padded(row[4], widths[4]), cut(row[5], kColumns - std::min(used, kColumns)));
+    out += style.paint(is_head ? Ink::dim : Ink::plain, line) + '\n';
+  }
+  return out;
+}
+
+std::string space_fact(const MemberState& member, const Style& style) {
+  if (member.quota == 0) return bytes_text(member.charged());
+  const double share = quota_share(member);
+  return fmt::format("{}  {} of {} ({:.0f}%)", style.bar(share, 1, kSpaceBarColumns),
+                     bytes_text(member.charged()), bytes_text(member.quota), 100 * share);
+}
+
+std::string contents_fact(const ClusterState& state) {
+  std::vector<std::string> parts;
+  if (state.keys) parts.push_back(counted(*state.keys, "key"));
+  if (state.leases) parts.push_back(counted(*state.leases, "lease"));
+  if (state.watchers) parts.push_back(counted(*state.watchers, "watcher"));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+// Revisions have no commas, because people paste them into commands.
+std::string history_fact(const ClusterState& state) {
+  if (!state.revision) return {};
+  const std::string text = fmt::format("revision {}", *state.revision);
+  if (!state.compact_revision) return text;
+  if (*state.compact_revision == 0) return text + ", never compacted";
+  return fmt::format("{}, compacted at {}", text, *state.compact_revision);
+}
+
+std::string backup_fact(const ClusterState& state) {
+  const MemberState* newest = nullptr;
+  bool is_told = false;
+  bool is_planned = false;
+  bool has_etcd = false;
+  for (const MemberState& member : state.members) {
+    has_etcd = has_etcd || (member.responds && !member.is_quorate);
+    if (!member.backup) continue;
+    is_told = true;
+    is_planned = is_planned || member.backup->interval_seconds > 0;
+    if (!member.backup->age_seconds) continue;
+    if (newest == nullptr || member.backup->age_seconds < newest->backup->age_seconds) {
+      newest = &member;
+    }
+  }
+  if (!is_told) return has_etcd ? "not known: etcd keeps no record of backups" : "";
+  if (newest == nullptr) return is_planned ? "none yet" : "none by the server (see --backup-dir)";
+  const Backup& backup = *newest->backup;
+  return fmt::format("{} ago on {}: {}", span_text(*backup.age_seconds),
+                     cut(shown(newest->name), kNameColumnsMax), bytes_text(backup.bytes)) +
+         (backup.revision > 0 ? fmt::format(", revision {}", backup.revision) : "");
+}
+
+std::string archive_fact(const ClusterState& state) {
+  std::optional<std::int64_t> newest;
+  for (const MemberState& member : state.members) {
+    if (member.backup) newest = std::max(newest, member.backup->archived_revision);
+  }
+  return newest ? fmt::format("up to revision {}", *newest) : "";
+}
+
+std::string certificates_fact(const ClusterState& state) {
+  std::optional<std::int64_t> first;
+  bool has_etcd = false;
+  for (const MemberState& member : state.members) {
+    for (const Certificate& certificate : member.certificates) {
+      first = std::min(first.value_or(certificate.not_after), certificate.not_after);
+      has_etcd = has_etcd || !member.is_quorate;
+    }
+  }
+  if (!first) return {};
+  return "the first " + ending_text(*first - state.now) +
+         (has_etcd ? "; etcd does not show those for peers" : "");
+}
+
+std::string facts_block(const ClusterState& state, const MemberState& fullest, const Style& style) {
+  std::string out;
+  const auto add = [&](const char* label, const std::string& text) {
+    if (text.empty()) return;
+    out += "  " + style.paint(Ink::dim, padded(label, kLabelColumns)) + text + '\n';
+  };
+  const auto fitted = [](const std::string& text) {
+    return cut(text, kColumns - 2 - kLabelColumns);
+  };
+  const std::string alarms = shown(fmt::format("{}", fmt::join(state.alarms, ", ")));
+  add("Space", space_fact(fullest, style));
+  add("Contents", fitted(contents_fact(state)));
+  add("History", history_fact(state));
+  if (state.revision) add("Alarms", alarms.empty() ? "none" : style.paint(Ink::red, alarms));
+  add("Backup", fitted(backup_fact(state)));
+  add("Archive", archive_fact(state));
+  add("Certificates", fitted(certificates_fact(state)));
+  return out;
+}
+
+std::string finding_block(const Finding& finding, const Style& style) {
+  const bool is_remark = finding.health == Health::healthy;
+  std::string mark = is_remark ? "-" : style.paint(ink_of(finding.health), "!");
+  std::string out;
+  for (const std::string& line : wrapped(finding.problem, kColumns - 2)) {
+    out += mark + ' ' + style.paint(is_remark ? Ink::plain : Ink::bold, line) + '\n';
+    mark = " ";
+  }
+  for (const std::string& line : wrapped(finding.advice, kColumns - 2)) out += "  " + line + '\n';
+  return out;
+}
+
+}  // namespace
+
+std::string status_text(const ClusterState& state, const Verdict& verdict, const Style& style) {
+  std::string out = style.paint(ink_of(verdict.health), verdict.headline) + '\n';
+  if (const MemberState* fullest = fullest_of(state)) {
+    out += '\n' + members_table(state, style) + '\n' + facts_block(state, *fullest, style);
+  }
+  for (const Finding& finding : verdict.findings) out += '\n' + finding_block(finding, style);
+  return out;
+}
+
+}  // namespace quorate::ctl::overview

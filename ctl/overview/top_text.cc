@@ -1,0 +1,130 @@
+#include "ctl/overview/top_text.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include <fmt/format.h>
+
+namespace quorate::ctl::overview {
+namespace {
+
+using Lines = std::vector<std::string>;
+
+constexpr std::size_t kTopNameColumns = 34;
+constexpr std::size_t kTopBarColumns = 18;
+
+std::string rate_text(double rate) {
+  if (!(rate > 0)) return "0";
+  return rate < 9.95 ? fmt::format("{:.1f}", rate) : count_text(std::llround(std::min(rate, 1e15)));
+}
+
+std::string latency_text(std::optional<double> seconds) {
+  if (!seconds) return "-";
+  if (*seconds >= 0.9995) return fmt::format("{:.1f} s", *seconds);
+  return fmt::format("{:.{}f} ms", *seconds * 1000, *seconds < 0.001 ? 2 : *seconds < 0.01 ? 1 : 0);
+}
+
+std::string name_cell(const std::string& name) {
+  return "  " + padded(cut(shown(name), kTopNameColumns), kTopNameColumns);
+}
+
+Lines methods_section(const Load& load, const Style& style) {
+  if (load.methods.empty()) return {};
+  Lines lines{style.paint(Ink::dim, fmt::format("{}{:>12}{:>10}{:>11}{:>11}", name_cell("METHOD"),
+                                                "REQUESTS/S", "FAILED/S", "MEDIAN", "99%"))};
+  for (const auto& [name, method] : ranked(load.methods)) {
+    lines.push_back(
+        fmt::format("{}{:>12}{}{:>11}{:>11}", name_cell(name), rate_text(method.requests),
+                    style.paint(method.failures > 0 ? Ink::red : Ink::plain,
+                                fmt::format("{:>10}", rate_text(method.failures))),
+                    latency_text(method.latency(0.5)), latency_text(method.latency(0.99))));
+  }
+  return lines;
+}
+
+Lines busiest_section(const char* title, const std::map<std::string, KeyLoad>& names,
+                      const Style& style) {
+  if (names.empty()) return {};
+  Lines lines{style.paint(Ink::dim,
+                          fmt::format("{}{:>12}{:>10}", name_cell(title), "READS/S", "WRITES/S"))};
+  const auto list = ranked(names);
+  const double most = list.front().second.reads + list.front().second.writes;
+  for (const auto& [bytes, use] : list) {
+    const std::string name = style.key(bytes);
+    std::string line = fmt::format("{}{:>12}{:>10}    {}", name_cell(name), rate_text(use.reads),
+                                   rate_text(use.writes),
+                                   style.bar(use.writes / most, use.reads / most, kTopBarColumns));
+    line.erase(line.find_last_not_of(' ') + 1);
+    lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+std::string summary_line(const Load& load, const std::string& clock, const Style& style) {
+  if (load.endpoints.empty()) return clock + "  no figures";
+  const MethodLoad total = load.total();
+  std::string figures = rate_text(total.requests) + " requests/s";
+  if (total.failures > 0) figures += ", " + rate_text(total.failures) + " failed";
+  if (const auto slow = total.latency(0.99)) figures += ", 99% in " + latency_text(slow);
+  const std::string where = load.endpoints.size() == 1
+                                ? shown(load.endpoints[0])
+                                : counted(std::ssize(load.endpoints), "endpoint");
+  const std::size_t used = std::min(clock.size() + figures.size() + 4, kColumns);
+  return fmt::format("{}  {}  {}", clock, style.paint(Ink::bold, figures),
+                     style.paint(Ink::dim, cut(where, kColumns - used)));
+}
+
+Lines remarks_of(const Load& load, const Style& style) {
+  Lines lines;
+  for (const auto& [endpoint, error] : load.failures) {
+    lines.push_back(style.paint(Ink::red, cut("! " + shown(endpoint + ": " + error), kColumns)));
+  }
+  const auto remark = [&](const std::string& text) {
+    lines.push_back(style.paint(Ink::dim, text));
+  };
+  const MethodLoad total = load.total();
+  if (load.has_etcd) {
+    remark("  etcd does not tell the busiest prefixes and clients.");
+    if (total.requests > 0 && total.latencies.empty()) {
+      remark("  It tells latencies only with --metrics=extensive.");
+    }
+  } else if (load.clients.empty() &&
+             (load.methods.contains("Range") || load.methods.contains("Put") ||
+              load.methods.contains("Txn"))) {
+    remark("  With authentication, only root sees the busiest prefixes and clients.");
+  }
+  return lines;
+}
+
+}  // namespace
+
+Lines top_lines(const Load& load, const std::string& clock, std::size_t lines_max,
+                const Style& style) {
+  Style in_words = style;
+  in_words.is_hex = false;
+  std::array<Lines, 4> sections{
+      methods_section(load, style), busiest_section("PREFIX", load.prefixes, style),
+      busiest_section("CLIENT", load.clients, in_words), remarks_of(load, style)};
+  const auto height = [&] {
+    std::size_t sum = 1;
+    for (const Lines& section : sections) sum += section.empty() ? 0 : section.size() + 1;
+    return sum;
+  };
+  // The longest table gives up its last row, as long as it keeps its heading and one row.
+  while (height() > lines_max) {
+    Lines& longest = *std::ranges::max_element(sections.begin(), sections.end() - 1, {},
+                                               [](const Lines& table) { return table.size(); });
+    if (longest.size() <= 2) break;
+    longest.pop_back();
+  }
+  Lines lines{summary_line(load, clock, style)};
+  for (const Lines& section : sections) {
+    if (!section.empty()) lines.emplace_back();
+    lines.insert(lines.end(), section.begin(), section.end());
+  }
+  lines.resize(std::min(lines.size(), lines_max));
+  return lines;
+}
+
+}  // namespace quorate::ctl::overview

@@ -1,0 +1,306 @@
+#include "ctl/overview/verdict.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <tuple>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "ctl/overview/screen.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+// Members are asked at slightly different moments, so a busy cluster always shows some lag.
+constexpr std::int64_t kLagEntriesMax = 5000;
+constexpr double kQuotaShareMax = 0.8;
+constexpr std::int64_t kBackupGraceSeconds = 600;  // a backup takes a while
+constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
+
+// "a", "a and b", "a, b and c"
+std::string listed(std::vector<std::string> names, const char* word = "and") {
+  const std::string last = names.back();
+  names.pop_back();
+  return names.empty() ? last : fmt::format("{} {} {}", fmt::join(names, ", "), word, last);
+}
+
+bool is_missing(const MemberState& member) {
+  return !member.responds && member.is_connected != true;
+}
+
+bool takes_part(const MemberState& member) {
+  return member.responds && member.has_leader && !member.is_starting && member.serves != false;
+}
+
+std::string advice_on_error(const std::string& error) {
+  const auto says = [&](const char* text) { return error.find(text) != std::string::npos; };
+  if (says("TLS") || says("EOF") || says("reset by peer")) {
+    return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key.";
+  }
+  return "Check that the server runs, and that --endpoints names it.";
+}
+
+class Judge {
+ public:
+  explicit Judge(const ClusterState& state) : state_{state} {
+    for (const MemberState& member : state.members) {
+      if (member.is_learner) continue;
+      ++voters_;
+      if (is_missing(member)) missing_.push_back(shown(member.name));
+    }
+  }
+
+  Verdict run(std::int64_t certificate_days) {
+    if (std::ranges::none_of(state_.members, &MemberState::responds)) {
+      check_endpoints();
+    } else {
+      check_quorum();
+      check_alarms();
+      for (const MemberState& member : state_.members) check_member(member);
+      check_view();
+      check_space();
+      for (const MemberState& member : state_.members) check_backup(member);
+    }
+    check_certificates(certificate_days);
+    std::ranges::stable_sort(verdict_.findings, std::greater{}, &Finding::health);
+    if (!verdict_.findings.empty()) verdict_.health = verdict_.findings.front().health;
+    if (verdict_.health == Health::healthy) verdict_.headline = "The cluster is healthy.";
+    if (verdict_.health == Health::warning) {
+      verdict_.headline = "The cluster works, but needs attention.";
+    }
+    return std::move(verdict_);
+  }
+
+ private:
+  void add(Health health, const char* kind, std::string problem, std::string advice) {
+    verdict_.findings.push_back({health, kind, std::move(problem), std::move(advice)});
+  }
+  void fail(const char* headline, const char* kind, std::string problem, std::string advice) {
+    if (verdict_.headline.empty()) verdict_.headline = headline;
+    add(Health::failing, kind, std::move(problem), std::move(advice));
+  }
+
+  void check_endpoints();
+  void check_quorum();
+  void check_alarms();
+  void check_member(const MemberState& member);
+  void check_silent(const MemberState& member);
+  void check_view();
+  void check_space();
+  void check_backup(const MemberState& member);
+  void check_certificates(std::int64_t days);
+
+  const ClusterState& state_;
+  std::size_t voters_ = 0;
+  std::vector<std::string> missing_;  // voters
+  bool has_quorum_ = true;
+  Verdict verdict_;
+};
+
+void Judge::check_endpoints() {
+  for (const MemberState& member : state_.members) {
+    fail("No member responds.", "unreachable",
+         fmt::format("{} does not respond: {}.", shown(member.endpoint), shown(member.error)),
+         advice_on_error(member.error));
+  }
+}
+
+void Judge::check_quorum() {
+  has_quorum_ = std::ranges::any_of(state_.members, takes_part);
+  if (has_quorum_) return;
+  const char* headline = "The cluster does not work: it has no quorum.";
+  const bool is_led = std::ranges::any_of(state_.members, &MemberState::has_leader);
+  if (state_.has_member_list && 2 * missing_.size() >= voters_ && !missing_.empty()) {
+    const std::size_t needed = voters_ / 2 + 1 - (voters_ - missing_.size());
+    return fail(
+        headline, "no-quorum",
+        fmt::format("No {}: {} of {} members {} unreachable.", is_led ? "quorum" : "leader",
+                    missing_.size(), voters_, missing_.size() == 1 ? "is" : "are"),
+        fmt::format("Bring back {}{}. If the data there is lost for good, start one "
+                    "remaining member with --force-new-cluster, once.",
+                    needed > 1 && needed < missing_.size() ? fmt::format("{} of ", needed) : "",
+                    listed(missing_, needed == 1 ? "or" : "and")));
+  }
+  fail(headline, "no-quorum",
+       is_led ? "There is a leader, but reads do not finish." : "No member has a leader.",
+       "An election takes a few seconds, so ask again. If this stays, check that a majority of the "
+       "members runs, that they reach each other's peer URLs, and that their disks respond.");
+}
+
+void Judge::check_alarms() {
+  const char* headline = "The cluster refuses writes.";
+  for (const std::string& alarm : state_.alarms) {
+    if (alarm == "NOSPACE") {
+      fail(
+          headline, "alarm", "The data has reached the quota (alarm NOSPACE).",
+          fmt::format("Find what takes the space with `quoratectl du` and delete it, or raise "
+                      "--quota-backend-bytes. Then run `quoratectl compaction {}` (which drops the "
+                      "history), `quoratectl defrag --cluster` and `quoratectl alarm disarm`.",
+                      state_.revision.value_or(0)));
+    } else {
+      fail(headline, "alarm", fmt::format("The members' data differs (alarm {}).", shown(alarm)),
+           "Find the member with `quoratectl alarm list`. Remove it, add it again without its "
+           "data, and run `quoratectl alarm disarm`.");
+    }
+  }
+}
+
+void Judge::check_silent(const MemberState& member) {
+  const std::string name = shown(member.name);
+  const std::string problem = fmt::format("{} does not respond at {}: {}.", name,
+                                          shown(member.endpoint), shown(member.error));
+  if (!state_.has_member_list) {
+    return add(Health::warning, "unreachable", problem, advice_on_error(member.error));
+  }
+  if (member.is_connected == true && member.has_started) {
+    return add(Health::healthy, "not-reached", problem,
+               "The other members are connected to it. If clients should reach it from here, check "
+               "its --advertise-client-urls.");
+  }
+  const bool is_last = has_quorum_ && !member.is_learner && 2 * (missing_.size() + 1) >= voters_;
+  std::string advice = is_last ? "The cluster stops if one more member fails. " : "";
+  advice += member.has_started ? "Start it, or look at its log and its network."
+                               : "Start it with the settings that `member add` has printed.";
+  if (has_quorum_) {
+    advice +=
+        fmt::format(" If it is gone for good, run `quoratectl member remove {:x}`.", member.id);
+  }
+  if (member.has_started) return add(Health::warning, "unreachable", problem, advice);
+  add(Health::warning, "not-started", name + " was added, but has not started.", advice);
+}
+
+void Judge::check_member(const MemberState& member) {
+  const std::string name = shown(member.name);
+  if (!member.responds) return check_silent(member);
+  if (!has_quorum_) return;
+  if (member.is_starting) {
+    add(Health::warning, "starting", name + " is starting, and serves no clients yet.",
+        "Wait until it has caught up. Its log shows the progress.");
+  } else if (!takes_part(member)) {
+    add(Health::warning, "cut-off", name + " runs, but gets nothing from a leader.",
+        "Check that it and the other members reach each other's peer URLs, and look at its log.");
+  } else if (member.lag > kLagEntriesMax) {
+    add(Health::warning, "lag",
+        fmt::format("{} is {} entries behind.", name, count_text(*member.lag)),
+        "After a start it catches up by itself. If the lag grows, its disk or its network is too "
+        "slow.");
+  } else if (member.is_learner && state_.has_member_list) {
+    add(Health::healthy, "learner", name + " is a learner, and does not vote.",
+        fmt::format("To give it a vote, run `quoratectl member promote {:x}`.", member.id));
+  }
+}
+
+// What keeps us from seeing the whole cluster.
+void Judge::check_view() {
+  if (!state_.has_member_list) {
+    const std::string& error = state_.list_error;
+    const bool needs_login = error.find("user name") != std::string::npos ||
+                             error.find("permission") != std::string::npos ||
+                             error.find("auth") != std::string::npos;
+    add(has_quorum_ ? Health::warning : Health::healthy, "partial-view",
+        needs_login ? "The members and the alarms show only after a login."
+                    : fmt::format("The list of members is missing: {}.", shown(error)),
+        needs_login && has_quorum_ ? "Log in with --user."
+        : needs_login ? "A login needs a quorum. To see more, name all members in --endpoints."
+                      : "Name all members in --endpoints.");
+  }
+  for (const MemberState& stray : state_.strays) {
+    if (stray.responds) {
+      add(Health::warning, "stray-endpoint",
+          shown(stray.endpoint) + " responds, but not as a member of this cluster.",
+          "Correct --endpoints: clients with this list would use two different stores.");
+    } else if (missing_.empty()) {  // otherwise it may be another address of a missing member
+      add(Health::healthy, "stray-endpoint",
+          fmt::format("{} does not respond: {}.", shown(stray.endpoint), shown(stray.error)),
+          "Correct this address in --endpoints, or remove it.");
+    }
+  }
+}
+
+void Judge::check_space() {
+  if (std::ranges::count(state_.alarms, "NOSPACE") > 0) return;
+  const MemberState* fullest = fullest_of(state_);
+  if (fullest == nullptr || quota_share(*fullest) < kQuotaShareMax) return;
+  const bool has_holes = !fullest->is_quorate && fullest->size_in_use < fullest->size / 2;
+  add(Health::warning, "space",
+      fmt::format("{} uses {:.0f}% of its quota. At 100% the cluster refuses writes.",
+                  shown(fullest->name), 100 * quota_share(*fullest)),
+      has_holes ? "Most of its file is free. Run `quoratectl defrag --cluster`."
+                : "See what takes the space with `quoratectl du`. Delete keys and compact the "
+                  "history, or raise --quota-backend-bytes.");
+}
+
+void Judge::check_backup(const MemberState& member) {
+  if (!member.backup) return;
+  const Backup& backup = *member.backup;
+  const std::string name = shown(member.name);
+  // A member that was down makes up for it after its start.
+  const std::int64_t age = backup.age_seconds.value_or(member.uptime_seconds);
+  const bool is_late =
+      backup.interval_seconds > 0 && member.uptime_seconds > kBackupGraceSeconds &&
+      age - kBackupGraceSeconds > backup.interval_seconds + backup.interval_seconds / 2;
+  if (!backup.error.empty()) {
+    add(Health::warning, "backup",
+        fmt::format("The last backup of {} has failed: {}.", name, shown(backup.error)),
+        "Check the space and the permissions of its --backup-dir. It tries again by itself.");
+  } else if (is_late) {
+    add(Health::warning, "backup",
+        fmt::format("{} has made no backup for {}, but should every {}.", name, span_text(age),
+                    span_text(backup.interval_seconds)),
+        "Look at its log. Meanwhile, run `quoratectl snapshot save FILE`.");
+  }
+}
+
+// Members often share a certificate, which then makes one finding.
+void Judge::check_certificates(std::int64_t days) {
+  std::map<std::tuple<std::int64_t, std::string, std::string>, std::vector<std::string>> ending;
+  for (const MemberState& member : state_.members) {
+    for (const auto& [purpose, subject, not_after] : member.certificates) {
+      if (not_after > state_.now && (not_after - state_.now) / kDaySeconds >= days) continue;
+      ending[{not_after, purpose, subject}].push_back(shown(member.name));
+    }
+  }
+  for (const auto& [certificate, names] : ending) {
+    const auto& [not_after, purpose, subject] = certificate;
+    add(Health::warning, "certificate",
+        fmt::format("The {} certificate of {} ({}) {}.", shown(purpose), listed(names),
+                    shown(subject), ending_text(not_after - state_.now)),
+        "Renew it. New connections fail once it has ended.");
+  }
+}
+
+}  // namespace
+
+Verdict judge(const ClusterState& state, std::int64_t certificate_days) {
+  return Judge{state}.run(certificate_days);
+}
+
+std::string role_of(const MemberState& member) {
+  if (!member.has_started) return "not started";
+  if (!member.responds) return "unreachable";
+  if (member.is_starting) return "starting";
+  if (!member.has_leader) return "no leader";
+  if (member.is_learner) return "learner";
+  return member.is_leader ? "leader" : "follower";
+}
+
+double quota_share(const MemberState& member) {
+  if (member.quota <= 0) return 0;
+  return static_cast<double>(member.charged()) / static_cast<double>(member.quota);
+}
+
+const MemberState* fullest_of(const ClusterState& state) {
+  const auto fullest = std::ranges::max_element(state.members, {}, [](const MemberState& member) {
+    return std::tuple{member.responds, quota_share(member), member.charged()};
+  });
+  return fullest != state.members.end() && fullest->responds ? &*fullest : nullptr;
+}
+
+std::string ending_text(std::int64_t seconds_left) {
+  return seconds_left > 0 ? "ends in " + span_text(seconds_left)
+                          : "ended " + span_text(-seconds_left) + " ago";
+}
+
+}  // namespace quorate::ctl::overview

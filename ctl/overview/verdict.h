@@ -1,0 +1,41 @@
+// What the state of a cluster means: what is wrong, and what to do. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "ctl/overview/cluster_state.h"
+
+namespace quorate::ctl::overview {
+
+// The values are the exit statuses of `status`.
+enum class Health : std::uint8_t { healthy = 0, warning = 1, failing = 2 };
+
+// Its texts are safe for a terminal.
+struct Finding {
+  Health health = Health::healthy;  // healthy: only a remark
+  std::string kind;                 // for scripts: "no-leader"
+  std::string problem;
+  std::string advice;
+};
+
+struct Verdict {
+  Health health = Health::healthy;
+  std::string headline;
+  std::vector<Finding> findings;  // the worst first
+};
+
+// Warns of certificates that end within `certificate_days`.
+[[nodiscard]] Verdict judge(const ClusterState& state, std::int64_t certificate_days);
+
+// "leader", "follower", "learner", "starting", "no leader", "unreachable" or "not started".
+[[nodiscard]] std::string role_of(const MemberState& member);
+// 0 to 1, or more; 0 without a quota.
+[[nodiscard]] double quota_share(const MemberState& member);
+// The member that is closest to its quota; null if none responds.
+[[nodiscard]] const MemberState* fullest_of(const ClusterState& state);
+// "ends in 3 days", "ended 2 hours ago"
+[[nodiscard]] std::string ending_text(std::int64_t seconds_left);
+
+}  // namespace quorate::ctl::overview

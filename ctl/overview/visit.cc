@@ -1,0 +1,107 @@
+#include "ctl/overview/visit.h"
+
+#include <array>
+#include <ctime>
+#include <type_traits>
+
+#include <openssl/x509.h>
+#include <openssl/x509_vfy.h>
+
+#include "ctl/overview/metrics_page.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/v3/client/quiet_client.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+// Notes the server's own certificate, and leaves the verdict to OpenSSL.
+dial::TlsHooks noting(std::optional<Certificate>& noted) {
+  return {.check = [&noted](bool is_trusted, x509_store_ctx_st* chain) -> Status {
+    const X509* leaf = X509_STORE_CTX_get0_cert(chain);
+    std::tm end{};
+    if (leaf != nullptr && ASN1_TIME_to_tm(X509_get0_notAfter(leaf), &end) == 1) {
+      std::array<char, 256> subject{};
+      X509_NAME_oneline(X509_get_subject_name(leaf), subject.data(), subject.size());
+      noted = Certificate{"client", subject.data() + (subject[0] == '/' ? 1 : 0), ::timegm(&end)};
+    }
+    if (is_trusted) return {};
+    return Error{Code::unavailable, X509_verify_cert_error_string(X509_STORE_CTX_get_error(chain))};
+  }};
+}
+
+}  // namespace
+
+// The requests are empty.
+template <class Response>
+void Visit::ask(std::string_view method, std::optional<Response>& response) {
+  ++open_calls_;
+  calls_.emplace_back(*client_, method, "", std::chrono::steady_clock::now() + timeout_,
+                      [this, &response](const Result<std::string>& bytes) {
+                        --open_calls_;
+                        auto parsed = bytes ? grpc::parse_message<Response>(*bytes) : bytes.error();
+                        if (parsed) {
+                          response = std::move(*parsed);
+                          read_once_led();
+                        } else if (!std::is_same_v<Response, quoratepb::OverviewResponse>) {
+                          error_ = parsed.error();
+                        }
+                      });
+}
+
+Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout)
+    : client_{std::move(client)},
+      timeout_{timeout},
+      page_{client_->loop(),
+            endpoint(),
+            "/metrics",
+            client_->config().tls,
+            client_->config().wants_tls,
+            noting(certificate)},
+      page_timer_{client_->loop()} {
+  page_timer_.set(timeout, [this] { is_page_late_ = true; });
+  ask("/quoratepb.Inspect/Overview", overview);
+  ask("/etcdserverpb.Maintenance/Status", status);
+  ask("/etcdserverpb.Cluster/MemberList", list);
+}
+
+// A member names its leader for a while after the quorum is gone. Only a read shows the truth.
+void Visit::read_once_led() {
+  if (is_reading_ || !status || status->leader() == 0 || status->islearner()) return;
+  is_reading_ = true;
+  ++open_calls_;
+  etcdserverpb::RangeRequest request;
+  request.set_key("health");
+  request.set_count_only(true);
+  calls_.emplace_back(*client_, "/etcdserverpb.KV/Range", request.SerializeAsString(),
+                      std::chrono::steady_clock::now() + timeout_,
+                      [this](const Result<std::string>& read) {
+                        --open_calls_;
+                        // A refusal of the user says nothing against the member.
+                        serves = read || (read.error().code != Code::deadline_exceeded &&
+                                          read.error().code != Code::unavailable &&
+                                          read.error().code != Code::unknown);
+                      });
+}
+
+bool Visit::is_over() const {
+  return (open_calls_ == 0 || v3::is_refused(*client_)) && (page_.body() || is_page_late_);
+}
+
+std::string_view Visit::metrics() const {
+  return page_.body() && *page_.body() ? std::string_view{**page_.body()} : std::string_view{};
+}
+
+std::uint64_t Visit::member_id() const {
+  if (overview) return overview->header().member_id();
+  if (status) return status->header().member_id();
+  for (const Metric& metric : metrics_named(metrics(), "etcd_server_id")) {
+    if (const auto id = parse_uint(metric.label("server_id"), 16)) return *id;
+  }
+  return 0;
+}
+
+std::string Visit::error() const {
+  return v3::reason_of(*client_, error_.value_or(Error{Code::deadline_exceeded, ""}));
+}
+
+}  // namespace quorate::ctl::overview

@@ -1,0 +1,54 @@
+// Asks one endpoint for all that it can tell about itself, while the loop serves other visits too.
+#pragma once
+
+#include <chrono>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "ctl/overview/cluster_state.h"
+#include "ctl/v3/client/background_call.h"
+#include "ctl/v3/client/http_get.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::ctl::overview {
+
+// Only the read needs a quorum, and only the metrics need no login. Thread: the client's loop.
+class Visit {
+ public:
+  // Requires: the client has one endpoint. `timeout` limits the questions, and again the read.
+  Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout);
+  Visit(const Visit&) = delete;
+  Visit& operator=(const Visit&) = delete;
+
+  [[nodiscard]] bool is_over() const;
+  [[nodiscard]] const std::string& endpoint() const { return client_->config().endpoints[0]; }
+  [[nodiscard]] std::string_view metrics() const;  // empty if they have not come
+  [[nodiscard]] std::uint64_t member_id() const;   // 0 if it is not known
+  // Why the status, or else the list of members, has not come.
+  [[nodiscard]] std::string error() const;
+
+  std::optional<etcdserverpb::StatusResponse> status;
+  std::optional<etcdserverpb::MemberListResponse> list;
+  std::optional<quoratepb::OverviewResponse> overview;
+  std::optional<bool> serves;
+  std::optional<Certificate> certificate;  // that the endpoint has presented
+
+ private:
+  template <class Response>
+  void ask(std::string_view method, std::optional<Response>& response);
+  void read_once_led();
+
+  std::unique_ptr<v3::Client> client_;
+  const std::chrono::nanoseconds timeout_;
+  std::list<v3::BackgroundCall> calls_;
+  int open_calls_ = 0;
+  bool is_reading_ = false;
+  std::optional<Error> error_;
+  v3::HttpGet page_;
+  Timer page_timer_;
+  bool is_page_late_ = false;
+};
+
+}  // namespace quorate::ctl::overview

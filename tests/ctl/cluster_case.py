@@ -1,0 +1,99 @@
+"""A unittest case that runs quoratectl against members of its own, into pipes or on a terminal."""
+
+import argparse
+import contextlib
+import fcntl
+import os
+import pty
+import select
+import struct
+import subprocess
+import sys
+import termios
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))),
+                                "process"))
+from cluster_member import leader_of  # noqa: E402,F401
+from member import WAIT_SECONDS, free_port, wait_for  # noqa: E402,F401
+from member_case import MemberCase  # noqa: E402
+
+ETCD = os.path.join(os.environ.get("QUORATE_PEERS", ""), "usr/bin/etcd")
+needs_etcd = unittest.skipUnless(os.access(ETCD, os.X_OK), "QUORATE_PEERS names no etcd")
+ENVIRONMENT = {"PATH": os.environ["PATH"], "TERM": "xterm", "LANG": "C.UTF-8",
+               **{name: value for name, value in os.environ.items() if "SAN_OPTIONS" in name}}
+
+
+def endpoints(*members):
+    return "--endpoints=" + ",".join(member.url for member in members)
+
+
+class Terminal:
+    """A program on a terminal of 80 columns and 24 lines."""
+
+    def __init__(self, words, cwd=None, **variables):
+        self.master, self.slave = pty.openpty()
+        fcntl.ioctl(self.slave, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 80, 0, 0))
+        self.process = subprocess.Popen(
+            ["setsid", "--ctty", *words], stdin=self.slave, stdout=self.slave, stderr=self.slave,
+            cwd=cwd, env={**ENVIRONMENT, **variables})
+        self._bytes = b""
+
+    def text(self):
+        """All that it has printed so far."""
+        while select.select([self.master], [], [], 0)[0]:
+            self._bytes += os.read(self.master, 65536)
+        return self._bytes.decode(errors="replace").replace("\r\n", "\n")
+
+    def type(self, keys):
+        os.write(self.master, keys.encode())
+
+    def finish(self):
+        wait_for("the program ends", lambda: (self.text(), self.process.poll())[1] is not None)
+        return self.text()
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()
+        os.close(self.master)
+        os.close(self.slave)
+
+
+class ClusterCase(MemberCase):
+    quoratectl = ""
+
+    def use_etcd(self):
+        self.program = ETCD
+
+    def ctl(self, *words, status=0, **variables):
+        """Returns the output, and keeps the errors in self.stderr. `status` may be None."""
+        done = subprocess.run([self.quoratectl, *words], capture_output=True, check=False,
+                              timeout=WAIT_SECONDS, stdin=subprocess.DEVNULL,
+                              env={**ENVIRONMENT, **variables})
+        self.status, self.stderr = done.returncode, done.stderr.decode()
+        if status is not None:
+            self.assertEqual(done.returncode, status, done.stdout.decode() + self.stderr)
+        return done.stdout.decode(errors="surrogateescape")
+
+    def terminal(self, *words, **variables):
+        return self.enterContext(contextlib.closing(Terminal(words, self.directory, **variables)))
+
+    def on_terminal(self, *words, **variables):
+        return self.terminal(self.quoratectl, *words, **variables).finish()
+
+    def enable_auth(self, member):
+        """The user ann may read app/ only. Every password is pw."""
+        for line in ("user add root:pw", "user add ann:pw", "role add app",
+                     "role grant-permission app read app/ --prefix", "user grant-role ann app",
+                     "auth enable"):
+            self.ctl(endpoints(member), *line.split())
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--quoratectl", required=True)
+    parser.add_argument("--server", required=True)
+    options, rest = parser.parse_known_args()
+    ClusterCase.quoratectl = os.path.abspath(options.quoratectl)
+    ClusterCase.program = os.path.abspath(options.server)
+    unittest.main(module="__main__", argv=[sys.argv[0], *rest], warnings="ignore")

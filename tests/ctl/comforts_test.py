@@ -1,0 +1,120 @@
+#!/usr/bin/python3 -B
+"""What quoratectl adds to etcdctl's commands: names of members, durations, counts and hints.
+
+    comforts_test.py --quoratectl PROGRAM --server PROGRAM
+"""
+
+import json
+
+from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, wait_for
+
+
+class OneMember(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        self.server = self.single("--enable-v2", name="first")
+        self.at = endpoints(self.server)
+
+    def test_durations(self):
+        for typed, seconds in (("90s", 90), ("1h30m", 5400), ("100", 100), ("60500ms", 61)):
+            self.assertIn(f"TTL({seconds}s)", self.ctl(self.at, "lease", "grant", typed))
+        self.ctl(self.at, "lease", "grant", "--", "-1h", status=128)
+        left = self.ctl(self.at, "lock", "L", "--ttl=2h", "--", "sh", "-c",
+                        f"{self.quoratectl} {self.at} lease timetolive ${{ETCD_LOCK_KEY#L/}}")
+        self.assertIn("granted with TTL(7200s)", left)
+        self.ctl(self.at, "lock", "L", "--ttl=010", "true", status=1)
+        self.assertIn("octal", self.stderr)
+        node = json.loads(self.ctl("--v2", self.at, "-o", "json", "set", "/k", "v", "--ttl", "1h"))
+        self.assertIn(node["node"]["ttl"], (3599, 3600))
+
+    def test_count_only(self):
+        for key in ("app/a", "app/b"):
+            self.server.put(key, "v")
+        for prefix, count in (("app/", 2), ("none/", 0)):
+            words = (self.at, "get", prefix, "--prefix", "--count-only")
+            self.assertEqual(self.ctl(*words), f"{count}\n")
+            self.assertEqual(json.loads(self.ctl(*words, "-w", "json"))["count"], count)
+            self.assertIn(f'"Count" : {count}\n', self.ctl(*words, "-w", "fields"))
+            self.assertRegex(self.ctl(*words, "-w", "table"), rf"(?s)COUNT.*\| +{count} \|")
+
+    def test_hints_show_on_a_terminal_only(self):
+        self.server.put("app/a", "v")
+        self.server.put("\x1b[2J/a", "v")
+        self.assertIn("get --prefix app/\n", self.on_terminal(self.at, "get", "app/"))
+        self.assertEqual(self.on_terminal(self.at, "get", "other/"), "")
+        self.assertEqual(self.on_terminal(self.at, "get", "app/a"), "app/a\nv\n")
+        self.assertNotIn("\x1b", self.on_terminal(self.at, "get", "\x1b[2J/"))
+        self.assertIn("-w table", self.on_terminal(self.at, "endpoint", "status"))
+        self.assertIn("The members are first.", self.on_terminal(self.at, "member", "remove", "x"))
+        for words in (["get", "app/"], ["endpoint", "status"]):
+            self.ctl(self.at, *words)
+            self.assertEqual(self.stderr, "")
+
+    def test_the_flag_v2(self):
+        self.ctl("--v2=true", self.at, "set", "/k", "--", "--v2")
+        self.ctl(self.at, "set", "/k", "two", "--swap-with-value", "--v2", ETCDCTL_API="2")
+        self.assertEqual(self.ctl(self.at, "ls", "--sort", "--v2"), "/k\n")
+        self.assertEqual(self.ctl(self.at, "--password", "--v2", "put", "k", "v"), "OK\n")
+        self.assertEqual(self.ctl(self.at, "--v2=false", "get", "k", ETCDCTL_API="2"), "k\nv\n")
+
+    def test_a_group_takes_no_arguments(self):
+        for words in (["--", "snapshot", "save", "x"], ["snapshot", "--", "save", "x"], [""]):
+            self.assertEqual(self.ctl(self.at, *words, status=1), "")
+            self.assertIn("unknown command", self.stderr)
+
+    def test_shortened_commands_keep_their_meaning(self):
+        for short, whole in (("t", "txn"), ("s", "snapshot"), ("h", "help"), ("u", "user"),
+                             ("le", "lease"), ("endpoint st", "endpoint status")):
+            self.assertIn(f"Usage:\n  quoratectl {whole} ", self.ctl(*short.split(), "--help"))
+        for typed in ("stat", "stauts"):
+            self.ctl(self.at, typed, status=1)
+            self.assertIn("Did you mean this?\n\tstatus\n", self.stderr)
+
+
+class Members(ClusterCase):
+    def until_done(self, *words):
+        """A cluster refuses changes of its members for a moment after a start or a change."""
+        output = []
+        wait_for(words, lambda: output.append(self.ctl(*words, status=None)) or self.status == 0)
+        return output[-1]
+
+    def test_names_in_place_of_ids(self):
+        members = self.cluster(["abc", "m2", "m3"], "--enable-v2", "--strict-reconfig-check=false")
+        at = endpoints(*members)
+        ids = [f"{member.id():x}" for member in members]
+        follower = next(member for member in members if member is not leader_of(members))
+        self.assertIn(f"to {follower.id():x}", self.until_done(at, "move-leader", follower.name))
+        self.assertIn(ids[0], self.until_done(at, "member", "update", "abc",
+                                              "--peer-urls", members[0].peer_url))
+        self.assertIn(ids[1], self.until_done("--v2", at, "member", "update", "m2",
+                                              members[1].peer_url))
+        self.ctl(at, "member", "promote", "m2", status=1)
+        self.assertIn("can only promote a learner", self.stderr)
+        self.ctl(at, "member", "remove", "m", status=128)
+        members[2].kill()
+        wait_for("a leader that runs", lambda: leader_of(members[:2]))
+        at = endpoints(*members[:2])
+        self.assertIn(ids[2], self.until_done(at, "member", "remove", "m3"))
+        self.assertIn(ids[1], self.until_done("--v2", endpoints(members[0]), "--no-sync", "member",
+                                              "remove", "m2"))
+
+    def test_a_word_that_fits_two_members_is_refused(self):
+        first = self.single("--strict-reconfig-check=false", name="same")
+        at = endpoints(first)
+        for name, ids in (("same", f"{first.id():x}"), (f"{first.id():x}", f"0{first.id():x}")):
+            other = self.member(f"other{free_port()}")
+            added = self.until_done(at, "member", "add", "new", "--learner", "--peer-urls",
+                                    other.peer_url)
+            # The member takes its name from its own settings, not from `member add`.
+            other.joins(added.replace('"new"', f'"{name}"').replace("new=", f"{name}=")
+                        .replace(f"same={first.peer_url}", f"old={first.peer_url}"))
+            other.spawn()
+            wait_for("it has a name", lambda: other.url in self.ctl(at, "member", "list"))
+            self.ctl(at, "member", "remove", name, status=128)
+            self.assertIn("fits 2 members", self.stderr)
+            self.assertIn(ids, self.stderr)
+            self.until_done(at, "member", "remove", added.split()[1])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,161 @@
+#!/usr/bin/python3 -B
+"""`du` and `top` against Quorate and etcd.
+
+    du_top_test.py --quoratectl PROGRAM --server PROGRAM       QUORATE_PEERS=DIR in the environment
+"""
+
+import collections
+import contextlib
+import json
+import os
+import random
+import re
+import termios
+import threading
+
+from cluster_case import ClusterCase, endpoints, main, needs_etcd, wait_for
+from member import text
+
+SEED = int(os.environ.get("SEED", random.randrange(1 << 30)))
+
+
+@contextlib.contextmanager
+def writing(member, key):
+    is_over = threading.Event()
+    connection = member.another_connection()
+
+    def write():
+        while not is_over.wait(0.01):
+            connection.put(key, "v")
+    thread = threading.Thread(target=write)
+    thread.start()
+    try:
+        yield
+    finally:
+        is_over.set()
+        thread.join()
+
+
+class OfBothServers:
+    def json(self, *words):
+        return json.loads(self.ctl(*words, "-w", "json").splitlines()[-1])
+
+    def test_du_adds_up_random_keys(self):
+        print(f"replay with SEED={SEED}")
+        rng = random.Random(SEED)
+        member = self.single()
+        pairs = {"".join(rng.choices("ab/:", k=rng.randint(1, 8))): "v" * rng.randint(0, 300)
+                 for _ in range(1500)}
+        puts = [{"request_put": {"key": text(k), "value": text(v)}} for k, v in pairs.items()]
+        for at in range(0, len(puts), 100):
+            member.ask("kv/txn", {"success": puts[at:at + 100]})
+        for prefix, separator, depth, limit in (("", "/", 1, 10000), ("a", "/", 2, 7),
+                                                ("b/", "::", 1, 3), ("none", "/", 1, 5)):
+            sizes, counts = collections.Counter(), collections.Counter()
+            for key in (key for key in pairs if key.startswith(prefix)):
+                parts = key[len(prefix):].split(separator, depth)
+                name = key[:len(key) - len(parts[depth])] if len(parts) > depth else key
+                sizes[name] += len(key) + len(pairs[key])
+                counts[name] += 1
+            usage = self.json(endpoints(member), "du", prefix, f"--separator={separator}",
+                              f"--depth={depth}", f"--limit={limit}")
+            largest = sorted(sizes, key=lambda name: (-sizes[name], name))[:limit]
+            self.assertEqual([(e["key"], e["keys"], e["bytes"]) for e in usage["entries"]],
+                             [(name, counts[name], sizes[name]) for name in largest])
+            self.assertEqual((usage["total"]["keys"], usage["total"]["bytes"]),
+                             (counts.total(), sizes.total()))
+
+    def test_du_on_the_screen(self):
+        member = self.single()
+        at = endpoints(member)
+        member.put("big/a", "x" * 2995)
+        member.put("\x1b[2J" + "k" * 200, "x" * 700)
+        self.ctl(at, "put", b"\xff", "x" * 95)
+        lines = self.ctl(at, "du", "--limit=2").splitlines()
+        self.assertRegex(lines[1], r"^ +3\.0 kB .* 1  #{12} +big/$")
+        self.assertIn('"\\x1b[2Jkkk', lines[2])
+        self.assertRegex(lines[3], r"^ +96 B .*\(the rest\)$")
+        self.assertRegex(lines[4], r"^ +4\.0 kB .* 3 +\(total\)$")
+        self.assertIn(" \\x62\\x69\\x67\\x2f\n", self.ctl(at, "du", "--hex"))
+        screen = re.sub(r"\x1b\[\d+m", "", self.on_terminal(at, "du")).replace("\r\x1b[K", "\n")
+        self.assertNotIn("\x1b", screen)
+        self.assertLessEqual(max(map(len, screen.splitlines())), 80)
+        self.assertEqual(self.json(at, "du")["entries"][2]["key_base64"], "/w==")
+
+    def test_top_counts_requests(self):
+        member = self.single("--metrics=extensive")
+        at = endpoints(member)
+        self.assertEqual(self.json(at, "top", "-n1", "--interval=100ms")["methods"], [])
+        with writing(member, "app/key"):
+            sample = self.json(at, "top", "-n2")
+            screen = self.ctl(at, "top", "-n2", "--interval=300ms")
+        [put] = sample["methods"]
+        self.assertEqual((put["method"], put["failures_per_second"]), ("Put", 0))
+        self.assertTrue(0 < put["requests_per_second"] <= 101, put)
+        self.assertTrue(0 < put["median_seconds"] <= put["p99_seconds"] < 10, put)
+        self.assertEqual(screen.count("requests/s"), 2)
+        self.assertLessEqual(max(map(len, screen.splitlines())), 80)
+        self.assertNotIn("\x1b", screen)
+        self.check_busiest(sample, screen)
+
+
+class OfQuorate(OfBothServers, ClusterCase):
+    def check_busiest(self, sample, screen):
+        self.assertEqual([each["prefix"] for each in sample["prefixes"]], ["app/"])
+        self.assertEqual(sample["prefixes"][0]["reads_per_second"], 0)
+        self.assertGreater(sample["clients"][0]["writes_per_second"], 0)
+        self.assertIn("app/", screen)
+
+    def test_du_shows_history_and_only_what_the_user_may_read(self):
+        member = self.single("--bcrypt-cost=4")
+        at = endpoints(member)
+        for key, value in (("app/a", "x" * 95), ("app/a", "new"), ("secret/a", "x")):
+            member.put(key, value)
+        self.enable_auth(member)
+        [entry] = self.json(at, "--user=ann:pw", "du")["entries"]
+        self.assertEqual(entry, {"key": "app/", "folder": True, "keys": 1, "bytes": 8,
+                                 "history_revisions": 1, "history_bytes": 100})
+        self.assertEqual(self.json(at, "--user=ann:pw", "top", "-n1", "--interval=100ms")["errors"],
+                         {})
+        self.ctl(at, "top", status=1)
+        self.assertIn("--user", self.stderr)
+
+    def test_top_on_a_terminal_outlives_a_member(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        for key in ("q", "\x03"):
+            top = self.terminal(self.quoratectl, endpoints(members[0]), "top", "--cluster",
+                                "--interval=200ms")
+            wait_for("all members", lambda: "3 endpoints" in top.text())
+            if key == "q":
+                with writing(members[1], "\x1b[2J/key"):
+                    wait_for("the prefix", lambda: '"\\x1b[2J/"' in top.text())
+                members[2].kill()
+                wait_for("the failure", lambda: f"! {members[2].url}" in top.text())
+                members[2].start()
+                wait_for("its return", lambda: "3 endpoints" in top.text().rpartition("! ")[2])
+            top.type(key)
+            self.assertNotIn("\x1b[2J", top.finish())
+            self.assertEqual(top.process.returncode, 0)
+            self.assertTrue(termios.tcgetattr(top.slave)[3] & termios.ECHO)
+
+    def test_mistakes(self):
+        at = endpoints(self.single())
+        for words in ("du a b", "du --depth=0", "du --limit=0", "du --separator=", "top x",
+                      "top --interval=1ms", "status x"):
+            self.ctl(at, *words.split(), status=128)
+        self.ctl(at, "du", "-w", "fields", status=4)
+
+
+@needs_etcd
+class OfEtcd(OfBothServers, ClusterCase):
+    def setUp(self):
+        super().setUp()
+        self.use_etcd()
+
+    def check_busiest(self, sample, screen):
+        self.assertIsNone(sample["prefixes"])
+        self.assertIn("etcd does not tell", screen)
+
+
+if __name__ == "__main__":
+    main()

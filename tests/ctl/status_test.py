@@ -1,0 +1,172 @@
+#!/usr/bin/python3 -B
+"""`status`, and the cause of a timeout, against Quorate and etcd in good and bad times.
+
+    status_test.py --quoratectl PROGRAM --server PROGRAM       QUORATE_PEERS=DIR in the environment
+"""
+
+import json
+import shutil
+import signal
+import subprocess
+
+from cluster_case import ClusterCase, endpoints, leader_of, main, needs_etcd, wait_for
+
+
+class StatusCase(ClusterCase):
+    def report(self, *words, kinds=(), status=0):
+        """Waits for findings of these kinds. Returns the JSON, and keeps the text in self.text."""
+        seen = []
+
+        def is_there():
+            report = json.loads(self.ctl(*words, "status", "-w", "json", status=None))
+            seen[:] = [report, self.status]
+            found = sorted(finding["kind"] for finding in report["findings"])
+            if (found, self.status) != (sorted(kinds), status):
+                return False
+            self.screen = self.ctl(*words, "status", status=None)
+            return self.status == status
+        try:
+            wait_for(kinds, is_there)
+        except Exception as error:
+            self.fail(f"{error}: {seen}")
+        self.assertLessEqual(max(map(len, self.screen.splitlines())), 80, self.screen)
+        self.assertNotIn("\x1b", self.screen)
+        self.text = " ".join(self.screen.split())
+        return seen[0]
+
+
+class OfBothServers:
+    def test_members_fail_one_after_the_other(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        leader = leader_of(members)
+        first, second = (member for member in members if member is not leader)
+        revision = leader.put("key", "value")
+        report = self.report(endpoints(first))
+        self.assertEqual([(m["name"], m["id"], m["server"]) for m in report["members"]],
+                         [(m.name, f"{m.id():x}", self.server) for m in members])
+        self.assertEqual(sorted(m["role"] for m in report["members"]),
+                         ["follower", "follower", "leader"])
+        self.assertEqual((report["keys"], report["revision"]), (1, revision))
+        self.assertEqual(report["members"][0]["quota_bytes"], 2 << 30)
+        self.assertTrue(self.text.startswith("The cluster is healthy."), self.text)
+
+        first.kill()
+        self.report(endpoints(first, second), kinds=["unreachable"], status=1)
+        self.assertIn(f"{first.name} does not respond at {first.url}", self.text)
+        self.assertIn("stops if one more member fails", self.text)
+
+        second.process.send_signal(signal.SIGSTOP)  # it accepts connections, and says nothing
+        wait_for("the leader steps down", lambda: "leader" not in leader.status())
+        second.kill()
+        at = endpoints(leader)
+        self.report(at, kinds=["no-quorum", "unreachable", "unreachable"], status=2)
+        self.assertIn("No leader: 2 of 3 members are unreachable.", self.text)
+        self.assertIn(f"Bring back {first.name} or {second.name}.", self.text)
+        self.ctl(at, "--command-timeout=300ms", "get", "key", status=1)
+        cause, error = self.stderr.splitlines()
+        self.assertEqual(error, "Error: context deadline exceeded")
+        self.assertIn(self.cause.format(first.name, second.name), cause)
+
+        leader.kill()
+        self.report(at, kinds=["unreachable"], status=2)
+        self.assertIn("connection refused", self.text)
+
+    def test_a_member_that_hangs_costs_only_the_timeout(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        members[2].process.send_signal(signal.SIGSTOP)
+        self.report(endpoints(members[2], members[0]), "--command-timeout=1s",
+                    kinds=["unreachable"], status=1)
+        self.assertIn("no response in time", self.text)
+
+    def test_the_quota(self):
+        member = self.single("--quota-backend-bytes=2000000")
+        at = endpoints(member)
+        member.put("a", "x" * 850_000)
+        member.put("b", "x" * 850_000)
+        self.report(at, kinds=["space"], status=1)
+        self.ctl(at, "put", "c", "x" * 120_000, status=None)
+        wait_for("a put is refused",
+                 lambda: not self.ctl(at, "put", "c", "x" * 120_000, status=None))
+        self.assertEqual(self.report(at, kinds=["alarm"], status=2)["alarms"], ["NOSPACE"])
+        self.assertIn("alarm disarm", self.text)
+
+    def test_a_certificate_that_ends_soon(self):
+        cert, key = self.path("cert.pem"), self.path("key.pem")
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                        "ec_paramgen_curve:P-256", "-nodes", "-days", "10", "-subj", "/CN=db",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert],
+                       check=True, capture_output=True)
+        member = self.member("a", f"--cert-file={cert}", f"--key-file={key}")
+        member.url = member.url.replace("http:", "https:")
+        member.forms([member])
+        member.spawn()
+        at = endpoints(member)
+        self.report(at, f"--cacert={cert}", kinds=["certificate"], status=1)
+        self.assertRegex(self.text, r"client certificate of a \(.*db\) ends in (9|10) days")
+        self.report(at, f"--cacert={cert}", "--certificate-days=5")
+        self.report(at, "--certificate-days=5", kinds=["unreachable"], status=2)
+        self.assertIn("--cacert", self.text)
+
+
+class OfQuorate(OfBothServers, StatusCase):
+    server = "quorate"
+    cause = "no leader: 2 of 3 members are unreachable ({}, {})"
+
+    def test_backups(self):
+        member = self.single(f"--backup-dir={self.path('saved')}", "--backup-interval=1s")
+        at = endpoints(member)
+        wait_for("a backup", lambda: self.report(at)["members"][0]["backup"]["bytes"] > 0)
+        self.assertRegex(self.text, r"Backup \d+ seconds? ago on a")
+        member.process.send_signal(signal.SIGSTOP)
+        shutil.rmtree(self.path("saved"))
+        open(self.path("saved"), "w").close()
+        member.process.send_signal(signal.SIGCONT)
+        member.put("key", "value")
+        self.report(at, kinds=["backup"], status=1)
+
+    def test_no_quota(self):
+        report = self.report(endpoints(self.single("--quota-backend-bytes=-1")))
+        self.assertIsNone(report["members"][0]["quota_bytes"])
+
+    def test_authentication(self):
+        members = self.cluster(["m1", "m2"], "--bcrypt-cost=4")
+        self.enable_auth(members[0])
+        at = endpoints(members[0])
+        report = self.report(at, "--user=ann:pw")
+        self.assertEqual([member["name"] for member in report["members"]], ["m1", "m2"])
+        self.report(at, kinds=["partial-view"], status=1)
+        self.assertIn("Log in with --user.", self.text)
+        self.ctl(at, "--user=ann:wrong", "status", status=2)
+        self.assertIn("authentication failed", self.stderr)
+        members[1].kill()
+        self.report(at, "--user=ann:pw", "--dial-timeout=300ms",
+                    kinds=["no-quorum", "partial-view"], status=2)
+
+    def test_other_endpoints_and_members_to_come(self):
+        one, other = self.single(name="one"), self.single(name="other")
+        self.report(endpoints(one, other), kinds=["stray-endpoint"], status=1)
+        self.ctl(endpoints(one), "member", "add", "new", "--learner", "--peer-urls",
+                 self.member("new").peer_url)
+        self.report(endpoints(one), kinds=["not-started"], status=1)
+
+    def test_a_hostile_name_on_a_terminal(self):
+        at = endpoints(self.single(name="\x1b[2J" + "界" * 40))
+        self.report(at)
+        self.assertIn("\x1b[32mThe cluster is healthy.", self.on_terminal(at, "status"))
+        screen = self.on_terminal(at, "status", NO_COLOR="1").replace("\r\x1b[K", "\n")
+        self.assertNotIn("\x1b", screen)
+        self.assertLessEqual(max(len(line) + line.count("界") for line in screen.splitlines()), 80)
+
+
+@needs_etcd
+class OfEtcd(OfBothServers, StatusCase):
+    server = "etcd"
+    cause = "no leader: the member cannot reach a majority"
+
+    def setUp(self):
+        super().setUp()
+        self.use_etcd()
+
+
+if __name__ == "__main__":
+    main()

@@ -7,9 +7,11 @@ subdir('migrate')
 subdir('browse')
 subdir('transfer')
 subdir('overview')
+subdir('completion')
 
 ctl_command_deps = [
   ctl_browse_dep,
+  ctl_completion_dep,
   ctl_migrate_dep,
   ctl_offline_dep,
   ctl_overview_dep,

@@ -4,6 +4,8 @@
 #include <ostream>
 
 #include "common/text/go_text.h"
+#include "ctl/completion/candidates.h"
+#include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/io/paths.h"
@@ -59,6 +61,11 @@ bool is_for_v2(std::vector<std::string>& words, const Invocation& invocation) {
 int run_program(const std::string& program, std::vector<std::string> words,
                 const std::vector<std::string>& variables, std::ostream& out, std::ostream& err) {
   Invocation invocation{out, err, variables, {}, {}};
+  if (words.size() == 2 && words[0] == kCompleteCommand) {
+    const bool is_v2 = invocation.variable("ETCDCTL_API") == "2";
+    return !is_v2 && completion::print_candidates(*make_tree(program), words[1], invocation) ? 0
+                                                                                             : 1;
+  }
   if (program != kUtilityName && is_for_v2(words, invocation)) {
     const auto done = v2::run_program(program, words, invocation);
     out.flush();

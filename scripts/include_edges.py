@@ -70,8 +70,9 @@ FOLDERS = {
     "ctl/overview": "common common/dial common/grpc common/json proto ctl/shell ctl/v3"
                     " ctl/v3/client",
     "ctl/transfer": "common common/json ctl/shell ctl/v3 ctl/v3/client ctl/v3/output",
+    "ctl/completion": "common proto ctl/browse ctl/shell ctl/v3 ctl/v3/client",
     "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/transfer ctl/v2 ctl/v3"
-           " ctl/overview ctl/v3/output",
+           " ctl/completion ctl/overview ctl/v3/output",
     "scripts/packaging/static": "",
 }
 
@@ -82,7 +83,7 @@ LIBRARIES = {
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " common/cli ctl/browse ctl/transfer scripts/packaging/static server/config"
-            " ctl/overview server/membership",
+            " ctl/completion ctl/overview server/membership",
     "google/protobuf": "common common/json server server/auth server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"

@@ -46,6 +46,7 @@ std::string single_quoted(const std::string& text) {
 
 }  // namespace
 
+// zsh runs this script too, where `path` and `commands` are special variables.
 std::string bash_completion(cli::Command& root) {
   const std::string program{root.name()};
   std::string known;
@@ -54,35 +55,68 @@ std::string bash_completion(cli::Command& root) {
     if (!choice.path.empty())
       known += fmt::format("{}\"{}\"", known.empty() ? "" : " | ", choice.path);
     cases +=
-        fmt::format("    \"{}\")\n      commands=\"{}\"\n      flags=\"{}\"\n      ;;\n",
+        fmt::format("    \"{}\")\n      names=\"{}\"\n      flags=\"{}\"\n      ;;\n",
                     choice.path, fmt::join(choice.commands, " "), fmt::join(choice.flags, " "));
   }
   return fmt::format(
       R"(# bash completion for {0}
 
 _{0}_complete() {{
-  local current=${{COMP_WORDS[COMP_CWORD]}} path="" word commands="" flags=""
-  for word in "${{COMP_WORDS[@]:1:COMP_CWORD-1}}"; do
-    word="${{path:+$path }}$word"
+  local current=${{COMP_WORDS[COMP_CWORD]}} typed="" word names="" flags=""
+  for word in "${{COMP_WORDS[@]:1:$((COMP_CWORD - 1))}}"; do
+    word="${{typed:+$typed }}$word"
     case "$word" in
-      {1}) path=$word ;;
+      {1}) typed=$word ;;
     esac
   done
-  case "$path" in
+  case "$typed" in
 {2}  esac
   case "$current" in
     -*) COMPREPLY=($(compgen -W "$flags" -- "$current")) ;;
-    *) COMPREPLY=($(compgen -W "$commands" -- "$current")) ;;
+    *) COMPREPLY=($(compgen -W "$names" -- "$current")) ;;
   esac
 }}
-complete -o default -F _{0}_complete {0}
+
+# Keys and members. The program has quoted them; they must never go through compgen or eval.
+_{0}_complete_all() {{
+  local found rest
+  if ! found=$(printf %s "${{COMP_LINE:0:COMP_POINT}}" |
+      "${{1/#\~/$HOME}}" {3} bash 2>/dev/null && echo .); then
+    _{0}_complete
+    return
+  fi
+  COMPREPLY=()
+  while IFS= read -r rest; do COMPREPLY+=("$2$rest"); done < <(printf %s "${{found%.}}")
+  compopt +o default 2>/dev/null
+  if [[ ${{COMPREPLY[0]-}} == */ ]]; then compopt -o nospace 2>/dev/null; fi
+}}
+complete -o default -F _{0}_complete_all {0}
 )",
-      program, known, cases);
+      program, known, cases, kCompleteCommand);
 }
 
 std::string zsh_completion(cli::Command& root) {
-  return fmt::format("#compdef {}\nautoload -U +X bashcompinit && bashcompinit\n\n{}", root.name(),
-                     bash_completion(root));
+  return fmt::format(
+      R"(#compdef {0}
+autoload -U +X bashcompinit && bashcompinit
+
+{1}
+# zsh quotes keys and members itself.
+_{0}_complete_zsh() {{
+  local found
+  local -a candidates
+  if ! found=$(print -rn -- "${{words[1,CURRENT-1]}} $QIPREFIX$PREFIX" |
+      ${{~words[1]}} {2} zsh 2>/dev/null); then
+    _bash_complete -o default -F _{0}_complete
+    return
+  fi
+  candidates=(${{(f)found}})
+  compadd -S '' -- ${{(M)candidates:#*/}}
+  compadd -- ${{candidates:#*/}}
+}}
+compdef _{0}_complete_zsh {0}
+)",
+      root.name(), bash_completion(root), kCompleteCommand);
 }
 
 namespace {
@@ -111,7 +145,14 @@ void add_fish_lines(cli::Command& command, std::string& out) {
 std::string fish_completion(cli::Command& root) {
   std::string out = fmt::format("# fish completion for {}\n\n", root.name());
   add_fish_lines(root, out);
-  return out;
+  return out + fmt::format(R"fish(
+# Keys and members. fish quotes them itself.
+function __{0}_ask
+  set -g __{0}_found (printf %s (commandline -pc) | {0} {1} fish 2>/dev/null)
+end
+complete -c {0} -f -n __{0}_ask -a '$__{0}_found'
+)fish",
+                           root.name(), kCompleteCommand);
 }
 
 std::string powershell_completion(cli::Command& root) {

@@ -16,16 +16,19 @@ namespace {
 class Completion final : public Command {
  public:
   Completion()
-      : Command{{.use = "completion [bash|zsh|fish|powershell]",
-                 .summary = "Print a shell completion script",
-                 .description = "Prints a script that makes a shell complete commands and flags.",
-                 .examples =
-                     "  source <(quoratectl completion bash)\n"
-                     "  quoratectl completion bash > /etc/bash_completion.d/quoratectl\n"
-                     "  source <(quoratectl completion zsh)\n"
-                     "  quoratectl completion fish > ~/.config/fish/completions/quoratectl.fish\n"
-                     "  quoratectl completion powershell | Out-String | Invoke-Expression",
-                 .group = Group::utility}} {}
+      : Command{
+            {.use = "completion [bash|zsh|fish|powershell]",
+             .summary = "Print a shell completion script",
+             .description =
+                 "Prints a script that makes a shell complete commands and flags. bash, zsh and\n"
+                 "fish also complete keys and members.",
+             .examples =
+                 "  source <(quoratectl completion bash)\n"
+                 "  quoratectl completion bash > /etc/bash_completion.d/quoratectl\n"
+                 "  source <(quoratectl completion zsh)\n"
+                 "  quoratectl completion fish > ~/.config/fish/completions/quoratectl.fish\n"
+                 "  quoratectl completion powershell | Out-String | Invoke-Expression",
+             .group = Group::utility}} {}
 
   [[nodiscard]] std::string check_args(const std::vector<std::string>& args) const override {
     if (args.size() != 1) return fmt::format("accepts 1 arg(s), received {}", args.size());

@@ -1,0 +1,127 @@
+#include "ctl/completion/candidates.h"
+
+#include <algorithm>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "common/text/printable.h"
+#include "common/text/utf8.h"
+#include "ctl/browse/read/cursor.h"
+#include "ctl/completion/typed_line.h"
+#include "ctl/shell/io/paths.h"
+#include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/quiet_client.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::completion {
+namespace {
+
+using Words = std::vector<std::string>;
+using Steady = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds kTimeout{1};
+constexpr std::size_t kCandidatesMax = 500;
+
+// The name of an argument in a command's usage: for "get [options] <key> [end]", 0 gives "key".
+std::string argument_name(std::string_view use, std::size_t index) {
+  for (auto at = use.find_first_of("<["); at != std::string_view::npos;) {
+    const auto end = use.find_first_of(">]", at);
+    const std::string_view name = use.substr(at + 1, end - at - 1);
+    const bool is_flag_value = use.substr(use.rfind(' ', at - 2) + 1).starts_with("--");
+    if (name != "options" && !is_flag_value && index-- == 0) return std::string{name};
+    at = use.find_first_of("<[", end);
+  }
+  return {};
+}
+
+bool is_all_printable(std::string_view text) {
+  for (; !text.empty(); text.remove_prefix(utf8_length(text))) {
+    if (utf8_length(text) == 0 || !is_printable(utf8_character(text))) return false;
+  }
+  return true;
+}
+
+// The keys and folders that begin with `typed`, up to the next slash. If there are more, `typed`
+// itself is among them. Otherwise the shell would insert what only the first ones have in common.
+Words keys_after(const std::string& typed, v3::Client& client) {
+  const auto deadline = Steady::now() + kTimeout;
+  browse::Store store{client, kTimeout};
+  browse::View view{store};
+  browse::Cursor cursor{view, typed, browse::Content::names, browse::Folding::allowed};
+  Words found;
+  while (found.size() < kCandidatesMax && Steady::now() < deadline) {
+    const auto entry = cursor.peek();
+    if (!entry) break;
+    if (*entry == nullptr) return found;
+    const std::string key = (*entry)->key;
+    const auto slash = key.find('/', typed.size());
+    if (slash == std::string::npos) {
+      found.push_back(key);
+      cursor.pop();
+    } else {
+      found.push_back(key.substr(0, slash + 1));
+      cursor.skip_to(v3::prefix_end(found.back()));
+    }
+  }
+  if (!found.empty()) found.push_back(typed);
+  return found;
+}
+
+// Names, and the ids of members without a name or if the word begins like one.
+Words members_after(const std::string& typed, v3::Client& client) {
+  const auto list = client.call<etcdserverpb::MemberListResponse>(
+      "/etcdserverpb.Cluster/MemberList", etcdserverpb::MemberListRequest{},
+      Steady::now() + kTimeout);
+  Words found;
+  if (!list) return found;
+  for (const etcdserverpb::Member& member : list->members()) {
+    const bool has_name = !member.name().empty() && member.name().starts_with(typed);
+    found.push_back(has_name ? member.name() : fmt::format("{:x}", member.id()));
+  }
+  return found;
+}
+
+Words ask_server(Command& command, const Invocation& invocation, const std::string& typed,
+                 Words (*ask)(const std::string&, v3::Client&)) {
+  std::ostream nowhere{nullptr};
+  Invocation silent{nowhere, nowhere, invocation.variables, {}, {}};
+  Words no_args;
+  if (!settle_paths(command, no_args, silent)) return {};
+  v3::GlobalFlags& flags = dynamic_cast<v3::Root&>(command.root()).global_flags();
+  flags.command_timeout = kTimeout;  // of the lookup in DNS
+  v3::Context context{silent, flags, command};
+  auto config = context.client_config();
+  if (!config) return {};
+  config->dial_timeout = kTimeout;
+  const auto client = v3::make_quiet_client(context.loop(), *config);
+  return client ? ask(typed, **client) : Words{};
+}
+
+}  // namespace
+
+bool print_candidates(Command& root, const std::string& shell, Invocation& invocation) {
+  const TypedLine line = read_typed_line(read_all());
+  if (line.words.empty() || line.current.starts_with('-')) return false;
+  const auto found = find_command(root, {line.words.begin() + 1, line.words.end()});
+  if (!found || dynamic_cast<v3::ClientCommand*>(found->command) == nullptr) return false;
+  const auto parsed = found->command->parse(found->rest);  // fails before a flag's value
+  if (!parsed) return false;
+  const std::string name = argument_name(found->command->about().use, parsed->positionals.size());
+  const bool is_member = name == "member name or ID";
+  const bool is_key =
+      name.starts_with("key") || name.ends_with("key") || name == "prefix" || name == "range_end";
+  if (!is_member && !is_key) return false;
+  for (const std::string& word : ask_server(*found->command, invocation, line.current,
+                                            is_member ? members_after : keys_after)) {
+    // The shell shows candidates as they are, and the command would take "--prefix" for a flag.
+    if (!word.starts_with(line.current) || !is_all_printable(word) || word.starts_with('-'))
+      continue;
+    const auto text = shell == "bash" ? continuation(line, word.substr(line.current.size())) : word;
+    if (text) invocation.out << *text << '\n';
+  }
+  return true;
+}
+
+}  // namespace quorate::ctl::completion

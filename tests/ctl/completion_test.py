@@ -1,0 +1,94 @@
+#!/usr/bin/python3 -B
+"""Real shells complete keys and members, and a hostile key stays a key.
+
+    completion_test.py --quoratectl PROGRAM --server PROGRAM   QUORATE_PEERS=DIR in the environment
+
+The tests for zsh and fish are skipped where these shells are missing.
+"""
+
+import os
+import shutil
+import signal
+import subprocess
+import unittest
+
+from cluster_case import ENVIRONMENT, ClusterCase, endpoints, main, needs_etcd, wait_for
+
+HOSTILE = "evil $(touch run) `touch run`;'\"!x *?[a] {a,b} ~ & \\ é"
+SHELLS = {
+    "bash": (["--norc", "--noprofile"], "source <(quoratectl completion bash)"),
+    "zsh": (["-f"], "autoload -U compinit; compinit -u -D; source <(quoratectl completion zsh)"),
+    "fish": (["--no-config"], "quoratectl completion fish | source"),
+}
+
+
+class Completion(ClusterCase):
+    def start(self):
+        self.server = self.single(name="first")
+        for key in ("app/db/host", "app/db/port", "app/name", "user:1:name", "sp ace/key", HOSTILE,
+                    "esc\x1b[2J", "--prefix"):
+            self.server.put(key, f"<{key.encode().hex()}>")
+        self.at = endpoints(self.server)
+
+    def candidates(self, line, **variables):
+        done = subprocess.run([self.quoratectl, "__complete", "fish"], input=f"quoratectl {line}",
+                              capture_output=True, text=True, check=False, timeout=10,
+                              env={**ENVIRONMENT, **variables})
+        self.assertEqual(done.stderr, "")
+        return done.stdout.splitlines() if done.returncode == 0 else None
+
+    def check_candidates(self):
+        self.start()
+        at = self.at
+        self.assertEqual(self.candidates(f"{at} get "), ["app/", HOSTILE, "sp ace/", "user:1:name"])
+        self.assertEqual(self.candidates(f"del {at} --prefix app/"), ["app/db/", "app/name"])
+        self.assertEqual(self.candidates("du app/db/h", ETCDCTL_ENDPOINTS=self.server.url),
+                         ["app/db/host"])
+        self.assertEqual(self.candidates(f"{at} member remove "), ["first"])
+        self.assertEqual(self.candidates(f"{at} get none"), [])
+        for line in ("put key ", "get --rev ", "snapshot save ", "member ", "member add ", "ge"):
+            self.assertIsNone(self.candidates(f"{at} {line}"), line)
+
+    def test_candidates(self):
+        self.check_candidates()
+        self.enable_auth(self.server)
+        self.assertEqual(self.candidates(f"{self.at} --user ann:pw get "), ["app/"])
+        self.assertEqual(self.candidates(f"{self.at} --user ann get "), [])
+        self.server.process.send_signal(signal.SIGSTOP)
+        self.assertEqual(self.candidates(f"{self.at} get "), [])
+
+    @needs_etcd
+    def test_candidates_of_etcd(self):
+        self.use_etcd()
+        self.check_candidates()
+
+    def check_shell(self, name):
+        self.start()
+        flags, setup = SHELLS[name]
+        shell = self.terminal(name, *flags, HOME=self.directory, TERM="dumb",
+                              PATH=f"{os.path.dirname(self.quoratectl)}:{os.environ['PATH']}")
+        shell.type(f"{setup}; echo rea''dy\n")
+        wait_for("the script is loaded", lambda: "ready" in shell.text())
+        for typed, key in (("a\td\th\t", "app/db/host"), ("user:1\t", "user:1:name"),
+                           ("sp\t\t", "sp ace/key"), ("'sp ace/\t", "sp ace/key"),
+                           ("ev\t", HOSTILE)):
+            before = len(shell.text())
+            shell.type(f"quoratectl {self.at} ge\t--print-value-o\t{typed}; echo en''ded\n")
+            wait_for(typed, lambda: "ended" in shell.text()[before:])
+            self.assertIn(f"<{key.encode().hex()}>", shell.text()[before:])
+        self.assertFalse(os.path.exists(self.path("run")))
+
+    def test_bash(self):
+        self.check_shell("bash")
+
+    @unittest.skipUnless(shutil.which("zsh"), "zsh is missing")
+    def test_zsh(self):
+        self.check_shell("zsh")
+
+    @unittest.skipUnless(shutil.which("fish"), "fish is missing")
+    def test_fish(self):
+        self.check_shell("fish")
+
+
+if __name__ == "__main__":
+    main()

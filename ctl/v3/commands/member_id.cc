@@ -16,8 +16,12 @@ Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
   const auto as_id = parse_uint(word, 16);
   const auto client = context.connect();
   if (!client) return client.error();
-  const auto list = (*client)->call<pb::MemberListResponse>(
-      "/etcdserverpb.Cluster/MemberList", pb::MemberListRequest{}, context.deadline());
+  // A name must not come from a stale list. The read also waits for the election after the named
+  // member has died, so that the change is not sent to a dead leader.
+  pb::MemberListRequest request;
+  request.set_linearizable(!as_id);
+  const auto list = (*client)->call<pb::MemberListResponse>("/etcdserverpb.Cluster/MemberList",
+                                                            request, context.deadline());
   if (!list) {
     // The command's own call may be allowed where the list is not.
     if (as_id && list.error().code != Code::deadline_exceeded) return *as_id;

@@ -31,9 +31,10 @@ std::size_t bare_size(std::string_view text) {
   return size;
 }
 
-}  // namespace
+enum class Splitting : bool { lenient, strict };
 
-Result<std::vector<std::string>> split_words(std::string_view line) {
+Result<std::vector<std::string>> cut_into_words(std::string_view line, Splitting splitting) {
+  const bool is_strict = splitting == Splitting::strict;
   std::vector<std::string> words;
   while (!line.empty()) {
     const char first = line.front();
@@ -45,6 +46,11 @@ Result<std::vector<std::string>> split_words(std::string_view line) {
       }
     } else if (first == '\'' && (size = single_quoted_size(line)) != std::string_view::npos) {
       words.emplace_back(line.substr(1, size - 2));
+    } else if (is_strict && (first == '"' || first == '\'')) {
+      return Error{Code::invalid_argument, "a quote is not closed in this line"};
+    } else if (is_strict && first == '#') {
+      return Error{Code::invalid_argument,
+                   "a comment needs a line of its own; write a word that begins with # in quotes"};
     } else if (is_blank(first) || first == '"' || first == '\'') {
       size = 1;  // between words, or a quote that nothing closes
     } else {
@@ -54,6 +60,16 @@ Result<std::vector<std::string>> split_words(std::string_view line) {
     line.remove_prefix(size);
   }
   return words;
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> split_words(std::string_view line) {
+  return cut_into_words(line, Splitting::lenient);
+}
+
+Result<std::vector<std::string>> split_words_strictly(std::string_view line) {
+  return cut_into_words(line, Splitting::strict);
 }
 
 }  // namespace quorate::ctl

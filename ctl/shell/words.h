@@ -14,4 +14,7 @@ namespace quorate::ctl {
 // syntax": an escape in "..." that Go does not know.
 Result<std::vector<std::string>> split_words(std::string_view line);
 
+// Also refuses a quote that nothing closes, and a bare word that looks like a comment.
+Result<std::vector<std::string>> split_words_strictly(std::string_view line);
+
 }  // namespace quorate::ctl

@@ -68,7 +68,7 @@ Status EntryBuilder::begin_object(std::uint64_t line) {
 
 Status EntryBuilder::end_object() {
   is_in_object_ = false;
-  const bool is_record = has_member("key") && has_member("value");
+  const bool is_record = has_member("key");
   return map_line_ || (may_be_map() && !is_record) ? take_as_map() : take_as_record();
 }
 

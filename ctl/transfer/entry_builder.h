@@ -3,7 +3,7 @@
 //   records   {"key": "a", "value": "1"}, any number of them, in lists or one after the other
 //   one map   {"a": "1", "b": "2"}
 //
-// An object outside a list is a record if it has both a key and a value among a few members.
+// An object outside a list is a record if it has "key" or "key_base64" among a few members.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +29,9 @@ class EntryBuilder {
   // The name of a member, or its value. Numbers and booleans come as they were typed.
   Status text(std::string text, std::uint64_t line);
   Status null(std::uint64_t line);
+
+  // True once a list or an object has come, even an empty one.
+  [[nodiscard]] bool has_content() const { return has_records_ || map_line_.has_value(); }
 
  private:
   struct Member {

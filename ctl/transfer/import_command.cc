@@ -31,8 +31,8 @@ Result<Entry> check_file(InputFile& file, std::optional<Format> by_flag, Spool& 
   if (source.peek().starts_with("```")) {
     return bad_line(1, "remove the lines with ```, which belong to Markdown");
   }
-  const Format format =
-      by_flag.value_or(format_from_content(source.peek(), format_from_name(file.name())));
+  const auto by_name = format_from_name(file.name());
+  const Format format = by_flag.value_or(format_from_content(source.peek(), by_name));
   TransferProgress progress{"checking", Unit::bytes, err};
   ProgressLine pipe_progress{err};
   const std::uint64_t size = file.size();
@@ -52,6 +52,9 @@ Result<Entry> check_file(InputFile& file, std::optional<Format> by_flag, Spool& 
   const Status read =
       format == Format::yaml ? read_yaml(source, builder) : read_json(source, builder);
   if (!read) return read.error();
+  if ((by_flag ? by_flag : by_name) == Format::json && !builder.has_content()) {
+    return bad_line(1, "there is no JSON value; did the export fail? For no keys, write []");
+  }
   if (const Status unique = check_no_duplicates(spool); !unique) return unique.error();
   return largest;
 }

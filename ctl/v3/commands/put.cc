@@ -1,3 +1,5 @@
+#include <ostream>
+
 #include <fmt/format.h>
 
 #include "ctl/shell/io/input_file.h"
@@ -5,6 +7,7 @@
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/printed_text.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -77,7 +80,12 @@ class Put final : public ClientCommand {
                               ? put_with_ttl(context, *request, *ttl_seconds)
                               : context.ask<pb::PutResponse>("/etcdserverpb.KV/Put", *request);
     if (!response) return response.error();
-    return context.printer().put(*response);
+    if (!has("--ttl") && !has("--file")) return context.printer().put(*response);
+    const auto text = printed_text(context.flags().output, context.err(),
+                                   [&](Printer& printer) { return printer.put(*response); });
+    if (!text) return text.error();
+    context.out() << *text;
+    return {};
   }
 
  private:

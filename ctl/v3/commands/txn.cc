@@ -1,5 +1,6 @@
 #include <functional>
 #include <ostream>
+#include <sstream>
 #include <unistd.h>
 
 #include "ctl/shell/io/input_file.h"
@@ -7,6 +8,8 @@
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/txn_text.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/printed_text.h"
+#include "ctl/v3/output/terminal_text.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -21,8 +24,13 @@ Outcome<> read_txn_file(const std::string& path, std::ostream& err, pb::TxnReque
   if (bytes->size() > kTxnFileBytesMax) {
     return Failure{kExitBadInput, file->name() + " is too large for a transaction"};
   }
-  auto parsed = parse_txn_file(*bytes, err);
-  if (!parsed) return Failure{kExitBadInput, file->name() + ", " + parsed.error().text};
+  std::ostringstream complaints;
+  auto parsed = parse_txn_file(*bytes, complaints);
+  err << escaped_if_terminal(STDERR_FILENO, complaints.str());
+  if (!parsed) {
+    return Failure{kExitBadInput,
+                   escaped_if_terminal(STDERR_FILENO, file->name() + ", " + parsed.error().text)};
+  }
   request = std::move(*parsed);
   return {};
 }
@@ -75,7 +83,12 @@ class Txn final : public ClientCommand {
     const auto response =
         (*client)->call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request, std::nullopt);
     if (!response) return Failure{kExitError, error_text(response.error())};
-    return context.printer().txn(*response);
+    if (!has_file) return context.printer().txn(*response);
+    const auto text = printed_text(context.flags().output, context.err(),
+                                   [&](Printer& printer) { return printer.txn(*response); });
+    if (!text) return text.error();
+    context.out() << *text;
+    return {};
   }
 
  private:

@@ -64,6 +64,7 @@ struct Terms {
   std::string op;
   std::string value;
   bool is_whole = false;
+  std::string rest;  // after the value; etcdctl drops it
 };
 
 void skip_blanks(std::string_view& text) {
@@ -97,6 +98,8 @@ Terms read_terms(std::string_view text) {
   text.remove_prefix(std::min(end, text.size()));
   if (!take_blank(text)) return terms;
   terms.is_whole = take_literal(text, terms.value);
+  skip_blanks(text);
+  terms.rest = text;
   return terms;
 }
 
@@ -218,6 +221,10 @@ Outcome<pb::RequestOp> del_operation(const Line& line) {
   del.declare(flags);
   const auto args = read_flags(flags, "del [options] <key> [range_end]", line);
   if (!args) return args.error();
+  if (line.source == TxnSource::file && args->size() == 2 && !del.range) {
+    return bad_input(
+        "del has two keys; write a key with blanks in quotes, or add --range to delete a range");
+  }
   const auto request = del.request(*args, line.err);
   if (!request) return request.error();
   pb::RequestOp op;
@@ -227,7 +234,7 @@ Outcome<pb::RequestOp> del_operation(const Line& line) {
 
 Outcome<pb::RequestOp> read_operation(const std::string& text, std::ostream& err,
                                       TxnSource source) {
-  auto words = split_words(text);
+  auto words = source == TxnSource::file ? split_words_strictly(text) : split_words(text);
   if (!words) return bad_input(words.error().message);
   if (words->size() < 2) return bad_input("invalid txn compare request: " + text);
   const auto operation = find_operation(words->front());
@@ -266,6 +273,11 @@ Outcome<> add_txn_line(const std::string& line, int part, pb::TxnRequest& reques
       return bad_input("the first part holds comparisons; put an empty line before the requests");
     }
     if (!compare) return compare.error();
+    const Terms terms = read_terms(std::string_view{line}.substr(line.find('(') + 1));
+    if (!terms.rest.empty()) {
+      return bad_input(go_quoted(terms.rest) +
+                       " follows the comparison; give each comparison or comment its own line");
+    }
     *request.add_compare() = std::move(*compare);
     return {};
   }

@@ -24,7 +24,8 @@ Outcome<pb::Compare> parse_compare(const std::string& line);
 Outcome<pb::RequestOp> parse_operation(const std::string& line, std::ostream& err);
 
 // A whole transaction as an editor saves it. The end of the text ends any part, and a line that
-// begins with # is a comment. A failure begins with "line N: ".
+// begins with # is a comment. Refuses the lines of which etcdctl would drop a part, and a del of a
+// range without --range. A failure begins with "line N: ".
 Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err);
 
 }  // namespace quorate::ctl::v3

@@ -14,6 +14,7 @@
 #include "ctl/v3/commands/watch_words.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/output/ndjson_printer.h"
+#include "ctl/v3/output/printed_text.h"
 #include "ctl/v3/resume/checkpoint.h"
 
 namespace quorate::ctl::v3 {
@@ -24,6 +25,8 @@ constexpr std::size_t kResponsesWaitingMax = 64;
 // With --resume, a quiet watch moves its position this often, to stay ahead of compactions.
 constexpr std::chrono::seconds kProgressInterval{5};
 constexpr std::int64_t kAllWatchesId = -1;  // in the response to a progress request
+// execve(2), MAX_ARG_STRLEN: the limit of "NAME=value" with its final zero byte.
+constexpr std::size_t kVariableBytesMax = std::size_t{128} << 10;
 
 // One watch. Prints its responses and runs the command, if there is one, for each event in turn.
 class Show {
@@ -65,6 +68,8 @@ class Show {
   Outcome<> record(const pb::WatchResponse& response);
   Outcome<> end_command();
   void start_command(const mvccpb::Event& event);
+  void drop_if_oversized(std::vector<std::string>& variables, const std::string& name,
+                         std::int64_t revision);
 
   Context& context_;
   const std::vector<std::string> command_;
@@ -129,13 +134,22 @@ Outcome<> Show::show(const Response& response) {
     context_.err() << fmt::format("watch was canceled ({})\n", error_text(response.error));
     is_over_ = true;
   }
+  std::string heading;
   if (is_progress(response.message)) {
     const bool is_own = checkpoint_ != nullptr && response.message.watch_id() == kAllWatchesId;
     if (is_own || !shows_progress_) return {};
     if (context_.flags().output.write_out != kNdjsonFormat) {
-      context_.out() << "progress notify: " << response.message.header().revision() << '\n';
+      heading = fmt::format("progress notify: {}\n", response.message.header().revision());
     }
   }
+  if (checkpoint_ != nullptr) {
+    const auto text = printed_text(context_.flags().output, context_.err(), [&](Printer& printer) {
+      return printer.watch(response.message);
+    });
+    if (!text) return text.error();
+    return checkpoint_->write(heading + *text);
+  }
+  context_.out() << heading;
   auto printed = context_.printer().watch(response.message);
   context_.out().flush();
   return printed;
@@ -149,7 +163,24 @@ void Show::start_command(const mvccpb::Event& event) {
                go_quoted(mvccpb::Event::EventType_Name(event.type())));
   set_variable(variables, "ETCD_WATCH_KEY", go_quoted(event.kv().key()));
   set_variable(variables, "ETCD_WATCH_VALUE", go_quoted(event.kv().value()));
+  if (checkpoint_ != nullptr) {
+    drop_if_oversized(variables, "ETCD_WATCH_KEY", event.kv().mod_revision());
+    drop_if_oversized(variables, "ETCD_WATCH_VALUE", event.kv().mod_revision());
+  }
   child_ = std::make_unique<Child>(context_.loop(), command_, variables);
+}
+
+// The command could not start, and a resumed watch would fail at the same event in every run.
+void Show::drop_if_oversized(std::vector<std::string>& variables, const std::string& name,
+                             std::int64_t revision) {
+  const auto dropped = std::erase_if(variables, [&](const std::string& variable) {
+    return variable.size() >= kVariableBytesMax && variable.starts_with(name + '=');
+  });
+  if (dropped == 0) return;
+  context_.err() << fmt::format(
+      "Warning: {} of revision {} is too large for the environment, so the command runs without "
+      "it.\n",
+      name, revision);
 }
 
 // Requires: the command has ended.
@@ -161,15 +192,16 @@ Outcome<> Show::end_command() {
   return Failure{kExitError, {}};
 }
 
-Failure canceled_by_server() {
-  return {kExitInterrupted, "watch is canceled by the server"};
+Failure canceled_by_server(int status) {
+  return {status, "watch is canceled by the server"};
 }
 
 // Returns when the watch fails, a signal comes, or the output is lost.
 Outcome<> follow_with_checkpoint(EventLoop& loop, Show& show, Checkpoint& checkpoint) {
   auto next_progress = std::chrono::steady_clock::now();
   while (checkpoint.signal() == 0 && !checkpoint.is_output_lost()) {
-    if (show.is_over()) return canceled_by_server();
+    // A script takes kExitInterrupted for a compaction, and gives up its position.
+    if (show.is_over()) return canceled_by_server(kExitError);
     if (const auto now = std::chrono::steady_clock::now(); now >= next_progress) {
       if (checkpoint.may_request_progress()) show.request_progress();
       next_progress = now + kProgressInterval;
@@ -192,6 +224,7 @@ Outcome<> run_resumed(Context& context, Client& client, pb::WatchCreateRequest r
   // The position must be saved after a reader has closed the pipe. Unlike SIG_IGN, a handler is not
   // passed on to the command.
   std::signal(SIGPIPE, [](int) {});
+  if (auto done = checkpoint.end_torn_line(); !done) return done;
   Show show{context, client, request, command, &checkpoint};
   auto ended = follow_with_checkpoint(context.loop(), show, checkpoint);
   if (auto saved = checkpoint.save(); !saved) return saved;
@@ -255,7 +288,7 @@ class Watch final : public ClientCommand {
       context.loop().run_until([&] { return show.has_work(); });
       if (auto done = show.advance(); !done) return done;
     }
-    return canceled_by_server();
+    return canceled_by_server(kExitInterrupted);
   }
 
  private:

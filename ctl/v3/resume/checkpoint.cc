@@ -2,14 +2,18 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <fcntl.h>
+#include <linux/sockios.h>
 #include <ostream>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <climits>
 #include <fmt/format.h>
 
+#include "common/sys/descriptor.h"
 #include "common/text/go_text.h"
 
 namespace quorate::ctl::v3 {
@@ -19,19 +23,41 @@ constexpr std::chrono::milliseconds kSaveInterval{100};  // while events keep co
 constexpr std::chrono::seconds kReaderWorkMax{60};
 constexpr std::chrono::microseconds kPipePauseMin{20};
 constexpr std::chrono::microseconds kPipePauseMax{20'000};
+constexpr int kSpaceWaitMilliseconds = 50;
+constexpr std::chrono::milliseconds kSignalWait{1};
 
 bool is_output_of_type(mode_t type) {
   struct stat file {};
   return ::fstat(STDOUT_FILENO, &file) == 0 && (file.st_mode & S_IFMT) == type;
 }
 
-// pipe(7): FIONREAD works on either end.
+// pipe(7): FIONREAD works on either end. A Unix socket counts what its peer has not read. A peer
+// that closes with unread bytes also empties the queue, but it first sets the error ECONNRESET.
 bool is_output_unread() {
+  const bool is_socket = is_output_of_type(S_IFSOCK);
   int bytes = 0;
-  return ::ioctl(STDOUT_FILENO, FIONREAD, &bytes) != 0 || bytes > 0;
+  if (::ioctl(STDOUT_FILENO, is_socket ? SIOCOUTQ : FIONREAD, &bytes) != 0 || bytes > 0)
+    return true;
+  pollfd output{STDOUT_FILENO, 0, 0};
+  return is_socket && ::poll(&output, 1, 0) > 0 && (output.revents & POLLERR) != 0;
 }
 
-// poll(2): the write end of a pipe reports POLLERR once the read end is closed.
+// True if the next byte of output would continue a line of a regular file.
+bool is_output_torn() {
+  struct stat file {};
+  if (::fstat(STDOUT_FILENO, &file) != 0 || !S_ISREG(file.st_mode) || file.st_size == 0) {
+    return false;
+  }
+  const bool is_appended = (::fcntl(STDOUT_FILENO, F_GETFL) & O_APPEND) != 0;
+  if (!is_appended && ::lseek(STDOUT_FILENO, 0, SEEK_CUR) != file.st_size) return false;
+  // A shell opens the output only for writing.
+  const Descriptor readable = Descriptor::open("/proc/self/fd/1", O_RDONLY);
+  const int source = readable.is_open() ? readable.get() : STDOUT_FILENO;
+  char last = 0;
+  return ::pread(source, &last, 1, file.st_size - 1) == 1 && last != '\n';
+}
+
+// poll(2): once the reader has closed its end, a pipe reports POLLERR and a socket POLLHUP.
 bool is_reader_gone() {
   pollfd output{STDOUT_FILENO, 0, 0};
   return ::poll(&output, 1, 0) > 0;
@@ -85,7 +111,8 @@ Checkpoint::Checkpoint(Context& context, std::string path, Consumer consumer,
                        WatchPosition position)
     : context_{context},
       path_{std::move(path)},
-      is_piped_{consumer == Consumer::output && is_output_of_type(S_IFIFO)},
+      is_piped_{consumer == Consumer::output &&
+                (is_output_of_type(S_IFIFO) || is_output_of_type(S_IFSOCK))},
       signals_{context.loop(), StopSignals::Ignored::left},
       saved_{std::move(position)},
       shown_{saved_.next_revision - 1} {}
@@ -147,6 +174,33 @@ Failure Checkpoint::compacted() const {
 
 bool Checkpoint::is_output_lost() const {
   return !context_.out() || (is_piped_ && is_reader_gone());
+}
+
+Outcome<> Checkpoint::end_torn_line() {
+  const bool has_lines = context_.printer().format() != OutputFormat::protobuf;
+  return has_lines && is_output_torn() ? write("\n") : Outcome<>{};
+}
+
+// Only the loop notices a signal, so no write may block. After POLLOUT, PIPE_BUF bytes fit.
+Outcome<> Checkpoint::write(std::string_view text) {
+  const std::size_t chunk_bytes = is_output_of_type(S_IFREG) ? text.size() : PIPE_BUF;
+  while (!text.empty() && context_.out()) {
+    if (!await_space()) return Failure{kExitError, {}};
+    const std::string_view chunk = text.substr(0, chunk_bytes);
+    context_.out() << chunk << std::flush;
+    text.remove_prefix(chunk.size());
+  }
+  return {};
+}
+
+// False if a signal has come first.
+bool Checkpoint::await_space() {
+  pollfd output{STDOUT_FILENO, POLLOUT, 0};
+  while (::poll(&output, 1, kSpaceWaitMilliseconds) <= 0) {
+    const auto has_signal = [&] { return signals_.has_come(); };
+    if (context_.loop().run_until(has_signal, Clock::now() + kSignalWait)) return false;
+  }
+  return true;
 }
 
 // Nothing signals that a pipe has become empty, so this polls. False if the pipe was not read.

@@ -6,6 +6,7 @@
 //   a pipe      has been read. A reader that dies loses both the lines that wait in the pipe and
 //               the lines that it works on. So the pipe gets one revision at a time, and a revision
 //               counts once the reader has taken the next one, or has lived for another minute.
+//               A socket counts as a pipe.
 #pragma once
 
 #include <chrono>
@@ -14,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "ctl/shell/io/stop_signals.h"
 #include "ctl/v3/context.h"
@@ -32,6 +34,10 @@ class Checkpoint {
                                                    const std::string& path, Consumer consumer,
                                                    pb::WatchCreateRequest& request);
 
+  // Writes a line end if the output is a file whose last line a crash has cut off.
+  Outcome<> end_torn_line();
+  // Writes and flushes the output. Fails if a signal comes while the output is full.
+  Outcome<> write(std::string_view text);
   // All events of `revision` are printed and flushed. Waits until a pipe is read.
   Outcome<> on_shown(std::int64_t revision);
   // No further event exists up to `revision`.
@@ -53,6 +59,7 @@ class Checkpoint {
 
   Checkpoint(Context& context, std::string path, Consumer consumer, WatchPosition position);
   Outcome<> check_history(Client& client);
+  [[nodiscard]] bool await_space();
   [[nodiscard]] bool await_reader();
 
   Context& context_;

@@ -50,6 +50,10 @@ BAD = [
     ("f.jsonl", GOOD + '{"key": "b", "value": "\\ud800"}', "line 2: not JSON"),
     ("f.jsonl", GOOD + "Error: no leader\n", "line 2: not JSON"),
     ("f.jsonl", '{"key": "b", "vlaue": "2"}', 'line 1: unknown field "vlaue"'),
+    ("f", '{"key":"app/a","vaule":"1"}', 'line 1: unknown field "vaule"'),
+    ("f.yaml", "key_base64: YQ==\n", "line 1: a record needs both"),
+    ("f.json", "", "line 1: there is no JSON value"),
+    ("f.json", "\n// nothing\n", "line 1: there is no JSON value"),
     ("f", GOOD + '{"key": "b"}', 'line 2: a record needs both'),
     ("f", '{"kye": "b", "value": "2"}\n' + GOOD, "line 1: a record needs both"),
     ("f", GOOD + '{"key": "", "value": "2"}', "line 2: the key is empty"),
@@ -118,6 +122,19 @@ class ExportTest(StoreCase):
             self.assertIn('no key begins with "x"', self.ctl("export", "x", "f." + name))
             self.assertEqual(parse(self.read("f." + name)), [])
             self.assertIn("imported 0 keys", self.ctl("import", "f." + name))
+
+    def test_the_import_of_a_failed_json_export_fails(self):
+        export = self.run_ctl("export", "--format=json", "--rev=999999")
+        self.assertEqual(export.returncode, 1)
+        self.assertIn("no JSON value",
+                      self.refused(3, "import", "--format=json", stdin=export.stdout))
+        self.assertIn("0 keys", self.ctl("import", "--format=json", stdin=b"{}"))
+        self.assertIn("0 keys", self.ctl("import", "--format=ndjson", self.write("f.json", "")))
+
+    def test_a_limit_on_responses_bounds_the_stored_values_that_are_compared(self):
+        self.store({b"%02d" % i: b"v" * 20_000 for i in range(20)})
+        text = json.dumps({f"{i:02}": "" for i in range(20)}).encode()
+        self.assertIn("20 changed", self.ctl("import", "--max-recv-bytes=50000", stdin=text))
 
     def test_all_pages_are_of_one_revision(self):
         pairs = {b"%03d" % i: b"v" * 4000 for i in range(200)}
@@ -226,7 +243,7 @@ class ExportTest(StoreCase):
             ('{"a": 1.10, "b": 1e3, "c": true, "d": -0, "e": 123456789012345678901234567890}',
              {b"a": b"1.10", b"b": b"1e3", b"c": b"true", b"d": b"-0",
               b"e": b"123456789012345678901234567890"}),
-            ('{"key": "value"}', {b"key": b"value"}),
+            ('{"value": "key"}', {b"value": b"key"}),
             ('{"key": "a", "value": "b"}', {b"a": b"b"}),
             ("\ufeff" + GOOD + '\ufeff{"key": "b", "value": ""}', {b"a": b"1", b"b": b""}),
             (json.dumps({str(i): i for i in range(40, 0, -1)}),
@@ -297,6 +314,10 @@ class AuthTest(StoreCase):
         self.assertIn("1 created, 0 changed, 2 unchanged", self.ctl("--user=root:r", "import", "f"))
         watch = self.start("--user=u:p", "watch", "app/", "--prefix", "--rev=1", "--resume=p")
         self.assertEqual(self.read_line(watch), b"PUT\n")
+        # The user may read the first key of this range, but not the others.
+        denied = ("--user=u:p", "watch", "app/", "z")
+        self.assertIn("permission denied", self.refused(1, *denied, "--resume=q"))
+        self.assertIn("permission denied", self.refused(5, *denied))
 
 
 if __name__ == "__main__":

@@ -3,8 +3,12 @@
 
 import json
 import os
+import pty
 import re
+import select
 import signal
+import socket
+import subprocess
 
 from store_case import WAIT_SECONDS, StoreCase, as_saved, b64, main
 
@@ -79,12 +83,66 @@ class DelAndTxnTest(StoreCase):
                 (start + "put a\n", "line 4: put needs"),
                 (start + "put a b c\n", "line 4: .*quotes"),
                 (start + "\nget a\n\nput a b\n", "line 7: .*three parts"),
+                ('mod("a") = "5" && mod("b") = "6"\n', "line 1: .*&&.* follows the comparison"),
+                (start + 'del "app/old key\n', "line 4: a quote is not closed"),
+                (start + "put a 'b\n", "line 4: a quote is not closed"),
+                (start + "del app/old key\n", "line 4: .*--range"),
+                (start + "del app/a #old\n", "line 4: a comment needs"),
+                (start + "get app/a #old\n", "line 4: a comment needs"),
                 ("\n\nput k v\n", "line 3: .*never run"), ("\n" + start, "line 2: a comparison"),
                 (start.encode() + b"put a \xf6\n", "line 4: this is not UTF-8")):
             with self.subTest(content):
                 self.assertRegex(self.refused(3, "txn", "--file", self.write("f", content)),
                                  "^Error: f, " + expected)
         self.assertEqual(self.pairs(), {})
+
+    def test_quotes_and_range_say_what_is_meant(self):
+        self.store({b"a": b"", b"b": b""})
+        self.ctl("txn", "--file=-", stdin=b'\ndel a c --range\nput x "#fff"\nput y it\'s#1\n')
+        self.assertEqual(self.pairs(), {b"x": b"#fff", b"y": b"it's#1"})
+        # Without --file, lines are read as etcdctl reads them.
+        self.ctl("txn", stdin=b'mod("x") > "0" && more\n\nput x #000\nput y "open\n\n\n')
+        self.assertEqual(self.pairs(), {b"x": b"#000", b"y": b"open"})
+
+
+class TerminalTest(StoreCase):
+    VALUE = 'é "\\\t\x1b[2J\x9b\r'.encode() + b"\xffend"
+    SHOWN = 'é "\\\t\\x1b[2J\\u009b\\r\\xffend'.encode()
+
+    def on_terminal(self, *words):
+        """What both outputs show, up to the word `end`."""
+        reader, terminal = pty.openpty()
+        self.addCleanup(os.close, reader)
+        process = subprocess.Popen(self.command(*words), stdout=terminal, stderr=terminal,
+                                   cwd=self.directory)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        os.close(terminal)
+        shown = b""
+        while b"end" not in shown:
+            self.assertTrue(select.select([reader], [], [], WAIT_SECONDS)[0], shown)
+            shown += os.read(reader, 4096)
+        return shown
+
+    def test_only_a_terminal_gets_escapes_and_only_with_a_new_flag(self):
+        self.write("value", self.VALUE)
+        self.write("txn", "\nget k\n")
+        revision = self.store({b"k": self.VALUE})
+        watch = ("watch", "k", f"--rev={revision}")
+        self.assertIn(self.SHOWN, self.on_terminal(*watch, "--resume=position"))
+        self.assertIn(self.VALUE, self.on_terminal(*watch))
+        for words in (["txn", "--file=txn"], ["put", "k", "--file=value", "--prev-kv"],
+                      ["put", "k", self.VALUE, "--ttl=1h", "--prev-kv"]):
+            with self.subTest(words):
+                self.assertIn(self.SHOWN, self.on_terminal(*words))
+                self.assertIn(self.VALUE, self.run_ctl(*words).stdout)
+        self.assertIn(self.VALUE, self.on_terminal("put", "k", "v", "--prev-kv"))
+
+    def test_the_errors_of_a_transaction_are_escaped(self):
+        for content in ("\x1b[2Jend\n", "\nget k --\x1b[2Jend\n"):
+            shown = self.on_terminal("txn", "--file", self.write("f", content))
+            self.assertIn(b"\\x1b[2Jend", shown)
+            self.assertNotIn(b"\x1b", shown)
 
 
 class WatchTest(StoreCase):
@@ -155,6 +213,74 @@ class WatchTest(StoreCase):
                     self.assertLessEqual(first, again)
                     if not is_watch_killed and taken in (1, 4, 5):
                         self.assertEqual(first, again)
+
+    def test_a_socket_is_like_a_pipe(self):
+        self.begin()
+        start = self.read("position")
+        revisions = [self.store({b"app/%d" % i: b""}) for i in range(4)]
+        for taken in (0, 1, 3):
+            with self.subTest(taken):
+                self.write("position", start)
+                reader, writer = socket.socketpair()
+                with reader, writer, reader.makefile("rb", buffering=0) as lines:
+                    reader.settimeout(WAIT_SECONDS)
+                    watch = self.start(*RESUME, stdout=writer)
+                    for _ in range(taken):
+                        lines.readline()
+                    reader.recv(1, socket.MSG_PEEK)  # the next line dies with the reader
+                self.assertEqual(watch.wait(WAIT_SECONDS), 1)
+                self.assertEqual(self.position(), revisions[max(taken - 1, 0)])
+
+    def test_a_short_run_into_a_pipe_repeats_its_last_revision(self):
+        self.begin()
+        self.store({b"app/1": b""})
+        self.store({b"app/2": b""})
+        for expected in (["app/1", "app/2"], ["app/2"], ["app/2"]):
+            watch = self.start(*RESUME)
+            self.assertEqual(self.keys(watch, len(expected)), expected)
+            watch.terminate()
+            watch.wait(WAIT_SECONDS)
+
+    def test_a_signal_stops_a_watch_whose_output_is_full(self):
+        self.begin()
+        revision = self.store({b"app/1": b"v" * 1_000_000})
+        for number, command in ((signal.SIGINT, []), (signal.SIGTERM, []),
+                                (signal.SIGTERM, ["--", "true"])):
+            # A shell's background job would pass on an ignored SIGINT.
+            before = signal.signal(signal.SIGINT, signal.default_int_handler)
+            watch = self.start(*RESUME, *command)
+            signal.signal(signal.SIGINT, before)
+            self.assertTrue(select.select([watch.stdout], [], [], WAIT_SECONDS)[0])
+            watch.send_signal(number)
+            self.assertEqual((watch.wait(WAIT_SECONDS), self.position()), (-number, revision))
+
+    def test_a_torn_line_is_ended(self):
+        self.begin()
+        start = self.read("position")
+        self.store({b"app/1": b""})
+        for before, kept in ((b'{"type":"PU', [b'{"type":"PU']), (b"{}\n", [b"{}"]), (b"", [])):
+            self.write("position", start)
+            with open(self.path(self.write("log", before)), "ab") as log:
+                watch = self.start(*RESUME, stdout=log)
+            self.wait_for(lambda: b"app/1" in self.read("log"))
+            watch.terminate()
+            watch.wait(WAIT_SECONDS)
+            *old, new = self.read("log").splitlines()
+            self.assertEqual((old, json.loads(new)["key"]), (kept, "app/1"))
+
+    def test_a_command_runs_without_a_variable_that_is_too_large(self):
+        self.begin()
+        fitting = 128 * 1024 - len('ETCD_WATCH_VALUE=""\0')
+        for value in (b"v" * fitting, b"v" * (fitting + 1), b"\xff" * 40_000):
+            self.store({b"app/1": value})
+        self.store({b"app/" + b"k" * 140_000: b""})
+        last = self.store({b"app/2": b"last"})
+        script = ('echo ${#ETCD_WATCH_KEY} ${#ETCD_WATCH_VALUE} >>seen; '
+                  'test "$ETCD_WATCH_VALUE" != \\"last\\"')
+        done = self.run_ctl(*RESUME, "--", "sh", "-c", script,
+                            env={**os.environ, "ETCD_WATCH_VALUE": "inherited"})
+        self.assertEqual(self.read("seen"), b"7 %d\n7 0\n7 0\n0 2\n7 6\n" % (fitting + 2))
+        self.assertEqual((done.stderr.count(b"too large"), self.position()), (3, last))
 
     def test_a_command_that_fails_gets_its_whole_revision_again(self):
         self.begin()

@@ -1,5 +1,7 @@
 #include "ctl/v3/commands/member_id.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -18,13 +20,23 @@ Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
   if (!client) return client.error();
   // A name must not come from a stale list. The read also waits for the election after the named
   // member has died, so that the change is not sent to a dead leader.
-  pb::MemberListRequest request;
-  request.set_linearizable(!as_id);
-  const auto list = (*client)->call<pb::MemberListResponse>("/etcdserverpb.Cluster/MemberList",
-                                                            request, context.deadline());
+  const auto ask = [&](bool is_linearizable) {
+    pb::MemberListRequest request;
+    request.set_linearizable(is_linearizable);
+    return (*client)->call<pb::MemberListResponse>("/etcdserverpb.Cluster/MemberList", request,
+                                                   context.deadline());
+  };
+  auto list = ask(!as_id);
+  bool may_be_id = as_id.has_value();
+  if (list && as_id && std::ranges::count(list->members(), *as_id, &pb::Member::id) == 0) {
+    // A name such as db1 looks like an id.
+    may_be_id = std::ranges::none_of(list->members(),
+                                     [&](const pb::Member& each) { return each.name() == word; });
+    list = ask(true);
+  }
   if (!list) {
     // The command's own call may be allowed where the list is not.
-    if (as_id && list.error().code != Code::deadline_exceeded) return *as_id;
+    if (may_be_id && list.error().code != Code::deadline_exceeded) return *as_id;
     return Failure{kExitError, error_text(list.error())};
   }
   std::vector<NamedMember> members;

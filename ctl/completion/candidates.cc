@@ -95,6 +95,14 @@ Words ask_server(Command& command, const Invocation& invocation, const std::stri
   auto config = context.client_config();
   if (!config) return {};
   config->dial_timeout = kTimeout;
+  // --endpoints may stand to the right of the cursor, and then the login is for another server.
+  const bool are_named = command.root().find_flag("--endpoints")->was_given ||
+                         !invocation.variable("ETCDCTL_ENDPOINTS").empty() ||
+                         config->endpoints != flags.endpoints;  // by --discovery-srv
+  if (!are_named) {
+    config->credentials.reset();
+    config->token.clear();
+  }
   const auto client = v3::make_quiet_client(context.loop(), *config);
   return client ? ask(typed, **client) : Words{};
 }
@@ -113,6 +121,7 @@ bool print_candidates(Command& root, const std::string& shell, Invocation& invoc
   const bool is_key =
       name.starts_with("key") || name.ends_with("key") || name == "prefix" || name == "range_end";
   if (!is_member && !is_key) return false;
+  if (line.has_expansion) return true;
   for (const std::string& word : ask_server(*found->command, invocation, line.current,
                                             is_member ? members_after : keys_after)) {
     // The shell shows candidates as they are, and the command would take "--prefix" for a flag.

@@ -33,8 +33,10 @@ TypedLine read_typed_line(std::string_view line) {
       out.open_quote = out.open_quote != 0 ? '\0' : c;
     } else if (out.open_quote == 0 && is_among(c, " \t\n")) {
       if (std::exchange(is_in_word, false)) out.words.push_back(std::exchange(out.current, {}));
+      out.has_expansion = false;
       continue;
     } else {
+      if (out.open_quote != '\'' && is_among(c, "$`")) out.has_expansion = true;
       out.current += c;
     }
     is_in_word = true;

@@ -13,6 +13,8 @@ struct TypedLine {
   std::string current;             // the word at the cursor; may be empty
   char open_quote = 0;
   bool ends_in_backslash = false;
+  // The current word has a live $ or `. Text that is added to it could become a command.
+  bool has_expansion = false;
 };
 
 // Expands nothing.

@@ -30,8 +30,8 @@ class Completion(ClusterCase):
             self.server.put(key, f"<{key.encode().hex()}>")
         self.at = endpoints(self.server)
 
-    def candidates(self, line, **variables):
-        done = subprocess.run([self.quoratectl, "__complete", "fish"], input=f"quoratectl {line}",
+    def candidates(self, line, shell="fish", **variables):
+        done = subprocess.run([self.quoratectl, "__complete", shell], input=f"quoratectl {line}",
                               capture_output=True, text=True, check=False, timeout=10,
                               env={**ENVIRONMENT, **variables})
         self.assertEqual(done.stderr, "")
@@ -53,9 +53,21 @@ class Completion(ClusterCase):
         self.check_candidates()
         self.enable_auth(self.server)
         self.assertEqual(self.candidates(f"{self.at} --user ann:pw get "), ["app/"])
+        self.assertEqual(self.candidates("--user ann:pw get ", ETCDCTL_ENDPOINTS=self.server.url),
+                         ["app/"])
         self.assertEqual(self.candidates(f"{self.at} --user ann get "), [])
         self.server.process.send_signal(signal.SIGSTOP)
         self.assertEqual(self.candidates(f"{self.at} get "), [])
+
+    def test_a_key_does_not_complete_an_expansion(self):
+        self.start()
+        for key in ("$(touch x)", "`touch x`"):
+            self.server.put(key, "value")
+        for word in ('"$', "$", '"$(', '"$(to', '"`', '"$\\\n'):
+            self.assertEqual(self.candidates(f"{self.at} get {word}", "bash"), [], word)
+        for word, rest in (("'$", "(touch x)"), ('"\\$', "(touch x)"), ("\\$", r"\(touch\ x\)"),
+                           ("$FIRST app/n", "ame")):
+            self.assertEqual(self.candidates(f"{self.at} get {word}", "bash"), [rest], word)
 
     @needs_etcd
     def test_candidates_of_etcd(self):

@@ -65,7 +65,7 @@ FOLDERS = {
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " server/datadir server/membership",
     "ctl/migrate": "common proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
-                   " server/datadir",
+                   " common/grpc server/datadir",
     "ctl/browse": "common common/boltfile proto ctl/offline ctl/shell ctl/v3 ctl/v3/client",
     "ctl/overview": "common common/dial common/grpc common/json proto ctl/shell ctl/v3"
                     " ctl/v3/client",

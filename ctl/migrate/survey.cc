@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "common/grpc/channel.h"
 #include "common/version.h"
 #include "ctl/shell/io/progress_line.h"
 #include "ctl/v3/client/http_get.h"
@@ -47,6 +48,7 @@ class Surveyor {
   };
 
   Asked meet(const pb::Member& member);
+  [[nodiscard]] bool may_log_in_at(const std::string& url) const;
   void read_pages(MemberFacts& facts);
   Result<pb::StatusResponse> status_of(v3::Client& client) const;
   void take_status(const pb::StatusResponse& status, MemberFacts& facts);
@@ -78,14 +80,25 @@ Surveyor::Asked Surveyor::meet(const pb::Member& member) {
   if (facts.name.empty()) facts.name = fmt::format("{:x}", facts.id);
   progress_.show("asking " + facts.name);
   facts.error = "it has not started";
-  for (const std::string& url : member.clienturls()) {
+  std::vector<std::string> urls{member.clienturls().begin(), member.clienturls().end()};
+  std::ranges::stable_partition(urls, [&](const std::string& url) { return may_log_in_at(url); });
+  for (const std::string& url : urls) {
     facts.endpoint = url;
     read_pages(facts);
-    auto client = context_.connect_to(url);
+    v3::ClientConfig config = config_;
+    config.endpoints = {url};
+    const bool withholds_login =
+        (config.credentials || !config.token.empty()) && !may_log_in_at(url);
+    if (withholds_login) {
+      config.credentials.reset();
+      config.token.clear();
+    }
+    auto client = v3::Client::make(context_.loop(), config, context_.err());
     const auto status =
         client ? status_of(**client) : Error{Code::unavailable, client.error().text};
     if (!status) {
       facts.error = status.error().message;
+      if (withholds_login) facts.error += " (" + url + " has no TLS, so it got no login)";
     } else if (status->header().member_id() != facts.id) {
       facts.error = "another member responds at " + url;
     } else {
@@ -95,6 +108,13 @@ Surveyor::Asked Surveyor::meet(const pb::Member& member) {
     }
   }
   return out;
+}
+
+// If the named endpoints use TLS, another URL without TLS gets neither the password nor the token.
+bool Surveyor::may_log_in_at(const std::string& url) const {
+  return !grpc::wants_tls(config_.endpoints, config_.wants_tls) ||
+         grpc::wants_tls({url}, config_.wants_tls) ||
+         std::ranges::count(config_.endpoints, url) > 0;
 }
 
 // These pages need no login.

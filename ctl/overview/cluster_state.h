@@ -53,11 +53,12 @@ struct MemberState {
 };
 
 struct ClusterState {
-  std::vector<MemberState> members;  // by name
-  bool has_member_list = false;      // if not, `members` are the endpoints
-  std::string list_error{};
+  std::vector<MemberState> members;   // by name
+  bool has_member_list = false;       // if not, `members` are the endpoints
+  std::string view_error{};           // why the list or the alarms are missing
+  std::string login_error{};          // if the members were asked without the login
   std::vector<MemberState> strays{};  // endpoints that do not respond, or not as a member
-  std::vector<std::string> alarms{};
+  std::vector<std::string> alarms{};  // known only if the revision is
   std::optional<std::int64_t> revision{};
   std::optional<std::int64_t> compact_revision{};
   std::optional<std::int64_t> keys{};

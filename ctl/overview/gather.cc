@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "common/grpc/endpoint.h"
+#include "ctl/overview/member_config.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/visit.h"
 #include "ctl/shell/io/progress_line.h"
@@ -26,15 +27,17 @@ constexpr std::int64_t kNoQuota = std::int64_t{1} << 62;  // or more
 
 // ---- Asking
 
-// Logs in once for all members. A login needs a quorum; without one the visits go on without it.
-Outcome<v3::ClientConfig> logged_in(v3::Context& context) {
+// Logs in once for all members. A login needs a quorum and a voter. If it fails for want of these,
+// this sets `login_error`, and the visits go on without a token.
+Outcome<v3::ClientConfig> logged_in(v3::Context& context, std::string& login_error) {
   v3::ClientConfig config = *context.client_config();
   const auto client = v3::make_quiet_client(context.loop(), config);
   config.credentials.reset();
   if (!client) {
     const std::string& error = client.error().text;
-    if (v3::may_lack_quorum(error) || error.ends_with("for learner")) return config;
-    return client.error();
+    if (!v3::may_lack_quorum(error) && !error.ends_with("for learner")) return client.error();
+    login_error = error;
+    return config;
   }
   const grpc::CallOptions options = (*client)->options(std::nullopt);
   config.token = grpc::find(options.metadata, "token").value_or("");
@@ -61,6 +64,24 @@ std::vector<pb::Member> members_in(const Visit& visit) {
   return members;
 }
 
+bool has_list(const Visit& visit) {
+  return visit.list || visit.overview;
+}
+
+// Requires: has_list(visit).
+std::uint64_t cluster_of(const Visit& visit) {
+  return (visit.list ? visit.list->header() : visit.overview->header()).cluster_id();
+}
+
+// The first endpoint that lists members decides which cluster is meant. Returns false as long as an
+// endpoint before it may still respond.
+bool lists_our_cluster(const Visit& visit, const Visits& visits) {
+  if (!has_list(visit)) return false;
+  const Visit& first = *std::ranges::find_if(
+      visits, [](const Visit& each) { return has_list(each) || !each.is_over(); });
+  return has_list(first) && cluster_of(first) == cluster_of(visit);
+}
+
 // The client URLs of the members that no visit has reached yet.
 std::vector<std::string> urls_to_visit(const Visit& from, const Visits& visits) {
   std::vector<std::string> urls;
@@ -71,21 +92,22 @@ std::vector<std::string> urls_to_visit(const Visit& from, const Visits& visits) 
   return urls;
 }
 
-Outcome<> visit_all(v3::Context& context, v3::ClientConfig config, Visits& visits) {
+Outcome<> visit_all(v3::Context& context, const v3::ClientConfig& named, Visits& visits) {
   const std::chrono::nanoseconds timeout =
       context.has_deadline_flag() ? context.flags().command_timeout : kVisitTimeout;
   std::set<const Visit*> followed;
   const auto has_news = [&](const Visit& visit) {
-    return (visit.overview || (visit.list && visit.status)) && !followed.contains(&visit);
+    // Wait for the member's id, so that it gets no second visit under another address.
+    return (visit.overview || visit.status || visit.is_over()) && !followed.contains(&visit) &&
+           lists_our_cluster(visit, visits);
   };
-  for (std::vector<std::string> urls = config.endpoints;;) {
+  for (std::vector<std::string> urls = named.endpoints;;) {
     for (const std::string& url : urls) {
       const auto is_there = [&](const Visit& visit) {
         return is_same_place(visit.endpoint(), url);
       };
       if (std::ranges::any_of(visits, is_there)) continue;
-      config.endpoints = {url};
-      auto client = v3::make_quiet_client(context.loop(), config);
+      auto client = v3::make_quiet_client(context.loop(), config_for(url, named));
       if (!client) return client.error();
       visits.emplace_back(std::move(*client), timeout);
     }
@@ -121,6 +143,7 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   if (!member.is_quorate) member.version = status.version();
   member.has_leader = status.leader() != 0;
   member.is_leader = status.leader() == member.id;
+  member.is_learner = status.islearner();
   member.size = status.dbsize();
   member.size_in_use = status.dbsizeinuse();
   if (status.dbsizequota() != 0) member.quota = status.dbsizequota();
@@ -172,15 +195,23 @@ MemberState state_of(const Visit& visit) {
 
 // The visit that knows the cluster best: the leader's, if there is one.
 const Visit& best_of(const Visits& visits) {
-  return *std::ranges::max_element(visits, {}, [](const Visit& visit) {
+  return *std::ranges::max_element(visits, {}, [&](const Visit& visit) {
     const MemberState member = state_of(visit);
-    return std::tuple{!members_in(visit).empty(), member.serves == true, member.is_leader,
-                      member.has_leader, member.responds};
+    return std::tuple{lists_our_cluster(visit, visits),
+                      member.serves == true,
+                      visit.status || visit.overview,
+                      member.responds,
+                      !member.is_learner,
+                      member.is_leader,
+                      member.has_leader};
   });
 }
 
 // The visit that has reached the member, or else one that has tried to. Null if none has.
 const Visit* visit_of(const pb::Member& member, const Visits& visits) {
+  for (const Visit& visit : visits) {  // a visit without the token may have only the metrics
+    if (visit.status && visit.member_id() == member.id()) return &visit;
+  }
   const auto reached = std::ranges::find(visits, member.id(), &Visit::member_id);
   if (reached != visits.end()) return &*reached;
   for (const Visit& visit : visits) {
@@ -199,7 +230,7 @@ MemberState listed_state(const pb::Member& listed, const Visit* visit, const Vis
   member.id = listed.id();
   member.name = listed.name().empty() ? fmt::format("{:x}", listed.id()) : listed.name();
   member.is_learner = listed.islearner();
-  member.has_started = visit != nullptr;
+  member.has_started = member.responds || !listed.clienturls().empty();
   if (member.responds && member.has_leader && visit->status && best.status) {
     const std::uint64_t committed = best.status->raftindex();
     member.lag = committed - std::min(committed, visit->status->raftappliedindex());
@@ -251,7 +282,7 @@ ClusterState put_together(const Visits& visits, const std::vector<std::string>& 
     if (state.members.back().responds) add_watchers(*visit, state);
   }
   state.has_member_list = !state.members.empty();
-  if (!state.has_member_list) state.list_error = best.error();
+  if (!state.has_member_list || !state.revision) state.view_error = best.error();
   for (const Visit& visit : visits) {
     if (std::ranges::count(endpoints, visit.endpoint()) == 0) continue;
     const bool is_listed = std::ranges::any_of(state.members, [&](const MemberState& member) {
@@ -270,11 +301,14 @@ ClusterState put_together(const Visits& visits, const std::vector<std::string>& 
 Outcome<ClusterState> gather(v3::Context& context) {
   ProgressLine progress{context.err()};
   progress.show("asking the members");
-  const auto config = logged_in(context);
+  std::string login_error;
+  const auto config = logged_in(context, login_error);
   if (!config) return config.error();
   Visits visits;
   if (const auto done = visit_all(context, *config, visits); !done) return done.error();
-  return put_together(visits, config->endpoints);
+  ClusterState state = put_together(visits, config->endpoints);
+  state.login_error = std::move(login_error);
+  return state;
 }
 
 }  // namespace quorate::ctl::overview

@@ -11,6 +11,12 @@
 namespace quorate::ctl::overview {
 namespace {
 
+// The usual status of an error is 1, which here would say that the cluster works.
+Failure without_verdict(Failure failure) {
+  if (failure.status == kExitError) failure.status = static_cast<int>(Health::failing);
+  return failure;
+}
+
 class StatusCommand final : public v3::ClientCommand {
  public:
   StatusCommand()
@@ -21,7 +27,7 @@ class StatusCommand final : public v3::ClientCommand {
                  "Shows the members, the leader, the space, alarms, backups and certificates, and\n"
                  "says what is wrong and what to do. It asks every member, and needs no quorum.\n\n"
                  "Exit status: 0 if the cluster is healthy, 1 if it works but needs attention,\n"
-                 "2 if it does not work or does not respond.",
+                 "2 if it does not work, does not respond, or cannot be asked.",
              .examples = "  quoratectl status\n"
                          "  quoratectl status -w json\n"
                          "  quoratectl status >report.txt || mail -s cluster admin <report.txt",
@@ -34,9 +40,9 @@ class StatusCommand final : public v3::ClientCommand {
     if (!args.empty()) return bad_args("status takes no arguments; name servers with --endpoints");
     if (certificate_days_ < 0) return bad_args("--certificate-days must not be negative");
     const auto output = output_of(context);
-    if (!output) return output.error();
+    if (!output) return without_verdict(output.error());
     const auto state = gather(context);
-    if (!state) return state.error();
+    if (!state) return without_verdict(state.error());
     const Verdict verdict = judge(*state, certificate_days_);
     context.out() << (output->is_json ? status_json(*state, verdict)
                                       : status_text(*state, verdict, output->style));

@@ -7,6 +7,7 @@
 
 #include "ctl/overview/commands.h"
 #include "ctl/overview/json.h"
+#include "ctl/overview/member_config.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/output.h"
 #include "ctl/overview/quit_key.h"
@@ -35,11 +36,9 @@ class Meter {
  public:
   Meter(v3::Context& context, const std::string& endpoint)
       : loop_{context.loop()},
-        config_{*context.client_config()},
+        config_{config_for(endpoint, *context.client_config())},
         timeout_{context.has_deadline_flag() ? context.flags().command_timeout
-                                             : std::chrono::seconds{2}} {
-    config_.endpoints = {endpoint};
-  }
+                                             : std::chrono::seconds{2}} {}
 
   // Adds the requests since the last reading, unless `seen` has this member already.
   void read_into(Load& load, std::set<std::string>& seen) {

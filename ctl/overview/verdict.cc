@@ -58,6 +58,7 @@ class Judge {
     } else {
       check_quorum();
       check_alarms();
+      check_login();
       for (const MemberState& member : state_.members) check_member(member);
       check_view();
       check_space();
@@ -85,8 +86,10 @@ class Judge {
   void check_endpoints();
   void check_quorum();
   void check_alarms();
+  void check_login();
   void check_member(const MemberState& member);
   void check_silent(const MemberState& member);
+  void add_partial_view();
   void check_view();
   void check_space();
   void check_backup(const MemberState& member);
@@ -108,10 +111,21 @@ void Judge::check_endpoints() {
 }
 
 void Judge::check_quorum() {
-  has_quorum_ = std::ranges::any_of(state_.members, takes_part);
+  // A learner goes on naming a leader that is dead.
+  const auto any_voter = [&](auto test) {
+    return std::ranges::any_of(state_.members, [&](const MemberState& member) {
+      return !member.is_learner && std::invoke(test, member);
+    });
+  };
+  has_quorum_ = any_voter(takes_part);
   if (has_quorum_) return;
+  if (!any_voter(&MemberState::responds)) {
+    return fail("The quorum is unknown: no voting member responds.", "unknown-quorum",
+                "Only learners respond, and a learner cannot tell whether there is a quorum.",
+                "Check that the voting members run, and name them in --endpoints.");
+  }
   const char* headline = "The cluster does not work: it has no quorum.";
-  const bool is_led = std::ranges::any_of(state_.members, &MemberState::has_leader);
+  const bool is_led = any_voter(&MemberState::has_leader);
   if (state_.has_member_list && 2 * missing_.size() >= voters_ && !missing_.empty()) {
     const std::size_t needed = voters_ / 2 + 1 - (voters_ - missing_.size());
     return fail(
@@ -145,6 +159,14 @@ void Judge::check_alarms() {
            "data, and run `quoratectl alarm disarm`.");
     }
   }
+}
+
+void Judge::check_login() {
+  if (state_.login_error.empty()) return;
+  fail("The state of the cluster is unknown: the login has failed.", "login",
+       fmt::format("The login has failed: {}.", shown(state_.login_error)),
+       "A login needs a quorum, and a voting member among --endpoints. If the members are only "
+       "slow, raise --dial-timeout.");
 }
 
 void Judge::check_silent(const MemberState& member) {
@@ -192,20 +214,30 @@ void Judge::check_member(const MemberState& member) {
   }
 }
 
+void Judge::add_partial_view() {
+  const auto says = [&](const char* text) {
+    return state_.view_error.find(text) != std::string::npos;
+  };
+  const Health health = has_quorum_ ? Health::warning : Health::healthy;
+  const char* what = state_.has_member_list ? "The alarms" : "The members and the alarms";
+  if (!says("user name") && !says("permission") && !says("auth")) {
+    return add(health, "partial-view",
+               fmt::format("{} missing: {}.",
+                           state_.has_member_list ? "The alarms are" : "The list of members is",
+                           shown(state_.view_error)),
+               state_.has_member_list ? "Ask again, with a longer --command-timeout."
+                                      : "Name all members in --endpoints.");
+  }
+  const char* advice = says("permission") ? "Log in as root with --user." : "Log in with --user.";
+  if (!has_quorum_)
+    advice = "A login needs a quorum. To see more, name all members in --endpoints.";
+  if (!state_.login_error.empty()) advice = "To see more, name all members in --endpoints.";
+  add(health, "partial-view", fmt::format("{} show only after a login.", what), advice);
+}
+
 // What keeps us from seeing the whole cluster.
 void Judge::check_view() {
-  if (!state_.has_member_list) {
-    const std::string& error = state_.list_error;
-    const bool needs_login = error.find("user name") != std::string::npos ||
-                             error.find("permission") != std::string::npos ||
-                             error.find("auth") != std::string::npos;
-    add(has_quorum_ ? Health::warning : Health::healthy, "partial-view",
-        needs_login ? "The members and the alarms show only after a login."
-                    : fmt::format("The list of members is missing: {}.", shown(error)),
-        needs_login && has_quorum_ ? "Log in with --user."
-        : needs_login ? "A login needs a quorum. To see more, name all members in --endpoints."
-                      : "Name all members in --endpoints.");
-  }
+  if (!state_.has_member_list || !state_.revision) add_partial_view();
   for (const MemberState& stray : state_.strays) {
     if (stray.responds) {
       add(Health::warning, "stray-endpoint",

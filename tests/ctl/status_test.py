@@ -7,6 +7,7 @@
 import json
 import shutil
 import signal
+import socket
 import subprocess
 
 from cluster_case import ClusterCase, endpoints, leader_of, main, needs_etcd, wait_for
@@ -33,6 +34,17 @@ class StatusCase(ClusterCase):
         self.assertNotIn("\x1b", self.screen)
         self.text = " ".join(self.screen.split())
         return seen[0]
+
+    def member_with_tls(self, name, *flags):
+        """Returns a member that has not started, and its certificate, which lasts ten days."""
+        cert, key = self.path("cert.pem"), self.path("key.pem")
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                        "ec_paramgen_curve:P-256", "-nodes", "-days", "10", "-subj", "/CN=db",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert],
+                       check=True, capture_output=True)
+        member = self.member(name, f"--cert-file={cert}", f"--key-file={key}", *flags)
+        member.url = member.url.replace("http:", "https:")
+        return member, cert
 
 
 class OfBothServers:
@@ -91,13 +103,7 @@ class OfBothServers:
         self.assertIn("alarm disarm", self.text)
 
     def test_a_certificate_that_ends_soon(self):
-        cert, key = self.path("cert.pem"), self.path("key.pem")
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
-                        "ec_paramgen_curve:P-256", "-nodes", "-days", "10", "-subj", "/CN=db",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert],
-                       check=True, capture_output=True)
-        member = self.member("a", f"--cert-file={cert}", f"--key-file={key}")
-        member.url = member.url.replace("http:", "https:")
+        member, cert = self.member_with_tls("a")
         member.forms([member])
         member.spawn()
         at = endpoints(member)
@@ -138,9 +144,76 @@ class OfQuorate(OfBothServers, StatusCase):
         self.assertIn("Log in with --user.", self.text)
         self.ctl(at, "--user=ann:wrong", "status", status=2)
         self.assertIn("authentication failed", self.stderr)
+        self.report(at, "--user=ann:pw", "--dial-timeout=1ns",
+                    kinds=["login", "partial-view"], status=2)
+        self.assertIn("The login has failed: context deadline exceeded.", self.text)
+        self.assertNotRegex(self.text, "works|Log in with")
         members[1].kill()
         self.report(at, "--user=ann:pw", "--dial-timeout=300ms",
-                    kinds=["no-quorum", "partial-view"], status=2)
+                    kinds=["login", "no-quorum", "partial-view"], status=2)
+
+    def test_a_learner_is_no_sign_of_a_quorum(self):
+        voters = self.cluster(["m1", "m2"])
+        learner = self.member("new")
+
+        def is_added():
+            learner.joins(self.ctl(endpoints(*voters), "member", "add", "new", "--learner",
+                                   "--peer-urls", learner.peer_url, status=None))
+            return self.status == 0
+        wait_for("the learner is added", is_added)
+        learner.spawn()
+        at = endpoints(learner)
+        self.report(at, kinds=["learner"])
+        leader = leader_of(voters)
+        leader.kill()
+        self.report(at, kinds=["no-quorum", "unreachable"], status=2)
+        next(voter for voter in voters if voter is not leader).kill()
+        self.report(at, kinds=["unknown-quorum", "unreachable", "unreachable"], status=2)
+        self.assertTrue(self.text.startswith("The quorum is unknown"), self.text)
+
+    def test_a_login_with_tls_goes_to_no_url_without(self):
+        secure, cert = self.member_with_tls("m1", "--bcrypt-cost=4")
+        plain = self.member("m2", "--bcrypt-cost=4")
+        for member in (secure, plain):
+            member.forms([secure, plain])
+            member.spawn()
+        plain.await_ready()
+        self.enable_auth(plain)
+        login = (f"--cacert={cert}", "--user=root:pw")
+
+        def told_more_than_metrics(*named):
+            report = json.loads(self.ctl(endpoints(*named), *login, "status", "-w", "json",
+                                         status=None))
+            return [member["name"] for member in report["members"] if member.get("backup")]
+        wait_for("both take the login", lambda: told_more_than_metrics(plain) == ["m1", "m2"])
+        self.assertEqual(told_more_than_metrics(secure), ["m1"])
+        self.assertEqual(told_more_than_metrics(secure, plain), ["m1", "m2"])
+        at = endpoints(secure)
+        load = json.loads(self.ctl(at, *login, "top", "--cluster", "-n1", "--interval=100ms",
+                                   "-w", "json"))
+        self.assertEqual((load["endpoints"], list(load["errors"])), ([secure.url], [plain.url]))
+        self.ctl(at, *login, "migrate", "status")
+        self.assertIn(f"user name is empty ({plain.url} has no TLS", self.stderr)
+
+    def test_the_members_of_another_cluster_get_no_visit(self):
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        listener.setblocking(False)
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        others = [self.member("o1"), self.member("o2", f"--advertise-client-urls={url}")]
+        for member in others:
+            member.forms(others)
+            member.spawn()
+        wait_for("o2 has told its URL",
+                 lambda: url in self.ctl(endpoints(others[0]), "member", "list", status=None))
+        report = self.report(endpoints(self.single(name="one"), others[0]),
+                             kinds=["stray-endpoint"], status=1)
+        self.assertEqual([member["name"] for member in report["members"]], ["one"])
+        self.assertRaises(BlockingIOError, listener.accept)
+
+    def test_a_wrong_setup_does_not_say_that_the_cluster_works(self):
+        member = self.single()
+        self.ctl(endpoints(member), "status", status=2, ETCDCTL_ENDPOINTS=member.url)
+        self.assertIn("conflicting environment variable", self.stderr)
 
     def test_other_endpoints_and_members_to_come(self):
         one, other = self.single(name="one"), self.single(name="other")
@@ -166,6 +239,22 @@ class OfEtcd(OfBothServers, StatusCase):
     def setUp(self):
         super().setUp()
         self.use_etcd()
+
+    def test_a_list_of_members_without_their_status(self):
+        members = self.cluster(["m1", "m2"], "--bcrypt-cost=4")
+        self.enable_auth(members[0])
+        at = endpoints(members[0])
+        for login in ([], ["--user=ann:pw"]):
+            self.ctl(at, *login, "member", "list", status=None)
+            has_list = self.status == 0
+            self.ctl(at, *login, "endpoint", "status", status=None)
+            if has_list and self.status != 0:
+                break
+        else:
+            self.skipTest("this etcd tells its status to all who may list its members")
+        for named in (at, endpoints(*members)):
+            report = self.report(named, *login, kinds=["partial-view"], status=1)
+            self.assertEqual(sorted(m["role"] for m in report["members"]), ["follower", "leader"])
 
 
 if __name__ == "__main__":

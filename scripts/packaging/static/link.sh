@@ -1,38 +1,51 @@
-#!/usr/bin/env bash
-# Links the objects of a finished build once more, into one static file that holds all programs.
-#   link.sh BUILD FILE
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-output=$(realpath "$2")
-cd "$1"
-mkdir -p static
+# Sourced by scripts/package: links all programs into one static file.
+# shellcheck shell=bash disable=SC2154  # scripts/setup.sh sets root
 
-objects=()
-for name in fmt_library main system; do
-  ccache c++ -std=c++20 -O2 -fPIE -Wall -Wextra -c "$here/$name.cc" -o "static/$name.o"
-  objects+=("static/$name.o")
-done
+# link_static FILE
+# The file has a build of its own, which optimises at link time. That makes it a fifth smaller.
+link_static() (
+  output=$(realpath "$1")
+  built=$root/build/static/build
+  # shellcheck disable=SC2034  # for configure
+  setup_options=(--optimization=2 -Ddebug=false -Db_lto=true -Dtests=false)
+  configure
+  cd "$built" || exit 1
 
-# Takes the objects and libraries from the commands that link the usual programs.
-libraries=()
-for program in server/quorate ctl/quoratectl server/wal/quorate-wal-dump; do
-  name=$(basename "$program" | tr - _)
-  read -ra words < <(ninja -t commands -s "$program")
-  for word in "${words[@]}"; do
-    case $word in
-      # Debian has no archives of these two. We use only the headers of prometheus-cpp.
-      */libfmt.so | */libprometheus-cpp-core.so) ;;
-      *.so) libraries+=("${word%.so}.a") ;;
-      *.a | -l*) libraries+=("$word") ;;
-      *.o)
-        objects+=("static/$name-${#objects[@]}.o")
-        objcopy --redefine-sym "main=${name}_main" "$word" "${objects[-1]}" ;;
-    esac
+  # Takes the objects and libraries from the commands that would link the usual programs.
+  declare -A program_of
+  libraries=()
+  for program in server/quorate ctl/quoratectl server/wal/quorate-wal-dump; do
+    read -ra words < <(ninja -t commands -s "$program")
+    for word in "${words[@]}"; do
+      case $word in
+        # Debian has no archives of these two. We use only the headers of prometheus-cpp.
+        */libfmt.so | */libprometheus-cpp-core.so) ;;
+        *.so) libraries+=("${word%.so}.a") ;;
+        *.a | -l*) libraries+=("$word") ;;
+        *.o) program_of[$word]=$(basename "$program" | tr - _) ;;
+      esac
+    done
   done
-done
-mapfile -t libraries < <(printf '%s\n' "${libraries[@]}" | awk '!seen[$0]++')
+  mapfile -t libraries < <(printf '%s\n' "${libraries[@]}" | awk '!seen[$0]++')
+  mapfile -t ours < <(printf '%s\n' "${libraries[@]}" | grep -v '^[-/]')
+  build "${ours[@]}" "${!program_of[@]}"
 
-c++ -o "$output" -fuse-ld=mold -static-pie -s "${objects[@]}" \
-  -Wl,--start-group "${libraries[@]}" -Wl,--end-group \
-  -Wl,--gc-sections,--icf=safe,-z,pack-relative-relocs,-z,now \
-  -Wl,--wrap=X509_get_default_cert_file,--wrap=X509_get_default_cert_dir
+  echo "linking the static programs; this takes some minutes" >&2
+  flags=(-O2 -fPIE -ffunction-sections -fdata-sections)
+  rm -rf static
+  mkdir static
+  for name in fmt_library main system; do
+    ccache c++ -std=c++20 "${flags[@]}" -Wall -Wextra -o "static/$name.o" \
+      -c "$root/scripts/packaging/static/$name.cc"
+  done
+  # Each main function gets its program's name. objcopy can rename only in machine code.
+  for object in "${!program_of[@]}"; do
+    renamed=static/${object//\//-}
+    c++ "${flags[@]}" -r -flinker-output=nolto-rel -flto=auto "$object" -o "$renamed"
+    objcopy --redefine-sym "main=${program_of[$object]}_main" "$renamed"
+  done
+  c++ "${flags[@]}" -flto=auto -o "$output" -fuse-ld=mold -static-pie -s static/*.o \
+    -Wl,--start-group "${libraries[@]}" -Wl,--end-group \
+    -Wl,--gc-sections,--icf=safe,-z,pack-relative-relocs,-z,now \
+    -Wl,--wrap=X509_get_default_cert_file,--wrap=X509_get_default_cert_dir
+)

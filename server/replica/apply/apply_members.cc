@@ -55,6 +55,7 @@ Result<Applied> StateMachine::run(const Work& /*work*/,
       command_level);
   if (is_member) {
     save_member(id);
+    align_v2_index();
     enter({published_key(*members_.find(id))});
   }
   return applied();
@@ -79,6 +80,7 @@ Status StateMachine::change_members(const raftpb::ConfChange& change) {
     if (Status removed = members_.remove(id); !removed) return removed;
     change_bucket(Bucket::members, to_hex(id), std::nullopt);
     change_bucket(Bucket::members_removed, to_hex(id), "removed");
+    align_v2_index();
     enter(keys_of_removal(id));
     return {};
   }

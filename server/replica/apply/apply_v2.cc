@@ -2,8 +2,10 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/version.h"
 #include "server/replica/apply/cluster_keys.h"
 #include "server/replica/apply/state_machine.h"
+#include "server/v2/store/namespaces.h"
 
 namespace quorate::replica {
 
@@ -25,6 +27,17 @@ void StateMachine::complete_v2_store() {
     if (!member.name.empty()) enter({published_key(member)});
   }
   if (!cluster_version_.empty()) enter({version_key(cluster_version_)});
+}
+
+// etcd 3.6 and later have no v2 store, so a member that gets its state from one begins to count
+// anew. The members must agree on the index before the first key: comparisons depend on it. No key
+// is written until the last etcd has left the cluster, or has published itself as Quorate. So at
+// both events, members without keys move to the log's index, which they share.
+void StateMachine::align_v2_index() {
+  if (minor_of(cluster_version_) < 6) return;
+  const v2store::Tree& tree = v2_store_.tree();
+  if (!v2store::as_directory(*tree.find(v2store::kKeys))->children.empty()) return;
+  v2_store_.skip_to(v2store::EventIndex{batch_.applied.value()});
 }
 
 void StateMachine::enter(std::vector<v2store::Command> commands) {

@@ -126,6 +126,7 @@ class StateMachine {
   void take(PreparedRows& prepared);
   [[nodiscard]] Status restore_access(const std::vector<BucketChange>& rows);
   void complete_v2_store();
+  void align_v2_index();
   void save(lease::RecordChange change);
   void save_access();
 

@@ -70,6 +70,10 @@ std::string Store::statistics_json() const {
   return out;
 }
 
+void Store::skip_to(EventIndex index) {
+  if (index > this->index()) history_.reset(index);
+}
+
 Changes Store::take_changes() {
   for (untaken_ = std::max(untaken_, history_.begin()); untaken_ < history_.next();
        untaken_ = untaken_.next()) {

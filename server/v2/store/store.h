@@ -62,6 +62,10 @@ class Store {
   // The body of /v2/stats/store.
   [[nodiscard]] std::string statistics_json() const;
 
+  // Raises the index to `index`, and forgets the past events. Does nothing if the index is as high
+  // already. A write must follow, so that the change is stored.
+  void skip_to(EventIndex index);
+
   // What has changed since the last call.
   [[nodiscard]] Changes take_changes();
   [[nodiscard]] bool has_changes() const {

@@ -404,6 +404,20 @@ class InPlace(SnapshotCase):
                 self.assertEqual(member.get("renewed"), "yes")
         crowd.finish(lambda: written_keys(members[0]))
 
+    def test_members_agree_on_the_indexes_of_version_2_after_the_move(self):
+        members = self.etcds("abc")
+        for member in members:
+            self.to_quorate(member)
+            leader_of(members)
+        # Each member refuses version 2 until it has seen that no etcd is left.
+        wait_for("version 2 is served", lambda: request(
+            members[0], "PUT", "/v2/keys/first?value=1")[0] < 300)
+        nodes = [ask(each, "GET", "/first", quorum="true")["node"] for each in members]
+        self.assertEqual(nodes, [nodes[0]] * 3)
+        ask(members[1], "PUT", "/first", value="2", prevIndex=nodes[0]["modifiedIndex"])
+        for member in members:
+            self.assertEqual(ask(member, "GET", "/first", quorum="true")["node"]["value"], "2")
+
 
 def written_keys(member):
     found = member.ask("kv/range", {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0")})

@@ -179,6 +179,24 @@ TEST_CASE("whoever joins, changes or leaves is seen in the keyspace") {
   CHECK(member.replica->state().v2_store().index() == EventIndex{6});
 }
 
+TEST_CASE("from cluster version 3.6 on, a store without keys takes the log's index") {
+  HandMember member;
+  member.run();
+  const auto lags_after_restart = [&](const char* version) {
+    for (int count = 0; count < 20; ++count) member.put("v3", "value");
+    CHECK(response_to(member, version_key(version)) == "nothing");
+    member.restart();
+    member.run();
+    return member.replica->state().v2_store().index().value() + 10 <
+           member.replica->applied().value();
+  };
+  CHECK(lags_after_restart("3.5.0"));
+  member.options.config.api_version = "3.7.1";
+  CHECK(!lags_after_restart("3.7.0"));
+  CHECK(response_to(member, set("/1/a", "x")).starts_with("set /1/a@"));
+  CHECK(lags_after_restart("3.7.0"));
+}
+
 TEST_CASE("with authentication on, version 2 leaves as much of the disk as it takes") {
   HandMember member;
   member.run();

@@ -164,7 +164,7 @@ def compare(options: argparse.Namespace) -> None:
               else Effort(time=0.6) if options.baseline else Effort())
     file = directory / time.strftime("results-%Y%m%d-%H%M%S.json")
     with tempfile.TemporaryDirectory(prefix="data-", dir=directory) as data:
-        runner = Runner(contenders, options.load, Path(data), effort, results)
+        runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)
         is_complete = measure(runner, scenarios, file)
     print(figures_pages.report_of(results), end="")
     if options.write:

@@ -48,6 +48,7 @@ class Bench:
 
     cluster: Cluster
     generator: str
+    quoratectl: str
     effort: Effort
 
     def size(self, full: int) -> int:
@@ -119,6 +120,7 @@ class Scenario:
 class Runner:
     contenders: list[Contender]
     generator: str
+    quoratectl: str
     directory: Path
     effort: Effort
     results: Results
@@ -151,7 +153,7 @@ class Runner:
         cluster = Cluster(contender, self.directory / contender.name, scenario.members)
         stack.callback(cluster.close)
         cluster.start(*(["--enable-v2=true"] if scenario.needs_v2 else []))
-        bench = Bench(cluster, self.generator, self.effort)
+        bench = Bench(cluster, self.generator, self.quoratectl, self.effort)
         scenario.prepare(bench)
         cluster.settle()
         return bench

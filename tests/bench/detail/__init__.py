@@ -6,7 +6,7 @@ from kv_steps import SMALL, Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 
-from . import auth, keys, large_store, leases, v2, watches
+from . import auth, everyday, keys, large_store, leases, v2, watches
 
 
 def alone(name: str, measure: Callable[[Bench], Iterable[Sample]], store: Store | None = None,
@@ -22,6 +22,8 @@ SCENARIOS = [
     Scenario("details", 1, keys.RATES, SMALL.fill, repetitions=3, is_fresh=True,
              is_published=False),
     alone("many keys", keys.measure_many_keys),
+    alone("everyday commands", everyday.measure_commands),
+    Scenario("details", 1, [everyday.ROUTES], is_published=False),
     alone("continuous archive", keys.measure_archive),
     alone("watch events", watches.measure_events),
     alone("watch memory", watches.measure_memory),

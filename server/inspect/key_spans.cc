@@ -1,6 +1,7 @@
 #include "server/inspect/key_spans.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace quorate::inspect {
@@ -13,12 +14,21 @@ std::optional<std::string> end_of_prefix(std::string_view prefix) {
   return end;
 }
 
+std::size_t find_in(std::string_view text, std::string_view part, std::size_t from) {
+  if (from > text.size()) return std::string_view::npos;
+  if (part.size() <= 1) return text.find(part, from);
+  const void* const found =
+      ::memmem(text.data() + from, text.size() - from, part.data(), part.size());
+  if (found == nullptr) return std::string_view::npos;
+  return static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+}
+
 std::string_view folder_of(std::string_view key, std::size_t prefix_bytes,
                            std::string_view separator, std::int64_t depth) {
   if (separator.empty()) return {};
   std::size_t end = prefix_bytes;
   for (; depth > 0; --depth) {
-    const std::size_t found = key.find(separator, end);
+    const std::size_t found = find_in(key, separator, end);
     if (found == std::string_view::npos) return {};
     end = found + separator.size();
   }

@@ -22,6 +22,10 @@ inline constexpr std::int64_t kWorkPerSlice = 8000;
 // The first key after all that begin with `prefix`. Nothing if there is none: "" and "\xff".
 [[nodiscard]] std::optional<std::string> end_of_prefix(std::string_view prefix);
 
+// Like text.find(part, from), but in linear time: a client chooses both strings.
+[[nodiscard]] std::size_t find_in(std::string_view text, std::string_view part,
+                                  std::size_t from = 0);
+
 // The folder that holds `key`, `depth` levels below its first `prefix_bytes`, with the separator.
 // Empty if the key lies above that level, or the separator is empty.
 [[nodiscard]] std::string_view folder_of(std::string_view key, std::size_t prefix_bytes,

@@ -45,7 +45,7 @@ void Listing::walk_first_span(const mvcc::KeyIndex& index, bool may_skip) {
 Listing::Then Listing::look_at(std::string_view key, const mvcc::KeyChanges& changes,
                                bool may_skip) {
   const auto put = changes.put_at(query_.at);
-  if (!put || key.find(query_.contains) == std::string_view::npos) return Then::go_on;
+  if (!put || find_in(key, query_.contains) == std::string_view::npos) return Then::go_on;
   if (!entries_.empty() && entries_.back().keys > 0 && key.starts_with(entries_.back().key)) {
     ++entries_.back().keys;
     return Then::go_on;

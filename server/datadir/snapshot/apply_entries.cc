@@ -79,6 +79,7 @@ Status EntryApplier::apply_command(const raft::Entry& entry) {
     for (const mvcc::RowPtr& row : rows_.read(needed)) held.emplace(row->number(), row);
   }
   const mvcc::Store::Loan loan{machine_.store(), held};
+  machine_.batch().applied = entry.index;  // applying may read it
   (void)machine_.apply(work);
   return {};
 }
@@ -88,6 +89,7 @@ Status EntryApplier::apply_change(const raft::Entry& entry) {
   if (!replica::decode_change(entry, change)) {
     return Error{Code::data_loss, "it is not a conf change that this version knows"};
   }
+  machine_.batch().applied = entry.index;
   (void)machine_.change_members(change);
   return {};
 }

@@ -32,6 +32,7 @@ paths:
         - $ref: "#/components/parameters/serializable"
         - $ref: "#/components/parameters/keys_only"
         - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/batch"
         - $ref: "#/components/parameters/from"
         - name: watch
           in: query
@@ -82,6 +83,7 @@ paths:
         - $ref: "#/components/parameters/serializable"
         - $ref: "#/components/parameters/keys_only"
         - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/batch"
         - $ref: "#/components/parameters/from"
         - $ref: "#/components/parameters/If-Match"
         - $ref: "#/components/parameters/If-None-Match"
@@ -204,6 +206,11 @@ components:
       in: query
       description: The most keys in a page. A page of large values has fewer.
       schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+    batch:
+      name: batch
+      in: query
+      description: Lowers the limit. The server adds it to `next` after a page of large values.
+      schema: {type: integer, minimum: 1, maximum: 10000}
     from:
       name: from
       in: query

@@ -113,10 +113,13 @@ Result<std::string> Draft::read() const {
 
 bool Draft::holds_only(std::string_view value) const {
   const auto text = read();
+  return text && *text == value && !has_other_files();
+}
+
+bool Draft::has_other_files() const {
   std::error_code error;
   std::filesystem::directory_iterator files{directory_, error};
-  if (!text || *text != value || error || files == end(files)) return false;
-  return files.increment(error) == end(files) && !error;
+  return error || (files != end(files) && files.increment(error) != end(files));
 }
 
 void Draft::remove() const {

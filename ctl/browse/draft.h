@@ -25,6 +25,7 @@ class Draft {
   Result<std::string> read() const;
   // True if the directory holds nothing but the file, and the file holds `value`.
   [[nodiscard]] bool holds_only(std::string_view value) const;
+  [[nodiscard]] bool has_other_files() const;  // after "Save as", for example
   void remove() const;
 
  private:

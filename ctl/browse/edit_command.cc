@@ -96,6 +96,11 @@ class Edit final : public BrowseCommand {
     const auto draft = Draft::create(run.context.invocation(), args[0], original.value());
     if (!draft) return draft.error();
     const auto revision = edit(run, original, *draft);
+    if (revision && *revision == 0 && draft->has_other_files()) {
+      run.context.err() << "Your editor left another file beside " << draft->path() << '\n';
+      print_edit(run, 0);
+      return {};
+    }
     if (revision || draft->holds_only(original.value())) {
       draft->remove();
       if (!revision) return revision.error();
@@ -115,7 +120,7 @@ class Edit final : public BrowseCommand {
     }
     const auto saved = draft.read();
     if (!saved) return not_saved(saved.error());
-    if (*saved == original.value()) {
+    if (*saved == original.value() && !(is_raw_ && original.mod_revision() == 0)) {
       if (std::chrono::steady_clock::now() - opened < std::chrono::seconds{1}) {
         run.hint("If the editor is still open, make it wait: EDITOR='code --wait'");
       }

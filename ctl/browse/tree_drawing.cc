@@ -12,6 +12,8 @@ namespace {
 // A line's branch depends on whether another entry follows in the same folder. This many entries
 // are read ahead to tell that. Only a larger folder needs a call of its own.
 constexpr std::size_t kAheadMax = 2048;
+// Below this many folders, the rest of a key stands on one line.
+constexpr std::size_t kDepthMax = 64;
 
 class TreeDrawing {
  public:
@@ -49,8 +51,8 @@ class TreeDrawing {
     while (!entry.key.starts_with(open_.back().key)) open_.pop_back();
     for (;;) {
       const std::size_t slash = entry.key.find('/', open_.back().key.size());
-      const bool is_leaf =
-          slash == std::string::npos || (entry.is_folder && slash + 1 == entry.key.size());
+      const bool is_leaf = slash == std::string::npos || open_.size() > kDepthMax ||
+                           (entry.is_folder && slash + 1 == entry.key.size());
       Entry folder;
       if (!is_leaf) {
         folder.key = entry.key.substr(0, slash + 1);

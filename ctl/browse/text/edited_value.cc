@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "common/text/text_encoding.h"
+#include "ctl/browse/text/shown.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -65,6 +66,8 @@ void restore_line_ends(std::string_view original, EditedValue& edited) {
 Result<EditedValue> edited_value(std::string_view original, std::string_view saved) {
   auto text = decode_text(saved);
   if (!text) return text.error();
+  if (!is_text(*text))
+    return Error{Code::invalid_argument, "the file is not text; --raw stores it"};
   const bool had_mark = original.starts_with(kByteOrderMark);
   if (had_mark) original.remove_prefix(kByteOrderMark.size());
   EditedValue edited{std::move(*text), {}};
@@ -74,7 +77,7 @@ Result<EditedValue> edited_value(std::string_view original, std::string_view sav
   }
   restore_final_newline(original, edited);
   restore_line_ends(original, edited);
-  if (had_mark) edited.value.insert(0, kByteOrderMark);
+  if (had_mark && !edited.value.empty()) edited.value.insert(0, kByteOrderMark);
   return edited;
 }
 

@@ -51,7 +51,7 @@ class Get final : public ClientCommand {
       printer.show_values_only();
     }
     if (get_.count_only) return print_count(context, *response);
-    const bool is_miss = response->kvs().empty() && request->range_end().empty();
+    const bool is_miss = response->count() == 0 && request->range_end().empty();
     if (is_miss && printer.format() == OutputFormat::simple && wants_hints()) {
       hint_at_prefix(context, **client, *request);
     }

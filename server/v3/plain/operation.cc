@@ -53,6 +53,9 @@ Operation::Operation(Accepted&& accepted)
       caller_{call_context_of(accepted.head)},
       context_{accepted.context},
       basic_{basic_login_of(*accepted.head.headers)} {
+  if (accepted.head.version == net::HttpVersion::http2) {
+    declared_length_ = accepted.head.headers->find("content-length");
+  }
   response_.exchange()->timers().arm(body_deadline_, context_.body_timeout, [this] {
     const net::ResponderPtr self{this};
     drop_body();
@@ -98,6 +101,9 @@ void Operation::on_end() {
   body_deadline_.disarm();
   if (!is_waited_for()) return;
   if (body_problem_) return response_.refuse(*body_problem_);
+  if (!declared_length_.empty() && declared_length_ != std::to_string(body_.size())) {
+    return response_.refuse({400, "the body's length differs from Content-Length"});
+  }
   if (services().phase == Phase::starting) return report(still_starting());
   log_in();
 }

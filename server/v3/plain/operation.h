@@ -49,6 +49,7 @@ class Operation : public net::Responder {
 
   [[nodiscard]] const Route& route_of(std::string_view path) const;
   [[nodiscard]] Services& services() const { return context_.services; }
+  [[nodiscard]] std::size_t message_bytes_max() const { return context_.message_bytes_max; }
 
   Request request_;
   Response response_;
@@ -67,6 +68,7 @@ class Operation : public net::Responder {
 
   const GrpcContext& context_;
   std::optional<BasicLogin> basic_;
+  std::string declared_length_;    // HTTP/2 does not hold a body to its Content-Length
   std::size_t charged_bytes_ = 0;  // of the request budget
   net::Timer body_deadline_;
   std::optional<Problem> body_problem_;  // waits for the end of the body

@@ -20,7 +20,7 @@ std::string range_message(const Request& request) {
   range.set_serializable(request.is_serializable);
   if (request.is_prefix) {
     range.set_range_end(request.range_end());
-    range.set_limit(request.limit);
+    range.set_limit(request.page_keys());
     range.set_keys_only(request.values == mvcc::Values::without);
   }
   return range.SerializeAsString();
@@ -81,10 +81,10 @@ class Listing final : public Operation {
 
   // If the rows exceed the memory for responses, fewer rows may fit.
   void report(const Error& error) override {
-    if (error.code != Code::resource_exhausted || request_.limit == 1) {
+    if (error.code != Code::resource_exhausted || request_.page_keys() == 1) {
       return Operation::report(error);
     }
-    request_.limit = std::max<std::int64_t>(request_.limit / 8, 1);
+    request_.batch = std::max<std::int64_t>(request_.page_keys() / 8, 1);
     start();
   }
 
@@ -114,7 +114,7 @@ class Listing final : public Operation {
     if (written < count) {
       request_.from.assign(row.key).push_back('\0');
       // The next page should not read many rows only to drop them.
-      request_.limit = std::min(request_.limit, written * 2);
+      request_.batch = written * 2;
       out << R"(,"next":")" << target_of_page(request_) << '"';
     }
     out << "}\n";

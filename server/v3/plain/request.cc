@@ -91,6 +91,10 @@ constexpr std::array kParameters{
               [](std::string_view text, Request& to) {
                 return read_count(text, kPageKeysMax, to.limit);
               }},
+    Parameter{"batch", bit(Action::list), "a number from 1 to 10000",
+              [](std::string_view text, Request& to) {
+                return read_count(text, kPageKeysMax, to.batch);
+              }},
     Parameter{"from", bit(Action::list), "a key",
               [](std::string_view text, Request& to) { return !(to.from = text).empty(); }},
     Parameter{"after", bit(Action::watch), "a revision or the id of an event",
@@ -288,6 +292,7 @@ std::string target_of_page(const Request& page) {
   append_escaped(page.key, http::is_clean_path(target + page.key) ? kReadable : "-_~", target);
   target += "?prefix&revision=" + std::to_string(page.revision);
   if (page.limit != kPageKeysDefault) target += "&limit=" + std::to_string(page.limit);
+  if (page.page_keys() != page.limit) target += "&batch=" + std::to_string(page.batch);
   if (page.values == mvcc::Values::without) target += "&keys_only";
   if (page.is_serializable) target += "&serializable";
   append_escaped(page.from, kReadable, target += "&from=");

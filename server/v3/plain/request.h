@@ -32,7 +32,8 @@ struct Request {
   bool is_serializable = false;
   mvcc::Values values = mvcc::Values::with;
   std::int64_t limit = kPageKeysDefault;
-  std::string from;  // the first key of a page; empty: the first of the prefix
+  std::int64_t batch = 0;  // lowers the limit after a page of large values; 0: it does not
+  std::string from;        // the first key of a page; empty: the first of the prefix
 
   std::int64_t ttl_seconds = 0;  // 0: none
   bool is_forced = false;
@@ -40,6 +41,9 @@ struct Request {
   std::optional<EventId> after;  // nothing: from now on
   std::chrono::nanoseconds keep_alive = std::chrono::seconds{15};
 
+  [[nodiscard]] std::int64_t page_keys() const {
+    return batch > 0 && batch < limit ? batch : limit;
+  }
   // The keys, as the fields `key` and `range_end` of a call name them.
   [[nodiscard]] std::string range_begin() const;
   [[nodiscard]] std::string range_end() const;

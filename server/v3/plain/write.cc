@@ -50,6 +50,14 @@ std::int64_t likeliest_tag(const Conditions& conditions) {
   return std::ranges::max(conditions.if_match->revisions);
 }
 
+// True if a write that ended with this error is never applied. "No space" is missing: etcd's
+// meaning of it allows a write that was applied.
+bool is_definite(const Error& error) {
+  return error == auth::permission_denied() || error == auth::old_revision() ||
+         error == auth::invalid_token() || error == auth::wrong_password() ||
+         error == replica::too_large() || error == too_many_requests();
+}
+
 class Write final : public Operation {
  public:
   using Operation::Operation;
@@ -59,10 +67,18 @@ class Write final : public Operation {
 
   void start() override {
     if (refusal_) return send_refusal();  // the login was too old for the revocation
+    if (is_too_large()) return response_.refuse(problem_of(replica::too_large()));
     if (request_.ttl_seconds > 0 && lease_ == 0) return grant_lease();
     if (!request_.conditions.is_empty()) return write_if(likeliest_tag(request_.conditions));
     call(is_put() ? "/kv/put" : "/kv/deleterange", write_message(),
          [this](const std::string& response) { written(response); });
+  }
+
+  // A transaction repeats the key for each tag, so check before building it.
+  [[nodiscard]] bool is_too_large() const {
+    const auto& tags = request_.conditions.if_none_match;
+    const std::size_t copies = 1 + (tags ? tags->revisions.size() : 0);
+    return request_.key.size() * copies + body_.size() > message_bytes_max();
   }
 
   // A PutRequest or a DeleteRangeRequest. Encoding it by hand saves a copy of the value.
@@ -144,9 +160,7 @@ class Write final : public Operation {
 
   void report(const Error& error) override {
     if (refusal_) return send_refusal();  // the revocation has failed; the lease will expire
-    if (error == auth::permission_denied() || error == replica::too_large()) {
-      return refuse_unapplied(problem_of(error), 0);
-    }
+    if (is_definite(error)) return refuse_unapplied(problem_of(error), 0);
     Operation::report(error);
   }
 

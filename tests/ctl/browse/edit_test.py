@@ -96,16 +96,23 @@ class Edit(EditorCase):
                 self.assertEqual(self.stored(), expected)
 
     def test_a_failure_keeps_the_value_and_the_text(self):
-        self.put("k", "old")
+        self.put("k", BOM + b"old")
         for saved, then, cause in ((b"mine", "exit 1", "has failed"), (b"", ":", "is empty"),
-                                   (b"caf\xe9", ":", "not UTF-8"),
+                                   (b"caf\xe9", ":", "not UTF-8"), (b"a\0b\0", ":", "not text"),
                                    (b"x" * 1_700_000, ":", "large")):
             with self.subTest(cause=cause):
                 self.editor_saves(saved, then)
                 complaint = self.refusal("edit", "k")
                 self.assertRegex(complaint, cause + ".*Nothing was saved")
                 self.assertTrue(self.kept_text(complaint) == saved)
-        self.assertEqual(self.stored(), {b"k": (b"old", 0)})
+        self.assertEqual(self.stored(), {b"k": (BOM + b"old", 0)})
+
+    def test_a_copy_under_another_name_stays(self):
+        self.put("k", "old")
+        self.editor_saves(b"old", 'echo mine >"$0.copy"')
+        self.assertIn("another file", self.run_ctl("edit", "k").stderr)
+        [directory] = os.listdir(self.scratch)
+        self.assertEqual(len(os.listdir(os.path.join(self.scratch, directory))), 2)
 
     def test_signals_while_the_editor_runs(self):
         # The editor's parent is a shell, whose parent is the command.

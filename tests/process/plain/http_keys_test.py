@@ -237,6 +237,17 @@ class KeysTest(MemberCase):
         [names] = pages(self.server, "/kv/?keys_only")
         self.assertEqual([row["key"] for row in names["keys"] if "value" not in row], keys)
 
+    def test_pages_grow_again_after_large_values(self):
+        for number in range(70):
+            put(self.server, f"/kv/mixed/{number:02}", b"v" * (MEGABYTE if number < 4 else 1))
+        sizes = [len(page["keys"]) for page in pages(self.server, "/kv/mixed/?limit=30")]
+        self.assertEqual(sizes, [4, 8, 16, 30, 12])
+
+    def test_a_body_that_is_shorter_than_declared_is_not_stored(self):
+        status = curl("--http2-prior-knowledge", "-X", "PUT", "-H", "Content-Length: 9", "-d", "1",
+                      "-o", os.devnull, "-w", "%{http_code}", f"{self.server.url}/kv/short")
+        self.assertEqual((status, self.status("GET", "/kv/short")), (b"400", 404))
+
     def test_deleting_a_prefix(self):
         for key in ("/x", "a", "a/1", "a/2", "a0"):
             put(self.server, f"/kv/{key}", b"1")

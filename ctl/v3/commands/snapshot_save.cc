@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <optional>
 #include <ostream>
 
@@ -142,11 +143,14 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   }
   const auto client = context.connect();
   if (!client) return client.error();
+  // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
+  // block, so there they keep their default action.
+  std::optional<StopSignals> signals;
+  if (std::error_code ignored; !is_piped && !std::filesystem::is_other(args[0], ignored)) {
+    signals.emplace(context.loop(), StopSignals::Ignored::left);
+  }
   auto file = PartFile::create(args[0]);
   if (!file) return save_failure(file.error().message);
-  // A pipe needs no cleanup and a write to it may block, so signals keep their default action.
-  std::optional<StopSignals> signals;
-  if (file->is_renamed()) signals.emplace(context.loop(), StopSignals::Ignored::left);
   const auto is_stopped = [&] { return signals && signals->has_come(); };
   const ConnectionWatch watch{**client, context.flags().command_timeout};
   const auto is_unreachable = [&] { return watch.has_given_up() && !context.has_deadline_flag(); };

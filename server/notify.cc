@@ -1,9 +1,12 @@
 #include "server/notify.h"
 
 #include <cerrno>
+#include <chrono>
+#include <condition_variable>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
+#include <mutex>
 #include <string_view>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -21,24 +24,22 @@ struct Address {
 };
 
 // Without MSG_DONTWAIT in `flags`, waits while systemd is busy.
-void send_ready(Descriptor socket, const Address& to, int flags) {
-  constexpr std::string_view kReady = "READY=1";
+void send_state(Descriptor socket, const Address& to, std::string_view state, int flags) {
   ssize_t sent = -1;
   do {
-    sent = ::sendto(socket.get(), kReady.data(), kReady.size(), flags | MSG_NOSIGNAL,
+    sent = ::sendto(socket.get(), state.data(), state.size(), flags | MSG_NOSIGNAL,
                     reinterpret_cast<const sockaddr*>(&to.name), to.size);
   } while (sent < 0 && errno == EINTR);
   if (sent < 0 && errno == EAGAIN) {
     // A lost message would make systemd stop the server after a while. The thread needs nothing
     // but its arguments, so it may end with the process.
-    std::thread{send_ready, std::move(socket), to, 0}.detach();
+    std::thread{send_state, std::move(socket), to, state, 0}.detach();
   }
   // Any other failure means that nobody listens any more.
 }
 
-}  // namespace
-
-void notify_ready() {
+// Requires: `state` is a literal, because a thread may keep it.
+void notify_systemd(std::string_view state) {
   const char* path = std::getenv("NOTIFY_SOCKET");
   if (path == nullptr || *path == '\0') return;
   const std::string_view name{path};
@@ -49,7 +50,25 @@ void notify_ready() {
   if (name[0] == '@') address.name.sun_path[0] = '\0';  // an abstract socket
   address.size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
   Descriptor socket{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  if (socket.is_open()) send_ready(std::move(socket), address, MSG_DONTWAIT);
+  if (socket.is_open()) send_state(std::move(socket), address, state, MSG_DONTWAIT);
+}
+
+}  // namespace
+
+void notify_ready() {
+  notify_systemd("READY=1");
+}
+
+std::jthread extend_start_timeout() {
+  return std::jthread{[](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::unique_lock lock{mutex};
+    std::condition_variable_any wake;
+    do {
+      notify_systemd("EXTEND_TIMEOUT_USEC=90000000");
+    } while (
+        !wake.wait_for(lock, stop, std::chrono::seconds{1}, [&] { return stop.stop_requested(); }));
+  }};
 }
 
 }  // namespace quorate

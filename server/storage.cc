@@ -2,13 +2,18 @@
 
 #include <utility>
 
+#include "server/datadir/etcd/take_over.h"
 #include "server/first_start.h"
+#include "server/notify.h"
 #include "server/part_settings.h"
 
 namespace quorate {
 namespace {
 
 datadir::DataDir open_data(Runtime& runtime) {
+  // Converting a large database of etcd can take longer than systemd waits for a start.
+  const bool converts = datadir::etcd::has_etcd_data(data_layout(runtime.config.member));
+  const std::jthread extension = converts ? extend_start_timeout() : std::jthread{};
   datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config), runtime.loop,
                                                  runtime.clock, runtime.log);
   check_restored_member(runtime.config, data);

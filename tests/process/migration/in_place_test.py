@@ -14,10 +14,12 @@ import http.client
 import json
 import os
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
 import threading
+from unittest import mock
 
 from cluster_clients import PREFIX, Crowd
 from cluster_member import change_members, leader_of, start_all
@@ -186,6 +188,17 @@ class InPlace(SnapshotCase):
         member, = self.etcds("a", OFTEN)
         self.there_and_back(member)
         self.there_and_back(member)
+
+    def test_systemd_is_asked_for_time_while_the_conversion_runs(self):
+        member, = self.etcds("a")
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+            systemd.bind("")  # an unused abstract name
+            systemd.settimeout(WAIT_SECONDS)
+            name = "@" + systemd.getsockname()[1:].decode()
+            with mock.patch.dict(os.environ, NOTIFY_SOCKET=name):
+                self.to_quorate(member)
+            before_ready = set(iter(lambda: systemd.recv(100), b"READY=1"))
+        self.assertEqual(before_ready, {b"EXTEND_TIMEOUT_USEC=90000000"})
 
     def test_no_write_is_missing_though_the_database_has_none(self):
         member, = self.etcds("a", "--backend-batch-interval=1h")

@@ -122,9 +122,8 @@ bool needs_plain_passwords(const StateMachine& state) {
 }
 
 std::size_t learner_limit(const StateMachine& state, std::size_t configured) {
-  const std::string& version = state.cluster_version();
-  const bool is_limited =
-      is_decided(version) ? minor_of(version) < 6 : !state.members().without_level().empty();
+  const int minor = minor_of(state.cluster_version());
+  const bool is_limited = minor == 4 || (minor < 6 && !state.members().without_level().empty());
   return is_limited ? std::min<std::size_t>(configured, 1) : configured;
 }
 

@@ -35,7 +35,7 @@ namespace quorate::replica {
 [[nodiscard]] bool needs_plain_passwords(const StateMachine& state);
 
 // The limit for a new learner. Before 3.6, etcd refuses a second learner whatever the entry says.
-// That includes an etcd that finds the entry in its log after `migrate to-etcd`.
+// Earlier releases made clusters of version 3.5, so there the flag counts once all are upgraded.
 [[nodiscard]] std::size_t learner_limit(const StateMachine& state, std::size_t configured);
 
 // Before 3.7, an etcd that has not proposed a transaction drops the ranges of its two branches

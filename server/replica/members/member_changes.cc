@@ -43,7 +43,7 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
     // Clients compare the text of a refusal with etcd's, so only the log can say more.
     if (limit < core_.config.learners_max) {
       core_.log.warn(
-          "--max-learners has no effect below cluster version 3.6; for a second learner, first run "
+          "etcd before 3.6 would refuse a second learner; move all members, and first run "
           "`quoratectl migrate finish`");
     }
     const membership::MemberChange change{member, false, limit};

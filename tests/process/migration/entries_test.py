@@ -241,7 +241,7 @@ class Entries(SnapshotCase):
         request = {"peerURLs": [self.member("absent").peer_url], "isLearner": True}
         return failure_of(lambda: member.client.call("Cluster/MemberAdd", request))
 
-    def test_a_second_learner_needs_version_3_6(self):
+    def test_no_second_learner_beside_an_etcd_before_3_6(self):
         if MINOR >= 6:
             self.skipTest("this etcd has --max-learners")
         too_many = ("FAILED_PRECONDITION", "etcdserver: too many learner members in cluster")
@@ -256,7 +256,7 @@ class Entries(SnapshotCase):
         self.etcd.use(self.program)
         self.etcd.start()
         check_same_history(self.both)
-        self.assertEqual(self.add_learner(self.ours), too_many)
+        self.assertEqual(self.add_learner(self.ours), too_many if MINOR == 4 else None)
         self.assertIn("first run `quoratectl migrate finish`", self.ours.log())
 
     def use_version_2(self, member, writes=True):

@@ -37,6 +37,11 @@ void maintenance_alarm(Services& services, const CallPtr& call, std::string_view
         });
   }
   if (!permit(services, *call, auth::Action::change_alarms)) return;
+  // etcd 3.4 would store an alarm without a type, and call itself unhealthy.
+  if (request.action() == etcdserverpb::AlarmRequest::ACTIVATE &&
+      request.alarm() == etcdserverpb::NONE) {
+    return respond_with_alarms(services, *call, {});
+  }
   propose(services, call, std::move(request), message,
           [&services, call](const Command&, Result<Applied> applied) {
             if (!applied) return call->fail(applied.error());

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/wire.h"
 #include "proto/raft.pb.h"
 #include "proto/raft_internal.pb.h"
 
@@ -94,10 +95,20 @@ bool parse(const SharedBytes& data, T& message) {
   return message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
 }
 
+// An entry of version 2 can have further fields, which only make etcd 3.6 and 3.7 pass over it.
+SharedBytes without_padding(const SharedBytes& data) {
+  constexpr auto kV2 = etcdserverpb::InternalRaftRequest::kV2FieldNumber;
+  const auto first = wire::Reader{data.view()}.next();
+  if (!first || first->number != kV2 || first->type != wire::Type::bytes) return data;
+  std::string request;
+  wire::append_bytes(kV2, first->bytes, request);
+  return SharedBytes{request};
+}
+
 std::string request_hint(const SharedBytes& data) {
   etcdserverpb::InternalRaftRequest request;
   if (data.empty()) return "nothing";  // a new leader's first entry
-  if (!parse(data, request)) return "unreadable";
+  if (!parse(without_padding(data), request)) return "unreadable";
   const auto& reflection = *request.GetReflection();
   std::vector<const FieldDescriptor*> fields;
   reflection.ListFields(request, &fields);

@@ -11,6 +11,7 @@ import {ApiError, call} from './gateway.js';
  * @property {number} seenRevision The key's mod revision; 0 if the key must not exist.
  * @property {Bytes | null} value null deletes the key.
  * @property {string | null} lease
+ * @property {boolean} [keepsLease] Naming the lease would need the rights to all of its keys.
  */
 
 /** Another client has changed a key since the user saw it. Nothing was written. */
@@ -31,9 +32,10 @@ export async function write(writes) {
   const response = await transact(
     writes.map(({key, seenRevision}) =>
       ({key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: seenRevision})),
-    writes.map(({key, value, lease}) => (value === null ?
+    writes.map(({key, value, lease, keepsLease}) => (value === null ?
       {request_delete_range: {key: btoa(key)}} :
-      {request_put: {key: btoa(key), value: btoa(value), lease: lease ?? '0'}})));
+      {request_put: {key: btoa(key), value: btoa(value),
+        ...keepsLease ? {ignore_lease: true} : {lease: lease ?? '0'}}})));
   return number(response.header.revision);
 }
 

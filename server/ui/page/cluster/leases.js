@@ -35,6 +35,8 @@ export class LeasesCard {
   ids = null;
   /** @type {Lease[]} */
   leases = [];
+  /** @type {Set<string>} The leases whose keys were too many, or did not arrive in time. */
+  large = new Set();
   first = 0;
   isAsked = false;
   /** @type {unknown} */
@@ -57,8 +59,13 @@ export class LeasesCard {
   /** @param {string} id */
   async readOne(id) {
     const known = this.leases.find((lease) => lease.id === id)?.keys ?? [];
-    if (known.length <= LIVE_ITEMS_MAX) return readLease(id, true, this.signal);
-    return {...await readLease(id, false, this.signal), keys: known};
+    if (this.large.has(id)) return {...await readLease(id, false, this.signal), keys: known};
+    const lease = await readLease(id, true, this.signal).catch((error) => {
+      if (error instanceof ApiError && error.isUncertain) this.large.add(id);
+      throw error;
+    });
+    if (lease.keys.length > LIVE_ITEMS_MAX) this.large.add(id);
+    return lease;
   }
 
   async read() {
@@ -72,6 +79,7 @@ export class LeasesCard {
       const page = this.ids.slice(first, first + PAGE_LEASES);
       const leases = await Promise.all(page.map((id) => this.readOne(id)));
       if (first === this.first) this.leases = leases.filter((lease) => !lease.hasEnded);
+      for (const id of this.large) if (!page.includes(id)) this.large.delete(id);
       this.error = null;
     } catch (error) {
       this.error = error;

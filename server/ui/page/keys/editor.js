@@ -102,7 +102,8 @@ export function editKey(kv, onChange) {
         details: [preview(old, value), lease !== null && h('p', {}, 'The key keeps its lease.'),
           parseJson(old) && !parseJson(value) && notice({level: 'warning',
             title: 'The new value is not JSON', advice: 'The old one was.'})],
-        run: async () => void await write([{key, seenRevision: modRevision, value, lease}]),
+        run: async () => void await write(
+          [{key, seenRevision: modRevision, value, lease, keepsLease: lease !== null}]),
       });
       if (outcome === 'conflict') {
         [seen] = (await readRange(keyRange(key), {})).kvs;

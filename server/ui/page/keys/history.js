@@ -23,6 +23,7 @@ export class History {
   /** @type {Map<number, {lines: import('../data/diff.js').Line[], shown: number}>} by revision */
   diffs = new Map();
   wanted = PAGE_CHANGES;
+  readFor = 0;  // what `wanted` was at the last read
   /** @type {unknown} */
   error = null;
 
@@ -45,12 +46,18 @@ export class History {
     }
     const {wanted} = this;
     try {
+      // A deleted key has no mod revision. Its newest change tells whether anything is new.
+      const shown = this.found?.changes[0];
+      if (!modRevision && shown?.isDeletion && wanted === this.readFor && !this.error) {
+        const {changes: [newest]} = await readHistory(this.key, 1, this.signal);
+        if (newest?.modRevision === shown.modRevision) return true;
+      }
       // The last change that is shown needs the one before it.
       const found = await readHistory(this.key, wanted + 1, this.signal);
       if (wanted !== this.wanted) return true;
       const revisions = new Set(found.changes.map((change) => change.modRevision));
       this.diffs = new Map([...this.diffs].filter(([revision]) => revisions.has(revision)));
-      Object.assign(this, {found, error: null});
+      Object.assign(this, {found, readFor: wanted, error: null});
     } catch (error) {
       this.error = error;
     }

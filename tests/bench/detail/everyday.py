@@ -34,7 +34,7 @@ def measure_commands(bench: Bench) -> Iterator[Sample]:
     yield Sample(f"ls, one level {title}", listed.seconds * 1e3, "ms")
     yield Sample(f"du {title}", quoratectl(bench, "du", "app/").seconds, "s")
     yield Sample(f"export {title}",
-                 quoratectl(bench, "export", "app/", f"--file={file}").seconds, "s")
+                 quoratectl(bench, "export", "app/", str(file)).seconds, "s")
 
 
 def measure_routes(bench: Bench) -> Iterator[Sample]:

@@ -287,6 +287,8 @@ TEST_CASE("what is no YAML or no map is refused with the line") {
   CHECK(error_of("client-transport-security:\n\tcert-file: x\n")
             .ends_with("line 2: there is a tab in front of the line; use blanks"));
   CHECK(error_of("name:\u00a0n1\n").ends_with("line 1: there is a no-break space; use a blank"));
+  CHECK(error_of("name: \"a\nclient-transport-security:\n  client-cert-auth: true\n")
+            .ends_with("line 3: a quote in this line or before it is never closed"));
   CHECK(error_of("just text\n").find("cannot unmarshal string into Go value of type") !=
         std::string::npos);
   CHECK(error_of(std::string(2'000'000, '#')).find("is larger than a configuration file may be") !=

@@ -69,10 +69,23 @@ std::string read_text(const std::string& path) {
   return std::move(*text);
 }
 
+// yaml-cpp 0.7 accepts a quote that is still open at the end of the text, and takes all later
+// settings for a part of the value. It refuses such a quote at the end of a document.
+void refuse_open_quote(const std::string& text) {
+  try {
+    YAML::Load(text + "\n...\n");
+  } catch (const YAML::Exception& failure) {
+    if (failure.msg != YAML::ErrorMsg::DOC_IN_SCALAR) return;
+    refuse_yaml(static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')),
+                "a quote in this line or before it is never closed");
+  }
+}
+
 YAML::Node parse(const std::string& text) {
   try {
     YAML::Node root = YAML::Load(text);
     if (root.IsScalar()) refuse_odd_blanks(text);
+    refuse_open_quote(text);
     return root;
   } catch (const YAML::Exception& failure) {
     refuse_odd_blanks(text);

@@ -147,7 +147,7 @@ TEST_CASE("who watches is told what a document brings") {
   StartedV2Store ahead;
   StartedV2Store behind;
   Port port;
-  const auto watch = std::move(behind.watch({.key = "/1/a", .is_stream = true}, port).value());
+  const auto watch = behind.watch({.key = "/1/a", .is_stream = true}, port).value();
   watch->resume();
   const std::string first = ahead(set("/a", "1"));
   const std::string second = ahead(set("/a", "2"));

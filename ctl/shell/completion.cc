@@ -55,8 +55,8 @@ std::string bash_completion(cli::Command& root) {
     if (!choice.path.empty())
       known += fmt::format("{}\"{}\"", known.empty() ? "" : " | ", choice.path);
     cases +=
-        fmt::format("    \"{}\")\n      names=\"{}\"\n      flags=\"{}\"\n      ;;\n",
-                    choice.path, fmt::join(choice.commands, " "), fmt::join(choice.flags, " "));
+        fmt::format("    \"{}\")\n      names=\"{}\"\n      flags=\"{}\"\n      ;;\n", choice.path,
+                    fmt::join(choice.commands, " "), fmt::join(choice.flags, " "));
   }
   return fmt::format(
       R"(# bash completion for {0}

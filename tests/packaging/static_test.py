@@ -20,7 +20,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "process"))
 import own_names  # noqa: E402
-from member import MEGABYTE, WAIT_SECONDS, wait_for  # noqa: E402
+from member import WAIT_SECONDS, wait_for  # noqa: E402
 
 DOMAIN = "cluster.test"
 # The first name is only in /etc/hosts. Only the name server knows the others.

@@ -2,18 +2,24 @@
 # shellcheck shell=bash disable=SC2154  # scripts/setup.sh sets root
 
 # link_static FILE
-# The file has a build of its own, which optimises at link time. That makes it a fifth smaller.
-link_static() (
+# The file has a build of its own, which optimises at link time. That makes it smaller.
+link_static() {
+  local built=$root/build/static/build output
   output=$(realpath "$1")
-  built=$root/build/static/build
   # shellcheck disable=SC2034  # for configure
-  setup_options=(--optimization=2 -Ddebug=false -Db_lto=true -Dtests=false)
+  local setup_options=(--optimization=2 -Ddebug=false -Db_lto=true -Dtests=false)
   configure
-  cd "$built" || exit 1
+  (
+    cd "$built" || exit 1
+    link_programs "$output"
+  )
+}
 
+# link_programs FILE: builds and links, in the build directory.
+link_programs() {
+  local output=$1 program word words name object renamed ours libraries=() flags
   # Takes the objects and libraries from the commands that would link the usual programs.
-  declare -A program_of
-  libraries=()
+  local -A program_of
   for program in server/quorate ctl/quoratectl server/wal/quorate-wal-dump; do
     read -ra words < <(ninja -t commands -s "$program")
     for word in "${words[@]}"; do
@@ -48,4 +54,4 @@ link_static() (
     -Wl,--start-group "${libraries[@]}" -Wl,--end-group \
     -Wl,--gc-sections,--icf=safe,-z,pack-relative-relocs,-z,now \
     -Wl,--wrap=X509_get_default_cert_file,--wrap=X509_get_default_cert_dir
-)
+}

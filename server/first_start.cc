@@ -49,10 +49,12 @@ std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
 }
 
 // etcd needs the same steps to bring such a member back, but its message does not name them.
-[[noreturn]] void refuse_wiped(MemberId member) {
-  throw std::runtime_error{"member " + to_hex(member) +
-                           " has already been bootstrapped, and its data is gone: remove it from "
-                           "the cluster, add it anew, and start it to join"};
+[[noreturn]] void refuse_wiped(MemberId member, const config::Config& config) {
+  throw std::runtime_error{
+      "member " + to_hex(member) + " has already been bootstrapped, but " +
+      std::string{config.member.data_dir} +
+      " does not hold its data. Check --data-dir. If the data is gone, remove the member from the "
+      "cluster, add it anew, and start it to join"};
 }
 
 datadir::FirstCluster bootstrap(const config::Config& config, const InitialCluster& cluster) {
@@ -61,7 +63,8 @@ datadir::FirstCluster bootstrap(const config::Config& config, const InitialClust
   const auto others = others_of(cluster, config.member.name);
   const auto lists =
       peer::ask_for_members({others, peer_client_options(config), std::chrono::seconds{1}});
-  if (peer::has_run_before(first.identity().member, lists)) refuse_wiped(first.identity().member);
+  if (peer::has_run_before(first.identity().member, lists))
+    refuse_wiped(first.identity().member, config);
   return first;
 }
 
@@ -97,7 +100,7 @@ datadir::FirstCluster join(const config::Config& config, const InitialCluster& c
   }
   const auto me = membership::find_joining(lists[0], cluster, config.member.name, resolved);
   if (!me) throw std::runtime_error{me.error().message};
-  if (peer::has_run_before(me->id, lists)) refuse_wiped(me->id);
+  if (peer::has_run_before(me->id, lists)) refuse_wiped(me->id, config);
   question.enough = question.urls.size();
   question.timeout = std::chrono::seconds{1};
   auto versions = peer::ask_for_cluster_versions(question);

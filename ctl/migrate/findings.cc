@@ -159,7 +159,8 @@ std::vector<std::string> notes(const Survey& survey) {
     out.push_back(fmt::format("The kind of {} is unknown, because {} does not serve /metrics.",
                               member.name, member.endpoint));
   }
-  if (agreement_of(survey) == Agreement::unknown) {
+  const auto responds = [](const MemberFacts& each) { return each.error.empty(); };
+  if (agreement_of(survey) == Agreement::unknown && std::ranges::all_of(survey.members, responds)) {
     out.emplace_back(
         "Not all hashes could be compared. That needs root, and no compaction meanwhile.");
   }

@@ -1,4 +1,5 @@
 // The commands that guide the operator through a move from etcd: check, status and finish.
+#include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -11,6 +12,10 @@
 
 namespace quorate::ctl::migrate {
 namespace {
+
+bool is_denial(const std::string& error) {
+  return error.ends_with("etcdserver: permission denied") || error.ends_with("user name is empty");
+}
 
 constexpr int kMinorWithPlainPasswords = 4;
 
@@ -28,7 +33,13 @@ class GuideCommand final : public v3::ClientCommand {
       return Failure{kExitBadFeature, format + " not supported as output format"};
     }
     const auto survey = take_survey(context);
-    if (!survey) return survey.error();
+    if (!survey && !is_denial(survey.error().text)) return survey.error();
+    const auto is_denied = [](const MemberFacts& each) {
+      return !each.is_learner && is_denial(each.error);
+    };
+    if (!survey || std::ranges::any_of(survey->members, is_denied)) {
+      return Failure{kExitError, "the cluster has authentication on; add --user=root"};
+    }
     return action_(context, *survey);
   }
 

@@ -42,6 +42,12 @@ std::string advice_on_error(const std::string& error) {
   return "Check that the server runs, and that --endpoints names it.";
 }
 
+std::string certificate_name(const std::string& purpose) {
+  if (purpose == "client") return "--cert-file";
+  if (purpose == "peer") return "--peer-cert-file";
+  return shown(purpose) + " certificate";
+}
+
 class Judge {
  public:
   explicit Judge(const ClusterState& state) : state_{state} {
@@ -150,8 +156,9 @@ void Judge::check_alarms() {
       fail(
           headline, "alarm", "The data has reached the quota (alarm NOSPACE).",
           fmt::format("Find what takes the space with `quoratectl du` and delete it, or raise "
-                      "--quota-backend-bytes. Then run `quoratectl compaction {}` (which drops the "
-                      "history), `quoratectl defrag --cluster` and `quoratectl alarm disarm`.",
+                      "--quota-backend-bytes. Then ask again for the newest revision, now {0}, and "
+                      "run `quoratectl compaction {0}` (which drops the history), `quoratectl "
+                      "defrag --cluster` and `quoratectl alarm disarm`.",
                       state_.revision.value_or(0)));
     } else {
       fail(headline, "alarm", fmt::format("The members' data differs (alarm {}).", shown(alarm)),
@@ -176,10 +183,12 @@ void Judge::check_silent(const MemberState& member) {
   if (!state_.has_member_list) {
     return add(Health::warning, "unreachable", problem, advice_on_error(member.error));
   }
-  if (member.is_connected == true && member.has_started) {
+  const bool keeps_up = !(member.lag > kLagEntriesMax);
+  if (member.is_connected == true && member.has_started && keeps_up) {
     return add(Health::healthy, "not-reached", problem,
-               "The other members are connected to it. If clients should reach it from here, check "
-               "its --advertise-client-urls.");
+               "The other members are connected to it. If it has only just stopped, they notice "
+               "within seconds. If clients should reach it from here, check its "
+               "--advertise-client-urls.");
   }
   const bool is_last = has_quorum_ && !member.is_learner && 2 * (missing_.size() + 1) >= voters_;
   std::string advice = is_last ? "The cluster stops if one more member fails. " : "";
@@ -297,7 +306,7 @@ void Judge::check_certificates(std::int64_t days) {
   for (const auto& [certificate, names] : ending) {
     const auto& [not_after, purpose, subject] = certificate;
     add(Health::warning, "certificate",
-        fmt::format("The {} certificate of {} ({}) {}.", shown(purpose), listed(names),
+        fmt::format("The {} of {} ({}) {}.", certificate_name(purpose), listed(names),
                     shown(subject), ending_text(not_after - state_.now)),
         "Renew it. New connections fail once it has ended.");
   }

@@ -128,6 +128,13 @@ Outcome<> Exporter::write(std::string_view text) {
   return {};
 }
 
+bool has_entries(const std::string& path) {
+  constexpr std::string_view kLongestEmpty = "[]\n";
+  std::error_code error;
+  const auto bytes = std::filesystem::file_size(path, error);
+  return !error && bytes > kLongestEmpty.size();
+}
+
 Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
                                      const ExportPlan& plan, const std::string& path) {
   // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
@@ -148,6 +155,12 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
     end_by(signals->number());
   }
   if (!counts) return counts;
+  if (counts->keys == 0 && has_entries(path)) {
+    return Failure{kExitError,
+                   fmt::format("there is no key to export below {}, so {} stays as it is. To "
+                               "export nothing, delete the file first",
+                               go_quoted(plan.prefix), path)};
+  }
   if (const Status done = file->finish(); !done) return Failure{kExitError, done.error().message};
   return counts;
 }
@@ -231,6 +244,10 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   const auto counts = is_piped ? Exporter{context, **client, plan_, nullptr}.run()
                                : export_to_file(context, **client, plan_, path);
   if (!counts) return counts.error();
+  if (args.size() == 1 && counts->keys == 0 && format_from_name(args[0])) {
+    return bad_args(fmt::format(
+        "no key begins with {0}. To write all keys to that file, run: export '' {0}", args[0]));
+  }
   if (is_piped) {
     if (is_terminal(STDERR_FILENO)) context.err() << export_summary(plan_, *counts);
   } else if (is_json) {

@@ -108,7 +108,7 @@ class OfBothServers:
         member.spawn()
         at = endpoints(member)
         self.report(at, f"--cacert={cert}", kinds=["certificate"], status=1)
-        self.assertRegex(self.text, r"client certificate of a \(.*db\) ends in (9|10) days")
+        self.assertRegex(self.text, r"--cert-file of a \(.*db\) ends in (9|10) days")
         self.report(at, f"--cacert={cert}", "--certificate-days=5")
         self.report(at, "--certificate-days=5", kinds=["unreachable"], status=2)
         self.assertIn("--cacert", self.text)

@@ -288,7 +288,8 @@ Outcome<> add_txn_line(const std::string& line, int part, pb::TxnRequest& reques
         "Each empty line ends a part");
   }
   auto op = read_operation(line, err, TxnSource::file);
-  if (!op && parse_compare(line)) return bad_input("a comparison must precede every empty line");
+  if (!op && parse_compare(line))
+    return bad_input("a comparison after an empty line: remove the empty lines before it");
   if (!op) return op.error();
   *(part == 1 ? request.add_success() : request.add_failure()) = std::move(*op);
   return {};

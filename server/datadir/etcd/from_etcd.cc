@@ -36,9 +36,6 @@ using replica::BucketChange;
 
 constexpr std::size_t kLogBatchBytes = 1 << 20;
 
-constexpr std::string_view kRunEtcdAdvice =
-    ". Start etcd once more, let it catch up, stop it with SIGTERM, and try again";
-
 Error cannot_apply(const raft::Entry& entry, const std::string& why) {
   return {Code::unimplemented,
           "log entry " + std::to_string(entry.index.value()) + " cannot be applied: " + why};
@@ -215,8 +212,9 @@ Status FromEtcd::find_applied() {
   if (!has_term && !(term && applied_.index <= state.commit)) {
     return Error{Code::failed_precondition,
                  "its database has applied entry " + std::to_string(applied_.index.value()) +
-                     ", which its log lacks" + std::string{kRunEtcdAdvice} +
-                     " with etcd's --wal-dir, if it has one"};
+                     ", which its log lacks. Give etcd's --wal-dir, if it has one. If the log is "
+                     "the right one, start etcd once more, let it catch up, stop it with SIGTERM, "
+                     "and try again"};
   }
   applied_.term = *term;
   const Index last = log_->last_index();

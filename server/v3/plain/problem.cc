@@ -44,7 +44,8 @@ constexpr std::array kKnownErrors{
     KnownError{replica::stopped, 503, "this member is stopping; ask another member"},
     KnownError{replica::proposal_dropped, 503, "the cluster has dropped the write; try again"},
     KnownError{replica::timed_out, 503,
-               "the request timed out; a write may still be applied, so read the key"},
+               "the request timed out, perhaps for want of a leader; a write may still be applied, "
+               "and a read with ?serializable needs no leader"},
 };
 
 }  // namespace

@@ -192,7 +192,7 @@ Status check_removal(const Request& request, const Given& given) {
         "the end of a key");
   }
   if ((request.key.empty() || request.key == "/") && !request.is_forced) {
-    return invalid("this prefix may cover the whole store; delete it with ?prefix&force");
+    return invalid("this prefix may cover the whole store; to delete it, add the parameter force");
   }
   return {};
 }

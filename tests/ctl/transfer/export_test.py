@@ -123,6 +123,16 @@ class ExportTest(StoreCase):
             self.assertEqual(parse(self.read("f." + name)), [])
             self.assertIn("imported 0 keys", self.ctl("import", "f." + name))
 
+    def test_a_mistyped_prefix_empties_no_file_and_a_file_is_no_prefix(self):
+        self.ctl("put", "app/a", "1")
+        self.ctl("export", "app/", "good.json")
+        good = self.read("good.json")
+        self.assertIn("stays as it is", self.refused(1, "export", "ap/typo", "good.json"))
+        self.assertEqual(self.read("good.json"), good)
+        done = self.run_ctl("export", "all.json")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(b"export '' all.json", done.stderr)
+
     def test_the_import_of_a_failed_json_export_fails(self):
         export = self.run_ctl("export", "--format=json", "--rev=999999")
         self.assertEqual(export.returncode, 1)

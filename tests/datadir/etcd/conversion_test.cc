@@ -176,9 +176,9 @@ TEST_CASE_FIXTURE(CraftedMember, "a database ahead of its log") {
     log.entries(6, 9, 1);
     set_applied(8, 2);
   }
-  check_refused("has applied entry 8, which its log lacks. Start etcd once more");
+  check_refused("has applied entry 8, which its log lacks. Give etcd's --wal-dir");
   be_version("3.6.0");  // the log could be an old copy, without the newest vote
-  check_refused("has applied entry 8, which its log lacks. Start etcd once more");
+  check_refused("has applied entry 8, which its log lacks. Give etcd's --wal-dir");
 }
 
 TEST_CASE_FIXTURE(CraftedMember, "a former member in a database of 3.6 does not become a voter") {

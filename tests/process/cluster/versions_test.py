@@ -156,6 +156,7 @@ def check_users(world):
         return call(member, "auth/authenticate", {"name": name, "password": password}).get("token")
 
     wait_for("etcd takes the password", lambda: log_in(etcd, "root"))
+    world.expect_said("migrate check", "add --user=root", status=1)
     expect("a login with the empty password", log_in(etcd, "root", ""), None)
     for issuer, other in ((ours, etcd), (etcd, ours)):
         said = call(other, "kv/range", {"key": text("own")}, log_in(issuer, "root"))

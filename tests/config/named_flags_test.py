@@ -21,6 +21,7 @@ COMMAND = re.compile(
     r"(?:^|[`'(]|\\[nt]|: |  |\| )(quoratectl|etcdctl|etcdutl)((?: [^\s`'\\#|;,)]+)+)")
 # This program has flags of its own.
 OTHER_PROGRAMS = ("server/wal/dump",)
+OTHERS_FLAGS = {"data-binary", "wait"}  # of curl, and of an editor
 
 
 def messages(*folders):
@@ -63,6 +64,7 @@ class Messages(unittest.TestCase):
         page = output(SERVER, "--help")
         old_names = page.partition("Taken from old command lines")[2].partition("\n\n")[0]
         known = listed_flags(page) | set(FLAG.findall(old_names)) | {"help"} | defined_in_ctl()
+        known |= OTHERS_FLAGS
         named = {(file, flag) for file, text in messages("server", "ctl", "common")
                  for flag in FLAG.findall(text)}
         self.assertGreater(len(named), 100)

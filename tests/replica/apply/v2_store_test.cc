@@ -184,7 +184,10 @@ TEST_CASE("from cluster version 3.6 on, a store without keys takes the log's ind
   member.run();
   const auto lags_after_restart = [&](const char* version) {
     for (int count = 0; count < 20; ++count) member.put("v3", "value");
-    CHECK(response_to(member, version_key(version)) == "nothing");
+    membershippb::ClusterVersionSetRequest request;
+    request.set_ver(version);
+    member.propose({}, request);
+    member.run();
     member.restart();
     member.run();
     return member.replica->state().v2_store().index().value() + 10 <

@@ -32,11 +32,15 @@ void StateMachine::complete_v2_store() {
 // etcd 3.6 and later have no v2 store, so a member that gets its state from one begins to count
 // anew. The members must agree on the index before the first key: comparisons depend on it. No key
 // is written until the last etcd has left the cluster, or has published itself as Quorate. So at
-// both events, members without keys move to the log's index, which they share.
+// both events, members that never had a key move to the log's index, which they share.
 void StateMachine::align_v2_index() {
   if (minor_of(cluster_version_) < 6) return;
   const v2store::Tree& tree = v2_store_.tree();
   if (!v2store::as_directory(*tree.find(v2store::kKeys))->children.empty()) return;
+  const v2store::History& history = v2_store_.history();
+  for (auto index = history.begin(); index < history.next(); index = index.next()) {
+    if (history.at(index)->key.starts_with(v2store::kKeys)) return;
+  }
   v2_store_.skip_to(v2store::EventIndex{batch_.applied.value()});
 }
 

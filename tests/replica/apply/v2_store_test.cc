@@ -198,6 +198,8 @@ TEST_CASE("from cluster version 3.6 on, a store without keys takes the log's ind
   CHECK(!lags_after_restart("3.7.0"));
   CHECK(response_to(member, set("/1/a", "x")).starts_with("set /1/a@"));
   CHECK(lags_after_restart("3.7.0"));
+  CHECK(response_to(member, {.operation = Operation::remove, .key = "/1/a"}).starts_with("delete"));
+  CHECK(lags_after_restart("3.7.0"));  // watchers can still ask for the deletion
 }
 
 TEST_CASE("with authentication on, version 2 leaves as much of the disk as it takes") {

@@ -45,9 +45,10 @@ link_programs() {
       -c "$root/scripts/packaging/static/$name.cc"
   done
   # Each main function gets its program's name. objcopy can rename only in machine code.
+  # g++ 12 crashes if it partitions such a partial link.
   for object in "${!program_of[@]}"; do
     renamed=static/${object//\//-}
-    c++ "${flags[@]}" -r -flinker-output=nolto-rel -flto=auto "$object" -o "$renamed"
+    c++ "${flags[@]}" -r -flto -flto-partition=none -flinker-output=nolto-rel "$object" -o "$renamed"
     objcopy --redefine-sym "main=${program_of[$object]}_main" "$renamed"
   done
   c++ "${flags[@]}" -flto=auto -o "$output" -fuse-ld=mold -static-pie -s static/*.o \

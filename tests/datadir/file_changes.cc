@@ -66,8 +66,8 @@ extern "C" {
 
 using quorate::testing::original;
 
-// ThreadSanitizer calls mkdir for its log before instrumented code can run.
-#ifndef __SANITIZE_THREAD__
+// A sanitizer calls mkdir for its log before instrumented code can run.
+#if !defined(__SANITIZE_THREAD__) && !defined(__SANITIZE_ADDRESS__)
 int mkdir(const char* path, mode_t mode) noexcept {
   return original<int(const char*, mode_t)>("mkdir")(path, mode);
 }

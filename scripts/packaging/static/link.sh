@@ -37,7 +37,8 @@ link_programs() {
   build "${ours[@]}" "${!program_of[@]}"
 
   echo "linking the static programs; this takes some minutes" >&2
-  flags=(-O2 -fPIE -ffunction-sections -fdata-sections)
+  # meson.build says why this warning is off.
+  flags=(-O2 -fPIE -ffunction-sections -fdata-sections -Wno-stringop-overflow)
   rm -rf static
   mkdir static
   for name in fmt_library main system; do

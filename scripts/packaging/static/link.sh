@@ -49,7 +49,8 @@ link_programs() {
   # g++ 12 crashes if it partitions such a partial link.
   for object in "${!program_of[@]}"; do
     renamed=static/${object//\//-}
-    c++ "${flags[@]}" -r -flto -flto-partition=none -flinker-output=nolto-rel "$object" -o "$renamed"
+    c++ "${flags[@]}" -r -flto -flto-partition=none -flinker-output=nolto-rel \
+      "$object" -o "$renamed"
     objcopy --redefine-sym "main=${program_of[$object]}_main" "$renamed"
   done
   c++ "${flags[@]}" -flto=auto -o "$output" -fuse-ld=mold -static-pie -s static/*.o \

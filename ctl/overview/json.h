@@ -1,5 +1,5 @@
-// The output of `status`, `top` and `du` for -w json: one line of ASCII each. What a server does
-// not tell is null. Pure.
+// The output of `status`, `top` and `du` for -w json: one line of ASCII each. A figure is null
+// if the server does not report it. Pure.
 #pragma once
 
 #include <string>

@@ -39,14 +39,15 @@ sim_dep = declare_dependency(
 )
 
 sim_test = executable('sim_test', 'sim_main.cc', dependencies : sim_dep)
-# A sanitized program is a hundred times slower.
-sim_seeds = is_sanitized ? ['--seeds', '4', '--steps', '10000'] : []
+# A sanitized or emulated program is up to a hundred times slower.
+sim_is_slow = is_sanitized or meson.is_cross_build()
+sim_seeds = sim_is_slow ? ['--seeds', '4', '--steps', '10000'] : []
 test('sim', sim_test, args : sim_seeds, timeout : 120)
 test('sim_raft', sim_test, args : ['--raft', sim_seeds], timeout : 120)
 test(
   'sim_sqlite',
   sim_test,
-  args : ['--sqlite', is_sanitized ? sim_seeds : ['--seeds', '30']],
+  args : ['--sqlite', sim_is_slow ? sim_seeds : ['--seeds', '30']],
   # The power cuts are simulated, so no real disk has to sync.
   env : import('fs').is_dir('/dev/shm') ? {'TMPDIR': '/dev/shm'} : {},
   timeout : 120,

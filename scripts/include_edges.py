@@ -39,6 +39,8 @@ FOLDERS = {
                       " server/membership server/mvcc server/raft server/replica server/v2/store"
                       " server/wal",
     "server/http": "common server/net",
+    "server/join": "common common/dial common/grpc proto server/config server/datadir"
+                   " server/membership server/wal",
     "server/metrics": "common proto",
     "server/net": "common",
     "server/peer": "common common/dial common/http server/http server/membership server/metrics"
@@ -54,6 +56,7 @@ FOLDERS = {
     "server": "common common/dial common/http proto server/auth server/backend server/backup"
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
+              " server/join"
               " server/ui server/v2/store server/v3 server/wal",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.

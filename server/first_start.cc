@@ -9,6 +9,7 @@
 #include "common/sys/resolved_url.h"
 #include "common/text/hex.h"
 #include "common/version.h"
+#include "server/join/join.h"
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
 #include "server/membership/running_cluster.h"
@@ -84,7 +85,7 @@ void check_versions(const std::vector<std::string>& versions) {
   if (!is_compatible) throw std::runtime_error{"incompatible with current running cluster"};
 }
 
-datadir::FirstCluster join(const config::Config& config, const InitialCluster& cluster) {
+datadir::FirstCluster enter_existing(const config::Config& config, const InitialCluster& cluster) {
   peer::Question question{others_of(cluster, config.member.name), peer_client_options(config),
                           std::chrono::seconds{10}, 1};
   std::string failures;
@@ -114,11 +115,12 @@ datadir::FirstCluster join(const config::Config& config, const InitialCluster& c
 
 }  // namespace
 
-datadir::FirstCluster first_cluster(const config::Config& config) {
+datadir::FirstCluster first_cluster(const config::Config& config, const Log& log) {
+  if (config.join.is_given()) return join::join_cluster(config, config.join.urls, log);
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) throw std::runtime_error{cluster.error().message};
   const bool joins = config.cluster.state == config::ClusterState::existing;
-  return joins ? join(config, *cluster) : bootstrap(config, *cluster);
+  return joins ? enter_existing(config, *cluster) : bootstrap(config, *cluster);
 }
 
 void check_restored_member(const config::Config& config, const datadir::DataDir& data) {

@@ -8,7 +8,7 @@ namespace quorate {
 
 // Asks the other members first. Throws std::runtime_error, in etcd's words, if they know that this
 // member has run before. Its disk was wiped then, and it has forgotten its votes and entries.
-[[nodiscard]] datadir::FirstCluster first_cluster(const config::Config& config);
+[[nodiscard]] datadir::FirstCluster first_cluster(const config::Config& config, const Log& log);
 
 // At the first start after `snapshot restore`: throws std::runtime_error with a sentence if the
 // other members still run the cluster from before the restore. They would overwrite the restored

@@ -19,6 +19,7 @@ subdir('backup')
 subdir('net')
 subdir('http')
 subdir('peer')
+subdir('join')
 subdir('v3')
 subdir('v2/http')
 subdir('ui')
@@ -50,6 +51,7 @@ quorate = executable(
   include_directories : root_inc,
   dependencies : [
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
+    join_dep,
     metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,
   ],
   install : true,

@@ -98,16 +98,17 @@ datadir::Layout data_layout(const config::MemberConfig& member) {
   return {member.data_dir, member.wal_dir};
 }
 
-datadir::Settings data_settings(const config::Config& config) {
+datadir::Settings data_settings(const config::Config& config, const Log& log) {
   // Ask the other members before any file is created.
   std::optional<datadir::FirstCluster> first;
-  if (!datadir::has_data(data_layout(config.member))) first = first_cluster(config);
+  if (!datadir::has_data(data_layout(config.member))) first = first_cluster(config, log);
   return {.layout = data_layout(config.member),
           .wal_segment_bytes = config.storage.wal_segment_bytes,
           .syncs = !config.storage.unsafe_no_fsync,
           .is_left_alone = config.cluster.force_new_cluster,
           .readers = reader_count(config.storage),
-          .first_cluster = [&config, first] { return first ? *first : first_cluster(config); },
+          .first_cluster = [&config, first,
+                            log] { return first ? *first : first_cluster(config, log); },
           .name = config.member.name,
           .peer_urls = config.cluster.advertise_peer_urls,
           .v2_forbidden_by = config.http.forbids_v2_data() ? config.http.v2_deprecation : "",

@@ -19,6 +19,6 @@ namespace quorate {
                                              const wal::Identity& identity);
 [[nodiscard]] datadir::Layout data_layout(const config::MemberConfig& member);
 // `config` must outlive the settings.
-[[nodiscard]] datadir::Settings data_settings(const config::Config& config);
+[[nodiscard]] datadir::Settings data_settings(const config::Config& config, const Log& log);
 
 }  // namespace quorate

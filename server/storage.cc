@@ -14,8 +14,8 @@ datadir::DataDir open_data(Runtime& runtime) {
   // Converting a large database of etcd can take longer than systemd waits for a start.
   const bool converts = datadir::etcd::has_etcd_data(data_layout(runtime.config.member));
   const std::jthread extension = converts ? extend_start_timeout() : std::jthread{};
-  datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config), runtime.loop,
-                                                 runtime.clock, runtime.log);
+  datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config, runtime.log),
+                                                 runtime.loop, runtime.clock, runtime.log);
   check_restored_member(runtime.config, data);
   return data;
 }

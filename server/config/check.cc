@@ -8,6 +8,7 @@
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "server/config/config_error.h"
+#include "server/config/join_settings.h"
 
 namespace quorate::config {
 namespace {
@@ -160,6 +161,7 @@ void check_tls_versions(TlsPolicy& policy) {
 
 void check(Config& c, const Log& log) {
   check_addresses(c);
+  check_join(c);
   check_bootstrap(c);
   check_times(c);
   if (c.cluster.advertise_client_urls.empty()) {

@@ -32,6 +32,23 @@ struct ClusterConfig {
   bool force_new_cluster = false;
 };
 
+// Entering a cluster through its client URLs. A member that already has a log ignores these
+// settings. With --join, ClusterConfig::initial_cluster is empty.
+struct JoinConfig {
+  std::vector<std::string> addresses;  // --join, as typed: a scheme and a port may be missing
+  std::vector<Url> urls;               // from `addresses`, by load(); each has a port
+  std::string user;                    // --join-user: "name" or "name:password"
+  std::string password;                // --join-password
+  std::string password_file;           // --join-password-file
+  // --join-cacert, --join-cert, --join-key. load() fills in the member's own files for clients.
+  std::string cacert;
+  std::string cert;
+  std::string key;
+  std::int64_t bootstrap_expect = 0;  // 0 = never found a cluster
+
+  [[nodiscard]] bool is_given() const { return !addresses.empty(); }
+};
+
 // Finding the other members through a discovery service or DNS. At most one of endpoints, srv and
 // url is set, and then ClusterConfig::initial_cluster is not.
 struct DiscoveryConfig {

@@ -17,6 +17,7 @@ namespace quorate::config {
 struct Config {
   MemberConfig member;
   ClusterConfig cluster;
+  JoinConfig join;
   DiscoveryConfig discovery;
   RaftConfig raft;
 

@@ -7,6 +7,7 @@
 
 #include "common/ensure.h"
 #include "common/text/go_text.h"
+#include "server/config/join_settings.h"
 
 namespace quorate::config {
 namespace {
@@ -140,12 +141,16 @@ void drop_defaults(Config& c, const FlagSet& flags, Source source) {
   if (c.http.deprecates_v2() && !c.http.is_v2_flag_given) c.http.enable_v2 = false;
   const bool discovers = !c.discovery.srv.empty() || !c.discovery.srv_name.empty() ||
                          !c.discovery.endpoints.empty() || !c.discovery.url.empty();
-  if (discovers && !flags.is_set("initial-cluster")) c.cluster.initial_cluster.clear();
+  derive_join_addresses(c, flags);
+  if ((discovers || c.join.is_given()) && !flags.is_set("initial-cluster"))
+    c.cluster.initial_cluster.clear();
 }
 
 void fill_defaults(Config& c, const std::function<Result<std::string>()>& default_host,
                    const Log& log) {
-  use_default_host(c, default_host(), log);
+  const auto host = default_host();
+  fill_join_defaults(c, host);
+  use_default_host(c, host, log);
   if (c.member.name != kDefaultName && c.cluster.initial_cluster == default_cluster()) {
     c.cluster.initial_cluster = cluster_of_one(c, c.member.name);
   }

@@ -15,6 +15,7 @@
 #include "server/config/flags/flag_set.h"
 #include "server/config/flags/help.h"
 #include "server/config/flags/old_flags.h"
+#include "server/config/join_settings.h"
 #include "server/config/no_effect.h"
 #include "server/config/start_lines.h"
 
@@ -157,6 +158,7 @@ void check_against_machine(Config& config, DataState data, const Surroundings& a
                            const Log& log) {
   check_start(config, log);
   if (data == DataState::present) return;  // the data directory defines the members
+  if (config.join.is_given()) return check_first_join(config);
   const ResolveUrl resolve = patient(around.resolve, log);
   if (!config.discovery.srv.empty()) {
     auto found = find_initial_cluster(config, around.look_up_service, resolve, log);

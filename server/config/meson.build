@@ -15,6 +15,7 @@ config_lib = static_library(
   'flags/flags.cc',
   'flags/help.cc',
   'initial_cluster.cc',
+  'join_settings.cc',
   'load.cc',
   'machine.cc',
   'flags/nearest.cc',

@@ -82,6 +82,27 @@ Flags cluster_flags(Config& c) {
   };
 }
 
+Flags join_flags(Config& c) {
+  constexpr Group g = Group::cluster;
+  JoinConfig& j = c.join;
+  return {
+      {"join", StringList{&j.addresses},
+       "Client URLs of a cluster to join, as URL or host:port. Ignored once the member has data.",
+       g},
+      {"join-user", &j.user, "User with the root role for --join, or user:password.", g},
+      {"join-password", &j.password, "Password of --join-user.", g},
+      {"join-password-file", &j.password_file, "File with the password of --join-user.", g},
+      {"join-cacert", &j.cacert,
+       "CA file for verifying the members at --join; empty means --trusted-ca-file.", g},
+      {"join-cert", &j.cert,
+       "Client certificate file for --join; empty means --client-cert-file or --cert-file.", g},
+      {"join-key", &j.key, "Private key file for --join-cert.", g},
+      {"bootstrap-expect", &j.bootstrap_expect,
+       "Found a new cluster once this many members have found each other at --join; 0 means never.",
+       g},
+  };
+}
+
 Flags discovery_flags(Config& c) {
   constexpr Group g = Group::discovery;
   DiscoveryConfig& d = c.discovery;
@@ -443,9 +464,9 @@ Flags old_flags(Config& c) {
 std::vector<Flag> flag_table(Config& config) {
   Flags all;
   for (const auto part :
-       {member_flags, cluster_flags, discovery_flags, limit_flags, storage_flags, client_tls_flags,
-        peer_tls_flags, security_flags, auth_flags, monitoring_flags, logging_flags, tracing_flags,
-        unsafe_flags, gate_flags, old_flags}) {
+       {member_flags, cluster_flags, join_flags, discovery_flags, limit_flags, storage_flags,
+        client_tls_flags, peer_tls_flags, security_flags, auth_flags, monitoring_flags,
+        logging_flags, tracing_flags, unsafe_flags, gate_flags, old_flags}) {
     Flags flags = part(config);
     std::move(flags.begin(), flags.end(), std::back_inserter(all));
   }

@@ -1,0 +1,26 @@
+// The settings of --join: their checks, and the values that follow from them.
+#pragma once
+
+#include <string>
+
+#include "common/result.h"
+#include "server/config/config.h"
+#include "server/config/flags/flag_set.h"
+
+namespace quorate::config {
+
+// With --join, one flag for peers and one for clients are enough: the member advertises the URLs
+// that it listens on, or listens on those that it advertises.
+void derive_join_addresses(Config& config, const FlagSet& flags);
+
+// Parses the addresses into JoinConfig::urls. Throws ConfigError for settings that contradict
+// --join or need it.
+void check_join(Config& config);
+
+// Advertises `default_host` in place of 0.0.0.0, and fills in the certificate files.
+void fill_join_defaults(Config& config, const Result<std::string>& default_host);
+
+// The checks for a member without data. Throws ConfigError.
+void check_first_join(const Config& config);
+
+}  // namespace quorate::config

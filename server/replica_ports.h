@@ -89,11 +89,17 @@ class LoopTasks final : public replica::TaskPort {
     halted_ = sentence;
     loop_.stop();
   }
+  void halt_damaged(const std::string& sentence) override {
+    is_damaged_ = true;
+    halt(sentence);
+  }
+  [[nodiscard]] bool is_damaged() const { return is_damaged_; }
   // Why the replica has stopped the loop, if it has.
   [[nodiscard]] const std::optional<std::string>& halted() const { return halted_; }
 
  private:
   std::optional<std::string> halted_;
+  bool is_damaged_ = false;
   net::Loop& loop_;
 };
 

@@ -53,11 +53,17 @@ struct Backend::State {
 
   // Runs on a reader's thread.
   template <class Response, class Ask>
-  static Result<Response> guarded_read(Ask&& ask) {
+  Result<Response> guarded_read(Ask&& ask) {
     try {
       return ask();
     } catch (const SqliteError& error) {
-      return Error{Code::data_loss, std::string{"reading the table failed: "} + error.what()};
+      const std::string sentence = std::string{"reading the table failed: "} + error.what();
+      if (error.cause() == SqliteError::Cause::damaged) {
+        executor.post([this, sentence] {
+          if (on_damage) on_damage(sentence, FoundBy::read);
+        });
+      }
+      return Error{Code::data_loss, sentence};
     }
   }
 
@@ -65,6 +71,7 @@ struct Backend::State {
   std::string path;
   bool is_replacing = false;  // from take_over() until its `done`
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
+  std::function<void(const std::string&, FoundBy)> on_damage;
   WriterThread writer;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
   Disposer disposer;  // snapshots close their connections before the writer's, too
@@ -130,6 +137,13 @@ void Backend::on_checkpoint(std::function<void(const replica::BackendWritten&)> 
 
 void Backend::on_commit(std::function<void(const replica::BackendWritten&)> callback) {
   state_->writer.on_commit(std::move(callback));
+}
+
+void Backend::on_damage(std::function<void(const std::string&, FoundBy)> callback) {
+  state_->on_damage = callback;
+  state_->writer.on_damage([callback = std::move(callback)](const std::string& sentence) {
+    callback(sentence, FoundBy::write);
+  });
 }
 
 void Backend::write(replica::BackendBatch batch,

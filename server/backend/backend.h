@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -54,6 +55,11 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
 
   // Called on the main thread once for every transaction, before its batches' callbacks.
   void on_commit(std::function<void(const replica::BackendWritten&)> callback);
+
+  // Called on the main thread whenever a read or a write finds the file damaged. A read then fails.
+  // After a write, the backend writes nothing more; without this callback it ends the process.
+  enum class FoundBy : std::uint8_t { read, write };
+  void on_damage(std::function<void(const std::string& sentence, FoundBy)> callback);
 
   void write(replica::BackendBatch batch,
              Callback<void(const replica::BackendWritten&)> written) override;

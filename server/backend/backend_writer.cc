@@ -134,8 +134,9 @@ void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take) {
     // A lease must not hold a deleted key, whatever the file says.
     if (fields.kind == mvcc::RowKind::put) fields.lease = LeaseId{all.column(6)};
     const auto refuse = [&](const char* what) {
-      throw SqliteError{database_.path() + " is damaged: row " +
-                        std::to_string(fields.number.value()) + what};
+      throw SqliteError{
+          database_.path() + " is damaged: row " + std::to_string(fields.number.value()) + what,
+          SqliteError::Cause::damaged};
     };
     if (fields.number <= last || fields.revision <= newest) {
       refuse(" is older than the one before it");

@@ -67,7 +67,8 @@ void RowInsert::add_run(std::span<const mvcc::StoredRow> rows) {
   }
   run_.run();
   if (sqlite3_last_insert_rowid(database_.handle()) != rows.back().fields.number.value()) {
-    throw SqliteError{database_.path() + " has rows that this server did not write"};
+    throw SqliteError{database_.path() + " has rows that this server did not write",
+                      SqliteError::Cause::damaged};
   }
 }
 

@@ -33,7 +33,8 @@ std::size_t list_length(std::span<const RowNumber> numbers) {
 }
 
 [[noreturn]] void refuse_missing(RowNumber row) {
-  throw SqliteError{"row " + std::to_string(row.value()) + " is missing in the table"};
+  throw SqliteError{"row " + std::to_string(row.value()) + " is missing in the table",
+                    SqliteError::Cause::damaged};
 }
 
 }  // namespace

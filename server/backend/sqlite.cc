@@ -25,6 +25,9 @@ SqliteError::Cause cause_of(int code) {
       return SqliteError::Cause::busy;
     case SQLITE_FULL:
       return SqliteError::Cause::full;
+    case SQLITE_CORRUPT:
+    case SQLITE_NOTADB:
+      return SqliteError::Cause::damaged;
     default:
       return SqliteError::Cause::other;
   }

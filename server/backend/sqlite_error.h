@@ -11,8 +11,9 @@ namespace quorate::backend {
 class SqliteError : public std::runtime_error {
  public:
   enum class Cause : std::uint8_t {
-    busy,  // another process holds a lock; a retry may succeed
-    full,  // the disk is full; a retry may succeed
+    busy,     // another process holds a lock; a retry may succeed
+    full,     // the disk is full; a retry may succeed
+    damaged,  // the file holds what this server cannot have written
     other,
   };
   explicit SqliteError(const std::string& sentence, Cause cause = Cause::other)

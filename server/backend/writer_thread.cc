@@ -112,6 +112,11 @@ void WriterThread::defragment() {
   });
 }
 
+void WriterThread::on_damage(std::function<void(const std::string&)> callback) {
+  thread_.post(
+      [this, callback = std::move(callback)]() mutable { on_damage_ = std::move(callback); });
+}
+
 void WriterThread::tick() {
   const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
   // After a long idle time little work is left, and waking the thread costs as much as the work.
@@ -133,8 +138,14 @@ bool WriterThread::insist(Work&& work) {
       if (failures > 0) log_.info("the table can be written again");
       return true;
     } catch (const SqliteError& error) {
-      if (error.cause() == SqliteError::Cause::other) {
-        stop_process(std::string{"writing the table failed: "} + error.what());
+      const std::string sentence = std::string{"writing the table failed: "} + error.what();
+      if (error.cause() == SqliteError::Cause::other) stop_process(sentence);
+      if (error.cause() == SqliteError::Cause::damaged) {
+        if (!on_damage_) stop_process(sentence);
+        has_given_up_ = true;
+        log_.error("the table is damaged; it is not written any more", {{"error", error.what()}});
+        executor_.post([tell = on_damage_, sentence] { tell(sentence); });
+        return false;
       }
       has_given_up_ = is_closing_;
       if (!has_given_up_) wait_after(error, failures);
@@ -201,6 +212,7 @@ void WriterThread::warn_of_reader() {
 }
 
 void WriterThread::keep_house(Pace pace) {
+  if (has_given_up_) return;
   reserve_.keep();
   writer_->tick(pace);
   insist([&] {

@@ -59,6 +59,7 @@ class WriterThread {
   void on_checkpoint(Told callback) { on_checkpoint_ = std::move(callback); }
   void on_commit(Told callback) { on_commit_ = std::move(callback); }
   void on_defragmented(Took callback) { on_defragmented_ = std::move(callback); }
+  void on_damage(std::function<void(const std::string&)> callback);
 
  private:
   struct Waiting {
@@ -76,7 +77,7 @@ class WriterThread {
 
   // ---- The writer's side
   template <class Work>
-  bool insist(Work&& work);  // retries; false if it gave up while closing
+  bool insist(Work&& work);  // retries; false if it gave up
   void wait_after(const SqliteError& error, int failures);
   void write_waiting();
   void replace(const std::string& path);
@@ -95,9 +96,10 @@ class WriterThread {
   std::string path_;
   StartReserve reserve_;  // before the writer, which may need the space to open the backend
   std::optional<BackendWriter> writer_;  // empty only while the file is replaced
-  bool has_given_up_ = false;            // the writer's side; set only while closing
+  bool has_given_up_ = false;            // the writer's side; while closing, or after damage
   bool is_giving_back_ = false;          // the writer's side
-  std::size_t write_ahead_warned_ = 0;   // the writer's side; the size at the last warning
+  std::function<void(const std::string&)> on_damage_;  // the writer's side
+  std::size_t write_ahead_warned_ = 0;  // the writer's side; the size at the last warning
 
   // Guards `waiting_`, which the main thread fills while the writer writes. With a queue of tasks
   // instead, each batch would become its own transaction.

@@ -10,6 +10,7 @@
 #include "server/backend/sqlite_error.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
+#include "server/datadir/damage.h"
 #include "server/datadir/etcd/take_over.h"
 #include "server/datadir/forced_files.h"
 #include "server/datadir/ignored_flags.h"
@@ -32,13 +33,14 @@ namespace {
   refuse(sentence + std::string{kReplaceAdvice});
 }
 
-void insist_on(const Status& checked) {
-  if (!checked) refuse_files(checked.error().message);
+[[noreturn]] void refuse_damaged(const std::string& sentence) {
+  throw Damage{sentence, kReplaceAdvice};
 }
 
 // Replacing the member does not help with a full disk or a lock, so these errors get no advice.
 [[noreturn]] void refuse_backend(const backend::SqliteError& error) {
   if (error.cause() == backend::SqliteError::Cause::other) refuse_files(error.what());
+  if (error.cause() == backend::SqliteError::Cause::damaged) refuse_damaged(error.what());
   throw error;
 }
 
@@ -152,18 +154,26 @@ class Opening {
     take_received(out_.raft.start_index, out_.raft.start_term);
     std::error_code error;
     if (out_.raft.start_index != Index{} && !fs::exists(paths_.backend, error)) {
-      refuse_files("the log in " + paths_.wal.string() + " begins behind entry " +
-                   std::to_string(out_.raft.start_index.value()) + ", but " +
-                   paths_.backend.string() + " with what came before is missing");
+      refuse_mismatch("the log in " + paths_.wal.string() + " begins behind entry " +
+                      std::to_string(out_.raft.start_index.value()) + ", but " +
+                      paths_.backend.string() + " with what came before is missing");
     }
     open_backend();
     load_state();
     remove_all_received(paths_);
   }
 
+  // If the log lies elsewhere, a wrong --wal-dir or a missing mount explains this without damage.
+  [[noreturn]] void refuse_mismatch(const std::string& sentence) const {
+    if (!lies_in(paths_.wal, paths_.member)) refuse_files(sentence);
+    refuse_damaged(sentence);
+  }
+
   void open_log() {
     auto opened = wal::Wal::open(surroundings(), wal_options());
-    if (!opened && opened.error().code == Code::data_loss) refuse_files(opened.error().message);
+    const Code code = opened ? Code::ok : opened.error().code;
+    if (code == Code::data_loss) refuse_damaged(opened.error().message);
+    if (code == Code::unimplemented) refuse_files(opened.error().message);
     if (!opened) refuse(opened.error().message);
     out_.wal = std::move(opened->wal);
     auto& contents = opened->contents;
@@ -174,7 +184,8 @@ class Opening {
     out_.raft.entries = std::move(contents.entries);
     is_begun_ = contents.is_begun;
     has_log_dir_alone_ = contents.ignored_files.empty();
-    insist_on(check_log(paths_, out_.raft));
+    const Status sound = check_log(paths_, out_.raft);
+    if (!sound) refuse_damaged(sound.error().message);
   }
 
   void load_state() {
@@ -182,7 +193,8 @@ class Opening {
     out_.raft.applied = loaded.applied;
     check_cluster();
     if (!is_begun_ && loaded.applied == Index{}) return begin_again();
-    insist_on(check_continuation(paths_, out_.raft, loaded.term));
+    const Status continued = check_continuation(paths_, out_.raft, loaded.term);
+    if (!continued) refuse_mismatch(continued.error().message);
     const Roster roster = checked_roster(loaded.buckets);
     out_.raft.conf = roster.conf;
     check_v2_content();
@@ -205,8 +217,9 @@ class Opening {
   Roster checked_roster(const std::vector<replica::BucketChange>& buckets) const {
     auto roster = read_roster(out_.raft, buckets);
     const Status sound = roster ? check_buckets(buckets) : Status{roster.error()};
-    if (!sound) refuse_files(paths_.backend.string() + " is damaged: " + sound.error().message);
-    insist_on(check_founders(paths_, out_.raft, *roster));
+    if (!sound) refuse_damaged(paths_.backend.string() + " is damaged: " + sound.error().message);
+    const Status founded = check_founders(paths_, out_.raft, *roster);
+    if (!founded) refuse_files(founded.error().message);
     return std::move(*roster);
   }
 
@@ -347,6 +360,7 @@ replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend)
     try {
       backend.load_rows(take);
     } catch (const backend::SqliteError& error) {
+      if (error.cause() == backend::SqliteError::Cause::damaged) refuse_damaged(error.what());
       throw backend::SqliteError{error.what() + std::string{kReplaceAdvice}, error.cause()};
     }
   };

@@ -54,7 +54,8 @@ struct DataDir {
 // Converts a loaded backend into the state that a replica restores.
 [[nodiscard]] replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend);
 
-// Throws std::runtime_error with a message that says what to do. Existing data is then untouched.
+// Throws Damage (damage.h) or another std::runtime_error, with a message that says what to do.
+// Existing data is then untouched.
 [[nodiscard]] DataDir open_data_dir(const Settings& settings, Executor& executor,
                                     const Clock& clock, const Log& log);
 

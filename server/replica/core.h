@@ -46,6 +46,9 @@ class Lifecycle {
   void halt(const std::string& sentence) {
     if (!std::exchange(is_halted_, true)) tasks_.halt(sentence);
   }
+  void halt_damaged(const std::string& sentence) {
+    if (!std::exchange(is_halted_, true)) tasks_.halt_damaged(sentence);
+  }
 
   [[nodiscard]] bool is_serving() const { return is_serving_; }
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }

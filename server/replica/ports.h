@@ -140,6 +140,8 @@ class TaskPort {
   // The member cannot go on, and its process has to end. The sentence tells the operator why, and
   // what to do.
   virtual void halt(const std::string& sentence) { stop_process(sentence); }
+  // The same, because a majority of the voters has another history than this member.
+  virtual void halt_damaged(const std::string& sentence) { halt(sentence); }
 };
 
 }  // namespace quorate::replica

@@ -78,7 +78,7 @@ bool HistoryCheck::decide(const Tally& tally) {
   if (tally.same >= tally.majority() || is_unopposed || has_plurality) {
     pass(tally);
   } else if (is_outvoted || is_complete) {
-    fail();
+    fail(tally);
   }
   return !passed_;
 }
@@ -95,16 +95,19 @@ void HistoryCheck::pass(const Tally& tally) {
   std::exchange(passed_, nullptr)();
 }
 
-void HistoryCheck::fail() {
+void HistoryCheck::fail(const Tally& tally) {
   passed_ = nullptr;
-  core_.lifecycle.halt(
+  const std::string sentence =
       "found data inconsistency with peers: the history of this member differs from that of " +
       join_commas(names_at(Step::different)) +
       ". Either the members were not restored from the same snapshot, or a data directory is "
       "damaged. If the data of the others is right: " +
       std::string{kHowToReplaceMember} +
       ". If the data of this member is right: stop all members, and restore all from the same "
-      "snapshot. --experimental-initial-corrupt-check=false skips this check");
+      "snapshot. --experimental-initial-corrupt-check=false skips this check";
+  // Without a majority against this member, the others may be the damaged ones.
+  if (tally.different < tally.majority()) return core_.lifecycle.halt(sentence);
+  core_.lifecycle.halt_damaged(sentence);
 }
 
 std::vector<std::string> HistoryCheck::names_at(Step step) const {

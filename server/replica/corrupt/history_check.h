@@ -74,7 +74,7 @@ class HistoryCheck {
   [[nodiscard]] Voter* find(MemberId id, RequestId attempt);
   [[nodiscard]] std::vector<std::string> names_at(Step step) const;
   void pass(const Tally& tally);
-  void fail();
+  void fail(const Tally& tally);
 
   Core core_;
   KvHasher& hasher_;

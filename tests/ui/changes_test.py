@@ -84,7 +84,7 @@ class Changes(ConsoleCase):
         self.put("key", b"second\xff")
         self.agree("Delete 1 key")
         self.tab.sees(".problem", "Nothing was deleted")
-        self.tab.press("Escape")
+        self.tab.dismiss()
         self.tab.sees(".change", "Changed")
         self.tab.click("Delete")
         self.agree("Delete 1 key")

@@ -62,7 +62,8 @@ class Login(ConsoleCase):
         self.tab.press("Enter")
         self.agree("Create 1 key")
         self.tab.sees(".problem", "Your roles do not allow this")
-        self.tab.press("Escape", "Escape")
+        self.tab.dismiss()
+        self.tab.dismiss()
         self.assertIsNone(self.value("vault/mine"))
 
         self.open("keys", key="vault/secret", tab="history")

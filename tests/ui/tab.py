@@ -122,6 +122,14 @@ class Tab:
             self.send("Input.dispatchKeyEvent", type="keyDown", text=text, **event)
             self.send("Input.dispatchKeyEvent", type="keyUp", **event)
 
+    def dismiss(self):
+        """Closes the uppermost dialog with Escape. A dialog ignores the key while it is busy."""
+        count = "document.querySelectorAll('dialog').length"
+        self.wait("the dialog is idle", lambda: not self.texts("[aria-busy=true]"))
+        before = self.run(count)
+        self.press("Escape")
+        self.wait("the dialog closes", lambda: self.run(count) < before)
+
     def type(self, text):
         self.send("Input.insertText", text=text)
 

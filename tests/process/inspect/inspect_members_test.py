@@ -109,7 +109,7 @@ class ClusterTest(InspectCase):
     def test_usages_under_way_meet_a_snapshot_and_a_stop(self):
         members = self.cluster("abc", "--max-txn-ops=20000", "--snapshot-catchup-entries=10")
         leader = leader_of(members)
-        follower = next(member for member in members if member is not leader)
+        follower, successor = (member for member in members if member is not leader)
         at_leader, at_follower = self.caller(leader), self.caller(follower)
         at_leader.put_all([b"k/%05d" % number for number in range(10000)], b"v")
         total = {"key": b"k/", "keys": 10000, "bytes": 80000}
@@ -121,8 +121,9 @@ class ClusterTest(InspectCase):
 
         calls = begin_usages()
         follower.process.send_signal(signal.SIGSTOP)
-        wait_for("the leader misses the member",
-                 lambda: not views_of(at_leader)[follower.name].get("connected"))
+        # A leader keeps its log for a follower that it was streaming to. A new leader does not.
+        at_leader.call("Maintenance/MoveLeader", targetID=successor.id())
+        at_leader = self.caller(successor)
         for _ in range(50):  # the leader trims its log in steps of a thousand entries
             for call in [at_leader.begin("KV/Put", key=b"other") for _ in range(50)]:
                 call.result()

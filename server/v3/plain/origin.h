@@ -3,10 +3,8 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
-#include <string>
 
-#include "server/net/headers.h"
+#include "server/http/policy.h"
 
 namespace quorate::v3::plain {
 
@@ -14,9 +12,10 @@ enum class Sender : std::uint8_t {
   direct,        // a program, the address bar, or a page of the server's own origin
   named_origin,  // a page whose origin is in --cors
   other_site,
+  unknown_host,  // a browser that reaches the server by a name that any site could own
 };
 
-// `origins` is --cors. Its "*" names no origin.
-[[nodiscard]] Sender sender_of(const net::Headers& headers, std::span<const std::string> origins);
+// The "*" of --cors names no origin, and that of --host-whitelist no host.
+[[nodiscard]] Sender sender_of(const net::RequestHead& head, const http::Policy& policy);
 
 }  // namespace quorate::v3::plain

@@ -67,7 +67,7 @@ class Preflight final : public net::Responder {
 
 net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& policy,
                              const net::RequestHead& head, net::ExchangePtr exchange) {
-  const Sender sender = sender_of(*head.headers, policy.origins);
+  const Sender sender = sender_of(head, policy);
   Response response{std::move(exchange), head, sender};
   const auto refuse = [&](int status, std::string message) -> net::ResponderPtr {
     return new Refusal{
@@ -78,6 +78,11 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
   }
   if (sender == Sender::other_site) {
     return refuse(403, "a page from another site may use /kv/ only if --cors names its origin");
+  }
+  if (sender == Sender::unknown_host) {
+    return refuse(403,
+                  "without TLS, a browser may use /kv/ only at an IP address, at localhost, or at "
+                  "a name in --host-whitelist");
   }
   if (head.method == "OPTIONS") return new Preflight{std::move(response)};
   const auto verb = verb_of(head.method);

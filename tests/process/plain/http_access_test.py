@@ -221,6 +221,19 @@ class BrowserTest(MemberCase):
                        "https://app.test.other.test", "http://tool.test", "http://tool.test:80"):
             self.check_refused(member, origin=origin)
 
+    def test_a_browser_needs_a_host_that_no_site_can_own(self):
+        member = self.single("--host-whitelist=*,db.test")
+        put(member, "/kv/a/1", b"kept")
+        for browser in ({"accept_language": ""}, {"user_agent": "Mozilla/5.0 Gecko/20100101"}):
+            self.check_refused(member, host="rebound.test:2379", **browser)
+            self.check_refused(member, host="127.0.0.1.rebound.test", **browser)
+            for host in ("127.0.0.1:2379", "[::1]:2379", "localhost", "db.test:2379"):
+                reply = request(member, "GET", "/kv/a/1", host=host, **browser)
+                self.assertEqual(reply.body, b"kept")
+        for program in ({}, {"accept_language": "*", "sec_fetch_mode": "cors"}):
+            self.assertEqual(request(member, "GET", "/kv/a/1", host="any.test", **program).body,
+                             b"kept")
+
     def test_the_host_whitelist_holds(self):
         member = self.single("--host-whitelist=127.0.0.1")
         put(member, "/kv/a", b"1")

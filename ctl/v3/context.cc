@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,7 +11,6 @@
 #include "common/text/typed_path.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
-#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
@@ -31,14 +31,14 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   ENSURE(top != nullptr);
   Context context{invocation, top->global_flags(), *this};
   auto done = run(context, args);
-  if (done || !may_lack_quorum(done.error().text)) return done;
+  // Scripts match etcdctl's errors, so only a person is told the cause.
+  if (done || !is_terminal(STDERR_FILENO) || !may_lack_quorum(done.error().text)) return done;
   const auto config = context.client_config();
   const std::string cause = config ? find_cause(context.loop(), *config) : "";
   if (cause.empty()) return done;
-  // The error's own line stays as it is, and last, because scripts match it.
-  invocation.err << cause << '\n';
   Failure failure = done.error();
-  if (wants_hints()) failure.after += "`" + top->name() + " status` says what to do.\n";
+  failure.text = cause;
+  failure.after += "`" + top->name() + " status` says what to do.\n";
   return failure;
 }
 

@@ -5,6 +5,7 @@
 """
 
 import json
+import os
 
 from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, wait_for
 
@@ -36,6 +37,14 @@ class OneMember(ClusterCase):
             self.assertEqual(json.loads(self.ctl(*words, "-w", "json"))["count"], count)
             self.assertIn(f'"Count" : {count}\n', self.ctl(*words, "-w", "fields"))
             self.assertRegex(self.ctl(*words, "-w", "table"), rf"(?s)COUNT.*\| +{count} \|")
+            script = os.path.join(self.directory, "count.txn")
+            with open(script, "w", encoding="utf-8") as file:
+                file.write(f"\nget none\nget {prefix} --prefix --count-only\n")
+            words = (self.at, "txn", "--file", script)
+            self.assertEqual(self.ctl(*words), f"SUCCESS\n\n\n{count}\n")
+            responses = json.loads(self.ctl(*words, "-w", "json"))["responses"]
+            counts = [each["Response"]["response_range"].get("count") for each in responses]
+            self.assertEqual(counts, [None, count])
 
     def test_hints_show_on_a_terminal_only(self):
         self.server.put("app/a", "v")

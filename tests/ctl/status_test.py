@@ -75,9 +75,10 @@ class OfBothServers:
         self.assertIn("No leader: 2 of 3 members are unreachable.", self.text)
         self.assertIn(f"Bring back {first.name} or {second.name}.", self.text)
         self.ctl(at, "--command-timeout=300ms", "get", "key", status=1)
-        cause, error = self.stderr.splitlines()
-        self.assertEqual(error, "Error: context deadline exceeded")
-        self.assertIn(self.cause.format(first.name, second.name), cause)
+        self.assertEqual(self.stderr, "Error: context deadline exceeded\n")
+        seen = self.on_terminal(at, "--command-timeout=300ms", "get", "key")
+        self.assertIn("Error: " + self.cause.format(first.name, second.name), seen)
+        self.assertNotIn("deadline", seen)
 
         leader.kill()
         self.report(at, kinds=["unreachable"], status=2)

@@ -1,5 +1,4 @@
 #include <optional>
-#include <sstream>
 
 #include <fmt/format.h>
 
@@ -74,12 +73,8 @@ Outcome<> Get::print_count(Context& context, const pb::RangeResponse& response) 
     context.out() << count << '\n';
   } else if (format == OutputFormat::table) {
     context.out() << draw(Table{{"count"}, {{count}}});
-  } else if (format == OutputFormat::json && response.count() == 0) {
-    // The printer leaves out a zero, but here it is the result.
-    std::ostringstream json;
-    (void)(*context.flags().output.printer(json, context.err()))->get(response);
-    context.out() << json.str().substr(0, json.str().rfind('}')) << ",\"count\":0}\n";
   } else {
+    context.printer().show_counts({true});
     return context.printer().get(response);
   }
   return {};

@@ -3,6 +3,7 @@
 #include <sstream>
 #include <unistd.h>
 
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/commands/commands.h"
@@ -33,6 +34,12 @@ Outcome<> read_txn_file(const std::string& path, std::ostream& err, pb::TxnReque
   }
   request = std::move(*parsed);
   return {};
+}
+
+std::vector<bool> counts_among(const google::protobuf::RepeatedPtrField<pb::RequestOp>& requests) {
+  std::vector<bool> is_count;
+  for (const pb::RequestOp& op : requests) is_count.push_back(op.request_range().count_only());
+  return is_count;
 }
 
 class Txn final : public ClientCommand {
@@ -71,7 +78,11 @@ class Txn final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("txn command does not accept argument");
+    if (!args.empty()) {
+      Failure failure = bad_args("txn command does not accept argument");
+      if (wants_hints()) failure.after = "To read the transaction from a file, use --file.\n";
+      return failure;
+    }
     const bool has_file = find_flag("--file")->was_given;
     if (has_file && is_interactive_) return bad_args("choose one of --file and --interactive");
     const auto client = context.connect();
@@ -83,9 +94,13 @@ class Txn final : public ClientCommand {
     const auto response =
         (*client)->call<pb::TxnResponse>("/etcdserverpb.KV/Txn", request, std::nullopt);
     if (!response) return Failure{kExitError, error_text(response.error())};
-    if (!has_file) return context.printer().txn(*response);
-    const auto text = printed_text(context.flags().output, context.err(),
-                                   [&](Printer& printer) { return printer.txn(*response); });
+    const auto print = [&](Printer& printer) {
+      printer.show_counts(
+          counts_among(response->succeeded() ? request.success() : request.failure()));
+      return printer.txn(*response);
+    };
+    if (!has_file) return print(context.printer());
+    const auto text = printed_text(context.flags().output, context.err(), print);
     if (!text) return text.error();
     context.out() << *text;
     return {};

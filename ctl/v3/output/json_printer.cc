@@ -40,7 +40,6 @@ void write(JsonWriter& json, const mvccpb::KeyValue& kv) {
   json.end_object();
 }
 
-void write(JsonWriter& json, const pb::ResponseOp& op);
 void write(JsonWriter& json, const pb::AlarmMember& alarm);
 void write(JsonWriter& json, const authpb::Permission& permission);
 
@@ -53,12 +52,17 @@ void write_list(JsonWriter& json, std::string_view name, const Messages& list) {
   json.end_array();
 }
 
-void write(JsonWriter& json, const pb::RangeResponse& r) {
+// Like etcdctl, leaves out a count of zero, unless the count is all that the user asked for.
+void write(JsonWriter& json, const pb::RangeResponse& r, bool is_count = false) {
   json.begin_object();
   header_of(json, r);
   write_list(json, "kvs", r.kvs());
   json.flag_unless_false("more", r.more());
   json.number_unless_zero("count", r.count());
+  if (is_count && r.count() == 0) {
+    json.key("count");
+    json.number(r.count());
+  }
   json.end_object();
 }
 
@@ -80,17 +84,17 @@ void write(JsonWriter& json, const pb::DeleteRangeResponse& r) {
   json.end_object();
 }
 
-void write(JsonWriter& json, const pb::TxnResponse& r);
+void write(JsonWriter& json, const pb::TxnResponse& r, const std::vector<bool>& is_count = {});
 
-void write(JsonWriter& json, const pb::ResponseOp& op) {
-  const auto member = [&json](const char* name, const auto& response) {
+void write(JsonWriter& json, const pb::ResponseOp& op, bool is_count) {
+  const auto member = [&json](const char* name, const auto&... response) {
     json.key(name);
-    write(json, response);
+    write(json, response...);
   };
   json.begin_object();
   json.key("Response");
   json.begin_object();
-  if (op.has_response_range()) member("response_range", op.response_range());
+  if (op.has_response_range()) member("response_range", op.response_range(), is_count);
   if (op.has_response_put()) member("response_put", op.response_put());
   if (op.has_response_delete_range()) member("response_delete_range", op.response_delete_range());
   if (op.has_response_txn()) member("response_txn", op.response_txn());
@@ -98,11 +102,19 @@ void write(JsonWriter& json, const pb::ResponseOp& op) {
   json.end_object();
 }
 
-void write(JsonWriter& json, const pb::TxnResponse& r) {
+void write(JsonWriter& json, const pb::TxnResponse& r, const std::vector<bool>& is_count) {
   json.begin_object();
   header_of(json, r);
   json.flag_unless_false("succeeded", r.succeeded());
-  write_list(json, "responses", r.responses());
+  if (!r.responses().empty()) {
+    json.key("responses");
+    json.begin_array();
+    std::size_t place = 0;
+    for (const pb::ResponseOp& op : r.responses()) {
+      write(json, op, place < is_count.size() && is_count[place++]);
+    }
+    json.end_array();
+  }
   json.end_object();
 }
 
@@ -275,11 +287,14 @@ class JsonPrinter final : public Printer {
   JsonPrinter(Hex hex, std::ostream& out) : hex_{hex}, out_{out} {}
 
   [[nodiscard]] OutputFormat format() const override { return OutputFormat::json; }
+  void show_counts(const std::vector<bool>& is_count) override { is_count_ = is_count; }
 
   Outcome<> del(const pb::DeleteRangeResponse& r) override { return show(r); }
-  Outcome<> get(const pb::RangeResponse& r) override { return show(r); }
+  Outcome<> get(const pb::RangeResponse& r) override {
+    return show(r, !is_count_.empty() && is_count_.front());
+  }
   Outcome<> put(const pb::PutResponse& r) override { return show(r); }
-  Outcome<> txn(const pb::TxnResponse& r) override { return show(r); }
+  Outcome<> txn(const pb::TxnResponse& r) override { return show(r, is_count_); }
   Outcome<> watch(const pb::WatchResponse& r) override { return show(r); }
 
   Outcome<> lease_grant(const pb::LeaseGrantResponse& r) override {
@@ -461,10 +476,10 @@ class JsonPrinter final : public Printer {
     out_ << json.text() << '\n';
     return {};
   }
-  template <class Message>
-  Outcome<> show(const Message& message) {
+  template <class... Arguments>
+  Outcome<> show(const Arguments&... arguments) {
     JsonWriter json;
-    write(json, message);
+    write(json, arguments...);
     return say(json);
   }
   template <class Members>
@@ -513,6 +528,7 @@ class JsonPrinter final : public Printer {
 
   Hex hex_;
   std::ostream& out_;
+  std::vector<bool> is_count_;
 };
 
 }  // namespace

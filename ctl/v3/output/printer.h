@@ -45,6 +45,8 @@ class Printer {
   virtual ~Printer() = default;
   [[nodiscard]] virtual OutputFormat format() const = 0;
   virtual void show_values_only() {}  // simple: leaves out the keys
+  // Says which responses of the next get or transaction are the result of `get --count-only`.
+  virtual void show_counts(const std::vector<bool>&) {}
 
   virtual Outcome<> del(const pb::DeleteRangeResponse&) { return unsupported(); }
   virtual Outcome<> get(const pb::RangeResponse&) { return unsupported(); }

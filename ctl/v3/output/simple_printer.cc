@@ -19,6 +19,7 @@ class SimplePrinter final : public Printer {
 
   [[nodiscard]] OutputFormat format() const override { return OutputFormat::simple; }
   void show_values_only() override { has_values_only_ = true; }
+  void show_counts(const std::vector<bool>& is_count) override { is_count_ = is_count; }
 
   Outcome<> del(const pb::DeleteRangeResponse& r) override {
     out_ << r.deleted() << '\n';
@@ -187,14 +188,17 @@ class SimplePrinter final : public Printer {
 
   bool is_hex_;
   bool has_values_only_ = false;
+  std::vector<bool> is_count_;
   std::ostream& out_;
   std::ostream& err_;
 };
 
 Outcome<> SimplePrinter::txn(const pb::TxnResponse& r) {
   out_ << (r.succeeded() ? "SUCCESS\n" : "FAILURE\n");
+  std::size_t place = 0;
   for (const pb::ResponseOp& op : r.responses()) {
     out_ << '\n';
+    if (place < is_count_.size() && is_count_[place++]) out_ << op.response_range().count() << '\n';
     if (op.has_response_delete_range()) (void)del(op.response_delete_range());
     if (op.has_response_put()) (void)put(op.response_put());
     if (op.has_response_range()) (void)get(op.response_range());

@@ -54,6 +54,7 @@ std::string to_json(const MemberChange& change) {
   if (!member.name.empty()) json["name"] = member.name;
   if (!member.client_urls.empty()) json["clientURLs"] = member.client_urls;
   if (member.command_level > 0) json["commandLevel"] = member.command_level;
+  if (member.auto_promote) json["autoPromote"] = true;
   if (change.is_promotion) json["isPromote"] = true;
   if (change.learners_max) json["maxLearners"] = *change.learners_max;
   return escape_html(json.dump(-1, ' ', false, Json::error_handler_t::replace));
@@ -71,6 +72,7 @@ Result<MemberChange> parse_member(std::string_view json) {
   change.member.peer_urls = strings_of(object, "peerURLs");
   change.member.client_urls = strings_of(object, "clientURLs");
   change.member.is_learner = flag_of(object, "isLearner");
+  change.member.auto_promote = flag_of(object, "autoPromote");
   change.is_promotion = flag_of(object, "isPromote");
   if (const auto most = object.find("maxLearners");
       most != object.end() && most->is_number_unsigned()) {

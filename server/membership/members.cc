@@ -65,6 +65,7 @@ Status Members::promote(MemberId id) {
   Member& member = members_[id];
   if (!member.is_learner) return not_a_learner();
   member.is_learner = false;
+  member.auto_promote = false;
   return {};
 }
 

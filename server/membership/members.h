@@ -30,11 +30,14 @@ struct Member {
   bool is_learner = false;
   // Decides only what is proposed, never what an entry does: snapshots from etcd lack it.
   unsigned command_level = 0;
+  // The leader promotes this learner once it keeps up. Like the level, the mark decides only what
+  // is proposed: etcd and earlier releases drop it.
+  bool auto_promote = false;
 
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-enum class MemberKind : std::uint8_t { voter, learner };
+enum class MemberKind : std::uint8_t { voter, learner, auto_promoted_learner };
 
 // Thread: main.
 class Members {

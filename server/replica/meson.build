@@ -28,6 +28,7 @@ replica_lib = static_library(
   'apply/apply_v2.cc',
   'apply/apply_leases.cc',
   'apply/apply_members.cc',
+  'members/auto_promotion.cc',
   'members/dialect.cc',
   'members/member_changes.cc',
   'propose/pending.cc',

@@ -104,6 +104,7 @@ process_tests = {
   'faults/stalled_disk' : {},
   'faults/v2_faults' : {'args' : with_ctl, 'timeout' : 180},
   'faults/wrong_files' : {'timeout' : 300},
+  'healing/auto_promote' : {'timeout' : 180},
   'inspect/inspect_keys' : {},
   'inspect/inspect_members' : {'timeout' : 180},
   'lifecycle/old_data' : {},

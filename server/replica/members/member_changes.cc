@@ -9,6 +9,7 @@
 #include "server/membership/reconfiguration.h"
 #include "server/replica/consensus.h"
 #include "server/replica/errors.h"
+#include "server/replica/members/auto_promotion.h"
 #include "server/replica/members/dialect.h"
 #include "server/replica/propose/proposer.h"
 
@@ -29,6 +30,14 @@ raftpb::ConfChange make_change(raftpb::ConfChangeType type,
 
 }  // namespace
 
+MemberChanges::MemberChanges(const Core& core, PeerPort& peers)
+    : core_{core},
+      peers_{peers},
+      roll_call_{core, peers},
+      auto_promotion_{std::make_unique<AutoPromotion>(core, peers, *this)} {}
+
+MemberChanges::~MemberChanges() = default;
+
 void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done) {
   core_.thread.check();
   if (core_.lifecycle.is_stopped()) return done(stopped());
@@ -36,7 +45,8 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
   membership::Member member;
   member.id = membership::added_member_id(peer_urls, core_.clock.wall());
   member.peer_urls = url_texts(peer_urls);
-  member.is_learner = kind == membership::MemberKind::learner;
+  member.is_learner = kind != membership::MemberKind::voter;
+  member.auto_promote = kind == membership::MemberKind::auto_promoted_learner;
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
     const std::size_t limit = learner_limit(core_.state, core_.config.learners_max);
@@ -200,6 +210,7 @@ void MemberChanges::respond(RequestId id, const Status& status) {
 void MemberChanges::tick() {
   roll_call_.tick();
   pending_.expire(core_.ticks.now(), timed_out());
+  auto_promotion_->tick();
 }
 
 }  // namespace quorate::replica

@@ -3,6 +3,7 @@
 // applied.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -18,13 +19,17 @@ class ConfChange;
 
 namespace quorate::replica {
 
+class AutoPromotion;
+
 // Thread: main.
 class MemberChanges {
  public:
   using Done = PendingChanges::Done;
 
-  MemberChanges(const Core& core, PeerPort& peers)
-      : core_{core}, peers_{peers}, roll_call_{core, peers} {}
+  MemberChanges(const Core& core, PeerPort& peers);
+  ~MemberChanges();
+  MemberChanges(const MemberChanges&) = delete;
+  MemberChanges& operator=(const MemberChanges&) = delete;
 
   // ---- Requests
 
@@ -41,6 +46,7 @@ class MemberChanges {
   [[nodiscard]] RequestId withdraw(RequestId call);
   // The change with this id was applied or refused; nothing happens if nobody waits for it here.
   void respond(RequestId id, const Status& status);
+  [[nodiscard]] bool is_busy() const { return pending_.size() > 0; }
   void tick();
   void stop(const Error& error) { pending_.fail_all(error); }
 
@@ -58,6 +64,7 @@ class MemberChanges {
   PeerPort& peers_;
   RollCall roll_call_;
   PendingChanges pending_;
+  std::unique_ptr<AutoPromotion> auto_promotion_;
 };
 
 }  // namespace quorate::replica

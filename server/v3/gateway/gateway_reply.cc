@@ -21,6 +21,8 @@ CallContext gateway_context(const net::RequestHead& head) {
   if (context.token.empty()) context.token = head.headers->find("authorization");
   if (context.token.empty()) context.token = head.headers->find("grpc-metadata-authorization");
   context.needs_leader = head.headers->find("grpc-metadata-hasleader") == "true";
+  context.auto_promote = head.headers->find("quorate-auto-promote") == "true" ||
+                         head.headers->find("grpc-metadata-quorate-auto-promote") == "true";
   context.version = client_version_of(head.headers->find("grpc-metadata-client-api-version"));
   context.remote = head.peer->address;
   return context;

@@ -34,6 +34,7 @@ struct CallContext {
   auth::Via via = auth::Via::grpc;
   std::string token;          // metadata "token", else "authorization"
   bool needs_leader = false;  // metadata "hasleader: true"
+  bool auto_promote = false;  // metadata "quorate-auto-promote: true"
   ClientVersion version = ClientVersion::before_3_6;
   std::string common_name;         // of the client's verified certificate
   std::string remote;              // the client's address, for the log

@@ -58,6 +58,7 @@ CallContext context_of(const net::RequestHead& head) {
   context.token = head.headers->find("token");
   if (context.token.empty()) context.token = head.headers->find("authorization");
   context.needs_leader = head.headers->find("hasleader") == "true";
+  context.auto_promote = head.headers->find("quorate-auto-promote") == "true";
   context.version = client_version_of(head.headers->find("client-api-version"));
   context.common_name = head.peer->common_name;
   context.remote = head.peer->address;

@@ -52,6 +52,17 @@ Result<std::vector<Url>> parse_peer_urls(const Request& request) {
   return urls;
 }
 
+// This check comes before that of the URLs. So an empty request with the header tells a client
+// whether this server knows the header, and changes nothing on any server.
+Result<membership::MemberKind> kind_of(const etcdserverpb::MemberAddRequest& request,
+                                       const CallContext& context) {
+  using membership::MemberKind;
+  if (!context.auto_promote) return request.islearner() ? MemberKind::learner : MemberKind::voter;
+  if (request.islearner()) return MemberKind::auto_promoted_learner;
+  return Error{Code::invalid_argument,
+               "quorate-auto-promote applies only to a learner; also set isLearner"};
+}
+
 // Returns a callback that responds with the member list, or with the error of the change.
 template <class Response>
 auto respond_with_members(Services& services, const CallPtr& call) {
@@ -94,12 +105,12 @@ void cluster_member_add(Services& services, const CallPtr& call, std::string_vie
   etcdserverpb::MemberAddRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::change_members)) return;
+  const auto kind = kind_of(request, call->context());
+  if (!kind) return call->fail(kind.error());
   const auto urls = parse_peer_urls(request);
   if (!urls) return call->fail(urls.error());
-  const auto kind =
-      request.islearner() ? membership::MemberKind::learner : membership::MemberKind::voter;
   // The leader sends all data to the new address.
-  require_v2_root(services, call, [&services, call, urls = *urls, kind] {
+  require_v2_root(services, call, [&services, call, urls = *urls, kind = *kind] {
     services.replica.members().add(
         urls, kind, [&services, call, peer_urls = url_texts(urls)](MembersResult members) {
           if (!members) return call->fail(members.error());

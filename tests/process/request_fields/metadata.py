@@ -25,3 +25,10 @@ def versions(server):
 @shows("HealthCheckRequest. service")
 def health(server):
     expect("another service", server.refusal("Health/Check", service="other"), "unknown service")
+
+
+@shows("metadata: quorate-auto-promote")
+def auto_promotion(server):
+    """auto_promote_test.py shows the promotion."""
+    voter = server.open("POST", "/v3/cluster/member/add", "{}", {"Quorate-Auto-Promote": "true"})
+    expect("a voter with the mark", b"applies only to a learner" in voter.read(), True)

@@ -12,7 +12,7 @@ namespace {
 
 constexpr unsigned kRoundsToPass = 3;
 // A learner that serves warns after so many rounds without its promotion.
-constexpr std::uint64_t kRoundsOfPatience = 15;
+constexpr std::uint64_t kRoundsToWarn = 15;
 
 bool awaits_promotion(const membership::Member* member) {
   if (member == nullptr || !member->is_learner) return false;
@@ -75,9 +75,9 @@ void AutoPromotion::promote_one() {
   if (ready == candidates_.end()) return;
   const MemberId id = ready->first;
   ready->second.rounds_passed = 0;  // after a refusal, the learner proves itself again
+  core_.log.info("promoting a learner that has kept up", {{"learner-member-id", to_hex(id)}});
   changes_.promote(id, [this, id](const Result<std::vector<membership::Member>>& all) {
-    if (!all) return refused(id, all.error());
-    core_.log.info("promoted a learner that has kept up", {{"promoted-member-id", to_hex(id)}});
+    if (!all) refused(id, all.error());
   });
 }
 
@@ -96,7 +96,7 @@ void AutoPromotion::warn_if_forgotten() {
   const membership::Member* const self = core_.state.members().find(core_.config.id);
   if (self == nullptr || !self->is_learner) return;
   if (leader == MemberId{} || !core_.lifecycle.is_serving()) return;
-  if (++ticks_as_learner_ != kRoundsOfPatience * core_.config.raft.election_ticks) return;
+  if (++ticks_as_learner_ != kRoundsToWarn * core_.config.raft.election_ticks) return;
   const std::string command = "quoratectl member promote " + to_hex(self->id);
   if (!self->auto_promote && !core_.config.expects_promotion) {
     return core_.log.info("this member stays a learner until it is promoted",

@@ -68,6 +68,7 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.raft.id = identity.member;
   out.raft.election_ticks = static_cast<std::uint32_t>(config.raft.election_ticks());
   out.raft.pre_vote = config.raft.pre_vote;
+  out.raft.has_failover = true;
   // The new member may be an etcd, and old entries may be of a version that it cannot apply.
   out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;

@@ -1,8 +1,10 @@
 #include "server/peers.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "common/rng.h"
 #include "common/sys/worker_thread.h"
 #include "common/version.h"
 #include "server/backend/schema.h"
@@ -17,7 +19,8 @@ peer::Identity identity_of(const config::Config& config, const wal::Identity& me
           std::string{kApiVersion},
           std::string{kMinClusterVersion},
           url_texts(config.cluster.advertise_peer_urls),
-          std::to_string(backend::kFormat)};
+          std::to_string(backend::kFormat),
+          std::to_string(random_seed())};
 }
 
 peer::Options options_of(const config::Config& config) {
@@ -72,15 +75,19 @@ Peers::Peers(const config::Config& config, const wal::Identity& me, peer::Snapsh
                                                                            snapshots,
                                                                            metrics} {}
 
+// Writes wait until the heir has all entries, so a voter that lags would prolong the pause.
 MemberId Peers::heir() const {
   if (!leads()) return {};
+  const auto progress = replica_->node().progress();
   MemberId heir;
-  std::optional<EventLoop::Instant> longest;
+  Index most;
+  EventLoop::Instant longest = EventLoop::Instant::max();
   for (const auto& peer : transport_.peers()) {
-    const auto* member = replica_->state().members().find(peer.id);
-    if (!peer.active_since || member == nullptr || member->is_learner) continue;
-    if (longest && *longest <= *peer.active_since) continue;
-    longest = peer.active_since;
+    const auto known = std::ranges::find(progress, peer.id, &raft::Node::PeerProgress::id);
+    if (!peer.active_since || known == progress.end() || known->is_learner) continue;
+    if (known->match < most || (known->match == most && longest <= *peer.active_since)) continue;
+    most = known->match;
+    longest = *peer.active_since;
     heir = peer.id;
   }
   return heir;
@@ -92,6 +99,10 @@ void Peers::receive(raft::Message message) {
 
 void Peers::unreachable(MemberId peer) {
   if (replica_ != nullptr) replica_->unreachable(peer);
+}
+
+void Peers::gone(MemberId peer) {
+  if (replica_ != nullptr) replica_->gone(peer);
 }
 
 void Peers::snapshot_reported(MemberId peer, bool arrived) {

@@ -27,8 +27,9 @@ class Peers final : private replica::PeerListener {
 
   [[nodiscard]] replica::PeerPort& port() { return transport_; }
   [[nodiscard]] peer::Transport& transport() { return transport_; }
-  // The target for a leadership transfer: the voter that has been connected for the longest time.
-  // Returns the zero id if there is none, or if this member is not the leader.
+  // The target for a leadership transfer: the connected voter with the most entries, and of those
+  // the one that has been connected for the longest time. Returns the zero id if there is none, or
+  // if this member is not the leader.
   [[nodiscard]] MemberId heir() const;
   // Passes messages from peers to `replica` from now on. Earlier messages are dropped, which Raft
   // tolerates.
@@ -39,6 +40,7 @@ class Peers final : private replica::PeerListener {
 
   void receive(raft::Message message) override;
   void unreachable(MemberId peer) override;
+  void gone(MemberId peer) override;
   void snapshot_reported(MemberId peer, bool arrived) override;
   void renew_lease(LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(LeaseId id, replica::LeaseFound done) override;

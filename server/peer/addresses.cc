@@ -1,5 +1,7 @@
 #include "server/peer/addresses.h"
 
+#include <algorithm>
+
 namespace quorate::peer {
 
 Addresses::Addresses(const Context& context, const std::vector<std::string>& urls)
@@ -12,6 +14,7 @@ void Addresses::set(const std::vector<std::string>& urls) {
   urls_ = urls;
   clients_.clear();
   picked_ = 0;
+  refusing_.clear();
   for (const std::string& text : urls) {
     const auto url = Url::parse(text);
     if (!url) continue;
@@ -28,6 +31,21 @@ std::shared_ptr<http::Client> Addresses::pick() const {
 
 void Addresses::failed(const std::shared_ptr<http::Client>& picked) {
   if (picked == pick() && !clients_.empty()) picked_ = (picked_ + 1) % clients_.size();
+}
+
+void Addresses::dialed(const std::shared_ptr<http::Client>& picked, bool is_refused) {
+  const auto found = std::ranges::find(clients_, picked);
+  if (found == clients_.end()) return;  // the URLs have changed
+  const auto position = static_cast<std::size_t>(found - clients_.begin());
+  if (is_refused) {
+    refusing_.insert(position);
+  } else {
+    refusing_.erase(position);
+  }
+}
+
+bool Addresses::do_all_refuse() const {
+  return !clients_.empty() && refusing_.size() == clients_.size();
 }
 
 }  // namespace quorate::peer

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,10 @@ class Addresses {
   [[nodiscard]] std::shared_ptr<http::Client> pick() const;
   // Moves on to the next address, unless another failure of `picked` has already done so.
   void failed(const std::shared_ptr<http::Client>& picked);
+  // Notes whether the newest dial of `picked` was refused. An open stream outdates all refusals.
+  void dialed(const std::shared_ptr<http::Client>& picked, bool is_refused);
+  void forget_refusals() { refusing_.clear(); }
+  [[nodiscard]] bool do_all_refuse() const;
 
  private:
   const Context& context_;
@@ -27,6 +32,7 @@ class Addresses {
   // shared_ptr: a caller keeps the client that it picked, and passes it to failed() later.
   std::vector<std::shared_ptr<http::Client>> clients_;
   std::size_t picked_ = 0;
+  std::set<std::size_t> refusing_;  // positions in clients_
 };
 
 }  // namespace quorate::peer

@@ -17,6 +17,7 @@ peer_wire_dep = declare_dependency(
 peer_lib = static_library(
   'peer',
   'addresses.cc',
+  'departure.cc',
   'handlers/leader_handler.cc',
   'clients/leader_client.cc',
   'wire/leader_wire.cc',

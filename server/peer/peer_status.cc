@@ -18,7 +18,8 @@ PeerStatus::PeerStatus(const Context& context, MemberId peer)
       disconnections_{
           context.metrics.disconnected_peers.with({to_hex(context.me.member), to_hex(peer)})},
       sent_bytes_{context.metrics.peer_sent_bytes.with({to_hex(peer)})},
-      received_bytes_{context.metrics.peer_received_bytes.with({to_hex(peer)})} {}
+      received_bytes_{context.metrics.peer_received_bytes.with({to_hex(peer)})},
+      departure_{context, peer} {}
 
 // The gauge is added to, not set. When a Transport::Stranger becomes a member, its old status is
 // destroyed just after the new one was made, and both share the gauge.

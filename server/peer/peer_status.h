@@ -12,6 +12,7 @@
 #include "common/id.h"
 #include "common/sys/event_loop.h"
 #include "server/peer/context.h"
+#include "server/peer/departure.h"
 
 namespace quorate::peer {
 
@@ -41,6 +42,8 @@ class PeerStatus {
   // Since when the member has been reachable without a failure; nothing while it is unreachable.
   [[nodiscard]] std::optional<EventLoop::Instant> active_since() const { return since_; }
 
+  [[nodiscard]] Departure& departure() { return departure_; }
+
  private:
   MemberId peer_;
   Log log_;
@@ -48,6 +51,7 @@ class PeerStatus {
   metrics::Counter& disconnections_;
   metrics::Counter& sent_bytes_;
   metrics::Counter& received_bytes_;
+  Departure departure_;
   std::string version_;
   std::string backend_format_;
   std::optional<EventLoop::Instant> since_;

@@ -1,5 +1,6 @@
 #include "server/peer/stream_receiver.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -13,6 +14,11 @@ constexpr std::string_view kAdviceOnOtherCluster =
     "directory and --initial-cluster-state=existing. Restored members need the same "
     "--initial-cluster and --initial-cluster-token.";
 
+// A stream that has lasted is dialed again at once, to learn whether the member's process has
+// ended. The system may close a process's listener a moment after its connections, so the pauses
+// begin with this one, and double up to Options::redial_interval.
+constexpr std::chrono::nanoseconds kFirstPause = std::chrono::milliseconds{2};
+
 }  // namespace
 
 using std::chrono::steady_clock;
@@ -25,7 +31,8 @@ StreamReceiver::StreamReceiver(const Context& context, MemberId peer, StreamKind
       addresses_{addresses},
       status_{status},
       reader_{kind, peer, context.me.member},
-      timer_{context.loop} {
+      timer_{context.loop},
+      pause_{context.options.redial_interval} {
   dial();
 }
 
@@ -70,6 +77,10 @@ void StreamReceiver::on_head(const http::ResponseHead& head) {
                     {{"stream-reader-type", name_of(kind_)},
                      {"local-member-id", to_hex(context_.me.member)},
                      {"remote-peer-id", to_hex(peer_)}});
+  opened_ = heard_;
+  addresses_.forget_refusals();
+  status_.departure().stream_opened();
+  status_.departure().served_by(kind_, head.find(kProcess));
 }
 
 void StreamReceiver::on_body(std::string_view bytes) {
@@ -95,7 +106,10 @@ void StreamReceiver::look_for_life() {
 
 void StreamReceiver::ended(const Error& why) {
   call_.reset();
+  const std::chrono::nanoseconds interval = context_.options.redial_interval;
   if (std::exchange(is_open_, false)) {
+    status_.departure().stream_closed();
+    pause_ = steady_clock::now() - opened_ < interval ? interval : std::chrono::nanoseconds{};
     context_.metrics.peer_received_failures.with({to_hex(peer_)}).add();
     context_.log.warn("lost TCP streaming connection with remote peer",
                       {{"stream-reader-type", name_of(kind_)},
@@ -103,10 +117,13 @@ void StreamReceiver::ended(const Error& why) {
                        {"remote-peer-id", to_hex(peer_)},
                        {"error", why.message}});
   } else {
+    addresses_.dialed(client_, is_refusal(why));
     addresses_.failed(client_);
   }
   status_.failed("dial " + to_hex(peer_) + " on " + std::string{name_of(kind_)}, why);
-  timer_.set(context_.options.redial_interval, [this] { dial(); });
+  timer_.set(pause_, [this] { dial(); });
+  pause_ = std::min(std::max(2 * pause_, kFirstPause), interval);
+  if (is_refusal(why) && addresses_.do_all_refuse()) status_.departure().all_addresses_refused();
 }
 
 }  // namespace quorate::peer

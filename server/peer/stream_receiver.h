@@ -1,6 +1,7 @@
 // The receiving end of a stream: this member opens it, and opens it again whenever it ends.
 #pragma once
 
+#include <chrono>
 #include <optional>
 
 #include "server/peer/addresses.h"
@@ -29,6 +30,8 @@ class StreamReceiver {
   FrameReader reader_;
   Timer timer_;  // for the next attempt, or for silence
   EventLoop::Instant heard_{};
+  EventLoop::Instant opened_{};
+  std::chrono::nanoseconds pause_;  // before the next dial
   std::shared_ptr<http::Client> client_;
   bool is_open_ = false;
   std::optional<http::Call> call_;

@@ -45,13 +45,15 @@ net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
     context_.reports.lost(peer_);  // messages on the old stream may not have arrived
   }
   exchange_ = std::move(exchange);
+  status_.departure().stream_opened();
   response_ = new Response{*this};
   writer_ = FrameWriter{kind_};
   given_bytes_ = taken_bytes_ = 0;
   stalled_ = {};
   const std::string cluster = to_hex(context_.me.cluster);
-  exchange_->begin(200,
-                   {{"x-server-version", context_.me.version}, {"x-etcd-cluster-id", cluster}});
+  exchange_->begin(200, {{"x-server-version", context_.me.version},
+                         {"x-etcd-cluster-id", cluster},
+                         {kProcess, context_.me.process}});
   context_.log.info("established TCP streaming connection with remote peer",
                     {{"stream-writer-type", name_of(kind_)},
                      {"local-member-id", to_hex(context_.me.member)},
@@ -123,7 +125,9 @@ void StreamSender::detached(const Error& why) {
 void StreamSender::let_go() {
   life_.cancel();
   if (response_ != nullptr) std::exchange(response_, nullptr)->let_go();
-  if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->reset(net::ResetCode::cancel);
+  if (exchange_ == nullptr) return;
+  status_.departure().stream_closed();
+  std::exchange(exchange_, nullptr)->reset(net::ResetCode::cancel);
 }
 
 }  // namespace quorate::peer

@@ -4,9 +4,17 @@
 #include "server/raft/state.h"
 
 namespace quorate::raft {
+namespace {
+
+// An election without trouble takes two writes to the disk and a round trip.
+constexpr std::uint32_t kExpectingTicks = 3;
+
+}  // namespace
 
 void Node::State::tick() {
+  if (expecting_ticks > 0) --expecting_ticks;
   if (role == Role::leader) return tick_leader();
+  if (config.has_failover && tick_failover()) return;
   ++election_elapsed;
   if (is_promotable() && election_elapsed >= election_timeout) {
     election_elapsed = 0;
@@ -50,34 +58,41 @@ bool Node::State::has_unapplied_conf_change() const {
   return false;
 }
 
+// A member that has not applied a committed conf change does not know the current voters.
+bool Node::State::may_stand() const {
+  return role != Role::leader && is_promotable() && !has_unapplied_conf_change();
+}
+
 void Node::State::stand_for_election(Election election) {
-  if (role == Role::leader || !is_promotable()) return;
-  // A member that has not applied a committed conf change does not know the current voters.
-  if (has_unapplied_conf_change()) return;
+  if (!may_stand()) return;
+  stood_in = election;
   if (election == Election::pre_vote) {
     become_pre_candidate();
   } else {
     become_candidate();
   }
-  request_votes(election);
+  for (const MemberId voter : all_voters(tracker.conf())) {
+    if (voter != config.id) request_vote(voter, election);
+  }
   // A pre-vote needs no write, so it counts at once. A member's real vote for itself counts once it
   // is durable: see on_persisted().
   if (election == Election::pre_vote) tracker.record_vote(config.id, true);
   decide_election();
 }
 
-void Node::State::request_votes(Election election) {
-  const bool is_pre_vote = election == Election::pre_vote;
-  for (const MemberId voter : all_voters(tracker.conf())) {
-    if (voter == config.id) continue;
-    Message request{.type = is_pre_vote ? MessageType::pre_vote : MessageType::vote,
-                    .to = voter,
-                    .term = is_pre_vote ? term.next() : term,
-                    .log_term = log.last_term(),
-                    .index = log.last_index()};
-    if (election == Election::transfer) request.context = SharedBytes{kCampaignTransfer};
-    send(std::move(request));
+void Node::State::request_vote(MemberId voter, Election election) {
+  const bool is_pre_vote =
+      election == Election::pre_vote || election == Election::failover_pre_vote;
+  Message request{.type = is_pre_vote ? MessageType::pre_vote : MessageType::vote,
+                  .to = voter,
+                  .term = is_pre_vote ? term.next() : term,
+                  .log_term = log.last_term(),
+                  .index = log.last_index()};
+  if (election == Election::transfer) request.context = SharedBytes{kCampaignTransfer};
+  if (election == Election::failover || election == Election::failover_pre_vote) {
+    request.context = SharedBytes{kCampaignFailover};
   }
+  send(std::move(request));
 }
 
 void Node::State::decide_election() {
@@ -98,6 +113,8 @@ void Node::State::reset(Term new_term) {
     ENSURE(new_term > term);
     term = new_term;
     vote = MemberId{};
+    failover = {};
+    if (leader != MemberId{}) expecting_ticks = kExpectingTicks;
   }
   drop_reads();
   leader = MemberId{};
@@ -138,6 +155,7 @@ void Node::State::become_leader() {
   role = Role::leader;
   leader = config.id;
   is_founding = false;
+  failover = {};
   Progress& own = tracker.find(config.id)->progress;
   own.become_replicate();
   own.set_recently_active(true);

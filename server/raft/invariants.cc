@@ -43,6 +43,8 @@ const char* Invariants::broken_role(const State& s) {
   if (!leads && s.uncommitted_bytes != 0) return "only a leader counts what is uncommitted";
   if (!leads && (s.reads.size() != 0 || !s.early_reads.empty()))
     return "only a leader queues reads";
+  if (leads && s.has_lost_leader()) return "a leader has not lost the leader";
+  if (s.failover.round_ticks > 0 && !s.has_lost_leader()) return "a round needs evidence";
   if (!s.to_hold.empty()) return "messages are handed out or held";
   return nullptr;
 }

@@ -5,6 +5,7 @@ raft_lib = static_library(
   'describe.cc',
   'election.cc',
   'entry_log.cc',
+  'failover.cc',
   'inflights.cc',
   'invariants.cc',
   'node.cc',

@@ -74,6 +74,7 @@ void Node::State::handle(const Event& event) {
                  },
                  [&](const TransferAsked& e) { transfer_to(e.to); },
                  [&](const Unreachable& e) { on_unreachable(e.peer); },
+                 [&](const PeerGone& e) { on_peer_gone(e.peer); },
                  [&](const SnapshotReported& e) { on_snapshot_reported(e); },
              },
              event);
@@ -175,6 +176,18 @@ Term Node::term() const {
 
 MemberId Node::leader() const {
   return state_->leader;
+}
+
+bool Node::suspects_leader() const {
+  return state_->leader != MemberId{} && state_->has_lost_leader();
+}
+
+bool Node::expects_leader() const {
+  return state_->leader == MemberId{} && state_->expecting_ticks > 0;
+}
+
+bool Node::was_elected_early() const {
+  return state_->role == Role::leader && state_->stood_in == Election::failover;
 }
 
 Role Node::role() const {

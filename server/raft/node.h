@@ -28,6 +28,7 @@ struct Config {
   std::uint32_t heartbeat_ticks = 1;
   bool pre_vote = true;
   bool check_quorum = true;
+  bool has_failover = false;             // see failover.cc; without it, elections are etcd's
   bool sends_snapshot_to_empty = false;  // a follower without entries never gets the whole log
   std::size_t append_bytes_max = std::size_t{1} << 20;  // entries of one message, at least one
   std::uint32_t inflight_messages_max = 512;            // unacknowledged appends per follower
@@ -92,13 +93,18 @@ struct TransferAsked {
 struct Unreachable {  // a message to this peer was lost
   MemberId peer;
 };
+// The process of this peer seems to have ended. The report may be false, and may be repeated.
+struct PeerGone {
+  MemberId peer;
+};
 struct SnapshotReported {  // the snapshot for this peer arrived, or did not
   MemberId peer;
   bool arrived = false;
 };
 
-using Event = std::variant<Tick, Received, Proposed, ReadAsked, Persisted, Applied, ConfApplied,
-                           Compacted, Campaign, TransferAsked, Unreachable, SnapshotReported>;
+using Event =
+    std::variant<Tick, Received, Proposed, ReadAsked, Persisted, Applied, ConfApplied, Compacted,
+                 Campaign, TransferAsked, Unreachable, PeerGone, SnapshotReported>;
 
 // ---- Actions
 
@@ -165,6 +171,12 @@ class Node {
   [[nodiscard]] MemberId id() const;
   [[nodiscard]] Term term() const;
   [[nodiscard]] MemberId leader() const;  // nobody while unknown
+  // True if leader() seems to be gone or is silent, so that messages to it would be lost.
+  [[nodiscard]] bool suspects_leader() const;
+  // True for the first ticks of an election that replaces a known leader.
+  [[nodiscard]] bool expects_leader() const;
+  // True for a leader whose voters may not have waited for an election timeout.
+  [[nodiscard]] bool was_elected_early() const;
   [[nodiscard]] Role role() const;
   [[nodiscard]] HardState hard_state() const;
   [[nodiscard]] const ConfState& conf_state() const;

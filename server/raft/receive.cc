@@ -61,9 +61,12 @@ bool Node::State::accept_newer_term(const Message& message) {
     // Ignore vote requests while the leader is alive, so that a removed or partitioned member
     // cannot disrupt the cluster. The exception is an election that the leader asked for (thesis
     // §4.2.3).
-    const bool has_lease =
-        config.check_quorum && leader != MemberId{} && election_elapsed < config.election_ticks;
-    if (has_lease && message.context.view() != kCampaignTransfer) return false;
+    const bool has_lease = config.check_quorum && leader != MemberId{} &&
+                           election_elapsed < config.election_ticks && !is_leader_silent();
+    // A leader that is gone frees only the votes of a failover. Any other winner, such as a member
+    // of etcd, counts on the election timeout when it extends the clients' leases.
+    const bool is_freed = failover.is_leader_gone && message.context.view() == kCampaignFailover;
+    if (has_lease && !is_freed && message.context.view() != kCampaignTransfer) return false;
   }
   // A pre-vote asks about a term that does not exist yet, and a granted one repeats that number.
   if (message.type == MessageType::pre_vote) return true;

@@ -20,8 +20,10 @@ inline constexpr std::size_t kReadsWaitingMax = 65'536;
 
 // The context of a vote request during a leadership transfer. The text is etcd's.
 inline constexpr std::string_view kCampaignTransfer = "CampaignTransfer";
+// The context of the requests of failover.cc. To etcd they are ordinary requests.
+inline constexpr std::string_view kCampaignFailover = "CampaignFailover";
 
-enum class Election : std::uint8_t { pre_vote, vote, transfer };
+enum class Election : std::uint8_t { pre_vote, vote, transfer, failover_pre_vote, failover };
 enum class IfEmpty : std::uint8_t { send, skip };
 
 struct Node::State {
@@ -47,7 +49,7 @@ struct Node::State {
   void tick_leader();
   void check_quorum();
   void stand_for_election(Election election);
-  void request_votes(Election election);
+  void request_vote(MemberId voter, Election election);
   void decide_election();
   void become_follower(Term new_term, MemberId new_leader);
   void become_candidate();
@@ -56,6 +58,21 @@ struct Node::State {
   void reset(Term new_term);
   [[nodiscard]] bool is_promotable() const;
   [[nodiscard]] bool has_unapplied_conf_change() const;
+  [[nodiscard]] bool may_stand() const;
+
+  // failover.cc
+  void on_peer_gone(MemberId peer);
+  [[nodiscard]] bool tick_failover();
+  void open_round();
+  void ask_to_succeed();
+  void on_failover_request(const Message& request);
+  void on_failover_response(const Message& response);
+  void stop_asking();
+  void count_grant(MemberId voter);
+  void stand_if_unanimous();
+  [[nodiscard]] bool has_granted(MemberId voter) const;
+  [[nodiscard]] bool has_lost_leader() const;
+  [[nodiscard]] bool is_leader_silent() const;
 
   // replicate.cc: from a leader to its followers
   void send_append(Tracker::Peer& peer) { try_send_append(peer, IfEmpty::send); }
@@ -69,6 +86,7 @@ struct Node::State {
 
   // handlers/on_*.cc: one file for each kind of message or event
   void on_vote(const Message& message);
+  void respond_to_vote(const Message& message);
   void on_vote_response(const Message& message);
   void on_append(const Message& message);
   void on_append_response(const Message& message);
@@ -124,6 +142,17 @@ struct Node::State {
     Message message;
   };
 
+  // Begins anew with each term, and with each message from the leader.
+  struct Failover {
+    bool is_leader_gone = false;
+    std::uint32_t silent_ticks = 0;  // counts up to the election timeout
+    std::uint32_t round_ticks = 0;   // left of the round; 0 = no round is open
+    std::uint32_t yield_ticks = 0;   // left until this member asks again
+    bool has_waited = false;         // this member has been asking since the last tick
+    std::vector<MemberId> gone;      // other voters that were found gone since the round opened
+    std::vector<Vote> grants;        // this member's own too, while it asks
+  };
+
   const Config config;
   Rng rng;
 
@@ -138,6 +167,9 @@ struct Node::State {
   std::uint32_t election_elapsed = 0;  // ticks since the leader was heard, or the last check
   std::uint32_t heartbeat_elapsed = 0;
   std::uint32_t election_timeout = 0;  // drawn anew at each reset
+  std::uint32_t expecting_ticks = 0;   // left; see Node::expects_leader()
+  Election stood_in = Election::vote;  // this member's last candidacy
+  Failover failover;
 
   // Leaders only.
   MemberId transferee;       // nobody = no transfer under way

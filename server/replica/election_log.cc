@@ -69,6 +69,7 @@ void ElectionLog::told_to_stand(const raft::Message& message) const {
 // A pre-vote changes no state, so it is logged only if it is rejected.
 void ElectionLog::was_asked(const raft::Message& request) {
   const bool is_real = request.type == MessageType::vote;
+  if (!is_real && node_.suspects_leader()) return;  // the members agree on a candidate
   const std::string_view reason = refusal(node_, request);
   const bool is_cast = reason.empty();
   const bool is_old_news = refused_ == request.from && refused_for_ == reason;

@@ -41,8 +41,10 @@ void LeaseCoordinator::term_began(Term term) {
   const bool is_ours = node.role() == raft::Role::leader && term == node.term();
   if (!is_ours || expiry().is_primary()) return;
   // The previous leader may go on renewing leases for two election timeouts. By then it has noticed
-  // that it no longer leads.
-  expiry().promote(core_.clock.now(), 2 * core_.config.election_timeout);
+  // that it no longer leads. An early election adds the timeout that it has saved, because the
+  // evidence of that leader's end may be false.
+  const int timeouts = node.was_elected_early() ? 3 : 2;
+  expiry().promote(core_.clock.now(), timeouts * core_.config.election_timeout);
 }
 
 void LeaseCoordinator::leadership_lost() {

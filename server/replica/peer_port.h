@@ -78,6 +78,8 @@ class PeerListener {
   virtual void receive(raft::Message message) = 0;
   // A message to `peer` was lost.
   virtual void unreachable(MemberId peer) = 0;
+  // The process of `peer` seems to have ended. Repeated while its addresses refuse connections.
+  virtual void gone(MemberId /*peer*/) {}
   // The snapshot for `peer` has arrived, or was lost.
   virtual void snapshot_reported(MemberId peer, bool arrived) = 0;
   // Requests from other members. The first three are for the leader, and fail on any other member.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/text/hex.h"
 #include "server/replica/apply/cluster_keys.h"
 #include "server/replica/errors.h"
 
@@ -155,6 +156,15 @@ void Replica::receive(raft::Message message) {
   const bool has_entries = message.type == raft::MessageType::append && !message.entries.empty();
   if (has_entries && apply_loop_.is_backend_behind()) return;
   consensus_.receive(std::move(message));
+}
+
+void Replica::gone(MemberId peer) {
+  thread_checker_.check();
+  if (lifecycle_.is_halted() || start_guard_.must_wait()) return;
+  if (peer == node().leader() && !node().suspects_leader()) {
+    log_.info("the leader's process seems to have ended", {{"remote-peer-id", to_hex(peer)}});
+  }
+  consensus_.step(raft::PeerGone{peer});
 }
 
 void Replica::snapshot_reported(MemberId peer, bool arrived) {

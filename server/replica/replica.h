@@ -59,6 +59,7 @@ class Replica final {
   // See PeerListener.
   void receive(raft::Message message);
   void unreachable(MemberId peer) { consensus_.step(raft::Unreachable{peer}); }
+  void gone(MemberId peer);
   void snapshot_reported(MemberId peer, bool arrived);
   void hash_kv(Revision at, KvHashed done);
 

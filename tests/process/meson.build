@@ -98,6 +98,8 @@ process_tests = {
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},
+  'failover/dead_leader' : {'timeout' : 300},
+  'failover/refused_links' : {'timeout' : 300},
   'faults/beside' : {'timeout' : 300, 'suite' : 'release'},
   'faults/full_disk' : {},
   'faults/silent_network' : {'args' : with_ctl, 'timeout' : 180},

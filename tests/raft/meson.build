@@ -23,6 +23,7 @@ test(
     'describe_test.cc',
     'election_test.cc',
     'entry_log_test.cc',
+    'failover_test.cc',
     'flow_test.cc',
     'hostile_test.cc',
     'membership_test.cc',

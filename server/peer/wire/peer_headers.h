@@ -24,7 +24,10 @@ struct Identity {
   // The format of this member's backend. A member with the same format can send its SQLite file as
   // a snapshot. Empty: only etcd's format is accepted. The header is ours; etcd ignores it.
   std::string backend_format{};
+  // Differs with each start of the member. The response that opens a stream carries it.
+  std::string process{};
 };
+inline constexpr const char* kProcess = "x-quorate-process";
 inline constexpr const char* kBackendFormat = "X-Quorate-Table-Format";
 
 // Whether "3.5.1" is at least "3.4.0". Releases of one minor version always work together, so only

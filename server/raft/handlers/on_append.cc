@@ -29,6 +29,7 @@ bool Node::State::follow(MemberId from) {
   if (leader != MemberId{} && leader != from) return false;
   if (role != Role::follower) become_follower(term, from);
   election_elapsed = 0;
+  failover = {};
   leader = from;
   return true;
 }

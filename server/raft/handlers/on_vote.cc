@@ -4,6 +4,14 @@
 namespace quorate::raft {
 
 void Node::State::on_vote(const Message& message) {
+  const bool is_failover = config.has_failover && message.context.view() == kCampaignFailover;
+  if (is_failover && message.type == MessageType::pre_vote) {
+    return on_failover_request(message);
+  }
+  respond_to_vote(message);
+}
+
+void Node::State::respond_to_vote(const Message& message) {
   const bool is_pre_vote = message.type == MessageType::pre_vote;
   const MessageType response =
       is_pre_vote ? MessageType::pre_vote_response : MessageType::vote_response;
@@ -27,11 +35,16 @@ void Node::State::on_vote(const Message& message) {
   send({.type = response, .to = message.from, .term = message.term});
   if (is_pre_vote) return;
   election_elapsed = 0;
+  failover = {};
   vote = message.from;
 }
 
 void Node::State::on_vote_response(const Message& message) {
   if (message.reject) learn_commit(message.commit, message.log_term);
+  const bool is_failover = role == Role::follower || failover.round_ticks > 0;
+  if (is_failover && message.type == MessageType::pre_vote_response) {
+    return on_failover_response(message);
+  }
   // Late responses to our pre-vote do not elect us.
   const Role asked =
       message.type == MessageType::vote_response ? Role::candidate : Role::pre_candidate;

@@ -162,10 +162,12 @@ void Proposer::stop(const Error& error) {
 
 // ---- Batches
 
-// Raft drops proposals while there is no leader, and during a leadership transfer.
+// Raft drops proposals while there is no leader, and during a leadership transfer. Those for a
+// suspected leader would be lost on the way.
 bool Proposer::has_steady_leader() const {
   const raft::Node& node = core_.consensus.node();
-  return node.leader() != MemberId{} && node.transferring_to() == MemberId{};
+  return node.leader() != MemberId{} && !node.suspects_leader() &&
+         node.transferring_to() == MemberId{};
 }
 
 // While the backend is far behind, proposals wait too. That slows down the clients that wait for

@@ -17,7 +17,10 @@ Status admit(const Method& method, const Services& services, const Call& call,
   if (context.version == ClientVersion::invalid) {
     return Error{Code::invalid_argument, "etcdserver: invalid client api version"};
   }
-  if (context.needs_leader && !services.has_leader()) return replica::no_leader();
+  // A change of the leader takes a moment, and the call waits for its end.
+  if (context.needs_leader && !services.has_leader() && !services.replica.node().expects_leader()) {
+    return replica::no_leader();
+  }
   if (services.phase == Phase::starting && !is_overview(method)) return still_starting();
   return {};
 }

@@ -38,6 +38,8 @@ FOLDERS = {
     "server/datadir": "common common/boltfile proto server/auth server/backend server/lease"
                       " server/membership server/mvcc server/raft server/replica server/v2/store"
                       " server/wal",
+    "server/discovery": "common common/dial common/grpc common/http common/json proto server/config"
+                        " server/membership",
     "server/http": "common server/net",
     "server/join": "common common/dial common/grpc proto server/config server/datadir"
                    " server/membership server/wal",
@@ -45,6 +47,7 @@ FOLDERS = {
     "server/net": "common",
     "server/peer": "common common/dial common/http server/http server/membership server/metrics"
                    " server/net server/raft server/replica",
+    "server/tcp_gateway": "common common/dial server/config server/net",
     "server/ui": "common server/http server/net",
     "server/v2/http": "common common/json server/auth server/http server/membership server/net"
                       " server/peer server/replica server/v2/auth server/v2/store",
@@ -54,6 +57,7 @@ FOLDERS = {
     "server/wal": "common proto server/raft",
     # The wiring, and the periodic tasks.
     "server": "common common/dial common/http proto server/auth server/backend server/backup"
+              " server/discovery server/tcp_gateway"
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
               " server/join"
@@ -82,7 +86,7 @@ FOLDERS = {
 # For each library, named by the prefix of its headers: the folders whose .cc files may include it.
 LIBRARIES = {
     "CLI/": "common/cli",
-    "boost/asio": "common common/dial common/http server/net",
+    "boost/asio": "common common/dial common/http server/net server/tcp_gateway",
     "boost/beast": "common common/http server/net",
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " common/cli ctl/browse ctl/transfer scripts/packaging/static server/config"
@@ -91,7 +95,7 @@ LIBRARIES = {
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http"
-                 " ctl/overview ctl/transfer",
+                 " ctl/overview ctl/transfer server/discovery",
     "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
                 " ctl/overview server/membership server/net",
     "prometheus/": "server/metrics",
@@ -107,7 +111,7 @@ HEADERS = {
     "server/auth/jwt/key_file.h": "between files of jwt: openssl/types.h only declares EVP_PKEY",
     "server/metrics/registry.h": "implements prometheus-cpp's interface",
     "server/net/http2/http2_stream.h": "between two files: nghttp2 writes through the stream",
-    "server/net/listen.h": "between two files of net: one binds what the other accepts from",
+    "server/net/listen.h": "one file binds what a port or the TCP gateway accepts from",
     "server/net/socket_transport.h": "between two files of net: a socket is handed over by value",
 }
 

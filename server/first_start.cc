@@ -9,10 +9,14 @@
 #include "common/sys/resolved_url.h"
 #include "common/text/hex.h"
 #include "common/version.h"
+#include "server/config/initial_cluster.h"
+#include "server/datadir/new_directory.h"
+#include "server/discovery/discover.h"
 #include "server/join/join.h"
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
 #include "server/membership/running_cluster.h"
+#include "server/part_settings.h"
 #include "server/peer/clients/member_lists.h"
 #include "server/peers.h"
 #include "server/replica/errors.h"
@@ -58,15 +62,24 @@ std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
       "cluster, add it anew, and start it to join"};
 }
 
-datadir::FirstCluster bootstrap(const config::Config& config, const InitialCluster& cluster) {
-  const datadir::FirstCluster first{cluster, config.member.name,
-                                    config.cluster.initial_cluster_token};
+datadir::FirstCluster bootstrap(const config::Config& config, const InitialCluster& cluster,
+                                const std::string& token) {
+  const datadir::FirstCluster first{cluster, config.member.name, token};
   const auto others = others_of(cluster, config.member.name);
   const auto lists =
       peer::ask_for_members({others, peer_client_options(config), std::chrono::seconds{1}});
   if (peer::has_run_before(first.identity().member, lists))
     refuse_wiped(first.identity().member, config);
   return first;
+}
+
+datadir::FirstCluster bootstrap_by_discovery(const config::Config& config, const Log& log) {
+  const datadir::Layout layout = data_layout(config.member);
+  const discovery::Place place{layout.member,
+                               [&] { return datadir::make_with_parents(layout.member); },
+                               datadir::has_log(layout)};
+  const discovery::Discovered found = discovery::discover(config, place, log);
+  return bootstrap(config, found.cluster, found.token);
 }
 
 bool is_undecided(const std::vector<std::string>& versions) {
@@ -117,10 +130,12 @@ datadir::FirstCluster enter_existing(const config::Config& config, const Initial
 
 datadir::FirstCluster first_cluster(const config::Config& config, const Log& log) {
   if (config.join.is_given()) return join::join_cluster(config, config.join.urls, log);
+  if (config::uses_discovery_service(config)) return bootstrap_by_discovery(config, log);
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) throw std::runtime_error{cluster.error().message};
   const bool joins = config.cluster.state == config::ClusterState::existing;
-  return joins ? enter_existing(config, *cluster) : bootstrap(config, *cluster);
+  return joins ? enter_existing(config, *cluster)
+               : bootstrap(config, *cluster, config.cluster.initial_cluster_token);
 }
 
 void check_restored_member(const config::Config& config, const datadir::DataDir& data) {

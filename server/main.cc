@@ -9,11 +9,14 @@
 #include "common/sys/resolved_url.h"
 #include "common/sys/service_lookup.h"
 #include "server/config/config_error.h"
+#include "server/config/flags/gateway_command.h"
 #include "server/config/load.h"
 #include "server/config/machine.h"
+#include "server/notify.h"
 #include "server/part_settings.h"
 #include "server/process.h"
 #include "server/server.h"
+#include "server/tcp_gateway/gateway.h"
 
 namespace {
 
@@ -49,6 +52,13 @@ int serve(const quorate::config::Loaded& loaded, const quorate::Clock& clock) {
   return 0;
 }
 
+int serve_as_gateway(const quorate::config::GatewayConfig& settings, const quorate::Clock& clock) {
+  quorate::config::raise_file_descriptors_max();
+  const quorate::Log log{quorate::make_log_sink({}, clock).value(), quorate::LogLevel::info};
+  quorate::tcp_gateway::run(settings, log, quorate::notify_ready);
+  return 0;
+}
+
 int report(const quorate::config::ConfigError& error) {
   std::fputs(error.out.c_str(), stdout);
   std::fputs(error.err.c_str(), stderr);
@@ -61,9 +71,13 @@ int report(const quorate::config::ConfigError& error) {
 int main(int argc, char** argv) {
   quorate::open_standard_files();
   quorate::ignore_notices();
+  quorate::end_at_once_on_request();
   quorate::print_no_parse_errors();
   static const quorate::SystemClock clock;  // a thread of the log can outlive main()
   try {
+    if (const auto gateway = quorate::config::read_gateway_command({argv, argv + argc})) {
+      return serve_as_gateway(*gateway, clock);
+    }
     // Static too: a crash handler may use the log until the process is gone.
     static const auto loaded = quorate::config::load(surroundings(argc, argv), clock);
     return serve(loaded, clock);

@@ -23,6 +23,8 @@ subdir('join')
 subdir('v3')
 subdir('v2/http')
 subdir('ui')
+subdir('discovery')
+subdir('tcp_gateway')
 
 quorate = executable(
   'quorate',
@@ -53,6 +55,7 @@ quorate = executable(
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
     join_dep,
     metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,
+    discovery_dep, tcp_gateway_dep,
   ],
   install : true,
 )

@@ -24,6 +24,10 @@ void finish_log(int signal) {
   ::raise(signal);  // delivered when this handler returns, with the default action
 }
 
+void exit_at_once(int /*signal*/) {
+  ::_exit(0);
+}
+
 }  // namespace
 
 void open_standard_files() {
@@ -44,6 +48,11 @@ std::vector<int> requests_to_end() {
   ::sigaction(SIGHUP, nullptr, &hangup);
   if (hangup.sa_handler == SIG_IGN) return {SIGTERM, SIGINT};
   return {SIGTERM, SIGINT, SIGHUP};
+}
+
+void end_at_once_on_request() {
+  if (::getpid() != 1) return;
+  for (const int signal : requests_to_end()) std::signal(signal, exit_at_once);
 }
 
 void report_fatal_to_log(const config::Loaded& loaded) {

@@ -20,6 +20,11 @@ void ignore_notices();
 // process was started with it ignored, as nohup(1) does.
 [[nodiscard]] std::vector<int> requests_to_end();
 
+// Until the server handles those signals, their default action ends the process. Process 1 of a
+// container gets no default actions (pid_namespaces(7)), so there this installs a handler that
+// exits.
+void end_at_once_on_request();
+
 // From now on the log says why the process aborts, and a process that aborts or crashes first waits
 // until its log is written. Requires: `loaded` stays where it is until the process ends.
 void report_fatal_to_log(const config::Loaded& loaded);

@@ -1,8 +1,10 @@
 #include "server/storage.h"
 
+#include <stdexcept>
 #include <utility>
 
 #include "server/datadir/etcd/take_over.h"
+#include "server/discovery/ticket.h"
 #include "server/first_start.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
@@ -16,6 +18,8 @@ datadir::DataDir open_data(Runtime& runtime) {
   const std::jthread extension = converts ? extend_start_timeout() : std::jthread{};
   datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config, runtime.log),
                                                  runtime.loop, runtime.clock, runtime.log);
+  const Status removed = discovery::Ticket{data_layout(runtime.config.member).member}.remove();
+  if (!removed) throw std::runtime_error{removed.error().message};
   check_restored_member(runtime.config, data);
   return data;
 }

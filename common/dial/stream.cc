@@ -115,6 +115,35 @@ struct Stream::State : std::enable_shared_from_this<State> {
     error_code error;
     socket.assign(StreamProtocol{connected.family, 0}, connected.descriptor, error);
     if (connected.family != AF_UNIX) socket.set_option(asio::ip::tcp::no_delay{true}, error);
+    options.tunnel_request.empty() ? on_reached() : ask_for_tunnel();
+  }
+
+  void ask_for_tunnel() {
+    awaited = "proxy";
+    asio::async_write(socket, asio::buffer(options.tunnel_request),
+                      [self = shared_from_this()](const error_code& error, std::size_t) {
+                        if (self->is_closed) return;
+                        error ? self->fail(step_error("proxy", error)) : self->await_tunnel(0);
+                      });
+  }
+
+  // The client speaks first in the tunnel, so nothing follows the head of the proxy's response.
+  void await_tunnel(std::size_t received) {
+    const std::string_view head{input.data(), received};
+    if (head.find("\r\n\r\n") != std::string_view::npos || received == input.size()) {
+      const std::string_view status = head.substr(0, head.find('\r'));
+      if (status.starts_with("HTTP/1.") && status.find(" 2") == 8) return on_reached();
+      return fail({Code::unavailable, "proxy: " + std::string{status.substr(0, 100)}});
+    }
+    socket.async_read_some(
+        asio::buffer(input) + received,
+        [self = shared_from_this(), received](const error_code& error, std::size_t size) {
+          if (self->is_closed) return;
+          error ? self->fail(step_error("proxy", error)) : self->await_tunnel(received + size);
+        });
+  }
+
+  void on_reached() {
     if (options.make_tls) return await_tls();
     options.tls == nullptr ? on_open() : shake_hands();
   }

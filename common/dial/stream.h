@@ -27,6 +27,8 @@ struct StreamOptions {
   TlsHooks hooks{};
   // An alternative to `tls` that makes the context. It runs on `hooks.worker`, which must be set.
   std::function<Result<TlsContext>()> make_tls{};
+  // If the destination is an HTTP proxy: the CONNECT request that comes before anything else.
+  std::string tunnel_request{};
 };
 
 // Thread: the loop's thread.

@@ -1,9 +1,5 @@
 #include "server/config/initial_cluster.h"
 
-#include <string_view>
-
-#include <fmt/format.h>
-
 namespace quorate::config {
 namespace {
 
@@ -11,14 +7,11 @@ Error bad_cluster(std::string message) {
   return Error{Code::invalid_argument, std::move(message)};
 }
 
-// The flag by which the other members are to be found; empty if --initial-cluster names them.
-std::string_view discovery_flag(const DiscoveryConfig& discovery) {
-  if (!discovery.endpoints.empty()) return "--discovery-endpoints";
-  if (!discovery.url.empty()) return "--discovery";
-  return {};
-}
-
 }  // namespace
+
+bool uses_discovery_service(const Config& config) {
+  return !config.discovery.endpoints.empty() || !config.discovery.url.empty();
+}
 
 Status check_new_cluster(const Config& config, const membership::InitialCluster& cluster,
                          const membership::ResolveUrl& resolve) {
@@ -27,7 +20,7 @@ Status check_new_cluster(const Config& config, const membership::InitialCluster&
 }
 
 Status check_existing_cluster(const Config& config, const membership::InitialCluster& cluster) {
-  if (!config.discovery.endpoints.empty() || !config.discovery.url.empty()) {
+  if (uses_discovery_service(config)) {
     return bad_cluster("discovery URL should not be set when joining existing initial cluster");
   }
   if (const Status named = membership::check_named(cluster, config.member.name); !named) {
@@ -38,10 +31,7 @@ Status check_existing_cluster(const Config& config, const membership::InitialClu
 
 Status check_first_start(const Config& config, const membership::ResolveUrl& resolve) {
   const bool joins = config.cluster.state == ClusterState::existing;
-  if (const auto flag = discovery_flag(config.discovery); !flag.empty() && !joins) {
-    return bad_cluster(fmt::format(
-        "this version does not look for other members ({}): use --initial-cluster", flag));
-  }
+  if (uses_discovery_service(config) && !joins) return {};  // the members are not known yet
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) return bad_cluster("error setting up initial cluster: " + cluster.error().message);
   return joins ? check_existing_cluster(config, *cluster)

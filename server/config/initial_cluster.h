@@ -9,6 +9,9 @@ namespace quorate::config {
 
 using membership::ResolveUrl;
 
+// True if --discovery-endpoints or --discovery is given.
+[[nodiscard]] bool uses_discovery_service(const Config& config);
+
 // etcd's checks before it forms a cluster: the list has this member with its advertised peer URLs,
 // and no URL occurs twice. The errors have etcd's texts.
 Status check_new_cluster(const Config& config, const membership::InitialCluster& cluster,
@@ -17,8 +20,8 @@ Status check_new_cluster(const Config& config, const membership::InitialCluster&
 // cluster knows.
 Status check_existing_cluster(const Config& config, const membership::InitialCluster& cluster);
 
-// Runs the checks for a new or an existing cluster, and refuses a discovery service, which is not
-// supported. For a member without data, before anything is created.
+// Runs the checks for a new or an existing cluster. For a member without data, before anything is
+// created.
 Status check_first_start(const Config& config, const ResolveUrl& resolve);
 
 }  // namespace quorate::config

@@ -157,6 +157,9 @@ ResolveUrl patient(const ResolveUrl& resolve, const Log& log) {
 void check_against_machine(Config& config, DataState data, const Surroundings& around,
                            const Log& log) {
   check_start(config, log);
+  if (data == DataState::present && uses_discovery_service(config)) {
+    log.warn("discovery token is ignored since cluster already initialized; valid logs are found");
+  }
   if (data == DataState::present) return;  // the data directory defines the members
   if (config.join.is_given()) return check_first_join(config);
   const ResolveUrl resolve = patient(around.resolve, log);

@@ -14,6 +14,7 @@ config_lib = static_library(
   'flags/flag_set.cc',
   'flags/flags.cc',
   'flags/help.cc',
+  'flags/gateway_command.cc',
   'initial_cluster.cc',
   'join_settings.cc',
   'load.cc',

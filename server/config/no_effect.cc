@@ -40,6 +40,18 @@ void warn_of_incomplete(const FlagSet& flags, const Config& c, const Log& log) {
         "--enable-log-rotation");
   needs("discovery-srv-name", !c.discovery.srv_name.empty() && c.discovery.srv.empty(),
         "--discovery-srv");
+  const bool is_v2 = !c.discovery.url.empty();
+  const bool is_v3 = !c.discovery.endpoints.empty();
+  needs("discovery-proxy", !c.discovery.proxy.empty() && !is_v2, "--discovery");
+  for (const char* flag : {"discovery-dial-timeout", "discovery-keepalive-time",
+                           "discovery-keepalive-timeout", "discovery-insecure-transport"}) {
+    needs(flag, flags.is_set(flag) && !is_v3, "--discovery-endpoints");
+  }
+  for (const char* flag :
+       {"discovery-request-timeout", "discovery-insecure-skip-tls-verify", "discovery-cert",
+        "discovery-key", "discovery-cacert", "discovery-user", "discovery-password"}) {
+    needs(flag, flags.is_set(flag) && !is_v2 && !is_v3, "--discovery-endpoints or --discovery");
+  }
 }
 
 }  // namespace

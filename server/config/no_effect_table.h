@@ -44,11 +44,6 @@ inline constexpr NoEffect kNoEffect[] = {
      "distributed-tracing-instance-id distributed-tracing-sampling-rate",
      "This server reports no traces."},
     {"logger", "There is only one logger."},
-    {"discovery discovery-proxy discovery-fallback discovery-endpoints discovery-token "
-     "discovery-dial-timeout discovery-request-timeout discovery-keepalive-time "
-     "discovery-keepalive-timeout discovery-insecure-transport discovery-insecure-skip-tls-verify "
-     "discovery-cert discovery-key discovery-cacert discovery-user discovery-password",
-     "This server never connects to a discovery service."},
     {"proxy proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout "
      "proxy-read-timeout experimental-enable-v2v3 log-package-levels log-output "
      "cluster-active-size cluster-remove-delay cluster-sync-interval config force "

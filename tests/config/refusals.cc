@@ -380,17 +380,6 @@ Refusals first_start() {
        "lookup _etcd-server-ssl._tcp.x: no such host and error querying DNS SRV records for "
        "_etcd-server lookup _etcd-server._tcp.x: no such host",
        false},
-      {{"--discovery=http://127.0.0.1:1/x"},
-       {},
-       1,
-       "this version does not look for other members (--discovery): use --initial-cluster",
-       false},
-      {{"--discovery-endpoints=127.0.0.1:1", "--discovery-token=x"},
-       {},
-       1,
-       "this version does not look for other members (--discovery-endpoints): use "
-       "--initial-cluster",
-       false},
   };
   Refusals all;
   for (Refusal refusal : found) {

@@ -34,7 +34,8 @@ TEST_CASE("the error for a value that cannot be read names the accepted forms") 
       {"--pre-vote=yes", "write true or false"},
       {"--experimental-initial-corrupt-check=yes", "write true or false"},
       {"--initial-cluster-state=old", "write new or existing"},
-      {"--proxy=on", "write off"}};
+      {"--proxy=x", "write off"},
+      {"--proxy=on", "etcd's own proxy works in front of it"}};
   for (const auto& [word, forms] : cases) {
     const Tried tried = try_load({word}, {}, DataState::none);
     REQUIRE_MESSAGE(tried.error.has_value(), word);

@@ -125,6 +125,8 @@ process_tests = {
   'plain/http_keys' : {},
   'plain/openapi' : {},
   'request_fields' : {},
+  'healing/etcd_proxies' : {},
+  'healing/tcp_gateway' : {},
   'migration/entries' : {'args' : with_ctl, 'timeout' : 300},
   'migration/in_place' : {'args' : with_ctl, 'timeout' : 600},
   'migration/journey' : {'args' : with_ctl, 'timeout' : 900},
@@ -141,6 +143,17 @@ foreach path, options : process_tests
     env : process_env,
     suite : options.get('suite', []),
     timeout : options.get('timeout', 120),
+  )
+endforeach
+foreach protocol : ['2', '3']
+  test(
+    'discovery_v' + protocol,
+    process_python,
+    args : [
+      '-B', files('healing/discovery_service_test.py'), '--server', quorate, 'Version' + protocol,
+    ],
+    env : process_env,
+    timeout : 300,
   )
 endforeach
 

@@ -75,8 +75,8 @@ def _response(question, services, addresses):
         return [value for name, value in table.items()
                 if _encoded(name).lower() == question[12:name_end].lower()]
     records = {
-        TYPE_SRV: [struct.pack("!3H", 0, 0, port) + _encoded(host)
-                   for hosts in asked(services) for host, port in hosts],
+        TYPE_SRV: [struct.pack("!3H", *(rank or (0, 0)), port) + _encoded(host)
+                   for hosts in asked(services) for host, port, *rank in hosts],
         TYPE_A: [socket.inet_aton(address) for address in asked(addresses)],
     }
     kind, = struct.unpack_from("!H", question, name_end)
@@ -90,7 +90,7 @@ def _response(question, services, addresses):
 
 def serve_services(services, addresses=None):
     """A name server that knows SRV records, {"_etcd-server._tcp.test": [("db1", 2380)]}, and
-    addresses, {"db1": "127.0.0.1"}."""
+    addresses, {"db1": "127.0.0.1"}. A priority and a weight may follow the port."""
     server = name_server()
 
     def serve():

@@ -61,6 +61,10 @@ void FlagSet::parse(const cli::Words& words) {
 Status FlagSet::set(std::string_view name, std::string_view text) {
   const auto found = names_.find(name);
   ENSURE(found != names_.end());
+  if (name == "proxy" && (text == "on" || text == "readonly")) {
+    return Error{Code::invalid_argument,
+                 "this server has no proxy mode, but etcd's own proxy works in front of it"};
+  }
   const Status done = assign(found->second->target, text);
   if (done) given_.insert_or_assign(std::string{name}, std::string{text});
   return done;

@@ -10,6 +10,7 @@
 #include "server/config/derive.h"
 #include "server/config/flags/feature_gates.h"
 #include "server/config/flags/flag_set.h"
+#include "server/config/flags/gateway_command.h"
 
 namespace quorate::config {
 namespace {
@@ -20,9 +21,10 @@ struct Form {
 };
 
 // The ways to call the program.
-constexpr std::array<Form, 4> kForms{{
+constexpr std::array<Form, 5> kForms{{
     {"[flags]", "Start the server."},
     {"--config-file FILE", "Start the server with only the settings in this YAML or JSON file."},
+    {"gateway start [flags]", "Pass TCP connections on to a cluster. It has its own --help."},
     {"--version", "Print the version."},
     {"-h | --help", "Print all flags."},
 }};
@@ -49,6 +51,12 @@ constexpr std::string_view kExamples = R"(  One member on this machine, data in 
     ETCD_NAME=n1 ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380 .. {0}
 )";
 
+constexpr std::string_view kGatewayText =
+    "The gateway passes each TCP connection on to one member of a cluster, so that clients need "
+    "only one address. It reads no environment variables.";
+constexpr std::string_view kGatewayExample =
+    "  {0} gateway start --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379\n";
+
 // Text in lines of at most 96 columns, indented.
 std::string wrapped(std::string_view text) {
   constexpr std::size_t kColumns = 96;
@@ -71,6 +79,10 @@ std::vector<cli::Flag> flags_of(const FlagSet& flags, std::string_view heading) 
   std::vector<cli::Flag> listed = flags.command().own_flags();
   std::erase_if(listed, [&](const cli::Flag& flag) { return flag.group != heading; });
   return listed;
+}
+
+std::string flag_lines(const cli::Flag& flag) {
+  return fmt::format("  --{} '{}'\n{}", flag.name, flag.default_text, wrapped(flag.help));
 }
 
 std::string feature_text() {
@@ -111,14 +123,22 @@ ConfigError help_response(const FlagSet& flags, const std::string& program) {
   response.err = usage_text(program);
   for (const std::string_view heading : kHeadings) {
     response.out += fmt::format("\n{}:\n", heading);
-    for (const cli::Flag& flag : flags_of(flags, heading)) {
-      response.out +=
-          fmt::format("  --{} '{}'\n{}", flag.name, flag.default_text, wrapped(flag.help));
-    }
+    for (const cli::Flag& flag : flags_of(flags, heading)) response.out += flag_lines(flag);
   }
   response.out += "\nFeatures for --feature-gates:\n" + feature_text();
   response.out += fmt::format("\n{}\n{}", kOldNames, wrapped(old_names(flags)));
   response.out += "\nExamples:\n" + fmt::format(kExamples, program);
+  return response;
+}
+
+ConfigError gateway_help_response(const std::string& program) {
+  ConfigError response{kExitOk, "help was asked for"};
+  response.out = fmt::format("Usage:\n\n  {} gateway start [flags]\n{}\nFlags:\n", program,
+                             wrapped(kGatewayText));
+  GatewayConfig defaults;
+  const auto command = gateway_start_command(defaults);
+  for (const cli::Flag& flag : command->own_flags()) response.out += flag_lines(flag);
+  response.out += "\nExample:\n" + fmt::format(kGatewayExample, program);
   return response;
 }
 
@@ -143,6 +163,14 @@ std::string manual_page() {
   page.subsection("Old names");
   page.paragraph(kOldNames);
   page.paragraph(old_names(flags));
+  page.section("Gateway");
+  page.paragraph(kGatewayText);
+  GatewayConfig gateway_defaults;
+  const auto gateway = gateway_start_command(gateway_defaults);
+  for (const cli::Flag& flag : gateway->own_flags()) {
+    page.item("--" + flag.name, fmt::format("'{}'", flag.default_text), flag.help);
+  }
+  page.literal(fmt::format(kGatewayExample, program));
   page.section("Examples");
   page.literal(fmt::format(kExamples, program));
   page.section("See also");

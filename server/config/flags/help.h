@@ -19,6 +19,7 @@ class FlagSet;
 
 // Usage for standard error, all flags for standard output, as etcd does.
 [[nodiscard]] ConfigError help_response(const FlagSet& flags, const std::string& program);
+[[nodiscard]] ConfigError gateway_help_response(const std::string& program);
 [[nodiscard]] ConfigError version_response(const std::string& program);
 
 // The page quorate(1), in the language of man(7), with the same texts as the help.

@@ -1,0 +1,19 @@
+# Finds a new cluster's members through a discovery service, by etcd's two protocols.
+discovery_lib = static_library(
+  'discovery',
+  'discover.cc',
+  'registry.cc',
+  'ticket.cc',
+  'v2_service.cc',
+  'v3_service.cc',
+  'web_address.cc',
+  'web_client.cc',
+  include_directories : root_inc,
+  dependencies : [
+    config_dep, grpc_client_dep, http_dep, json_dep, membership_dep, message_json_dep, proto_dep,
+  ],
+)
+discovery_dep = declare_dependency(
+  link_with : discovery_lib,
+  dependencies : [config_dep, grpc_client_dep, http_dep, membership_dep, message_json_dep],
+)

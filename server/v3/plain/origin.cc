@@ -1,10 +1,9 @@
 #include "server/v3/plain/origin.h"
 
 #include <algorithm>
+#include <arpa/inet.h>
 #include <string>
 #include <string_view>
-
-#include <boost/asio/ip/address.hpp>
 
 namespace quorate::v3::plain {
 namespace {
@@ -30,9 +29,9 @@ bool may_be_rebound(const net::RequestHead& head, const http::Policy& policy) {
   if (head.peer->is_tls || !is_browser(*head.headers)) return false;
   const std::string host{http::host_of(head.authority)};
   if (host == "localhost" || std::ranges::count(policy.hosts, host) > 0) return false;
-  boost::system::error_code is_name;
-  (void)boost::asio::ip::make_address(host, is_name);
-  return is_name.failed();
+  in6_addr address{};
+  return inet_pton(AF_INET, host.c_str(), &address) != 1 &&
+         inet_pton(AF_INET6, host.c_str(), &address) != 1;
 }
 
 }  // namespace

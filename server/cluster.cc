@@ -106,7 +106,8 @@ void Cluster::run_tasks() {
 void Cluster::removed() {
   const Log& log = runtime_.log;
   log.warn("server error", {{"error", "the member has been permanently removed from the cluster"}});
-  log.warn("data-dir used by this member must be removed");
+  log.warn("data-dir used by this member must be removed",
+           {{"advice", "To come back as a new member, move it away and start with --join."}});
   runtime_.loop.stop();
 }
 

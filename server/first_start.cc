@@ -58,8 +58,8 @@ std::vector<Url> other_peer_urls(const datadir::DataDir& data) {
   throw std::runtime_error{
       "member " + to_hex(member) + " has already been bootstrapped, but " +
       std::string{config.member.data_dir} +
-      " does not hold its data. Check --data-dir. If the data is gone, remove the member from the "
-      "cluster, add it anew, and start it to join"};
+      " does not hold its data. Check --data-dir. If the data is gone, start with --join and a "
+      "client URL of the other members, in place of --initial-cluster"};
 }
 
 datadir::FirstCluster bootstrap(const config::Config& config, const InitialCluster& cluster,

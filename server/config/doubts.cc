@@ -13,7 +13,8 @@ namespace quorate::config {
 namespace {
 
 bool takes_path(const Flag& flag) {
-  return flag.name.ends_with("-dir") || flag.name.ends_with("-file");
+  return flag.name.ends_with("-dir") || flag.name.ends_with("-file") ||
+         flag.name == "join-cacert" || flag.name == "join-cert" || flag.name == "join-key";
 }
 
 bool takes_number(const Flag& flag) {

@@ -9,9 +9,12 @@
 
 #include "common/text/go_text.h"
 #include "server/config/config_error.h"
+#include "server/membership/reach.h"
 
 namespace quorate::config {
 namespace {
+
+using membership::is_local;
 
 constexpr std::string_view kClientPort = "2379";
 
@@ -24,10 +27,10 @@ bool is_wildcard(const Url& url) {
   return !url.is_unix() && (url.host_name() == "0.0.0.0" || url.host_name() == "::");
 }
 
-bool is_loopback(const Url& url) {
-  const std::string_view host = url.host_name();
-  return host == "localhost" || host == "::1" ||
-         (host.starts_with("127.") && is_address_of(AF_INET, host));
+// A host name may stand for this machine.
+bool is_remote_address(const Url& url) {
+  return !is_local(url) && !is_wildcard(url) &&
+         (is_address_of(AF_INET, url.host_name()) || is_address_of(AF_INET6, url.host_name()));
 }
 
 Url at_host(const Url& url, std::string_view host) {
@@ -56,7 +59,6 @@ std::vector<Url> urls_to_listen_on(std::vector<Url> advertised) {
 
 // "http://10.0.0.2:2379,http://127.0.0.1:2379" advertises only the first.
 std::vector<Url> urls_to_advertise(std::vector<Url> listened) {
-  const auto is_local = [](const Url& url) { return url.is_unix() || is_loopback(url); };
   if (!std::ranges::all_of(listened, is_local)) std::erase_if(listened, is_local);
   return listened;
 }
@@ -112,11 +114,6 @@ void refuse_other_ways(const Config& c) {
   for (const auto& [flag, is_set] : ways) {
     if (!is_set) continue;
     refuse(fmt::format("--join and {} are two ways to find the other members: remove one", flag));
-  }
-  if (c.cluster.force_new_cluster) {
-    refuse(
-        "--force-new-cluster leaves the cluster that --join names: remove --join for the one start "
-        "with --force-new-cluster");
   }
 }
 
@@ -189,6 +186,12 @@ void fill_join_defaults(Config& c, const Result<std::string>& default_host) {
 }
 
 void check_first_join(const Config& c) {
+  if (c.cluster.force_new_cluster) {
+    refuse(
+        fmt::format("--force-new-cluster needs a member's data, and {} holds none. Check "
+                    "--data-dir, or remove --force-new-cluster to --join",
+                    c.member.data_dir));
+  }
   if (c.member.name == "default" || c.member.name.empty()) {
     refuse("--join needs --name: the name tells a new machine from one that lost its disk");
   }
@@ -200,6 +203,13 @@ void check_first_join(const Config& c) {
   };
   check_reachable(c.cluster.advertise_peer_urls, "--initial-advertise-peer-urls");
   check_reachable(c.cluster.advertise_client_urls, "--advertise-client-urls");
+  const std::vector<Url>& own = c.cluster.advertise_peer_urls;
+  if (std::ranges::all_of(own, is_local) && std::ranges::all_of(c.join.urls, is_remote_address)) {
+    refuse(
+        fmt::format("the cluster at {} could never reach this machine at {}. Set "
+                    "--listen-peer-urls to this machine's address",
+                    c.join.urls.front().text(), own.front().text()));
+  }
 }
 
 }  // namespace quorate::config

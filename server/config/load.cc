@@ -15,6 +15,7 @@
 #include "server/config/flags/flag_set.h"
 #include "server/config/flags/help.h"
 #include "server/config/flags/old_flags.h"
+#include "server/config/flags/secrets.h"
 #include "server/config/join_settings.h"
 #include "server/config/no_effect.h"
 #include "server/config/start_lines.h"
@@ -63,7 +64,9 @@ std::vector<Doubt> switch_log(Loaded& to, const FlagSet& flags, const Surroundin
   warn_of_no_effect(flags, to.config, to.log);
   for (const Doubt& doubt : doubts) {
     to.log.warn("a setting may not mean what was intended",
-                {{"setting", doubt.setting}, {"value", doubt.value}, {"reason", doubt.reason}});
+                {{"setting", doubt.setting},
+                 {"value", loggable(doubt.setting, doubt.value)},
+                 {"reason", doubt.reason}});
   }
   return doubts;
 }
@@ -71,7 +74,8 @@ std::vector<Doubt> switch_log(Loaded& to, const FlagSet& flags, const Surroundin
 void refuse_grave(const std::vector<Doubt>& doubts) {
   for (const Doubt& doubt : doubts) {
     if (!doubt.is_grave) continue;
-    refuse(fmt::format("invalid value {} for --{}: {}", go_quoted(doubt.value), doubt.setting,
+    refuse(fmt::format("invalid value {} for --{}: {}",
+                       go_quoted(loggable(doubt.setting, doubt.value)), doubt.setting,
                        doubt.reason));
   }
 }
@@ -177,7 +181,7 @@ void check_against_machine(Config& config, DataState data, const Surroundings& a
 Loaded load(const Surroundings& around, const Clock& clock) {
   Loaded to{defaults(), std::make_shared<OutputSink>(clock), {}};
   open_log(to, LogConfig{});  // standard error, until the configuration is read
-  const auto say_running = [&] { to.log.info("Running: ", {{"args", around.args}}); };
+  const auto say_running = [&] { to.log.info("Running: ", {{"args", loggable(around.args)}}); };
   std::vector<Doubt> doubts;
   try {
     doubts = read_values(to, around);

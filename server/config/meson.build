@@ -22,6 +22,7 @@ config_lib = static_library(
   'flags/nearest.cc',
   'no_effect.cc',
   'flags/old_flags.cc',
+  'flags/secrets.cc',
   'srv_records.cc',
   'start_lines.cc',
   'flags/whole_number.cc',

@@ -15,8 +15,8 @@ namespace quorate::datadir {
 
 // Advice for when a member's files cannot be used. Append it to a sentence without a full stop.
 inline constexpr std::string_view kReplaceAdvice =
-    ". If you cannot put the right files back, remove this member from its cluster and add it "
-    "again with an empty data directory; for a single member, restore a snapshot";
+    ". If you cannot put the right files back, start this member with an empty data directory and "
+    "--join, which names a client URL of the others; for a single member, restore a snapshot";
 
 // Nothing if the log does not reach that entry.
 [[nodiscard]] std::optional<Term> term_at(const raft::Restored& raft, Index index);

@@ -1,8 +1,19 @@
-# --join: a machine without data enters a running cluster.
+# --join: a machine without data enters a running cluster. The decisions are a library of their own,
+# for the simulation.
+joiner_lib = static_library(
+  'joiner', 'joiner.cc',
+  include_directories : root_inc,
+  dependencies : [membership_dep],
+)
+joiner_dep = declare_dependency(link_with : joiner_lib, dependencies : [membership_dep])
+
+join_deps = [config_dep, datadir_dep, grpc_client_dep, joiner_dep, proto_dep]
 join_lib = static_library(
   'join',
+  'cluster_client.cc',
+  'contact.cc',
   'join.cc',
   include_directories : root_inc,
-  dependencies : [config_dep, datadir_dep],
+  dependencies : join_deps,
 )
-join_dep = declare_dependency(link_with : join_lib, dependencies : [config_dep, datadir_dep])
+join_dep = declare_dependency(link_with : join_lib, dependencies : join_deps)

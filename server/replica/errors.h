@@ -12,8 +12,8 @@ namespace quorate::replica {
 
 // Advice for the operator of a member whose data can no longer be used.
 inline constexpr std::string_view kHowToReplaceMember =
-    "Remove this member with `quoratectl member remove`, move its data directory away, and add the "
-    "member again with `quoratectl member add`";
+    "Move this member's data directory away, and start it with --join and a client URL of the "
+    "others, in place of --initial-cluster";
 
 [[nodiscard]] inline std::string sentence_about(raft::LogConflict conflict) {
   const std::string what =

@@ -9,6 +9,7 @@
 #include "common/text/typed_path.h"
 #include "server/config/config_error.h"
 #include "server/config/flags/nearest.h"
+#include "server/config/flags/secrets.h"
 
 namespace quorate::config {
 namespace {
@@ -27,7 +28,7 @@ void use(FlagSet& flags, const std::string& name, const std::string& variable,
                                                 variable, done.error().message)};
   }
   log.info("recognized and used environment variable",
-           {{"variable-name", variable}, {"variable-value", value}});
+           {{"variable-name", variable}, {"variable-value", loggable(name, value)}});
 }
 
 // Also finds "etcd_name", "QUORATE_NAME", and a name after a byte-order mark.
@@ -44,9 +45,9 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
   }
   if (!nearest.suggestion().empty()) {
     log.warn("unrecognized environment variable",
-             {{"environment-variable", entry}, {"did-you-mean", nearest.suggestion()}});
+             {{"environment-variable", loggable(entry)}, {"did-you-mean", nearest.suggestion()}});
   } else if (has_prefix) {
-    log.warn("unrecognized environment variable", {{"environment-variable", entry}});
+    log.warn("unrecognized environment variable", {{"environment-variable", loggable(entry)}});
   }
 }
 

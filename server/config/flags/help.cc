@@ -40,9 +40,14 @@ constexpr std::string_view kExamples = R"(  One member on this machine, data in 
 
   A member that other machines can use:
     {0} --name n1 --data-dir /var/lib/{0} \
-      --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379
+      --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379 \
+      --listen-peer-urls http://10.0.0.1:2380 --initial-advertise-peer-urls http://10.0.0.1:2380
 
-  The first of three members; the others differ in name and addresses:
+  A further member of that cluster, or one that has lost its disk:
+    {0} --name n2 --join 10.0.0.1:2379 \
+      --listen-client-urls http://10.0.0.2:2379 --listen-peer-urls http://10.0.0.2:2380
+
+  The first of three members that start together; the others differ in name and addresses:
     {0} --name n1 --listen-peer-urls http://10.0.0.1:2380 \
       --initial-advertise-peer-urls http://10.0.0.1:2380 \
       --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380

@@ -1,0 +1,39 @@
+#include "server/config/flags/secrets.h"
+
+#include "server/config/flags/nearest.h"
+
+namespace quorate::config {
+
+std::string loggable(std::string_view name, std::string_view value) {
+  const std::string bare = bare_name(name);
+  const bool is_login =
+      bare.find("join") != std::string::npos || bare.find("discovery") != std::string::npos;
+  if (!is_login || value.empty() || bare.ends_with("file")) return std::string{value};
+  if (bare.find("pas") != std::string::npos) return "***";
+  if (const auto colon = value.find(':'); bare.ends_with("user") && colon != value.npos) {
+    return std::string{value.substr(0, colon)} + ":***";
+  }
+  // "http://root:secret@host:2379"
+  const auto at = value.rfind('@');
+  return at == value.npos ? std::string{value} : "***" + std::string{value.substr(at)};
+}
+
+std::string loggable(std::string_view assignment) {
+  const auto equals = assignment.find('=');
+  if (equals == assignment.npos) return std::string{assignment};
+  const std::string_view name = assignment.substr(0, equals);
+  return std::string{name} + '=' + loggable(name, assignment.substr(equals + 1));
+}
+
+std::vector<std::string> loggable(std::vector<std::string> words) {
+  std::string flag;  // the word before, if it was a flag without a value
+  for (std::string& word : words) {
+    const std::string typed = word;
+    word = loggable(flag, typed);
+    if (word == typed && typed.starts_with('-')) word = loggable(std::string_view{typed});
+    flag = typed.starts_with('-') && typed.find('=') == std::string::npos ? typed : "";
+  }
+  return words;
+}
+
+}  // namespace quorate::config

@@ -97,8 +97,8 @@ Status check_not_copied(const Layout& place, const membership::Member& self, con
                  "data directory " + place.root.string() + " belongs to member " + to_hex(self.id) +
                      " (" + stored->name + "), but --name and --initial-advertise-peer-urls are " +
                      "those of member " + to_hex(other.id) + " (" + other.name +
-                     "). Use that member's own directory. If it is lost, remove the member from "
-                     "the cluster and add it again with an empty data directory"};
+                     "). Use that member's own directory. If it is lost, start with an empty "
+                     "data directory and --join, which names a client URL of the others"};
   }
   return {};
 }

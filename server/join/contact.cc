@@ -9,10 +9,11 @@
 namespace quorate::join {
 namespace {
 
-// A certificate without the root role gets "permission denied"; a token takes its place.
+// A certificate without the root role is refused too. A token takes its place.
 bool asks_for_login(const Error& error) {
   return error.code == Code::unauthenticated || error.code == Code::permission_denied ||
          error.message == "etcdserver: user name is empty" ||
+         error.message == "etcdserver: user name not found" ||
          error.message == "etcdserver: revision of auth store is old";
 }
 

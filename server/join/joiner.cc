@@ -67,7 +67,8 @@ bool says(const Error& error, std::string_view words) {
 // Nothing if the same call may succeed later.
 std::optional<std::string> login_advice(const Error& error) {
   if (says(error, "authentication failed")) return "Check --join-user and its password";
-  if (error.code != Code::permission_denied && !says(error, "user name is empty")) return {};
+  const bool is_nobody = says(error, "user name is empty") || says(error, "user name not found");
+  if (error.code != Code::permission_denied && !is_nobody) return {};
   return "Joining needs the root role: set --join-user and --join-password-file, or --join-cert "
          "and --join-key";
 }

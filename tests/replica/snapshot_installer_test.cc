@@ -57,5 +57,5 @@ TEST_CASE_FIXTURE(Installing, "an entry that waited behind a snapshot can compar
 TEST_CASE_FIXTURE(Installing, "a snapshot that cannot be read halts the member with advice") {
   member.backend.loaded(Error{Code::data_loss, "row 7 is damaged"});
   CHECK(member.tasks.halted.find("row 7 is damaged") != std::string::npos);
-  CHECK(member.tasks.halted.find("member remove") != std::string::npos);
+  CHECK(member.tasks.halted.find("--join") != std::string::npos);
 }

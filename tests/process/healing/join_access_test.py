@@ -1,0 +1,133 @@
+#!/usr/bin/python3 -B
+"""--join into a cluster with authentication, and with TLS.
+
+    join_access_test.py --server PROGRAM
+"""
+
+import http.client
+import json
+import os
+import ssl
+import subprocess
+from unittest import mock
+
+from joining import JoinCase, await_reason, wipe
+from member import WAIT_SECONDS, wait_for
+from member_case import lines_of, main
+
+PASSWORD = "open-sesame"
+PROMOTED = "promoted a learner that has kept up"
+NEW_KEY = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
+
+
+def enable_authentication(member):
+    for name in ("root", "guest"):
+        member.ask("auth/user/add", {"name": name, "password": PASSWORD})
+    member.ask("auth/role/add", {"name": "root"})
+    member.ask("auth/user/grant", {"user": "root", "role": "root"})
+    member.ask("auth/enable", {})
+
+
+def await_promotion(member, others):
+    """Waits until the member's newest id votes. The leader is one of the others."""
+    def is_promoted():
+        member.check_alive()
+        own = [line["local-member-id"] for line in lines_of(member, "joined the cluster")[-1:]]
+        return any(line["promoted-member-id"] in own
+                   for other in others for line in lines_of(other, PROMOTED))
+    wait_for(f"{member.name} is promoted", is_promoted)
+
+
+class Access(JoinCase):
+    def test_the_login_of_root_is_needed_and_stays_out_of_the_log(self):
+        a = self.single("--bcrypt-cost=4")
+        enable_authentication(a)
+        b, c = (self.joiner(name, at=[a]) for name in "bc")
+        for flags, words in (
+                ([], "Joining needs the root role"),
+                ([f"--join-user=guest:{PASSWORD}"], "Joining needs the root role"),
+                (["--join-user", "root", "--join-password", f"{PASSWORD} "],
+                 "Check --join-user and its password"),
+                ([f"--join=http://root:{PASSWORD}@{a.host}:{a.port}"], "--join takes no user"),
+        ):
+            with self.subTest(flags=flags):
+                self.assertIn(words, self.refusal(b, *flags))
+                self.assertNotIn(PASSWORD, b.log())
+
+        with mock.patch.dict(os.environ, ETCD_JOIN_PASSWORD=PASSWORD, ETCD_JOIN_PASWORD=PASSWORD):
+            b.spawn("--join-user=root")
+        await_promotion(b, [a])
+
+        with open(self.path("password"), "w", encoding="ascii") as file:
+            file.write(PASSWORD + "\n")
+        login = ("--join-user=root", f"--join-password-file={self.path('password')}")
+        c.spawn(*login)
+        await_promotion(c, [a, b])
+        wipe(c)
+        c.spawn(*login)
+        c.await_line("joined the cluster", times=2)
+        await_promotion(c, [a, b])
+        for member in (a, b, c):
+            self.assertNotIn(PASSWORD, member.log())
+
+    def issue(self, *names):
+        commands = [f"{NEW_KEY} -subj /CN=ca -keyout ca.key -out ca.crt "
+                    "-addext keyUsage=keyCertSign"]
+        commands += [f"{NEW_KEY} -subj /CN={name} -CA ca.crt -CAkey ca.key -keyout {name}.key "
+                     f"-out {name}.crt -addext subjectAltName=DNS:localhost "
+                     "-addext basicConstraints=CA:FALSE" for name in names]
+        for command in commands:
+            subprocess.run(["openssl", *command.split()], cwd=self.directory, check=True,
+                           capture_output=True)
+
+    def secure(self, name):
+        """A member that demands certificates of its clients."""
+        member = self.member(name, f"--cert-file={self.path('member.crt')}",
+                             f"--key-file={self.path('member.key')}", "--client-cert-auth",
+                             f"--trusted-ca-file={self.path('ca.crt')}", "--bcrypt-cost=4")
+        member.url = f"https://localhost:{member.port}"
+        return member
+
+    def test_certificates_are_the_members_own_unless_flags_name_others(self):
+        self.issue("member", "root")
+        a, b, c = (self.secure(name) for name in "abc")
+        context = ssl.create_default_context(cafile=self.path("ca.crt"))
+        context.load_cert_chain(self.path("root.crt"), self.path("root.key"))
+        a._connect = lambda: http.client.HTTPSConnection("localhost", a.port, context=context,
+                                                         timeout=WAIT_SECONDS)
+        a.forms([a])
+        a.start()
+        join = f"--join=localhost:{a.port}"
+
+        # The certificate is not valid for the address, only for the name.
+        b.spawn(f"--join=https://127.0.0.1:{a.port}")
+        await_reason(b, "certificate")
+        b.kill()
+        b.spawn(join)
+        await_promotion(b, [a])
+
+        enable_authentication(a)
+        self.assertIn("Joining needs the root role", self.refusal(c, join))
+        self.assertIn("cannot use TLS for --join",
+                      self.refusal(c, join, f"--join-cacert={self.path('none')}"))
+        c.spawn(join, f"--join-cert={self.path('root.crt')}",
+                f"--join-key={self.path('root.key')}", f"--join-cacert={self.path('ca.crt')}")
+        await_promotion(c, [a, b])
+
+    def test_a_configuration_file_with_only_the_advertised_urls(self):
+        a = self.single("--bcrypt-cost=4")
+        enable_authentication(a)
+        b = self.member("b")
+        with open(self.path("b.json"), "w", encoding="ascii") as file:
+            json.dump({"name": "b", "data-dir": b.directory, "join": [a.url],
+                       "join-user": "root", "join-password": PASSWORD,
+                       "advertise-client-urls": b.url,
+                       "initial-advertise-peer-urls": b.peer_url}, file)
+        b.command = lambda: [self.program, f"--config-file={self.path('b.json')}"]
+        b.start()
+        await_promotion(b, [a])
+        self.assertNotIn(PASSWORD, b.log())
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,104 @@
+#!/usr/bin/python3 -B
+"""Machines with networks of their own join by a DNS name while clients write, read and watch. One
+loses its disk. Another claims the name of a member that it cannot reach, and must leave it alone.
+
+    join_network_test.py --server PROGRAM
+"""
+
+import argparse
+import base64
+import os
+import random
+import subprocess
+import sys
+import tempfile
+
+from cluster_clients import PREFIX, Crowd
+from cluster_member import await_same_hash, kept_in_sight
+from cluster_network import Machine, ip, make_networks, run_inside
+from joining import await_voters, ids_at, reasons_of, wipe
+from member import WAIT_SECONDS, Wrong, text
+from member_case import QUICK
+
+# The name also stands for the joining machines, and for one that does not exist.
+HOSTS = "127.0.0.1 localhost\n" + "".join(f"10.9.2.{n} db.test\n" for n in (9, 3, 2, 1))
+
+
+def use_hosts(directory):
+    path = os.path.join(directory, "hosts")
+    with open(path, "w", encoding="ascii") as file:
+        file.write(HOSTS)
+    subprocess.run(["mount", "--bind", path, os.path.realpath("/etc/hosts")], check=True)
+
+
+def stored_keys(member):
+    response = member.ask("kv/range", {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0"),
+                                       "keys_only": True})
+    return {base64.b64decode(pair["key"]).decode(): int(pair["mod_revision"])
+            for pair in response["kvs"]}
+
+
+def expect_refusal(machine, words, *flags):
+    machine.spawn(*flags)
+    if machine.process.wait(2 * WAIT_SECONDS) != 1 or words not in machine.log().splitlines()[-1]:
+        raise Wrong(f'{flags} is not refused with "{words}"')
+
+
+def advertise_localhost(a, machine):
+    """An address tells that the cluster is remote; after a name, only the member list does."""
+    local = ("--name=d", "--listen-peer-urls=http://localhost:2380")
+    expect_refusal(machine, f"the cluster at {a.url} could never reach", *local, f"--join={a.host}")
+    expect_refusal(machine, f"at {a.peer_url}) could never reach this machine", *local)
+
+
+def claim_name(a, twin):
+    """Only the cluster can tell the twin that b runs."""
+    ids = ids_at(a)
+    for cable in ("clients-b", "clients-d"):
+        ip("link", "set", cable, "type", "bridge_slave", "isolated", "on")
+    expect_refusal(twin, "two machines claim one name")
+    if not any("whether that member is silent" in reason for reason in reasons_of(twin)):
+        raise Wrong("the twin has reached b")
+    if ids_at(a) != ids:
+        raise Wrong("the twin has changed the members")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
+    options = parser.parse_args()
+    print(f"replay: join_network_test.py --server {options.server} --seed {options.seed}")
+    make_networks()
+    with tempfile.TemporaryDirectory(prefix="quorate-join-") as directory:
+        use_hosts(directory)
+        a = Machine(options.server, directory, "a", *QUICK)
+        a.forms([a])
+        b, c = (Machine(options.server, directory, name, *QUICK, "--join=db.test") for name in "bc")
+        twin = Machine(options.server, directory, "d", *QUICK, "--join=db.test", "--name=b")
+        with kept_in_sight([a, b, c, twin]):
+            a.start()
+            advertise_localhost(a, twin)
+            crowd = Crowd([a, b, c], options.seed, pause=0.02)
+            crowd.await_writes()
+            b.spawn()
+            c.spawn()
+            await_voters(a, "abc")
+
+            old = ids_at(a)["c"]
+            wipe(c)
+            c.spawn()
+            crowd.await_writes()
+            await_voters(a, "abc", old_ids=[old])
+
+            crowd.await_writes()
+            for member in (a, b, c):
+                member.await_ready()
+            print(f"{crowd.finish(lambda: stored_keys(c))} keys")
+            await_same_hash([a, b, c])
+            claim_name(a, twin)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(run_inside(main))

@@ -1,0 +1,206 @@
+#!/usr/bin/python3 -B
+"""Machines enter a cluster with --join: new ones, wiped ones, and interrupted ones.
+
+    join_test.py --server PROGRAM
+"""
+
+import contextlib
+import os
+import signal
+import socket
+import threading
+
+from cluster_member import await_same_hash, change_members, check_everywhere
+from joining import JoinCase, await_reason, await_voters, ids_at, members_at, reasons_of, wipe
+from member import WAIT_SECONDS, Wrong
+from member_case import lines_of, main, stop
+
+
+class Relay:
+    """Passes connections on to a member. Once, it loses the first response that follows a change
+    of the members: the member has applied a change before it responds."""
+
+    def __init__(self, member):
+        self._member = member
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.url = f"http://127.0.0.1:{self._listener.getsockname()[1]}"
+        self._lock = threading.Lock()
+        self._trap = None
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def lose_response(self, is_changed, action):
+        """Calls `action` in place of that response. Returns an event that is set afterwards."""
+        done = threading.Event()
+        self._trap = (is_changed, action, done)
+        return done
+
+    def _accept(self):
+        while True:
+            near, _ = self._listener.accept()
+            far = socket.create_connection((self._member.host, self._member.port))
+            threading.Thread(target=self._copy, args=(near, far, False), daemon=True).start()
+            threading.Thread(target=self._copy, args=(far, near, True), daemon=True).start()
+
+    def _springs(self):
+        with self._lock:
+            if self._trap is None:
+                return False
+            is_changed, action, done = self._trap
+            listed = self._member.another_connection().ask("cluster/member/list", {})["members"]
+            if not is_changed(listed):
+                return False
+            self._trap = None
+            action()
+            done.set()
+            return True
+
+    def _copy(self, source, target, are_responses):
+        with contextlib.suppress(OSError):
+            while (data := source.recv(65536)) and not (are_responses and self._springs()):
+                target.sendall(data)
+        for each in (source, target):
+            with contextlib.suppress(OSError):
+                each.shutdown(socket.SHUT_RDWR)
+
+
+def has_unstarted(listed):
+    return any("name" not in each for each in listed)
+
+
+class NewMachines(JoinCase):
+    def test_several_join_at_once_and_start_again_without_their_urls(self):
+        a = self.single()
+        a.put("colour", "green")
+        b, c, d = (self.joiner(name, at=[a]) for name in "bcd")
+        for member in (b, c, d):
+            member.spawn()
+        await_voters(a, "abcd")
+        for member in (b, c, d):
+            member.await_ready()
+        check_everywhere([b, c, d], {"colour": "green"})
+        self.assertTrue(any("--max-learners" in reason
+                            for member in (b, c, d) for reason in reasons_of(member)))
+        ids = ids_at(a)
+        a.kill()
+        b.kill()
+        b.start()
+        self.assertEqual(ids_at(b), ids)
+        self.assertEqual(len(lines_of(b, "joining a cluster")), 1)
+
+    def test_it_waits_for_its_cluster_and_ends_on_request(self):
+        a = self.member("a")
+        a.forms([a])
+        b = self.member("b")
+        without_scheme = f"--join={b.host}:{b.port},localhost:{a.port}"
+        b.spawn(without_scheme)
+        await_reason(b, "connection refused")
+        stop(b)
+        self.assertEqual(b.process.returncode, -signal.SIGTERM)
+        self.assertFalse(os.path.exists(b.directory))
+        b.spawn(without_scheme)
+        a.start()
+        await_voters(a, "ab")
+
+    def test_it_takes_the_place_that_an_operator_has_added(self):
+        a = self.single()
+        # The voter leaves the single member without a majority until it runs.
+        for name, is_learner in (("b", False), ("c", False), ("d", True)):
+            member = self.joiner(name, at=[a])
+            change_members(a, "add", {"peerURLs": [member.peer_url], "isLearner": is_learner})
+            added, = (int(each["ID"]) for each in a.ask("cluster/member/list", {})["members"]
+                      if "name" not in each)
+            member.spawn()
+            member.await_line("ready to serve")
+            self.assertEqual(ids_at(a)[name], added)
+        self.assertEqual([each["name"] for each in members_at(a) if each.get("isLearner")], ["d"])
+
+    def test_a_running_member_keeps_its_name(self):
+        a, b = self.cluster("ab")
+        ids = ids_at(a)
+        twin = self.joiner("twin", "--name=b", at=[a])
+        self.assertIn("two machines claim one name", self.refusal(twin))
+        self.assertEqual(ids_at(a), ids)
+        self.assertFalse(os.path.exists(twin.directory))
+
+    def test_settings_that_cannot_work_get_a_sentence(self):
+        a = self.single()
+        b = self.joiner("b", at=[a])
+        for flags, words in (
+                ([f"--initial-cluster=b={b.peer_url}"], "--join and --initial-cluster are two"),
+                ([f"--discovery={a.url}/token"], "--join and --discovery are two"),
+                (["--force-new-cluster"], "--force-new-cluster needs a member's data"),
+                (["--name=default"], "--join needs --name"),
+                (["--join=127.0.0.1:port"], "invalid address"),
+                (["--join-user=root"], "--join-user needs a password"),
+                (["--join-user=root", f"--join-password-file={self.path('none')}"],
+                 "cannot read --join-password-file"),
+                (["--join=", "--join-user=root"], "--join-user needs --join"),
+        ):
+            with self.subTest(flags=flags):
+                self.assertIn(words, self.refusal(b, *flags))
+        self.assertEqual(list(ids_at(a)), ["a"])
+
+
+class WipedMachines(JoinCase):
+    def test_it_comes_back_although_it_is_killed_after_each_step(self):
+        a, b = self.cluster("ab")
+        a.put("colour", "green")
+        relay = Relay(a)
+        c = self.joiner("c", at=[relay])
+
+        lost = relay.lose_response(has_unstarted, lambda: None)
+        c.spawn()
+        await_voters(a, "abc")
+        self.assertTrue(lost.is_set())
+        old = ids_at(a)["c"]
+
+        wipe(c)
+        for is_changed in (lambda listed: len(listed) == 2, has_unstarted):
+            killed = relay.lose_response(is_changed, c.kill)
+            c.spawn()
+            self.assertTrue(killed.wait(WAIT_SECONDS), c.log()[-2000:])
+        added = ids_at(a)[""]
+        c.spawn()
+        c.await_line("starting local member", times=2)
+        c.kill()
+        c.start()
+        await_voters(a, "abc", old_ids=[old])
+        self.assertEqual(ids_at(a)["c"], added)
+        await_same_hash([a, b, c])
+
+    def test_the_old_machine_that_returns_with_its_disk_ends(self):
+        a, b, old = self.cluster("abc")
+        old_id = old.id()
+        old.kill()
+        new = self.joiner("new", "--name=c", at=[a, b])
+        new.spawn()
+        await_voters(a, "abc", old_ids=[old_id])
+        ids = ids_at(a)
+        old.spawn()
+        old.process.wait(WAIT_SECONDS)
+        advice, = lines_of(old, "data-dir used by this member must be removed")[:1]
+        self.assertIn("--join", advice["advice"])
+        self.assertEqual(ids_at(a), ids)
+
+    def test_one_of_two_waits_until_the_other_is_forced(self):
+        a = self.single()
+        a.put("colour", "green")
+        b = self.joiner("b", at=[a])
+        b.spawn()
+        await_voters(a, "ab")
+        old = ids_at(a)["b"]
+        wipe(b)
+        b.spawn()
+        await_reason(b, "--force-new-cluster")
+        self.assertFalse(os.path.exists(b.directory))
+        with self.assertRaisesRegex(Wrong, "no leader|timed out"):
+            members_at(a)
+        a.kill()
+        a.start("--force-new-cluster")
+        await_voters(a, "ab", old_ids=[old])
+        b.await_ready()
+        self.assertEqual(b.get("colour"), "green")
+
+
+if __name__ == "__main__":
+    main()

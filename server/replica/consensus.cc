@@ -5,6 +5,7 @@
 #include "server/replica/apply_loop.h"
 #include "server/replica/errors.h"
 #include "server/replica/lease_coordinator.h"
+#include "server/replica/propose/pin.h"
 #include "server/replica/propose/proposer.h"
 #include "server/replica/read/reads.h"
 #include "server/replica/storage/snapshot_installer.h"
@@ -31,6 +32,7 @@ Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Re
       node_{core.config.raft, rng, with_founding(std::move(restored))} {}
 
 void Consensus::receive(raft::Message message) {
+  if (offers_pins(message) && message.term >= node_.term()) pins_term_ = message.term;
   const raft::Event event{raft::Received{std::move(message)}};
   step(event);
   elections_.heard(std::get<raft::Received>(event).message);
@@ -43,11 +45,23 @@ bool Consensus::propose(std::vector<raft::Proposal> proposals) {
   return !is_dropped;
 }
 
+void Consensus::send(raft::Message message) {
+  std::vector<raft::Message> one;
+  one.push_back(std::move(message));
+  peers_.send(std::move(one));
+}
+
 void Consensus::carry_out(raft::Actions actions) {
   if (actions.conflict) core_.lifecycle.halt(sentence_about(*actions.conflict));
   if (actions.persist) persist(std::move(*actions.persist));
+  for (raft::Message& message : actions.send) offer_pins(message);
   if (!actions.send.empty()) peers_.send(std::move(actions.send));
   if (actions.soft_state) leader_changed(*actions.soft_state);
+  // The same member may lead again, but it has dropped the questions of its earlier term.
+  if (node_.leader() != MemberId{} && std::exchange(led_term_, node_.term()) != node_.term()) {
+    core_.reads.index_queue().leader_changed();
+    parts_.leases.leader_changed();
+  }
   for (const auto& ready : actions.reads) {
     core_.reads.index_queue().confirmed(ready.context, ready.index);
   }
@@ -64,6 +78,7 @@ void Consensus::persist(raft::Persist batch) {
     // The snapshot includes the entries that wait to be applied. Raft already has the snapshot's
     // members, so a change of the members among those entries would be judged wrongly.
     parts_.apply_loop.drop_waiting();
+    core_.proposer.snapshot_received(batch.snapshot->term);
     durable = [this, snapshot = *batch.snapshot, durable = std::move(durable)]() mutable {
       parts_.installer.add(snapshot);
       durable();

@@ -30,6 +30,11 @@ class Consensus {
   // False if Raft has dropped the proposals.
   [[nodiscard]] bool propose(std::vector<raft::Proposal> proposals);
 
+  // Sends a message that Raft has no part in.
+  void send(raft::Message message);
+  // True if the leader of this term has offered to take pinned proposals: see propose/pin.h.
+  [[nodiscard]] bool leader_takes_pins() const { return pins_term_ == node_.term(); }
+
   // Logs the followers that lag. Call once per tick.
   void log_lag() { lag_.tick(); }
 
@@ -47,6 +52,8 @@ class Consensus {
   PeerPort& peers_;
   Parts parts_;
   raft::Node node_;
+  Term pins_term_;  // the latest term with such an offer
+  Term led_term_;   // the latest term whose leader was known
   ElectionLog elections_{node_, core_.log};
   LagLog lag_{node_, core_.log};
 };

@@ -30,6 +30,15 @@ inline constexpr std::string_view kHowToReplaceMember =
 [[nodiscard]] inline Error timed_out() {
   return {Code::unavailable, "etcdserver: request timed out"};
 }
+// The request may have been applied.
+[[nodiscard]] inline Error leader_failed() {
+  return {Code::unavailable,
+          "etcdserver: request timed out, possibly due to previous leader failure"};
+}
+// The request was not applied, and never will be.
+[[nodiscard]] inline Error leader_changed() {
+  return {Code::unavailable, "etcdserver: leader changed"};
+}
 [[nodiscard]] inline Error withdrawn() {
   return {Code::cancelled, "etcdserver: request canceled"};
 }

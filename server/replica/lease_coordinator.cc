@@ -45,10 +45,18 @@ void LeaseCoordinator::term_began(Term term) {
   // evidence of that leader's end may be false.
   const int timeouts = node.was_elected_early() ? 3 : 2;
   expiry().promote(core_.clock.now(), timeouts * core_.config.election_timeout);
+  wake();  // for the requests that have waited for this
 }
 
 void LeaseCoordinator::leadership_lost() {
   expiry().demote();
+}
+
+// Asking twice does no harm. A late response of the earlier leader is ignored.
+void LeaseCoordinator::leader_changed() {
+  for (Renewal& each : renewals_) each.question = {};
+  for (LookUp& each : look_ups_) each.question = {};
+  wake();
 }
 
 // Revokes are proposed in our own term and never forwarded, so a deposed leader cannot expire a
@@ -56,7 +64,7 @@ void LeaseCoordinator::leadership_lost() {
 void LeaseCoordinator::end_turn() {
   const bool stands_still = is_standing_still();
   respond_to_renewals();
-  give_up_look_ups();
+  respond_to_look_ups();
   if (!std::exchange(is_awake_, false) || !expiry().is_primary()) return;
   ENSURE(core_.consensus.node().role() == raft::Role::leader);
   // A revoke must go to Raft in this turn. If it waited, this member could lose leadership and
@@ -66,7 +74,8 @@ void LeaseCoordinator::end_turn() {
   if (stands_still) return;
   const auto due = expiry().poll(core_.clock.now(), kTimersPerTurn);
   for (const LeaseId id : due.revokes) revoke(id);
-  if (!due.checkpoints.empty()) checkpoint(due.checkpoints, {}, 0);
+  if (!due.checkpoints.empty())
+    checkpoint(due.checkpoints, [](const Command&, const Result<Applied>&) {});
   delete_orphans();
 }
 
@@ -115,31 +124,27 @@ bool LeaseCoordinator::is_standing_still() {
 void LeaseCoordinator::revoke(LeaseId id) {
   etcdserverpb::LeaseRevokeRequest request;
   request.set_id(id.value());
-  core_.proposer.propose_own(core_.state.access().root(), std::move(request),
-                             [this, id](const Command&, const Result<Applied>& result) {
-                               if (result) {
-                                 ++core_.state.counters().leases_expired;
-                               } else {
-                                 expiry().revoke_failed(id);
-                               }
-                             });
+  core_.proposer.propose_own(
+      core_.state.access().root(), std::move(request),
+      [this, id](const Command&, const Result<Applied>& result) {
+        if (result) {
+          ++core_.state.counters().leases_expired;
+        } else {
+          expiry().revoke_failed(id);
+        }
+      },
+      Repeat::never);
 }
 
 void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoints,
-                                  LeaseRenewed done, std::int64_t ttl) {
+                                  CommandDone done) {
   etcdserverpb::LeaseCheckpointRequest request;
   for (const auto& each : checkpoints) {
     auto* checkpoint = request.add_checkpoints();
     checkpoint->set_id(each.id.value());
     checkpoint->set_remaining_ttl(each.remaining);
   }
-  core_.proposer.propose_own(
-      {}, std::move(request),
-      [done = std::move(done), ttl](const Command&, const Result<Applied>& result) mutable {
-        if (!done) return;
-        if (!result) return done(result.error());
-        done(ttl);
-      });
+  core_.proposer.propose_own({}, std::move(request), std::move(done), Repeat::never);
 }
 
 // ---- Keep-alives
@@ -170,7 +175,14 @@ void LeaseCoordinator::renew(Renewal renewal) {
   ++core_.state.counters().leases_renewed;
   if (!renewed.must_clear_checkpoint) return renewal.done(renewed.ttl);
   // Clear the checkpoint, or the next leader would expire the lease too early.
-  checkpoint({{renewal.id, 0}}, std::move(renewal.done), renewed.ttl);
+  const LeaseId id = renewal.id;
+  checkpoint({{id, 0}}, [this, renewal = std::move(renewal), ttl = renewed.ttl](
+                            const Command&, const Result<Applied>& result) mutable {
+    if (result) return renewal.done(ttl);
+    const Error& error = result.error();
+    if (error != replica::leader_changed() && error != leader_failed()) return renewal.done(error);
+    renew(std::move(renewal));  // the new leader knows nothing of this renewal
+  });
 }
 
 // The client may know of a grant that this member has not applied yet, or that another leader has
@@ -226,42 +238,55 @@ void LeaseCoordinator::respond_to_renewals() {
 void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
   core_.thread.check();
   if (core_.lifecycle.is_stopped()) return done(stopped());
+  look_up({id, core_.ticks.deadline(), std::move(done)});
+}
+
+void LeaseCoordinator::look_up(LookUp asked) {
   if (expiry().is_primary()) {
-    const auto remaining = expiry().remaining(id, core_.clock.now());
-    return remaining ? done(view(id, remaining)) : confirm_with_read_index(id, std::move(done));
+    const auto remaining = expiry().remaining(asked.id, core_.clock.now());
+    if (!remaining) return confirm_with_read_index(std::move(asked));
+    return asked.done(view(asked.id, remaining));
   }
   const MemberId leader = core_.consensus.node().leader();
-  if (leader == MemberId{} || leader == core_.config.id) return done(no_leader());
-  const RequestId question = core_.ids.next();
-  look_ups_.push_back({id, core_.ticks.deadline(), std::move(done), question});
-  peers_.look_up_lease(leader, id, [this, question](const Result<LeaseView>& lease) {
-    leader_found(question, lease);
-  });
+  if (asked.question == RequestId{} && leader != MemberId{} && leader != core_.config.id) {
+    asked.question = core_.ids.next();
+    peers_.look_up_lease(leader, asked.id,
+                         [this, question = asked.question](const Result<LeaseView>& lease) {
+                           leader_found(question, lease);
+                         });
+  }
+  look_ups_.push_back(std::move(asked));
 }
 
 // As for renewals, a lease counts as gone only after a read index is confirmed.
-void LeaseCoordinator::confirm_with_read_index(LeaseId unknown, LeaseFound done) {
-  core_.reads.confirm([this, unknown, done = std::move(done)](const Status& status) mutable {
-    if (!status) return done(status.error());
-    if (!expiry().is_primary()) return done(no_leader());
-    done(view(unknown, expiry().remaining(unknown, core_.clock.now())));
+void LeaseCoordinator::confirm_with_read_index(LookUp unknown) {
+  core_.reads.confirm([this, unknown = std::move(unknown)](const Status& status) mutable {
+    if (!status) return unknown.done(status.error());
+    if (!expiry().is_primary()) return look_up(std::move(unknown));
+    unknown.done(view(unknown.id, expiry().remaining(unknown.id, core_.clock.now())));
   });
 }
 
 void LeaseCoordinator::leader_found(RequestId question, const Result<LeaseView>& lease) {
   const auto asked = std::ranges::find(look_ups_, question, &LookUp::question);
   if (asked == look_ups_.end()) return;  // it has timed out
-  LookUp look_up = std::move(*asked);
+  if (!lease) {
+    asked->question = {};  // the next tick asks again
+    return;
+  }
+  LookUp found = std::move(*asked);
   look_ups_.erase(asked);
-  if (!lease) return look_up.done(lease.error());
-  look_up.done(view(look_up.id, lease->remaining));
+  found.done(view(found.id, lease->remaining));
 }
 
-void LeaseCoordinator::give_up_look_ups() {
-  while (!look_ups_.empty() && look_ups_.front().deadline_tick <= core_.ticks.now()) {
-    LookUp late = std::move(look_ups_.front());
-    look_ups_.pop_front();
-    late.done(timed_out());
+void LeaseCoordinator::respond_to_look_ups() {
+  if (look_ups_.empty() || !is_awake_) return;
+  for (auto& each : std::exchange(look_ups_, {})) {
+    if (each.deadline_tick <= core_.ticks.now()) {
+      each.done(core_.consensus.node().leader() == MemberId{} ? no_leader() : timed_out());
+    } else {
+      look_up(std::move(each));
+    }
   }
 }
 

@@ -35,6 +35,8 @@ class LeaseCoordinator {
   // Call when the first entry of a term is applied. All entries of earlier terms are applied then.
   void term_began(Term term);
   void leadership_lost();
+  // Call when the leader of a new term becomes known. It gets the open questions at once.
+  void leader_changed();
   // Call right before the turn's proposals leave.
   void end_turn();
   // Fails all waiting requests.
@@ -49,12 +51,12 @@ class LeaseCoordinator {
     RequestId question = {};  // the open request to the leader; 0: none was sent, or it failed
   };
 
-  // A TTL lookup that waits for the leader's response.
+  // A TTL lookup that waits for a leader, or for its response.
   struct LookUp {
     LeaseId id;
     std::uint64_t deadline_tick;
     LeaseFound done;
-    RequestId question;
+    RequestId question = {};  // as above
   };
 
   [[nodiscard]] lease::ExpiryTracker& expiry() const { return core_.state.leases().expiry(); }
@@ -63,16 +65,16 @@ class LeaseCoordinator {
   void revoke(LeaseId id);
   void delete_orphans();
   void delete_orphan(const std::string& key);
-  void checkpoint(const std::vector<lease::Checkpoint>& checkpoints, LeaseRenewed done,
-                  std::int64_t ttl);
+  void checkpoint(const std::vector<lease::Checkpoint>& checkpoints, CommandDone done);
   void renew(Renewal renewal);
   void confirm_with_read_index(Renewal renewal);
-  void confirm_with_read_index(LeaseId unknown, LeaseFound done);
+  void look_up(LookUp asked);
+  void confirm_with_read_index(LookUp unknown);
   void ask_leader(Renewal& renewal);
   void leader_responded(RequestId question, const Result<std::int64_t>& ttl);
   void respond_to_renewals();
   void leader_found(RequestId question, const Result<LeaseView>& lease);
-  void give_up_look_ups();
+  void respond_to_look_ups();
   [[nodiscard]] LeaseView view(LeaseId id, std::optional<std::int64_t> remaining) const;
 
   Core core_;

@@ -47,6 +47,8 @@ replica_lib = static_library(
   'propose/proposer.cc',
   'read/watches.cc',
   'propose/request_ids.cc',
+  'propose/sent_proposals.cc',
+  'propose/taken_batches.cc',
   'members/member_update.cc',
   'members/roll_call.cc',
   'read/row_warmer.cc',

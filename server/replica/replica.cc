@@ -130,7 +130,7 @@ void Replica::flush() {
   thread_checker_.check();
   if (lifecycle_.is_stopped() || lifecycle_.is_halted()) return;
   campaign_alone();
-  proposer_.propose_held();
+  proposer_.end_turn();
   leader_transfer_.end_turn();
   leases_.end_turn();
   if (proposer_.has_due_batch()) proposer_.propose_batch();
@@ -180,7 +180,7 @@ void Replica::hash_kv(Revision at, KvHashed done) {
 void Replica::set_cluster_version(std::string_view version, CommandDone done) {
   thread_checker_.check();
   if (lifecycle_.is_stopped()) return done(Command{}, stopped());
-  proposer_.publish(version_key(version), std::move(done));
+  proposer_.publish(version_key(version), std::move(done), Repeat::never);
 }
 
 // ---- The backend

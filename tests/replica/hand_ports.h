@@ -87,6 +87,16 @@ class HandPeers final : public PeerPort {
   };
   std::vector<HashAsked> hasher;
 
+  // The latest question to each member.
+  void renew_lease(MemberId leader, LeaseId /*id*/, LeaseRenewed done) override {
+    renewals[leader] = std::move(done);
+  }
+  void look_up_lease(MemberId leader, LeaseId /*id*/, LeaseFound done) override {
+    look_ups[leader] = std::move(done);
+  }
+  std::map<MemberId, LeaseRenewed> renewals;
+  std::map<MemberId, LeaseFound> look_ups;
+
   void probe(MemberId member, Probed done) override { probes[member].push_back(std::move(done)); }
   // Responds to all probes of this member.
   void respond(std::uint64_t member, const Result<std::optional<Position>>& position) {

@@ -29,6 +29,7 @@ test(
     'apply/v2_store_test.cc',
     'lease_leader_test.cc',
     'lease_storm_test.cc',
+    'lost_proposal_test.cc',
     'member_change_test.cc',
     'pending_test.cc',
     'proposal_test.cc',

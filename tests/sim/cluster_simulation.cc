@@ -71,6 +71,7 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.strict_reconfig_check = rng.chance(1, 2);
   // with 0, a lagging member soon needs a snapshot
   config_.catchup_entries = rng.chance(1, 2) ? 0 : 5'000;
+  has_rollbacks_ = rng.chance(1, 4);
 
   add_fault(3, [this] { move_leader(); });
   add_fault(6, [this] { change_members(); });
@@ -80,7 +81,7 @@ void ClusterSimulation::choose(Rng& rng) {
 
 std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
                                                        const std::vector<MemberId>& founders) {
-  ReplicaMember::Options options{config_, founders, uses_sqlite_};
+  ReplicaMember::Options options{config_, founders, uses_sqlite_, has_rollbacks_};
   options.config.id = id;
   options.config.raft.id = id;
   options.config.name = raft::to_text(id);
@@ -127,6 +128,7 @@ void ClusterSimulation::learn_change(const raft::Entry& entry) {
   raftpb::ConfChange change;
   const auto data = entry.data.view();
   ENSURE(change.ParseFromArray(data.data(), static_cast<int>(data.size())));
+  claim(change.id() == 0 || changes_.emplace(change.id()).second, "no change happens twice");
   operators_.happened(change);
   const MemberId id{change.node_id()};
   if (!machines_.insert(id).second) return;

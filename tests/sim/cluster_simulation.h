@@ -47,6 +47,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   void move_leader();
 
   bool uses_sqlite_;
+  bool has_rollbacks_ = false;
   replica::Config config_;
   std::unordered_map<std::uint64_t, raft::Entry> entries_;  // by index and term
   Model model_;
@@ -62,6 +63,7 @@ class ClusterSimulation final : public Simulation, public Observer {
     mvcc::RevisionPair last;  // the revision of that row
   };
   std::map<MemberId, Seen> seen_;  // how far each member's backend was checked
+  std::set<RequestId> changes_;    // the committed changes of the members
   std::set<MemberId> machines_;    // members that were started at least once
 };
 

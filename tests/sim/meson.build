@@ -28,6 +28,7 @@ sim_lib = static_library(
   'storage/sqlite_storage.cc',
   'storage/backend.cc',
   'trace.cc',
+  'clients/wait_checker.cc',
   'clients/watch_client.cc',
   meson.project_source_root() / 'tests' / 'watch' / 'recorder.cc',
   include_directories : root_inc,

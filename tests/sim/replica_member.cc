@@ -6,6 +6,7 @@
 #include "proto/raft.pb.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/errors.h"
+#include "server/replica/propose/pin.h"
 #include "tests/replica/founding.h"
 #include "tests/sim/failure.h"
 
@@ -54,6 +55,7 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
 void ReplicaMember::start() {
   backend_.begin_process(log_.durable().start_index, log_.durable().start_term);
   life_ = std::make_unique<Life>();
+  life_->knows_pins = !options_.may_be_rolled_back || rng_.chance(1, 2);
   const replica::Ports ports{*this,    backend_, *this, *this, tokens_, auth::StoreWorld::hash_of,
                              &backend_};
   life_->replica = std::make_unique<replica::Replica>(options_.config, ports, restored(),
@@ -110,7 +112,10 @@ void ReplicaMember::turn(const std::function<void()>& work) {
 
 void ReplicaMember::flush() {
   life_->is_flush_due = false;
+  const Term ready = WaitChecker::ready_term(replica());
   replica().flush();
+  // A batch may wait for the end of a write.
+  if (life_->log_writes.empty()) life_->waits.check(ready);
   show();
 }
 
@@ -157,6 +162,7 @@ bool ReplicaMember::holds_durably(Index index, Term term) const {
 void ReplicaMember::append(raft::Persist batch, Callback<void()> durable) {
   checker_.writes(*this, batch);
   observer_.writes(batch);
+  if (node()->role() == raft::Role::leader) life_->waits.appends(batch.entries);
   life_->log_writes.push_back(std::move(durable));
   log_.write([batch = std::move(batch)](raft::testing::DurableLog& image) { image.write(batch); },
              [this] {
@@ -180,21 +186,31 @@ void ReplicaMember::later(Callback<void()> work) {
 }
 
 void ReplicaMember::send(std::vector<raft::Message> messages) {
-  for (const raft::Message& message : messages) send(message);
+  for (raft::Message& message : messages) {
+    if (!life_->knows_pins && replica::offers_pins(message)) message.reject_hint = {};
+    life_->waits.sends(message);
+    send(message);
+  }
+}
+
+void ReplicaMember::receive(raft::Message message) {
+  if (!life_->knows_pins && replica::is_pinned(message)) return;
+  if (!life_->knows_pins && replica::offers_pins(message)) message.reject_hint = {};
+  replica().receive(std::move(message));
 }
 
 void ReplicaMember::send(const raft::Message& message) {
   checker_.sends(*this, message);
   world_.trace.message("send", message);
   if (message.type == raft::MessageType::snapshot) return send_snapshot(message);
-  const auto copies = message.type == raft::MessageType::propose ? Network::Copies::one
-                                                                 : Network::Copies::maybe_two;
+  const bool is_single = message.type == raft::MessageType::propose && !replica::is_pinned(message);
+  const auto copies = is_single ? Network::Copies::one : Network::Copies::maybe_two;
   const bool is_sent = host_.send(id(), message.to, copies, [this, message](Member& to) {
     ReplicaMember& other = as_replica(to);
     // The server refuses messages from removed members before raft sees them.
     if (other.replica().state().members().is_removed(message.from)) return;
     world_.trace.message("recv", message);
-    other.turn([&] { other.replica().receive(message); });
+    other.turn([&] { other.receive(message); });
   });
   if (!is_sent && rng_.chance(1, 4)) {
     later(Time{1'000}, [this, to = message.to] { replica().unreachable(to); });

@@ -9,27 +9,14 @@
 #include "server/replica/replica.h"
 #include "tests/auth/store_world.h"
 #include "tests/raft/durable_log.h"
+#include "tests/sim/clients/wait_checker.h"
+#include "tests/sim/machine_clock.h"
 #include "tests/sim/member.h"
 #include "tests/sim/raft/raft_checker.h"
 #include "tests/sim/storage/backend.h"
 #include "tests/sim/world.h"
 
 namespace quorate::sim {
-
-// A machine's clocks. The wall clock can be set.
-class MachineClock final : public Clock {
- public:
-  explicit MachineClock(const Scheduler& scheduler) : scheduler_{scheduler} {}
-  [[nodiscard]] Steady now() const override { return Steady{scheduler_.now()}; }
-  [[nodiscard]] Wall wall() const override {
-    return Wall{std::chrono::hours{1'000} + scheduler_.now() + offset_};
-  }
-  void set_off(Time by) { offset_ += by; }
-
- private:
-  const Scheduler& scheduler_;
-  Time offset_{};
-};
 
 // A client's request that is under way at a member. It ends with the member's process.
 class Call {
@@ -57,6 +44,7 @@ class ReplicaMember final : public Member,
     replica::Config config;
     std::vector<MemberId> founders;  // the initial members; empty for one that joins
     bool uses_sqlite = false;
+    bool may_be_rolled_back = false;  // some of its processes know nothing of pinned proposals
   };
 
   ReplicaMember(World& world, Host& host, RaftChecker& checker, Observer& observer,
@@ -91,6 +79,7 @@ class ReplicaMember final : public Member,
   [[nodiscard]] const Image& store() const { return backend_.image(); }
   // Makes a snapshot as a backup does.
   [[nodiscard]] SnapshotPtr make_snapshot();
+  [[nodiscard]] WaitChecker& waits() { return life_->waits; }
   [[nodiscard]] MachineClock& clock() { return clock_; }
 
  private:
@@ -100,6 +89,8 @@ class ReplicaMember final : public Member,
     std::deque<Callback<void()>> tasks;
     std::vector<std::shared_ptr<Call>> calls;
     std::unique_ptr<replica::Replica> replica;
+    WaitChecker waits;
+    bool knows_pins = true;
     bool is_ready = false;
     bool is_flush_due = false;
   };
@@ -116,6 +107,7 @@ class ReplicaMember final : public Member,
   void halt(const std::string& sentence) override;
 
   void send(const raft::Message& message);
+  void receive(raft::Message message);
   void send_snapshot(raft::Message message);
   void receive_snapshot(const raft::Message& message, SnapshotPtr snapshot,
                         std::function<void()> arrived);

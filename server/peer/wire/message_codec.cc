@@ -5,11 +5,16 @@
 #include <vector>
 
 #include "common/wire.h"
+#include "server/replica/propose/pin.h"
 
 namespace quorate::peer {
 namespace {
 
 using wire::Type;
+
+// The message type of a pinned proposal. It is ours; etcd and earlier releases ignore such a
+// message.
+constexpr std::uint64_t kPinnedProposal = 81;
 
 // The field numbers of raftpb.Message.
 enum class Field : std::uint32_t {
@@ -202,7 +207,8 @@ void append_entry(const raft::Entry& entry, std::string& out) {
 }
 
 void append_message(const raft::Message& message, std::string_view document, std::string& out) {
-  put(Field::type, static_cast<std::uint64_t>(message.type), out);
+  const auto kind = static_cast<std::uint64_t>(message.type);
+  put(Field::type, replica::is_pinned(message) ? kPinnedProposal : kind, out);
   put(Field::to, message.to.value(), out);
   put(Field::from, message.from.value(), out);
   put(Field::term, message.term.value(), out);
@@ -248,6 +254,9 @@ Result<ParsedMessage> parse_raft_message(std::string_view bytes) {
     return parse_field(field, out);
   });
   if (!read) return read.error();
+  if (kind == kPinnedProposal && out.message->context.view() == replica::kPinnedContext) {
+    kind = static_cast<std::uint64_t>(raft::MessageType::propose);
+  }
   if (!is_sent(kind) || out.message->from == MemberId{}) {
     out.message.reset();
     return out;

@@ -169,7 +169,13 @@ void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change
     const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
                                 !present.contains(MemberId{change.node_id()});
     if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));
-    propose(call, std::move(change), std::move(waiting));
+    // If the change is lost with the leader, one member fewer may respond than in this roll call.
+    auto finish = [this, call, is_safe, change, waiting = std::move(waiting)](
+                      Result<std::vector<membership::Member>> changed) mutable {
+      if (changed || changed.error() != leader_changed()) return waiting(std::move(changed));
+      propose_if_healthy(call, std::move(change), std::move(is_safe), std::move(waiting));
+    };
+    propose(call, std::move(change), std::move(finish), Repeat::never);
   };
   roll_call_.begin(all, std::move(is_safe), std::move(decide));
 }
@@ -187,11 +193,11 @@ void MemberChanges::refuse_unhealthy(const RollCall::Present& present, Done done
   done(unhealthy());
 }
 
-void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done) {
+void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done, Repeat repeat) {
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
   const RequestId id = core_.ids.next();
   change.set_id(id.value());
-  core_.proposer.propose_change(id, change.SerializeAsString());
+  core_.proposer.propose_change(id, change.SerializeAsString(), repeat);
   pending_.add(id, call, std::move(done), core_.ticks.deadline());
 }
 

@@ -12,6 +12,7 @@
 #include "server/replica/members/pending_changes.h"
 #include "server/replica/members/roll_call.h"
 #include "server/replica/peer_port.h"
+#include "server/replica/propose/proposal_queue.h"
 
 namespace raftpb {
 class ConfChange;
@@ -44,6 +45,8 @@ class MemberChanges {
   // The caller has gone. A change that still waits for its roll call fails here. Returns the id
   // under which the change was proposed, or `call` if there is no such proposal.
   [[nodiscard]] RequestId withdraw(RequestId call);
+  // True while a caller waits here for the change with this id.
+  [[nodiscard]] bool is_awaited(RequestId id) const { return pending_.contains(id); }
   // The change with this id was applied or refused; nothing happens if nobody waits for it here.
   void respond(RequestId id, const Status& status);
   [[nodiscard]] bool is_busy() const { return pending_.size() > 0; }
@@ -57,7 +60,8 @@ class MemberChanges {
   void propose_if_healthy(RequestId call, raftpb::ConfChange change, RollCall::IsEnough is_safe,
                           Done done);
   void refuse_unhealthy(const RollCall::Present& present, Done done) const;
-  void propose(RequestId call, raftpb::ConfChange change, Done done);
+  void propose(RequestId call, raftpb::ConfChange change, Done done,
+               Repeat repeat = Repeat::if_lost);
   [[nodiscard]] const membership::Members& members() const { return core_.state.members(); }
 
   Core core_;

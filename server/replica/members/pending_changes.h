@@ -44,6 +44,7 @@ class PendingChanges {
       if (current->second.deadline_tick <= tick) take(current->first)(error);
     }
   }
+  [[nodiscard]] bool contains(RequestId id) const { return waiting_.contains(id); }
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
   void fail_all(const Error& error) {
     for (auto& [id, waiting] : std::exchange(waiting_, {})) waiting.done(error);

@@ -27,7 +27,7 @@ void Publication::end_turn() {
   member.command_level = membership::kCommandLevel;
   core_.proposer.publish(
       publication(member),
-      [this](const Command&, const Result<Applied>& result) { published(result); });
+      [this](const Command&, const Result<Applied>& result) { published(result); }, Repeat::freely);
 }
 
 void Publication::look_at_members() {
@@ -55,8 +55,9 @@ void Publication::published(const Result<Applied>& result) {
 }
 
 void Publication::set_version() {
-  core_.proposer.publish(version_key(core_.config.api_version),
-                         [this](const Command&, const Result<Applied>&) { become_ready(); });
+  core_.proposer.publish(
+      version_key(core_.config.api_version),
+      [this](const Command&, const Result<Applied>&) { become_ready(); }, Repeat::if_lost);
 }
 
 void Publication::become_ready() {

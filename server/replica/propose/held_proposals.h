@@ -1,5 +1,5 @@
 // Proposals that other members have forwarded and that Raft would drop right now, mostly because
-// the leadership is being transferred. Their clients would wait for a timeout.
+// the leadership is being transferred. A transfer may fail, and this member then takes them.
 //
 // The deadlines of those clients are not known here. So a proposal is held only briefly.
 #pragma once

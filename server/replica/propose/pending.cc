@@ -35,6 +35,7 @@ std::optional<PendingCommands::Entry> PendingCommands::take(RequestId id) {
 }
 
 PendingCommands::Waiting* PendingCommands::find(RequestId id) {
+  if (waiting_.empty() || id < waiting_.front().id) return nullptr;
   const auto found =
       std::lower_bound(waiting_.begin(), waiting_.end(), id,
                        [](const Waiting& waiting, RequestId least) { return waiting.id < least; });

@@ -32,6 +32,7 @@ class PendingCommands {
   // Fails the commands whose deadline has passed. Those that Raft has got may still be applied.
   void expire(std::uint64_t tick, const Error& error);
   void fail_all(const Error& error);
+  [[nodiscard]] bool contains(RequestId id) { return find(id) != nullptr; }
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:

@@ -1,39 +1,51 @@
 #include "server/replica/propose/proposal_queue.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "common/ensure.h"
 
 namespace quorate::replica {
 
-void ProposalQueue::add(RequestId id, raft::Proposal proposal, Deadline deadline) {
-  ENSURE(queued_.empty() || queued_.back().id < id);
-  ENSURE(queued_.empty() || queued_.back().deadline.tick <= deadline.tick);
+void ProposalQueue::add(OwnProposal proposal) {
+  ENSURE(queued_.empty() || queued_.back().id < proposal.id);
+  ENSURE(queued_.empty() || queued_.back().deadline.tick <= proposal.deadline.tick);
   ++size_;
-  bytes_ += proposal.data.size();
-  queued_.push_back({id, deadline, std::move(proposal)});
+  bytes_ += proposal.proposal.data.size();
+  queued_.push_back(std::move(proposal));
+}
+
+void ProposalQueue::put_back(std::vector<OwnProposal> proposals) {
+  if (proposals.empty()) return;
+  for (OwnProposal& each : proposals) {
+    ENSURE(!each.is_withdrawn);
+    ++size_;
+    bytes_ += each.proposal.data.size();
+    queued_.push_back(std::move(each));
+  }
+  std::ranges::sort(queued_, {}, &OwnProposal::id);
 }
 
 bool ProposalQueue::remove(RequestId id) {
-  const auto found = std::ranges::lower_bound(queued_, id, {}, &Queued::id);
-  if (found == queued_.end() || found->id != id || found->is_removed) return false;
+  const auto found = std::ranges::lower_bound(queued_, id, {}, &OwnProposal::id);
+  if (found == queued_.end() || found->id != id || found->is_withdrawn) return false;
   remove(*found);
   return true;
 }
 
-void ProposalQueue::remove(Queued& queued) {
+void ProposalQueue::remove(OwnProposal& queued) {
   --size_;
   bytes_ -= std::exchange(queued.proposal, {}).data.size();
-  queued.is_removed = true;
+  queued.is_withdrawn = true;
 }
 
 std::vector<RequestId> ProposalQueue::remove_expired(Deadline now) {
   std::vector<RequestId> ids;
   auto each = queued_.begin();
   for (; each != queued_.end(); ++each) {
-    if (each->deadline.tick > now.tick && each->deadline.time > now.time) break;
-    if (each->is_removed) continue;
+    if (!each->deadline.has_come(now)) break;
+    if (each->is_withdrawn) continue;
     ids.push_back(each->id);
     remove(*each);
   }
@@ -41,16 +53,12 @@ std::vector<RequestId> ProposalQueue::remove_expired(Deadline now) {
   return ids;
 }
 
-ProposalQueue::Batch ProposalQueue::take_all() {
-  Batch batch;
-  batch.proposals.reserve(size_);
-  batch.ids.reserve(size_);
-  for (Queued& each : queued_) {
-    if (each.is_removed) continue;
-    batch.proposals.push_back(std::move(each.proposal));
-    batch.ids.push_back(each.id);
-  }
-  ENSURE(batch.ids.size() == size_);
+std::vector<OwnProposal> ProposalQueue::take_all() {
+  std::erase_if(queued_, [](const OwnProposal& each) { return each.is_withdrawn; });
+  ENSURE(queued_.size() == size_);
+  // The queue keeps its capacity for the next batch.
+  std::vector<OwnProposal> batch{std::move_iterator{queued_.begin()},
+                                 std::move_iterator{queued_.end()}};
   queued_.clear();
   size_ = bytes_ = 0;
   return batch;

@@ -12,42 +12,53 @@
 
 namespace quorate::replica {
 
+// Ticks stop while the process is paused, so a deadline has a time as well as a tick.
+struct Deadline {
+  std::uint64_t tick = 0;
+  Clock::Steady time;
+
+  [[nodiscard]] bool has_come(const Deadline& now) const {
+    return tick <= now.tick || time <= now.time;
+  }
+};
+
+// Whether a proposal that one leader has lost may go to the next.
+enum class Repeat : std::uint8_t {
+  if_lost,  // once it is certain that the proposal can never be committed
+  never,    // it rests on what was true in its term, and fails with leader_changed() in any other
+  freely    // also in doubt, because applying it twice does no harm
+};
+
+struct OwnProposal {
+  RequestId id;
+  Deadline deadline;
+  raft::Proposal proposal;
+  Repeat repeat = Repeat::if_lost;
+  Term term;  // in which it was made
+  bool is_withdrawn = false;
+};
+
 // Thread: main.
 class ProposalQueue {
  public:
-  // Ticks stop while the process is paused, so a deadline has a time as well as a tick.
-  struct Deadline {
-    std::uint64_t tick = 0;
-    Clock::Steady time;
-  };
   // Requires: ids and deadlines ascend.
-  void add(RequestId id, raft::Proposal proposal, Deadline deadline);
+  void add(OwnProposal proposal);
+  // Gives proposals that were lost their old places in the order.
+  void put_back(std::vector<OwnProposal> proposals);
   // False if the proposal is not in the queue.
   bool remove(RequestId id);
   // Removes the proposals whose deadline has come, and returns their ids.
   [[nodiscard]] std::vector<RequestId> remove_expired(Deadline now);
-
-  struct Batch {
-    std::vector<raft::Proposal> proposals;
-    std::vector<RequestId> ids;
-  };
-  [[nodiscard]] Batch take_all();
+  [[nodiscard]] std::vector<OwnProposal> take_all();
 
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  struct Queued {
-    RequestId id;
-    Deadline deadline;
-    raft::Proposal proposal;
-    bool is_removed = false;
-  };
+  void remove(OwnProposal& queued);
 
-  void remove(Queued& queued);
-
-  std::vector<Queued> queued_;
-  std::size_t size_ = 0;  // without the removed ones
+  std::vector<OwnProposal> queued_;
+  std::size_t size_ = 0;  // without the withdrawn ones
   std::size_t bytes_ = 0;
 };
 

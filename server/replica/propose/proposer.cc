@@ -12,6 +12,7 @@
 #include "server/replica/members/dialect.h"
 #include "server/replica/members/member_changes.h"
 #include "server/replica/members/member_update.h"
+#include "server/replica/propose/pin.h"
 #include "server/replica/propose/quota.h"
 #include "server/replica/storage/backend_flusher.h"
 
@@ -35,12 +36,31 @@ void correct_member_updates(std::vector<Proposal>& proposals, const raft::Node& 
   }
 }
 
+std::vector<raft::Proposal> for_raft(const std::vector<OwnProposal>& own, const raft::Node& node) {
+  std::vector<raft::Proposal> proposals;
+  proposals.reserve(own.size());
+  for (const OwnProposal& each : own) proposals.push_back(each.proposal);
+  correct_member_updates(proposals, node);
+  return proposals;
+}
+
+bool is_leader_of(Term term, const raft::Node& node) {
+  return node.role() == raft::Role::leader && node.term() == term;
+}
+
 }  // namespace
+
+Proposer::Proposer(const Core& core, Parts parts)
+    : core_{core},
+      parts_{parts},
+      sent_{[this](RequestId id) { return pending_.contains(id) || parts_.members.is_awaited(id); },
+            core.config.read_retry_ticks},
+      process_{core.ids.next().value()} {}
 
 // ---- Admission
 
-void Proposer::propose(auth::Identity who, Request request, std::string_view wire,
-                       CommandDone done) {
+void Proposer::propose(auth::Identity who, Request request, std::string_view wire, CommandDone done,
+                       Repeat repeat) {
   core_.thread.check();
   const Call call{*this};
   // The shortest TTL depends on this member's flags, so the entry has to carry it.
@@ -53,11 +73,11 @@ void Proposer::propose(auth::Identity who, Request request, std::string_view wir
   const auto encoded = encoded_for_etcd(core_.state, request);
   if (encoded) wire = *encoded;
   CommandHeader header{call.id(), identity_for_etcd(core_.state, std::move(who), request)};
-  admit(std::move(header), std::move(request), wire, std::move(done));
+  admit(std::move(header), std::move(request), wire, std::move(done), repeat);
 }
 
-void Proposer::admit(CommandHeader header, Request request, std::string_view wire,
-                     CommandDone done) {
+void Proposer::admit(CommandHeader header, Request request, std::string_view wire, CommandDone done,
+                     Repeat repeat) {
   Quota& quota = parts_.quota;
   const std::uint64_t cost = space_cost(request);
   Status admitted =
@@ -71,7 +91,7 @@ void Proposer::admit(CommandHeader header, Request request, std::string_view wir
   if (admitted) admitted = has_capacity();
   if (admitted && quota.is_held_back(request)) admitted = no_space();
   if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
-  enqueue(make_command(std::move(header), std::move(request), wire), std::move(done));
+  enqueue(make_command(std::move(header), std::move(request), wire), std::move(done), repeat);
   propose_if_full();
 }
 
@@ -83,11 +103,13 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   if (admitted) admitted = parts_.quota.admit(request);
   if (!admitted) return done(admitted.error());
   if (request.operation != v2store::Operation::expire) request.time = core_.clock.wall();
-  enqueue(make_v2_command(core_.state, core_.config.id, std::move(request)),
-          [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
-            if (!result) return done(result.error());
-            done(std::get<V2Outcome>(std::move(result->outcome)));
-          });
+  enqueue(
+      make_v2_command(core_.state, core_.config.id, std::move(request)),
+      [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
+        if (!result) return done(result.error());
+        done(std::get<V2Outcome>(std::move(result->outcome)));
+      },
+      Repeat::if_lost);
   propose_if_full();
 }
 
@@ -112,41 +134,45 @@ Status Proposer::has_capacity() const {
 
 // ---- The queue
 
-void Proposer::publish(v2store::Command node, CommandDone done) {
+void Proposer::publish(v2store::Command node, CommandDone done, Repeat repeat) {
   node.id = core_.ids.next();
-  enqueue(make_command(std::move(node)), std::move(done));
+  enqueue(make_command(std::move(node)), std::move(done), repeat);
 }
 
-void Proposer::enqueue(Command command, CommandDone done) {
+void Proposer::enqueue(Command command, CommandDone done, Repeat repeat) {
   ENSURE(!command.data.empty());  // the apply loop would take it for a leader's first entry
-  queue_.add(command.header.id, {raft::EntryType::normal, command.data}, deadline());
+  enqueue(command.header.id, {raft::EntryType::normal, command.data}, repeat);
   pending_.add(std::move(command), std::move(done), core_.ticks.deadline());
 }
 
-void Proposer::propose_change(RequestId id, std::string change) {
-  queue_.add(id, {raft::EntryType::conf_change, SharedBytes{change}}, deadline());
+void Proposer::propose_change(RequestId id, std::string change, Repeat repeat) {
+  enqueue(id, {raft::EntryType::conf_change, SharedBytes{change}}, repeat);
 }
 
-ProposalQueue::Deadline Proposer::deadline() const {
-  return {core_.ticks.deadline(), core_.clock.now() + core_.config.request_timeout()};
+void Proposer::enqueue(RequestId id, raft::Proposal proposal, Repeat repeat) {
+  const Deadline deadline{core_.ticks.deadline(),
+                          core_.clock.now() + core_.config.request_timeout()};
+  queue_.add({id, deadline, std::move(proposal), repeat, core_.consensus.node().term()});
 }
 
 void Proposer::withdraw(RequestId id) {
   core_.thread.check();
   const RequestId proposal = parts_.members.withdraw(id);
-  if (queue_.remove(proposal)) fail(proposal, withdrawn());
+  if (queue_.remove(proposal)) return fail(proposal, withdrawn());
+  sent_.withdraw(proposal);
 }
 
 // The queue expires first, so that no proposal leaves after its caller was told of a timeout.
 void Proposer::tick() {
   expire_queued();
   pending_.expire(core_.ticks.now(), timed_out());
+  resend();
 }
 
 void Proposer::expire_queued() {
-  const Clock::Steady now = core_.clock.now();
-  held_.drop_expired(now);
-  for (const RequestId id : queue_.remove_expired({core_.ticks.now(), now})) fail(id, timed_out());
+  const Deadline present = now();
+  held_.drop_expired(present.time);
+  for (const RequestId id : queue_.remove_expired(present)) fail(id, timed_out());
 }
 
 void Proposer::fail(RequestId id, const Error& error) {
@@ -157,6 +183,7 @@ void Proposer::fail(RequestId id, const Error& error) {
 
 void Proposer::stop(const Error& error) {
   static_cast<void>(queue_.take_all());
+  sent_.clear();
   pending_.fail_all(error);
 }
 
@@ -171,9 +198,10 @@ bool Proposer::has_steady_leader() const {
 }
 
 // While the backend is far behind, proposals wait too. That slows down the clients that wait for
-// their responses, and refuses none of them.
+// their responses, and refuses none of them. They also wait until those of earlier terms are
+// settled, so that they do not overtake one that has to be proposed again.
 bool Proposer::may_propose() const {
-  return has_steady_leader() &&
+  return has_steady_leader() && !sent_.has_any_before(core_.consensus.node().term()) &&
          parts_.flusher.unflushed_bytes() <= core_.config.unflushed_bytes_max / 4 * 3;
 }
 
@@ -194,11 +222,67 @@ bool Proposer::has_due_batch() const {
 void Proposer::propose_batch() {
   if (queue_.size() == 0 || !may_propose()) return;
   expire_queued();
-  ProposalQueue::Batch batch = queue_.take_all();
-  if (batch.ids.empty()) return;
-  correct_member_updates(batch.proposals, core_.consensus.node());
-  if (core_.consensus.propose(std::move(batch.proposals))) return;
-  for (const RequestId id : batch.ids) fail(id, proposal_dropped());
+  std::vector<OwnProposal> batch = queue_.take_all();
+  std::vector<RequestId> outdated;
+  std::erase_if(batch, [&, term = core_.consensus.node().term()](const OwnProposal& each) {
+    const bool is_outdated = each.repeat == Repeat::never && each.term != term;
+    if (is_outdated) outdated.push_back(each.id);
+    return is_outdated;
+  });
+  if (!batch.empty()) send(std::move(batch));
+  for (const RequestId id : outdated) fail(id, leader_changed());
+}
+
+void Proposer::send(std::vector<OwnProposal> batch) {
+  using Route = SentProposals::Route;
+  const raft::Node& node = core_.consensus.node();
+  Route route = core_.consensus.leader_takes_pins() ? Route::pinned : Route::unpinned;
+  if (node.role() == raft::Role::leader) route = Route::own_log;
+  std::vector<raft::Proposal> proposals = for_raft(batch, node);
+  std::vector<RequestId> ids;
+  ids.reserve(batch.size());
+  for (const OwnProposal& each : batch) ids.push_back(each.id);
+  const std::uint64_t number = sent_.add(node.term(), route, std::move(batch), core_.ticks.now());
+  if (route == Route::pinned) return send_pinned(number, std::move(proposals));
+  if (core_.consensus.propose(std::move(proposals))) return;
+  for (const RequestId id : ids) fail(id, proposal_dropped());
+}
+
+void Proposer::send_pinned(std::uint64_t number, std::vector<raft::Proposal> proposals) {
+  const raft::Node& node = core_.consensus.node();
+  raft::Message message{.type = raft::MessageType::propose, .to = node.leader(), .from = node.id()};
+  set_pin(message, {node.term(), process_, number, sent_.oldest_number()});
+  message.entries.reserve(proposals.size());
+  for (raft::Proposal& each : proposals) {
+    message.entries.push_back({.type = each.type, .data = std::move(each.data)});
+  }
+  core_.consensus.send(std::move(message));
+}
+
+// ---- Lost proposals
+
+void Proposer::end_turn() {
+  settle_sent();
+  propose_held();
+}
+
+void Proposer::settle_sent() {
+  // The log lacks the applied entry while a snapshot waits to be installed.
+  const auto applied = core_.consensus.node().term_of(parts_.apply_loop.applied());
+  SentProposals::Settled settled = sent_.settle(applied.value_or(Term{}));
+  queue_.put_back(std::move(settled.lost));
+  for (const RequestId id : settled.unknown) fail(id, leader_failed());
+  for (const RequestId id : settled.withdrawn) fail(id, withdrawn());
+}
+
+// A connection may break, or a leadership transfer fail, without a new term. The leader recognises
+// a batch that it has already taken.
+void Proposer::resend() {
+  const raft::Node& node = core_.consensus.node();
+  if (node.leader() == MemberId{}) return;
+  for (const SentProposals::Batch& batch : sent_.resend(node.term(), now())) {
+    send_pinned(batch.number, for_raft(batch.proposals, node));
+  }
 }
 
 // ---- The proposals of other members
@@ -228,7 +312,15 @@ void Proposer::propose_held() {
 void Proposer::propose_forwarded(raft::Message message) {
   const raft::Node& node = core_.consensus.node();
   if (node.role() == raft::Role::leader) correct_member_updates(message.entries, node);
-  core_.consensus.step(raft::Received{std::move(message)});
+  const std::optional<Pin> pin = pin_of(message);
+  if (!pin) return core_.consensus.step(raft::Received{std::move(message)});
+  if (message.to != core_.config.id || !is_leader_of(pin->term, node)) return;
+  if (!taken_.take(message.from, *pin)) return;
+  std::vector<raft::Proposal> proposals;
+  proposals.reserve(message.entries.size());
+  for (raft::Entry& entry : message.entries)
+    proposals.push_back({entry.type, std::move(entry.data)});
+  if (!core_.consensus.propose(std::move(proposals))) taken_.give_back(message.from, *pin);
 }
 
 }  // namespace quorate::replica

@@ -1,5 +1,6 @@
 // Turns requests into proposals, and gives them to Raft in batches. It keeps each caller's callback
-// until the apply loop takes it, or the request times out.
+// until the apply loop takes it, or the request times out. It proposes again what a leader has
+// lost.
 #pragma once
 
 #include <optional>
@@ -11,6 +12,8 @@
 #include "server/replica/propose/batching.h"
 #include "server/replica/propose/held_proposals.h"
 #include "server/replica/propose/proposal_queue.h"
+#include "server/replica/propose/sent_proposals.h"
+#include "server/replica/propose/taken_batches.h"
 
 namespace quorate::replica {
 
@@ -31,28 +34,30 @@ class Proposer {
     MemberChanges& members;
     Quota& quota;
   };
-  Proposer(const Core& core, Parts parts) : core_{core}, parts_{parts} {}
+  Proposer(const Core& core, Parts parts);
 
   // ---- Requests
 
   // The request becomes a log entry at the end of the turn, or later if there is no leader.
   // `wire`: the bytes that `request` was parsed from; they go into the log as they are.
-  void propose(auth::Identity who, Request request, std::string_view wire, CommandDone done);
+  void propose(auth::Identity who, Request request, std::string_view wire, CommandDone done,
+               Repeat repeat = Repeat::if_lost);
   // Proposes as an anonymous client.
   void propose(Request request, std::string_view wire, CommandDone done) {
     propose(auth::Identity{}, std::move(request), wire, std::move(done));
   }
   template <class Message>
-  void propose_own(auth::Identity who, Message request, CommandDone done) {
+  void propose_own(auth::Identity who, Message request, CommandDone done,
+                   Repeat repeat = Repeat::if_lost) {
     const std::string wire = request.SerializeAsString();
-    propose(std::move(who), std::move(request), wire, std::move(done));
+    propose(std::move(who), std::move(request), wire, std::move(done), repeat);
   }
   // Also sets the request's id and time.
   void propose(v2store::Command request, V2Done done);
   // The id of the latest propose(), or of the latest change of the members.
   [[nodiscard]] RequestId last_proposed() const { return last_proposed_; }
   // Call when the caller has gone. If Raft has not got the proposal yet, it is dropped and its
-  // callback gets an error. Otherwise nothing happens.
+  // callback gets an error. Otherwise it may still be applied, but is not sent again.
   void withdraw(RequestId id);
   // The number of commands whose callers wait.
   [[nodiscard]] std::size_t pending() const { return pending_.size(); }
@@ -76,9 +81,9 @@ class Proposer {
 
   // Proposes a write of the cluster's own nodes in the v2 store: see apply/cluster_keys.h. The
   // quota never refuses it.
-  void publish(v2store::Command node, CommandDone done);
+  void publish(v2store::Command node, CommandDone done, Repeat repeat);
   // Proposes a change of the members. `change` is a serialized raftpb.ConfChange.
-  void propose_change(RequestId id, std::string change);
+  void propose_change(RequestId id, std::string change, Repeat repeat);
   // True if a proposal made now goes to Raft in this turn.
   [[nodiscard]] bool may_propose() const;
   // Takes the proposals that another member has forwarded.
@@ -91,8 +96,10 @@ class Proposer {
   void write_began() { batching_.write_began(); }  // of the log
   void write_ended();
   void tick();
-  // Gives Raft the forwarded proposals that had to wait.
-  void propose_held();
+  // Call when Raft takes a snapshot, whose last entry has this term, in the place of entries.
+  void snapshot_received(Term term) { queue_.put_back(sent_.snapshot_received(term)); }
+  // Queues the lost proposals again, and gives Raft the forwarded ones that had to wait.
+  void end_turn();
   // True if propose_batch() is to be called at the end of this turn.
   [[nodiscard]] bool has_due_batch() const;
   void propose_batch();
@@ -104,10 +111,17 @@ class Proposer {
   [[nodiscard]] Status has_capacity() const;
   [[nodiscard]] bool has_steady_leader() const;
   [[nodiscard]] bool may_take_forwarded() const;
-  [[nodiscard]] ProposalQueue::Deadline deadline() const;
-  void admit(CommandHeader header, Request request, std::string_view wire, CommandDone done);
-  void enqueue(Command command, CommandDone done);
+  [[nodiscard]] Deadline now() const { return {core_.ticks.now(), core_.clock.now()}; }
+  void admit(CommandHeader header, Request request, std::string_view wire, CommandDone done,
+             Repeat repeat);
+  void enqueue(Command command, CommandDone done, Repeat repeat);
+  void enqueue(RequestId id, raft::Proposal proposal, Repeat repeat);
   void propose_if_full();
+  void send(std::vector<OwnProposal> batch);
+  void send_pinned(std::uint64_t number, std::vector<raft::Proposal> proposals);
+  void settle_sent();
+  void resend();
+  void propose_held();
   void propose_forwarded(raft::Message message);
   void expire_queued();
   void fail(RequestId id, const Error& error);
@@ -116,7 +130,10 @@ class Proposer {
   Parts parts_;
   PendingCommands pending_;
   ProposalQueue queue_;
+  SentProposals sent_;
+  std::uint64_t process_;  // see Pin
   HeldProposals held_;
+  TakenBatches taken_;
   Batching batching_;
   RequestId last_proposed_;
 };

@@ -43,6 +43,8 @@ constexpr std::array kKnownErrors{
     KnownError{replica::no_leader, 503, "this member has no leader; ask another member"},
     KnownError{replica::stopped, 503, "this member is stopping; ask another member"},
     KnownError{replica::proposal_dropped, 503, "the cluster has dropped the write; try again"},
+    KnownError{replica::leader_failed, 503,
+               "the leader failed during the request; read the key to see whether it was written"},
     KnownError{replica::timed_out, 503,
                "the request timed out, perhaps for want of a leader; a write may still be applied, "
                "and a read with ?serializable needs no leader"},

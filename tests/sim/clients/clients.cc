@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "server/replica/errors.h"
 #include "tests/sim/clients/range_call.h"
 #include "tests/sim/failure.h"
 
@@ -10,7 +11,7 @@ namespace {
 
 // True if, despite this error, the request may have taken effect or may still do so.
 bool leaves_open(const Error& error) {
-  return error.message == "etcdserver: request timed out" ||
+  return error.message == "etcdserver: request timed out" || error == replica::leader_failed() ||
          error.message == "etcdserver: server stopped";
 }
 
@@ -90,19 +91,24 @@ void Clients::compact(ReplicaMember& member) {
 void Clients::propose(ReplicaMember& member, replica::Request request, const std::string& wire,
                       Done done) {
   member.turn([&] {
+    const auto is_open = std::make_shared<bool>(true);
     member.replica().proposer().propose(
         std::move(request), wire,
-        [this, &member, asked = known_, done = std::move(done)](
+        [this, &member, is_open, asked = known_, done = std::move(done)](
             const replica::Command& command, const Result<replica::Applied>& result) {
           member.show();
+          *is_open = false;
+          if (member.waits().ends(command.header.id) && result) count_("writes proposed again");
           judge(command, result, asked);
           if (done) done(result.has_value());
         });
+    if (*is_open) member.waits().begins(member.replica().proposer().last_proposed());
     if (!rng_.chance(1, 10)) return;
     // This client has a short timeout.
     member.later(Time{rng_.between(0, 1'000'000)},
                  [&member, id = member.replica().proposer().last_proposed()] {
                    member.replica().proposer().withdraw(id);
+                   member.waits().withdraws(id);
                  });
   });
 }

@@ -100,6 +100,8 @@ process_tests = {
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},
   'failover/dead_leader' : {'timeout' : 300},
   'failover/refused_links' : {'timeout' : 300},
+  'failover/waiting_beside_etcd' : {'timeout' : 180},
+  'failover/waiting_requests' : {'timeout' : 180},
   'faults/beside' : {'timeout' : 300, 'suite' : 'release'},
   'faults/full_disk' : {},
   'faults/silent_network' : {'args' : with_ctl, 'timeout' : 180},

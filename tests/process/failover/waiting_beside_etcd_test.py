@@ -1,0 +1,120 @@
+#!/usr/bin/python3 -B
+"""One member of three is etcd. Writes are applied once whichever kind of leader fails, and none
+fails with a leader of Quorate. etcd ignores a pinned proposal that was meant for its predecessor.
+
+    waiting_beside_etcd_test.py --server PROGRAM [--other PROGRAM]
+
+--other   takes the place of etcd, for example an earlier release
+
+Skipped without etcd: see tests/peers/etcd_process.h.
+"""
+
+import argparse
+import contextlib
+import http.client
+import os
+import sys
+import tempfile
+
+from cluster_member import ClusterMember, kept_in_sight, leader_of, start_all
+from member import Wrong, wait_for
+from waiting_clients import (await_successor, check_applied_once, check_no_failure, frozen, load,
+                             write, write_much)
+
+SKIPPED = 77
+PROPOSAL, PINNED_PROPOSAL = 2, 81
+WORKS = (write, write, write_much)
+
+
+def varint(number):
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+
+def protobuf(fields):
+    return b"".join(varint(number << 3) + varint(value) if isinstance(value, int)
+                    else varint(number << 3 | 2) + varint(len(value)) + value
+                    for number, value in fields.items())
+
+
+def forward_put(sender, leader, kind, key):
+    status = sender.status()
+    request = protobuf({4: protobuf({1: key.encode(), 2: b"v"}), 100: protobuf({1: kind})})
+    message = protobuf({1: kind, 2: leader.id(), 3: sender.id(), 5: int(status["raftTerm"]),
+                        7: protobuf({4: request}), 12: b"Pinned"})
+    headers = {"X-Server-From": f"{sender.id():x}", "X-Server-Version": status["version"],
+               "X-Min-Cluster-Version": "3.0.0",
+               "X-Etcd-Cluster-ID": f"{int(status['header']['cluster_id']):x}"}
+    connection = http.client.HTTPConnection(leader.peer_url.removeprefix("http://"), timeout=60)
+    with contextlib.closing(connection):
+        connection.request("POST", "/raft", message, headers)
+        connection.getresponse().read()
+
+
+def check_pins_are_ignored(sender, other):
+    def is_applied():
+        forward_put(sender, other, PINNED_PROPOSAL, "pinned")
+        forward_put(sender, other, PROPOSAL, "unpinned")
+        return sender.get("unpinned") is not None
+    wait_for("the same message with etcd's type is applied", is_applied)
+    if sender.get("pinned") is not None:
+        raise Wrong("a pinned proposal was taken by a member that knows no pins")
+
+
+def lead(member, members):
+    def leads():
+        leader = leader_of(members)
+        if leader is not member:
+            with contextlib.suppress(Wrong):
+                leader.ask("maintenance/transfer-leadership", {"targetID": member.id()})
+        return leader is member
+    wait_for(f"{member.name} leads", leads)
+
+
+def term_of(member):
+    return int(member.status()["raftTerm"])
+
+
+def run(members):
+    other, first, second = members
+    lead(other, members)
+    check_pins_are_ignored(first, other)
+    # When it wakes up, the old leader may pass the proposals that it has got on to the new one.
+    old_id = other.id()
+    with load([first, second], WORKS, "other") as clients, frozen(other):
+        await_successor([first, second], old_id)
+    other.get("any")
+    check_applied_once(first, clients)
+
+    lead(first, members)
+    term = term_of(second)
+    with load([second], WORKS, "ours") as clients:
+        first.kill()
+    # Otherwise etcd may have led and lost its leadership again.
+    if term_of(second) == term + 1:
+        check_no_failure(clients)
+    check_applied_once(other, clients)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True, metavar="PROGRAM")
+    parser.add_argument("--other", metavar="PROGRAM",
+                        default=os.path.join(os.environ.get("QUORATE_PEERS", ""), "usr/bin/etcd"))
+    args = parser.parse_args()
+    if not os.access(args.other, os.X_OK):
+        print("skipped: no etcd in the directory QUORATE_PEERS")
+        return SKIPPED
+    with tempfile.TemporaryDirectory(prefix="quorate-waiting-") as directory:
+        members = [ClusterMember(args.other, directory, "other", "--pre-vote=true")]
+        members += [ClusterMember(args.server, directory, name) for name in "ab"]
+        for member in members:
+            member.forms(members)
+        with kept_in_sight(members):
+            start_all(members)
+            run(members)
+    print("each write was applied once")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

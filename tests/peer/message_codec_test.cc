@@ -5,6 +5,7 @@
 #include "common/rng.h"
 #include "proto/raft.pb.h"
 #include "server/raft/describe.h"
+#include "server/replica/propose/pin.h"
 #include "tests/peer/from_hex.h"
 
 using namespace quorate;
@@ -128,6 +129,14 @@ TEST_CASE("a message reads back as it was written, by others too") {
     CHECK(library.snapshot().data() == document);
     CHECK(library.SerializeAsString() == bytes);
   }
+}
+
+TEST_CASE("a pinned proposal has a type that etcd and earlier releases do not know") {
+  raft::Message message{.type = MessageType::propose, .to = MemberId{1}, .from = MemberId{2}};
+  CHECK(written(message).starts_with(from_hex("0802")));
+  replica::set_pin(message, {Term{3}, 4, 6, 5});
+  CHECK(written(message).starts_with(from_hex("0851")));
+  CHECK(read(written(message)) == message);
 }
 
 TEST_CASE("fields may be missing, in another order, or new") {

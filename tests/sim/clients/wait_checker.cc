@@ -10,7 +10,7 @@ namespace quorate::sim {
 Term WaitChecker::ready_term(const replica::Replica& replica) {
   const raft::Node& node = replica.node();
   if (node.leader() == MemberId{} || node.transferring_to() != MemberId{}) return {};
-  if (node.term_of(replica.applied()) != node.term()) return {};
+  if (node.suspects_leader() || node.term_of(replica.applied()) != node.term()) return {};
   // With a low limit, the proposals may have to wait for the backend.
   const bool has_low_limit = replica.config().unflushed_bytes_max < std::size_t{1} << 20;
   return has_low_limit && !replica.proposer().may_propose() ? Term{} : node.term();

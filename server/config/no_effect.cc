@@ -52,6 +52,14 @@ void warn_of_incomplete(const FlagSet& flags, const Config& c, const Log& log) {
         "discovery-key", "discovery-cacert", "discovery-user", "discovery-password"}) {
     needs(flag, flags.is_set(flag) && !is_v2 && !is_v3, "--discovery-endpoints or --discovery");
   }
+  const bool is_plain = c.discovery.url.starts_with("http://") && c.discovery.proxy.empty();
+  for (const char* flag : {"discovery-cert", "discovery-key", "discovery-cacert"}) {
+    needs(flag, flags.is_set(flag) && is_plain, "an https URL in --discovery");
+  }
+  const std::string& user = c.discovery.user;
+  const bool has_password = !c.discovery.password.empty() || user.find(':') != std::string::npos;
+  needs("discovery-user", is_v3 && !user.empty() && !has_password, "--discovery-password");
+  needs("discovery-password", (is_v2 || is_v3) && user.empty() && has_password, "--discovery-user");
 }
 
 }  // namespace

@@ -54,7 +54,8 @@ Result<Step> next_step(const Registry& registry, const Registration& self, Past 
   if (own == members.end()) return step_of_newcomer(members, self, registry.size);
   if (own->value != self.value) {
     return final_error("found duplicate id. These peer URLs are registered as " +
-                       go_quoted(own->value) + ". Check --name and --initial-advertise-peer-urls");
+                       go_quoted(own->value) +
+                       ". Check --name and --initial-advertise-peer-urls, or use a new token");
   }
   // No member runs before the list is complete, so until then this one has nothing to forget.
   if (members.size() < registry.size) return Step::wait;
@@ -75,8 +76,9 @@ Result<membership::InitialCluster> cluster_of(const std::vector<Registration>& m
     }
     const std::string name = one->begin()->first;
     if (!cluster.insert(*one->begin()).second) {
-      return final_error("found duplicate name " + go_quoted(name) +
-                         ". Give each member its own --name");
+      return final_error(
+          "found duplicate name " + go_quoted(name) +
+          ". Give each member its own --name. If both have registered, use a new token");
     }
   }
   if (!membership::check_duplicates(cluster)) {

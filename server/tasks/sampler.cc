@@ -190,11 +190,15 @@ const char* state_name(raft::Role role) {
   return "StateFollower";
 }
 
-// --discovery-user may be "user:password". A flag begins with one dash or two.
+// A user or a URL may hold "user:password". A flag begins with one dash or two.
 bool is_secret_flag(std::string_view word) {
   if (!word.starts_with('-')) return false;
   word.remove_prefix(word.starts_with("--") ? 2 : 1);
-  return word == "discovery-password" || word == "discovery-user";
+  for (const char* secret : {"discovery", "discovery-password", "discovery-proxy", "discovery-user",
+                             "join", "join-password", "join-user"}) {
+    if (word == secret) return true;
+  }
+  return false;
 }
 
 // The kernel's copy of the command line, in which a zero byte ends each argument. Clients can read

@@ -107,6 +107,12 @@ Targets find_targets(EventLoop& loop, const config::GatewayConfig& settings, con
   if (!settings.srv.empty()) {
     targets = from_dns(loop, settings, log);
     if (!targets.empty()) return targets;
+    // The members may only be down. Other endpoints would not be verified.
+    if (settings.verifies()) {
+      throw std::runtime_error{
+          "no SRV record has passed the check of --trusted-ca-file: start the members first, or "
+          "check their certificates"};
+    }
     log.warn("no SRV record is usable; using --endpoints", {{"srv-server", settings.srv}});
   }
   for (const std::string& text : settings.endpoints) targets.push_back(parse_target(text));

@@ -9,7 +9,7 @@ import http.client
 import json
 
 from cluster_member import await_same_hash, leader_of, start_all
-from member import WAIT_SECONDS, wait_for
+from member import WAIT_SECONDS, Wrong, wait_for
 from member_case import MemberCase, main, stop
 
 
@@ -26,7 +26,11 @@ def add_learner(through, member, headers):
 
 
 def learners(member):
-    listed = member.ask("cluster/member/list", {"linearizable": True})["members"]
+    """None during an election."""
+    try:
+        listed = member.ask("cluster/member/list", {"linearizable": True})["members"]
+    except Wrong:
+        return None
     return {each["peerURLs"][0] for each in listed if each.get("isLearner")}
 
 
@@ -60,10 +64,16 @@ class AutoPromotion(MemberCase):
         start_all(members)
         old = leader_of(members)
         new = next(member for member in members if member is not old)
-        old.ask("maintenance/transfer-leadership", {"targetID": str(new.id())})
+
+        def has_moved():
+            with contextlib.suppress(Wrong):
+                leader_of(members).ask("maintenance/transfer-leadership",
+                                       {"targetID": str(new.id())})
+            return leader_of(members) is new
+        wait_for("the leadership moves", has_moved)
         late.forms([*members, late], "--initial-cluster-state=existing")
         late.spawn()
-        wait_for("d votes", lambda: not learners(new))
+        wait_for("d votes", lambda: learners(new) == set())
         self.assertEqual(len(new.ask("cluster/member/list", {})["members"]), 4)
 
 

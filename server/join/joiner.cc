@@ -18,7 +18,7 @@ constexpr unsigned kRoundsMin = 3;
 // A connection stays open for some seconds after the other machine has lost power.
 constexpr std::chrono::seconds kLinger{15};
 // Each refused MemberAdd is an entry of the cluster's log, and can hold up a promotion.
-constexpr std::chrono::seconds kRetryWithoutRoom{30};
+constexpr std::chrono::seconds kRetryWhenFull{30};
 
 constexpr std::string_view kLostMajority =
     ". If a majority of the members has lost its data, as when one of two was wiped, start a "
@@ -50,7 +50,7 @@ std::set<MemberId> learners_of(const MemberList& list) {
   return ids;
 }
 
-std::string why_no_room(const MemberList& list) {
+std::string why_full(const MemberList& list) {
   std::string why =
       "waiting for its turn: the cluster has as many learners as --max-learners allows";
   for (const Member& member : list.members) {
@@ -149,7 +149,7 @@ Step Joiner::added(const Result<MemberList>& list) {
   if (!list && says(list.error(), "too many learner")) {
     learners_at_refusal_ = learners_of(*list_);
     refused_at_ = clock_.now();
-    return wait(learners_at_refusal_.empty() ? "" : why_no_room(*list_));
+    return wait(learners_at_refusal_.empty() ? "" : why_full(*list_));
   }
   // After a lost response, the next list shows whether the learner was added.
   if (!list) return failed("add a learner", list.error());
@@ -175,8 +175,8 @@ Step Joiner::removed(const Status& status) {
 Step Joiner::add() {
   const bool is_still_full = !learners_at_refusal_.empty() &&
                              learners_at_refusal_ == learners_of(*list_) &&
-                             clock_.now() < refused_at_ + kRetryWithoutRoom;
-  return is_still_full ? wait(why_no_room(*list_)) : Step{.kind = Kind::add};
+                             clock_.now() < refused_at_ + kRetryWhenFull;
+  return is_still_full ? wait(why_full(*list_)) : Step{.kind = Kind::add};
 }
 
 // A member has no name until it runs. So two new machines of one name can both add a learner, and

@@ -100,7 +100,7 @@ class Joiner {
   Clock::Steady added_at_{};
   std::set<MemberId> earlier_;  // the members that had no name at that moment
 
-  std::set<MemberId> learners_at_refusal_;  // when the cluster had no room for another
+  std::set<MemberId> learners_at_refusal_;  // when the cluster refused one more
   Clock::Steady refused_at_{};
   std::string refusal_;  // ends the joiner, once own_ is removed
 };

@@ -39,24 +39,8 @@ Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& clus
       listeners_{listeners},
       cluster_{cluster},
       backend_path_{data_layout(runtime.config.member).backend.string()},
-      started_{runtime.clock.now()} {
-  const config::Config& config = runtime.config;
-  add_certificates("client", listeners.client_certificate, config.client_tls);
-  add_certificates("peer", listeners.peer_certificate, config.peer_tls);
-  const std::string& dials_with = config.peer_tls.client_cert_file;
-  if (!dials_with.empty() && dials_with != listeners.peer_certificate) {
-    certificates_.push_back({"peer", dials_with, true, {}});
-  }
-}
-
-void Inspector::add_certificates(const std::string& purpose, const std::string& shown,
-                                 const config::TlsConfig& tls) {
-  if (shown.empty()) return;
-  certificates_.push_back({purpose, shown, true, net::read_validities(shown)});
-  const std::string& trusted = tls.trusted_ca_file;
-  if (trusted.empty()) return;
-  certificates_.push_back({purpose + " authority", trusted, false, net::read_validities(trusted)});
-}
+      started_{runtime.clock.now()},
+      certificates_{certificate_files(runtime.config, listeners)} {}
 
 void Inspector::close() {
   usage_thread_.reset();
@@ -88,12 +72,7 @@ void Inspector::read_certificates() {
   if (!certificate_thread_) certificate_thread_.emplace("overview");
   certificate_thread_->post(
       [this, files = certificates_, waiting = std::exchange(refreshing_, {})]() mutable {
-        for (CertificateFile& file : files) {
-          if (!file.is_renewable) continue;
-          // While a file cannot be read, the server shows the last certificate.
-          auto content = net::read_validities(file.path);
-          if (!content.empty()) file.content = std::move(content);
-        }
+        for (CertificateFile& file : files) file.read();
         runtime_.loop.post([this, read = std::move(files), calls = std::move(waiting)]() mutable {
           certificates_ = std::move(read);
           for (auto& done : calls) done();

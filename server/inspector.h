@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "common/sys/worker_thread.h"
+#include "server/certificate_files.h"
 #include "server/cluster.h"
 #include "server/listening.h"
-#include "server/net/tls/validity.h"
 #include "server/runtime.h"
 #include "server/v3/services/inspect/inspection.h"
 
@@ -32,16 +32,6 @@ class Inspector final : public v3::Inspection {
   void describe(quoratepb::OverviewResponse& response) const override;
 
  private:
-  struct CertificateFile {
-    std::string purpose;
-    std::string path;
-    // The server follows changes of its own certificates, but keeps the authorities of its start.
-    bool is_renewable = false;
-    std::vector<net::Validity> content;
-  };
-
-  void add_certificates(const std::string& purpose, const std::string& shown,
-                        const config::TlsConfig& tls);
   void read_certificates();
 
   Runtime& runtime_;

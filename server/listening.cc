@@ -102,20 +102,21 @@ Listeners::Listeners(Runtime& runtime)
                net::Audience::monitors) {
   const config::Config& config = runtime.config;
   const auto& urls = config.listen;
+  peer_tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer", peer_certificate);
   // A peer's certificate must also match its address.
   bind_all(peers, urls.peer_urls,
            {.plain = false,
-            .tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer", peer_certificate),
+            .tls = peer_tls,
             .checks_address = !config.peer_tls.skip_client_san_verification});
   const auto client_side = urls.client_side_urls();
   // Like etcd, read the certificate files only if a URL uses TLS.
   const bool has_tls = std::ranges::any_of(client_side, &Url::is_tls);
-  const auto tls =
-      has_tls ? make_tls(config, config.client_tls, client_side, "client", client_certificate)
-              : nullptr;
-  bind_all(clients, urls.client_urls, {.plain = false, .tls = tls});
-  bind_all(clients, urls.client_http_urls, {.plain = false, .tls = tls});
-  bind_all(monitors, urls.metrics_urls, {.plain = false, .tls = tls});
+  client_tls = has_tls
+                   ? make_tls(config, config.client_tls, client_side, "client", client_certificate)
+                   : nullptr;
+  bind_all(clients, urls.client_urls, {.plain = false, .tls = client_tls});
+  bind_all(clients, urls.client_http_urls, {.plain = false, .tls = client_tls});
+  bind_all(monitors, urls.metrics_urls, {.plain = false, .tls = client_tls});
 }
 
 void Listeners::flush_at_turn_end() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
 
 #include "server/config/config.h"
@@ -34,6 +35,9 @@ struct Listeners {
   // The files of the certificates that the ports show. Empty without TLS.
   std::string client_certificate;
   std::string peer_certificate;
+  // Shared with the ports. Null without TLS.
+  std::shared_ptr<boost::asio::ssl::context> client_tls;
+  std::shared_ptr<boost::asio::ssl::context> peer_tls;
 };
 
 }  // namespace quorate

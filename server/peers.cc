@@ -48,9 +48,12 @@ http::ClientOptions peer_client_options(const config::Config& config) {
   const auto rules = std::make_shared<net::CertificateCheck>(settings.client_rules);
   const auto context = std::make_shared<dial::RenewableTlsContext>(
       shown, [settings](auto& made) { return net::limit_protocols(settings, made); });
+  // Read the files now, so that the first dial has a good content to fall back on.
+  (void)rules->renew();
+  if (!shown.ca_file.empty()) (void)context->newest();
   http::ClientOptions options;
   options.tls = [context, rules] {
-    (void)rules->renew();  // if the revocation list is unreadable, all certificates are refused
+    (void)rules->renew();  // CredentialMonitor warns of a file that cannot be used
     return context->newest();
   };
   options.tls_hooks.worker = std::make_shared<WorkerThread>("certificates");

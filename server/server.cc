@@ -15,6 +15,7 @@
 #include "server/process.h"
 #include "server/runtime.h"
 #include "server/storage.h"
+#include "server/tasks/credential_monitor.h"
 
 namespace quorate {
 namespace {
@@ -55,6 +56,7 @@ struct Server::Parts {
   Listeners listeners{runtime};  // before the storage: a port in use must leave no data directory
   Storage storage{runtime};
   Cluster cluster{runtime, storage};
+  CredentialMonitor credentials{runtime, listeners};
   Frontend frontend{runtime, listeners, methods, storage, cluster};
 
   int stop_signal = 0;
@@ -72,6 +74,7 @@ Server::Parts::Parts(const config::Config& config, const Clock& clock, Log log)
 // Requests under way refer to all parts. So first end the requests wherever they wait: on a
 // connection, in a worker, in the backend or in the loop.
 Server::Parts::~Parts() {
+  credentials.stop();
   frontend.close();
   cluster.close();
   storage.close();
@@ -93,6 +96,7 @@ void Server::Parts::start() {
   loop.every(std::chrono::seconds{1}, [this](std::uint64_t) {
     storage.tick();
     cluster.run_tasks();
+    credentials.tick();
   });
   auto signals = requests_to_end();
   signals.push_back(SIGUSR1);

@@ -1,6 +1,7 @@
 #include "server/tokens.h"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <sstream>
 #include <stdexcept>
@@ -21,16 +22,21 @@ constexpr std::uint64_t kTtlSecondsMax = std::uint64_t{3600} * 24 * 365 * 100;
   throw std::runtime_error{"--auth-token: " + why};
 }
 
-std::string read_key_file(const std::string& path) {
+}  // namespace
+
+Result<std::string> read_key_file(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
-  std::string content(kKeyFileBytesMax + 1, '\0');
-  file.read(content.data(), static_cast<std::streamsize>(content.size()));
-  if (!file.eof() || file.bad()) refuse_option("cannot read the key file " + path);
-  content.resize(static_cast<std::size_t>(file.gcount()));
+  std::string content;
+  std::array<char, 4096> part{};
+  while (file && content.size() <= kKeyFileBytesMax) {
+    file.read(part.data(), part.size());
+    content.append(part.data(), static_cast<std::size_t>(file.gcount()));
+  }
+  if (!file.eof() || file.bad() || content.size() > kKeyFileBytesMax) {
+    return Error{Code::invalid_argument, "cannot read the key file " + path};
+  }
   return content;
 }
-
-}  // namespace
 
 std::unique_ptr<auth::TokenProvider> make_tokens(const config::AuthConfig& config,
                                                  const Clock& clock, auth::SecretSource& secrets,
@@ -42,7 +48,9 @@ std::unique_ptr<auth::TokenProvider> make_tokens(const config::AuthConfig& confi
   }
   const std::chrono::seconds ttl{std::min(config.token_ttl_seconds, kTtlSecondsMax)};
   const auto read_file = [](const std::string& path) -> Result<std::string> {
-    return read_key_file(path);
+    auto content = read_key_file(path);
+    if (!content) refuse_option(content.error().message);
+    return content;
   };
   auto tokens = auth::make_token_provider(*options, ttl, clock, secrets, read_file);
   if (!tokens) refuse_option(tokens.error().message);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "common/clock.h"
 #include "common/log/log.h"
@@ -11,6 +12,9 @@
 #include "server/config/config.h"
 
 namespace quorate {
+
+// Waits for the disk.
+[[nodiscard]] Result<std::string> read_key_file(const std::string& path);
 
 // The provider that --auth-token asks for. Throws std::runtime_error with a sentence on failure.
 [[nodiscard]] std::unique_ptr<auth::TokenProvider> make_tokens(const config::AuthConfig& config,

@@ -64,7 +64,7 @@ void Connection::await_first_byte() {
   });
 }
 
-// The handshake itself refuses the client if the revocation list cannot be read.
+// If a file cannot be used, the handshake uses its last good content.
 void Connection::renew_then_use_tls() {
   renewal_ = renew_files(*accepts_.tls, port_.loop, [this](const Status&) {
     renewal_.reset();

@@ -26,6 +26,7 @@ net_lib = static_library(
   'probe_filter.cc',
   'threads/relay_back.cc',
   'threads/relay_front.cc',
+  'tls/renewable_authorities.cc',
   'tls/renewable_certificate.cc',
   'tls/self_signed.cc',
   'socket_transport.cc',

@@ -169,3 +169,18 @@ TEST_CASE("more tokens than are remembered are still checked") {
   }
   CHECK(world.is_valid(first));
 }
+
+TEST_CASE("the tokens of a replaced signing key last for a minute, also in the cache") {
+  JwtWorld world;
+  const std::string old = world.assign();
+  REQUIRE(world.is_valid(old));
+  world.tokens.replace_key(*SigningKey::load(kMethod, "another secret", {}));
+  const std::string fresh = world.assign();
+  CHECK(fresh != old);
+  world.clock.advance(59s);
+  CHECK(world.is_valid(old));
+  world.clock.advance(1s);
+  CHECK_FALSE(world.is_valid(old));
+  CHECK_FALSE(world.is_valid(old));  // without the cache
+  CHECK(world.is_valid(fresh));
+}

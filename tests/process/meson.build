@@ -138,6 +138,7 @@ process_tests = {
   'security/access_table' : {},
   'security/late_follower' : {},
   'security/peer_tls' : {},
+  'security/rotation' : {'timeout' : 180},
   'security/two_versions' : {'args' : with_ctl, 'timeout' : 180},
 }
 foreach path, options : process_tests

@@ -1,6 +1,8 @@
 #include "server/auth/jwt/jwt_tokens.h"
 
+#include <algorithm>
 #include <limits>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -55,12 +57,25 @@ double seconds(Clock::Wall time) {
 
 }  // namespace
 
+void JwtTokens::replace_key(SigningKey key) {
+  thread_checker_.check();
+  constexpr std::string_view kSample = "sample";
+  const auto signature = key_->can_sign() ? key_->sign(kSample) : std::nullopt;
+  if (signature && !key.verify(kSample, *signature)) {
+    previous_ = key_;
+    previous_end_ = seconds(clock_.wall() + kOverlap);
+  }
+  verified_.clear();
+  const std::lock_guard lock{mutex_};
+  key_ = std::make_shared<const SigningKey>(std::move(key));
+}
+
 Result<std::string> JwtTokens::assign(const TokenRequest& request) {
   thread_checker_.check();
-  if (!key_.can_sign()) return verify_only();
+  if (!key_->can_sign()) return verify_only();
   const auto expires =
       std::chrono::floor<std::chrono::seconds>((clock_.wall() + ttl_).time_since_epoch());
-  const Json header{{"alg", key_.method().name}, {"typ", "JWT"}};
+  const Json header{{"alg", key_->method().name}, {"typ", "JWT"}};
   const Json claims{{"exp", expires.count()},
                     {"revision", request.revision.value()},
                     {"username", request.username}};
@@ -71,7 +86,10 @@ Result<std::string> JwtTokens::assign(const TokenRequest& request) {
 }
 
 Result<std::string> JwtTokens::sign(std::string token) const {
-  const auto signature = key_.sign(token);
+  std::unique_lock lock{mutex_};
+  const auto key = key_;
+  lock.unlock();
+  const auto signature = key->sign(token);
   if (!signature) return Error{Code::internal, "auth: signing a token failed"};
   token += '.';
   token += encode_base64url(*signature);
@@ -102,9 +120,13 @@ std::optional<JwtTokens::Claims> JwtTokens::verify(std::string_view token) const
   const std::string_view header = token.substr(0, first);
   const std::string_view payload = token.substr(first + 1, last - first - 1);
   if (payload.find('.') != std::string_view::npos) return std::nullopt;
-  if (!is_header_of(key_.method().name, parse_object(header))) return std::nullopt;
+  if (!is_header_of(key_->method().name, parse_object(header))) return std::nullopt;
   const auto signature = decode_base64url(token.substr(last + 1));
-  if (!signature || !key_.verify(token.substr(0, last), *signature)) return std::nullopt;
+  if (!signature) return std::nullopt;
+  const std::string_view text = token.substr(0, last);
+  const bool is_current = key_->verify(text, *signature);
+  const bool has_previous = previous_ != nullptr && seconds(clock_.wall()) < previous_end_;
+  if (!is_current && !(has_previous && previous_->verify(text, *signature))) return std::nullopt;
 
   const Json claims = parse_object(payload);
   if (claims.is_discarded()) return std::nullopt;
@@ -113,7 +135,7 @@ std::optional<JwtTokens::Claims> JwtTokens::verify(std::string_view token) const
   const auto not_before = time_claim(claims, "nbf", -kForever);
   const auto expires = time_claim(claims, "exp", kForever);  // other issuers may omit "exp"
   if (!identity || !not_before || !expires) return std::nullopt;
-  return Claims{*identity, *not_before, *expires};
+  return Claims{*identity, *not_before, is_current ? *expires : std::min(*expires, previous_end_)};
 }
 
 }  // namespace quorate::auth

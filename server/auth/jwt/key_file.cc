@@ -65,4 +65,21 @@ KeyPtr read_public_key(std::string_view pem) {
   return key ? std::move(key) : read_certificate(pem);
 }
 
+std::vector<KeyPtr> read_public_keys(std::string_view pem) {
+  constexpr std::string_view kBegin = "-----BEGIN ";
+  std::vector<KeyPtr> keys;
+  keys.push_back(read_public_key(pem));
+  for (auto at = pem.find(kBegin); keys.back() && at != std::string_view::npos;) {
+    at = pem.find("\n-----BEGIN ", at + 1);
+    if (at == std::string_view::npos) break;
+    const std::string_view block = pem.substr(at + 1);
+    const std::string_view label = block.substr(kBegin.size());
+    if (label.starts_with("PUBLIC KEY") || label.starts_with("RSA PUBLIC KEY")) {
+      keys.push_back(decode(block, EVP_PKEY_PUBLIC_KEY));
+    }
+  }
+  if (!keys.back()) keys.clear();
+  return keys;
+}
+
 }  // namespace quorate::auth

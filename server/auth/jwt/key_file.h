@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string_view>
+#include <vector>
 
 #include <openssl/types.h>
 
@@ -17,5 +18,8 @@ using KeyPtr = std::unique_ptr<EVP_PKEY, FreeKey>;
 [[nodiscard]] KeyPtr read_private_key(std::string_view pem);
 // Accepts a public key or a certificate.
 [[nodiscard]] KeyPtr read_public_key(std::string_view pem);
+// The first block as above, then all further blocks that are public keys. Further certificates are
+// the chain of the first, and must not verify tokens. Empty if a key is damaged.
+[[nodiscard]] std::vector<KeyPtr> read_public_keys(std::string_view pem);
 
 }  // namespace quorate::auth

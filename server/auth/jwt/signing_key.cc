@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
@@ -141,8 +142,9 @@ struct SigningKey::State {
   State& operator=(const State&) = delete;
 
   const SigningMethod& method;
-  KeyPtr key;          // with its private half or without
-  std::string secret;  // for HMAC
+  KeyPtr key;                       // the private one
+  std::vector<KeyPtr> public_keys;  // if empty, `key` verifies
+  std::string secret;               // for HMAC
   bool can_sign = false;
 };
 
@@ -163,10 +165,11 @@ Result<SigningKey> SigningKey::load(const SigningMethod& method, std::string_vie
   if (private_text.empty() && public_text.empty()) return missing_key();
   const Error unusable{Code::unknown,
                        "auth: no key for " + std::string{method.name} + " in the file given as "};
-  KeyPtr public_key;
+  auto& public_keys = state->public_keys;
   if (!public_text.empty()) {
-    public_key = read_public_key(public_text);
-    if (!public_key || !fits(public_key.get(), method)) {
+    public_keys = read_public_keys(public_text);
+    const auto is_fit = [&](const KeyPtr& key) { return fits(key.get(), method); };
+    if (public_keys.empty() || !std::ranges::all_of(public_keys, is_fit)) {
       return Error{unusable.code, unusable.message + "pub-key"};
     }
   }
@@ -175,10 +178,11 @@ Result<SigningKey> SigningKey::load(const SigningMethod& method, std::string_vie
     if (!state->key || !fits(state->key.get(), method)) {
       return Error{unusable.code, unusable.message + "priv-key"};
     }
-    if (public_key && EVP_PKEY_eq(public_key.get(), state->key.get()) != 1) return key_mismatch();
+    const auto is_own = [&](const KeyPtr& key) {
+      return EVP_PKEY_eq(key.get(), state->key.get()) == 1;
+    };
+    if (!public_keys.empty() && std::ranges::none_of(public_keys, is_own)) return key_mismatch();
     state->can_sign = true;
-  } else {
-    state->key = std::move(public_key);
   }
   return SigningKey{std::move(state)};
 }
@@ -228,7 +232,15 @@ bool SigningKey::verify(std::string_view text, std::string_view signature) const
     if (!der) return false;
     signature = *der;
   }
-  const auto* key = state_->key.get();
+  if (state_->public_keys.empty()) return verify_with(state_->key.get(), text, signature);
+  return std::ranges::any_of(state_->public_keys, [&](const KeyPtr& key) {
+    return verify_with(key.get(), text, signature);
+  });
+}
+
+bool SigningKey::verify_with(EVP_PKEY* key, std::string_view text,
+                             std::string_view signature) const {
+  const SigningMethod& method = state_->method;
   // RFC 8017 §8.1.2 and §8.2.2 require the exact length. OpenSSL would accept a signature that
   // lacks its leading zero.
   if (EVP_PKEY_is_a(key, "RSA") == 1 &&
@@ -237,12 +249,11 @@ bool SigningKey::verify(std::string_view text, std::string_view signature) const
   }
   const DigestContext context{EVP_MD_CTX_new()};
   EVP_PKEY_CTX* key_context = nullptr;
-  const bool is_right =
-      EVP_DigestVerifyInit_ex(context.get(), &key_context, digest_name(method), nullptr, nullptr,
-                              state_->key.get(), nullptr) == 1 &&
-      set_padding(key_context, method, RSA_PSS_SALTLEN_AUTO) &&
-      EVP_DigestVerify(context.get(), bytes_of(signature), signature.size(), bytes_of(text),
-                       text.size()) == 1;
+  const bool is_right = EVP_DigestVerifyInit_ex(context.get(), &key_context, digest_name(method),
+                                                nullptr, nullptr, key, nullptr) == 1 &&
+                        set_padding(key_context, method, RSA_PSS_SALTLEN_AUTO) &&
+                        EVP_DigestVerify(context.get(), bytes_of(signature), signature.size(),
+                                         bytes_of(text), text.size()) == 1;
   ERR_clear_error();
   return is_right;
 }

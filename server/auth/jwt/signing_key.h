@@ -1,4 +1,5 @@
-// Signatures of tokens (RFC 7518 §3, RFC 8037): one method, one key.
+// Signatures of tokens (RFC 7518 §3, RFC 8037): one method, one key that signs, and any
+// number that verify.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +10,8 @@
 #include <string_view>
 
 #include "common/result.h"
+
+struct evp_pkey_st;
 
 namespace quorate::auth {
 
@@ -29,8 +32,8 @@ struct SigningMethod {
 class SigningKey {
  public:
   // `private_text`: PEM without a passphrase; for HMAC the secret itself. `public_text`: PEM of a
-  // key or a certificate. Either may be empty, but signing needs the private key. The two keys must
-  // match each other and the method.
+  // certificate, or of one or more keys. Either may be empty, but signing needs the private key. It
+  // must match one of the public keys, and all keys must match the method.
   static Result<SigningKey> load(const SigningMethod& method, std::string_view private_text,
                                  std::string_view public_text);
   SigningKey(SigningKey&&) noexcept;
@@ -45,6 +48,8 @@ class SigningKey {
 
  private:
   struct State;
+  [[nodiscard]] bool verify_with(evp_pkey_st* key, std::string_view text,
+                                 std::string_view signature) const;
   explicit SigningKey(std::unique_ptr<State> state);
   std::unique_ptr<State> state_;
 };

@@ -81,13 +81,12 @@ Status CertificateCheck::renew() {
   std::ostringstream file;
   file << std::ifstream{rules_.crl_file, std::ios::binary}.rdbuf();
   std::string content = std::move(file).str();
-  if (content != list_content_) {
-    auto list = parse_list(content);
-    list_content_ = std::move(content);
-    const std::lock_guard lock{mutex_};
-    list_.swap(list);
-  }
-  if (list_ == nullptr) return Error{Code::invalid_argument, unreadable_list(rules_.crl_file)};
+  if (list_ != nullptr && content == list_content_) return {};
+  auto list = parse_list(content);
+  if (list == nullptr) return Error{Code::invalid_argument, unreadable_list(rules_.crl_file)};
+  list_content_ = std::move(content);
+  const std::lock_guard lock{mutex_};
+  list_.swap(list);
   return {};
 }
 

@@ -23,13 +23,13 @@ struct ClientRules {
 };
 
 // Applies the rules to the other end of a connection: a client, or a member that this one dials.
-// Thread: any thread, but only one thread calls renew().
+// Thread: any thread, but one thread at a time calls renew().
 class CertificateCheck {
  public:
   explicit CertificateCheck(ClientRules rules) : rules_{std::move(rules)} {}
 
-  // Reads the revocation list, and parses it if it has changed. While the list cannot be read, this
-  // fails, and all certificates are refused.
+  // Reads the revocation list, and parses it if it has changed. After an error, the last good list
+  // stays in use. Until there is one, all certificates are refused.
   Status renew();
   [[nodiscard]] bool has_revocation_list() const { return !rules_.crl_file.empty(); }
 
@@ -44,7 +44,7 @@ class CertificateCheck {
   [[nodiscard]] Status check_names(x509_store_ctx_st* chain) const;
 
   const ClientRules rules_;
-  std::string list_content_;           // belongs to the thread that renews
+  std::string list_content_;           // of list_; belongs to the thread that renews
   mutable std::mutex mutex_;           // guards list_
   std::shared_ptr<X509_crl_st> list_;  // shared with the handshakes that look at it
 };

@@ -102,18 +102,19 @@ std::shared_ptr<const RenewableCertificate::Pair> RenewableCertificate::read() c
   return pair;
 }
 
-void RenewableCertificate::renew() {
+Status RenewableCertificate::renew() {
   if (content_of(cert_file_) == last_->cert_content &&
       content_of(key_file_) == last_->key_content) {
-    return;
+    return {};
   }
   try {
     auto pair = read();
     const std::lock_guard lock{mutex_};
     last_.swap(pair);
-  } catch (const std::runtime_error&) {
-    // The files may be in the middle of a replacement. Keep the last pair.
+  } catch (const std::runtime_error& error) {
+    return Error{Code::invalid_argument, error.what()};
   }
+  return {};
 }
 
 bool RenewableCertificate::show_on(SSL* connection) {

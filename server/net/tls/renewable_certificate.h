@@ -5,11 +5,13 @@
 #include <mutex>
 #include <string>
 
+#include "common/result.h"
+
 struct ssl_st;
 
 namespace quorate::net {
 
-// Thread: any thread; connections on several threads share it. Only one thread calls renew().
+// Thread: any thread; connections on several threads share it. One thread at a time calls renew().
 class RenewableCertificate {
  public:
   // PEM files: a chain that begins with the server's own certificate, and its key. Throws
@@ -18,8 +20,8 @@ class RenewableCertificate {
   ~RenewableCertificate();
 
   // Reads the files, and parses them if they have changed. If they hold no valid pair, because they
-  // are being written or cannot be read, the last pair stays in use.
-  void renew();
+  // are being written or cannot be read, this fails and the last pair stays in use.
+  Status renew();
   // Gives the current pair to the connection, without reading a file. False if memory runs out.
   [[nodiscard]] bool show_on(ssl_st* connection);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <atomic>
 #include <deque>
+#include <mutex>
+#include <optional>
 #include <stdexcept>
 #include <string_view>
 #include <thread>
@@ -12,7 +14,7 @@
 #include <openssl/ssl.h>
 
 #include "common/sys/worker_thread.h"
-#include "common/text/pem_file.h"
+#include "server/net/tls/renewable_authorities.h"
 #include "server/net/tls/renewable_certificate.h"
 #include "server/net/wire.h"
 
@@ -48,6 +50,15 @@ int show_certificate(SSL* connection, void* certificate) {
   return static_cast<RenewableCertificate*>(certificate)->show_on(connection) ? 1 : 0;
 }
 
+int trust_authorities(SSL* connection, int* alert, void* authorities) {
+  const ErrorsForgotten forgotten;
+  if (static_cast<RenewableAuthorities*>(authorities)->trust_on(connection)) {
+    return SSL_CLIENT_HELLO_SUCCESS;
+  }
+  *alert = SSL_AD_INTERNAL_ERROR;
+  return SSL_CLIENT_HELLO_ERROR;
+}
+
 [[noreturn]] void refuse(const std::string& what, const boost::system::error_code& why) {
   throw std::runtime_error{what + ": " + why.message()};
 }
@@ -62,7 +73,9 @@ struct OwnedContext {
     const unsigned count = std::clamp(std::thread::hardware_concurrency() / 2, 1u, 4u);
     while (handshake_threads.size() < count) handshake_threads.emplace_back("handshakes");
   }
+  std::mutex renewal;  // a connection and the monitor of the files may renew at the same time
   RenewableCertificate certificate;
+  std::optional<RenewableAuthorities> authorities;
   CertificateCheck client_rules;
   ssl::context context;
   std::atomic<std::size_t> handshakes = 0;
@@ -121,24 +134,17 @@ void allow_resumption(OwnedContext& owned) {
   SSL_CTX_set_session_ticket_cb(context, nullptr, judge_ticket, &owned.client_rules);
 }
 
-// Trusts all certificates in the file, and tells clients their names.
-void trust_authorities(const std::string& file, ssl::context& context) {
-  const std::string what = "cannot read trusted CA file \"" + file + '"';
-  const auto text = read_pem_file(file);
-  if (!text) throw std::runtime_error{what + ": " + text.error().message};
-  BIO* in = BIO_new_mem_buf(text->data(), static_cast<int>(text->size()));
-  STACK_OF(X509_INFO)* blocks = PEM_X509_INFO_read_bio(in, nullptr, nullptr, const_cast<char*>(""));
-  BIO_free(in);
-  int count = 0;
-  for (int i = 0; i < sk_X509_INFO_num(blocks); ++i) {
-    X509* authority = sk_X509_INFO_value(blocks, i)->x509;
-    if (authority == nullptr) continue;
-    count += X509_STORE_add_cert(SSL_CTX_get_cert_store(context.native_handle()), authority);
-    SSL_CTX_add_client_CA(context.native_handle(), authority);
+// One bad file does not hold up the others. The error names all bad ones.
+Status renew_all(OwnedContext& owned) {
+  const std::lock_guard lock{owned.renewal};
+  std::string errors;
+  for (const Status& status :
+       {owned.certificate.renew(), owned.authorities ? owned.authorities->renew() : Status{},
+        owned.client_rules.renew()}) {
+    if (!status) errors.append(errors.empty() ? "" : "; ").append(status.error().message);
   }
-  sk_X509_INFO_pop_free(blocks, X509_INFO_free);
-  ERR_clear_error();
-  if (count == 0) throw std::runtime_error{what + ": it is damaged, or has no certificate in PEM"};
+  if (errors.empty()) return {};
+  return Error{Code::invalid_argument, errors};
 }
 
 void demand_client_certificates(const TlsServerSettings& settings, OwnedContext& owned) {
@@ -147,10 +153,11 @@ void demand_client_certificates(const TlsServerSettings& settings, OwnedContext&
   if (settings.trusted_ca_file.empty()) {
     context.set_default_verify_paths(error);
   } else {
-    trust_authorities(settings.trusted_ca_file, context);
+    SSL_CTX_set_client_hello_cb(context.native_handle(), trust_authorities,
+                                &owned.authorities.emplace(settings.trusted_ca_file));
   }
   if (error) refuse("cannot read the system's authorities", error);
-  // As in Go, every certificate in the file is an authority: also one that another has signed.
+  // As in Go, each of the system's certificates is an authority: also one that another has signed.
   X509_STORE_set_flags(SSL_CTX_get_cert_store(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
   context.set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert);
   if (const Status read = owned.client_rules.renew(); !read) {
@@ -226,11 +233,12 @@ std::shared_ptr<ssl::context> make_server_tls(const TlsServerSettings& settings)
 std::unique_ptr<BlockingCall<void>> renew_files(ssl::context& context, Executor& executor,
                                                 Callback<void(Status)> done) {
   OwnedContext* owned = &owner_of(context);
-  const auto renew = [owned] {
-    owned->certificate.renew();
-    return owned->client_rules.renew();
-  };
+  const auto renew = [owned] { return renew_all(*owned); };
   return std::make_unique<BlockingCall<void>>(executor, owned->thread, renew, std::move(done));
+}
+
+Status renew_now(ssl::context& context) {
+  return renew_all(owner_of(context));
 }
 
 Executor& next_handshake_thread(ssl::context& context) {

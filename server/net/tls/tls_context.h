@@ -29,15 +29,18 @@ struct TlsServerSettings {
 };
 
 // Throws std::runtime_error with a sentence that names the file when one cannot be used.
-// Certificate and key may be replaced while the server runs: see RenewableCertificate.
+// All files may be replaced while the server runs: see renew_files().
 std::shared_ptr<boost::asio::ssl::context> make_server_tls(const TlsServerSettings& settings);
 
-// Reads the certificate, the key and the revocation list again, on the context's own thread. Call
-// before each handshake. `done` is called on `executor`, unless the call is destroyed before.
+// Reads the certificate, the key, the authorities and the revocation list again, on the context's
+// own thread. A file that cannot be used keeps its last good content. Call before each handshake.
+// `done` is called on `executor`, unless the call is destroyed before.
 // Requires: make_server_tls() has made the context.
 [[nodiscard]] std::unique_ptr<BlockingCall<void>> renew_files(boost::asio::ssl::context& context,
                                                               Executor& executor,
                                                               Callback<void(Status)> done);
+// The same on the calling thread, which waits for the disk.
+[[nodiscard]] Status renew_now(boost::asio::ssl::context& context);
 
 // One of the context's threads for the slow steps of handshakes, each in turn. Any thread may call
 // this. Requires: make_server_tls() has made the context.

@@ -8,8 +8,6 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "common/text/pem_file.h"
-
 namespace quorate::net {
 namespace {
 
@@ -27,10 +25,8 @@ std::string subject_text(const X509& certificate) {
 
 }  // namespace
 
-std::vector<Validity> read_validities(const std::string& path) {
-  const auto text = read_pem_file(path);
-  if (!text) return {};
-  const MemoryBio in{BIO_new_mem_buf(text->data(), static_cast<int>(text->size())), BIO_free};
+std::vector<Validity> validities_in(const std::string& text) {
+  const MemoryBio in{BIO_new_mem_buf(text.data(), static_cast<int>(text.size())), BIO_free};
   if (in == nullptr) return {};
   // By default OpenSSL would ask for a password on the terminal.
   pem_password_cb* const refuse_password = [](char*, int, int, void*) { return -1; };
@@ -38,10 +34,13 @@ std::vector<Validity> read_validities(const std::string& path) {
   using Owned = std::unique_ptr<X509, decltype(&X509_free)>;
   while (const Owned next{PEM_read_bio_X509_AUX(in.get(), nullptr, refuse_password, nullptr),
                           X509_free}) {
+    std::tm begin{};
     std::tm end{};
+    if (ASN1_TIME_to_tm(X509_get0_notBefore(next.get()), &begin) != 1) continue;
     if (ASN1_TIME_to_tm(X509_get0_notAfter(next.get()), &end) != 1) continue;
-    all.push_back({subject_text(*next), ::timegm(&end)});
+    all.push_back({subject_text(*next), ::timegm(&begin), ::timegm(&end)});
   }
+  if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE) all.clear();
   ERR_clear_error();
   std::ranges::stable_sort(all, {}, &Validity::not_after);
   return all;

@@ -8,12 +8,13 @@
 namespace quorate::net {
 
 struct Validity {
-  std::string subject;         // as in RFC 2253, in ASCII: "CN=member-1,O=Example"
-  std::int64_t not_after = 0;  // Unix time
+  std::string subject;          // as in RFC 2253, in ASCII: "CN=member-1,O=Example"
+  std::int64_t not_before = 0;  // Unix time
+  std::int64_t not_after = 0;
 };
 
-// The certificates of a PEM file; the one that ends first comes first. Empty if the file cannot be
-// read. Waits for the disk.
-[[nodiscard]] std::vector<Validity> read_validities(const std::string& path);
+// The certificates in the text of a PEM file; the one that ends first comes first. Empty if the
+// text is damaged.
+[[nodiscard]] std::vector<Validity> validities_in(const std::string& text);
 
 }  // namespace quorate::net

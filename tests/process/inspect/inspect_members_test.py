@@ -208,8 +208,8 @@ class OverviewTest(InspectCase):
 
         self.assertEqual(days_left(), {"client": 5, "client authority": 90, "peer": 365})
         self.issue("own", 30)
-        self.issue("ca", 200)  # the server keeps the authority of its start
-        self.assertEqual(days_left(), {"client": 30, "client authority": 90, "peer": 365})
+        self.issue("ca", 200)
+        self.assertEqual(days_left(), {"client": 30, "client authority": 200, "peer": 365})
         os.remove(self.path("own.crt"))
         self.assertEqual(days_left()["client"], 30)
         self.assertEqual(caller.call("Inspect/Overview")["certificates"][0]["subject"], "CN=own")

@@ -22,6 +22,7 @@ constexpr auto kShortenable = std::to_array<std::string_view>(
      "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
 
 bool needs_full_name(const cli::Command& command) {
+  if (command.name() == "replace") return true;  // `member re` stays `member remove`
   return command.parent()->parent() == nullptr &&
          std::ranges::count(kShortenable, command.name()) == 0;
 }

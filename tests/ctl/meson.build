@@ -38,7 +38,7 @@ foreach name : ['export', 'key_flags']
   endforeach
 endforeach
 
-foreach name : ['comforts', 'completion', 'du_top', 'status']
+foreach name : ['comforts', 'completion', 'du_top', 'replace', 'status']
   test(
     'ctl_' + name,
     find_program('/usr/bin/python3'),

@@ -1,9 +1,6 @@
 #include <cctype>
 #include <ostream>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "common/text/comma_list.h"
 #include "common/text/url.h"
 #include "ctl/shell/text/quoting.h"
@@ -12,6 +9,8 @@
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/commands/member_id.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/members/adding.h"
+#include "ctl/v3/members/replace_command.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -31,11 +30,13 @@ class MemberAdd final : public ClientCommand {
                            "Adds a member to the cluster and prints the settings to start it with.",
                        .examples = "  quoratectl member add m4 --peer-urls=http://10.0.0.4:2380\n"
                                    "  quoratectl member add m4 --peer-urls=http://10.0.0.4:2380 "
-                                   "--learner",
+                                   "--auto-promote",
                        .group = Group::none}} {
     flags().add("peer-urls", peer_urls_, "the member's peer URLs, comma separated");
     flags().add("learner", is_learner_,
                 "add the member as a learner, which does not vote until it is promoted");
+    flags().add("auto-promote", auto_promote_,
+                "add the member as a learner, which the leader promotes once it has caught up");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
@@ -48,13 +49,15 @@ class MemberAdd final : public ClientCommand {
     if (auto usable = check_member_name(args[0]); !usable) return usable;
     pb::MemberAddRequest request;
     for (std::string& url : split_commas(peer_urls_)) request.add_peerurls(std::move(url));
-    request.set_islearner(is_learner_);
-    const auto response =
-        context.ask<pb::MemberAddResponse>("/etcdserverpb.Cluster/MemberAdd", request);
+    request.set_islearner(is_learner_ || auto_promote_);
+    const auto response = auto_promote_ ? add_auto_promoted(context, request)
+                                        : context.ask<pb::MemberAddResponse>(
+                                              "/etcdserverpb.Cluster/MemberAdd", request);
     if (!response) return response.error();
     if (auto printed = context.printer().member_add(*response); !printed) return printed;
     if (context.printer().format() == OutputFormat::simple) {
-      show_settings(context.out(), args[0], *response);
+      show_start_settings(context.out(), response->members(), response->member().id(), args[0],
+                          peer_urls_);
     }
     return {};
   }
@@ -70,24 +73,9 @@ class MemberAdd final : public ClientCommand {
     return bad_args(std::move(text));
   }
 
-  // Prints the environment variables with which to start the new member.
-  void show_settings(std::ostream& out, const std::string& name,
-                     const pb::MemberAddResponse& response) const {
-    std::vector<std::string> cluster;
-    for (const pb::Member& member : response.members()) {
-      const bool is_new = member.id() == response.member().id();
-      for (const std::string& url : member.peerurls()) {
-        cluster.push_back((is_new ? name : member.name()) + '=' + url);
-      }
-    }
-    out << "\nETCD_NAME=" << shell_quoted(name)
-        << "\nETCD_INITIAL_CLUSTER=" << shell_quoted(fmt::format("{}", fmt::join(cluster, ",")))
-        << "\nETCD_INITIAL_ADVERTISE_PEER_URLS=" << shell_quoted(peer_urls_)
-        << "\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n";
-  }
-
   std::string peer_urls_;
   bool is_learner_ = false;
+  bool auto_promote_ = false;
 };
 
 class MemberRemove final : public ClientCommand {
@@ -212,6 +200,7 @@ std::unique_ptr<Command> make_member() {
   group->add(std::make_unique<MemberUpdate>());
   group->add(std::make_unique<MemberList>());
   group->add(std::make_unique<MemberPromote>());
+  group->add(make_member_replace());
   return group;
 }
 

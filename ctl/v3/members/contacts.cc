@@ -1,0 +1,79 @@
+#include "ctl/v3/members/contacts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "ctl/v3/client/quiet_client.h"
+
+namespace quorate::ctl::v3 {
+
+Outcome<pb::MemberListResponse> Contacts::look() {
+  troubles_.clear();
+  for (const std::string& endpoint : endpoints_) ask_status(endpoint);
+  const Contact* const voter = best();
+  if (voter == nullptr) {
+    if (!contacts_.empty()) troubles_.emplace_back("`quoratectl status` shows what is missing");
+    return Failure{kExitError,
+                   fmt::format("no voter with a leader responds; {}", fmt::join(troubles_, "; "))};
+  }
+  pb::MemberListRequest request;
+  request.set_linearizable(true);
+  auto list = voter->client->call<pb::MemberListResponse>("/etcdserverpb.Cluster/MemberList",
+                                                          request, context_.deadline());
+  if (!list) return Failure{kExitError, reason_of(*voter->client, list.error())};
+  for (const pb::Member& member : list->members()) {
+    for (const std::string& url : member.clienturls()) {
+      if (find(member.id()) != nullptr || std::ranges::count(endpoints_, url) > 0) continue;
+      endpoints_.push_back(url);
+      ask_status(url);
+    }
+  }
+  return std::move(*list);
+}
+
+// A client that has failed is dropped, so that the next look dials at once.
+void Contacts::ask_status(const std::string& endpoint) {
+  auto known = contacts_.extract(endpoint);
+  std::unique_ptr<Client> client = known.empty() ? nullptr : std::move(known.mapped().client);
+  const auto fail = [&](const std::string& why) { troubles_.push_back(endpoint + ": " + why); };
+  if (client == nullptr) {
+    ClientConfig config = config_;
+    config.endpoints = {endpoint};
+    auto made = make_quiet_client(context_.loop(), config);
+    if (!made) return fail(made.error().text);
+    client = std::move(*made);
+  }
+  auto status =
+      client->call<pb::StatusResponse>("/etcdserverpb.Maintenance/Status", pb::StatusRequest{},
+                                       std::chrono::steady_clock::now() + config_.dial_timeout);
+  if (!status) return fail(reason_of(*client, status.error()));
+  if (cluster_ == 0) cluster_ = status->header().cluster_id();
+  // A member may advertise "localhost", which is another server on this machine.
+  if (status->header().cluster_id() != cluster_) return fail("it belongs to another cluster");
+  contacts_.emplace(endpoint, Contact{std::move(client), std::move(*status)});
+}
+
+const Contacts::Contact* Contacts::find(std::uint64_t member) const {
+  for (const auto& [endpoint, contact] : contacts_) {
+    if (contact.status.header().member_id() == member) return &contact;
+  }
+  return nullptr;
+}
+
+// A deposed leader may not know it yet, so the term decides first.
+const Contacts::Contact* Contacts::best() const {
+  const auto rank = [](const pb::StatusResponse& status) {
+    return std::pair{status.raftterm(), status.leader() == status.header().member_id()};
+  };
+  const Contact* found = nullptr;
+  for (const auto& [endpoint, contact] : contacts_) {
+    if (contact.status.islearner() || contact.status.leader() == 0) continue;
+    if (found == nullptr || rank(contact.status) > rank(found->status)) found = &contact;
+  }
+  return found;
+}
+
+}  // namespace quorate::ctl::v3

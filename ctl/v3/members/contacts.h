@@ -1,0 +1,46 @@
+// A connection to each member of a cluster, for commands that must know who responds. It begins
+// with --endpoints, and learns the other addresses from the member list.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::v3 {
+
+class Contacts {
+ public:
+  struct Contact {
+    std::unique_ptr<Client> client;
+    pb::StatusResponse status;
+  };
+
+  // The context must outlive this object.
+  Contacts(Context& context, ClientConfig config)
+      : context_{context}, config_{std::move(config)}, endpoints_{config_.endpoints} {}
+
+  // Asks every member for its status, and a voter for the member list. Fails if no voter with a
+  // leader responds.
+  Outcome<pb::MemberListResponse> look();
+
+  // The member's contact if it has responded to the last look, otherwise null.
+  [[nodiscard]] const Contact* find(std::uint64_t member) const;
+  // The leader if it has responded, otherwise a voter that follows it. Null if the look has failed.
+  [[nodiscard]] const Contact* best() const;
+
+ private:
+  void ask_status(const std::string& endpoint);
+
+  Context& context_;
+  ClientConfig config_;
+  std::vector<std::string> endpoints_;
+  std::uint64_t cluster_ = 0;                // of the first endpoint that has responded
+  std::map<std::string, Contact> contacts_;  // by endpoint
+  std::vector<std::string> troubles_;        // of the last look
+};
+
+}  // namespace quorate::ctl::v3

@@ -1,0 +1,289 @@
+// Looks at the cluster, takes the step that replace_plan.h chooses, and looks again.
+#include "ctl/v3/members/replace_command.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <ostream>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "common/text/url.h"
+#include "ctl/shell/text/go_number.h"
+#include "ctl/shell/text/quoting.h"
+#include "ctl/shell/text/typed_values.h"
+#include "ctl/v3/client_command.h"
+#include "ctl/v3/members/adding.h"
+#include "ctl/v3/members/contacts.h"
+#include "ctl/v3/members/replace_plan.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+constexpr std::chrono::milliseconds kLookInterval{500};
+// One lost response is no reason to remove a member, or to give up.
+constexpr int kLooksToBelieve = 4;
+// etcd refuses changes for five seconds after a member has connected, and an election takes time.
+constexpr std::chrono::seconds kTroubleMax{60};
+
+bool is_lasting_refusal(const Error& error) {
+  return error.code == Code::permission_denied || error.code == Code::unimplemented ||
+         error.code == Code::invalid_argument || error.code == Code::unauthenticated ||
+         error.message == "etcdserver: too many learner members in cluster";
+}
+
+class Replacer {
+ public:
+  Replacer(Context& context, ClientConfig config, Replacement wish)
+      : context_{context}, contacts_{context, std::move(config)}, wish_{std::move(wish)} {}
+
+  Outcome<> run();
+
+ private:
+  using Kind = ReplaceStep::Kind;
+
+  // These three return true once the replacement is complete.
+  Outcome<bool> look_and_step();
+  Outcome<bool> take(const ReplaceStep& step);
+  Outcome<bool> endure(const std::string& trouble);
+
+  std::vector<SeenMember> seen_members();
+  bool is_believed(const ReplaceStep& step);
+  void explain(const ReplaceStep& step);
+  Status change(const ReplaceStep& step, Client& client);
+  void say(const std::string& line);
+
+  Context& context_;
+  Contacts contacts_;
+  Replacement wish_;
+  pb::MemberListResponse list_;
+  std::optional<std::uint64_t> committed_;  // at the look before
+  std::pair<Kind, std::uint64_t> last_step_{};
+  int same_steps_ = 0;
+  std::optional<EventLoop::Instant> trouble_since_;
+  std::set<std::string> said_;
+};
+
+Outcome<> Replacer::run() {
+  const Deadline until = context_.has_deadline_flag() ? context_.deadline() : std::nullopt;
+  for (;;) {
+    const auto is_done = look_and_step();
+    if (!is_done) return is_done.error();
+    if (*is_done) return {};
+    const auto now = std::chrono::steady_clock::now();
+    if (until && now >= *until) {
+      return Failure{kExitError, "--command-timeout has passed; run the same command to go on"};
+    }
+    (void)context_.loop().run_until([] { return false; }, now + kLookInterval);
+  }
+}
+
+Outcome<bool> Replacer::look_and_step() {
+  auto list = contacts_.look();
+  const bool is_first = list_.members().empty();
+  if (!list) return is_first ? Outcome<bool>{list.error()} : endure(list.error().text);
+  list_ = std::move(*list);
+  const std::vector<SeenMember> members = seen_members();
+  const auto step = next_step(members, wish_);
+  if (!step) return Failure{kExitError, step.error().message};
+  const auto id = parse_uint(wish_.old_word, 16);
+  const auto is_old = [&](const SeenMember& member) {
+    return member.name == wish_.old_word || (id && member.id == *id);
+  };
+  if (is_first && std::ranges::none_of(members, is_old)) {
+    say(fmt::format("{} is not a member, so only the steps for {} remain.",
+                    shell_word(wish_.old_word), shell_word(wish_.new_name)));
+  }
+  return is_believed(*step) ? take(*step) : false;
+}
+
+std::vector<SeenMember> Replacer::seen_members() {
+  const pb::StatusResponse& newest = contacts_.best()->status;
+  const std::uint64_t goal =
+      std::exchange(committed_, newest.raftindex()).value_or(newest.raftindex());
+  std::vector<SeenMember> members;
+  for (const pb::Member& listed : list_.members()) {
+    const Contacts::Contact* const contact = contacts_.find(listed.id());
+    members.push_back({.id = listed.id(),
+                       .name = listed.name(),
+                       .peer_urls = {listed.peerurls().begin(), listed.peerurls().end()},
+                       .is_learner = listed.islearner(),
+                       .responds = contact != nullptr,
+                       .leads = listed.id() == newest.leader(),
+                       .has_caught_up = contact != nullptr && contact->status.leader() != 0 &&
+                                        contact->status.raftappliedindex() >= goal});
+    std::ranges::sort(members.back().peer_urls);
+  }
+  return members;
+}
+
+bool Replacer::is_believed(const ReplaceStep& step) {
+  const std::pair now{step.kind, step.member.id};
+  same_steps_ = std::exchange(last_step_, now) == now ? same_steps_ + 1 : 1;
+  const bool rests_on_silence =
+      step.kind == Kind::unsafe || (step.kind == Kind::remove && !step.member.responds);
+  return !rests_on_silence || same_steps_ >= kLooksToBelieve;
+}
+
+Outcome<bool> Replacer::take(const ReplaceStep& step) {
+  if (step.kind == Kind::unsafe) return Failure{kExitError, step.why};
+  explain(step);
+  if (step.kind == Kind::done) return true;
+  const pb::StatusResponse& asked = contacts_.best()->status;
+  if (step.kind == Kind::move_leader && asked.header().member_id() != asked.leader()) {
+    return endure("the leader does not respond");
+  }
+  Client& client = *contacts_.best()->client;
+  const Status changed = change(step, client);
+  if (!changed && is_lasting_refusal(changed.error()) &&
+      !client.is_auth_retryable(changed.error())) {
+    return Failure{kExitError, error_text(changed.error())};
+  }
+  // A learner may take any time to catch up.
+  if (changed || step.kind == Kind::promote) trouble_since_.reset();
+  return changed ? false : endure(error_text(changed.error()));
+}
+
+Outcome<bool> Replacer::endure(const std::string& trouble) {
+  const auto now = std::chrono::steady_clock::now();
+  if (!trouble_since_) trouble_since_ = now;
+  if (now - *trouble_since_ >= kTroubleMax) {
+    return Failure{kExitError, trouble, "Run the same command to go on from here.\n"};
+  }
+  say("  Not yet: " + trouble);
+  return false;
+}
+
+void Replacer::explain(const ReplaceStep& step) {
+  const std::string fresh = shell_word(wish_.new_name);
+  const std::string member = label_of(step.member);
+  switch (step.kind) {
+    case Kind::add:
+      return say(fmt::format("Adding {} as a learner. It has no vote until it runs.", fresh));
+    case Kind::await_join:
+      return say(fmt::format(
+          "Waiting for {} to join. Start it with its own addresses, an empty data directory and\n"
+          "  quorate --name {} --join {}",
+          fresh, fresh, fmt::join(contacts_.best()->client->config().endpoints, ",")));
+    case Kind::await_start: {
+      const std::string line = fmt::format(
+          "Waiting for {} to start. Give it an empty data directory and these settings:", fresh);
+      if (said_.contains(line)) return;
+      say(line);
+      show_start_settings(context_.out(), list_.members(), step.member.id, wish_.new_name,
+                          fmt::format("{}", fmt::join(wish_.new_urls, ",")));
+      context_.out() << std::endl;
+      return;
+    }
+    case Kind::promote:
+      return say(fmt::format("Promoting {} as soon as it has the leader's data.", member));
+    case Kind::await_catch_up:
+      if (step.member.responds) return say(fmt::format("Waiting for {} to catch up.", member));
+      return say(fmt::format("Waiting for {} to respond at its client URL.", member));
+    case Kind::move_leader:
+      return say(
+          fmt::format("Moving the leadership to {}, so that no election is needed.", member));
+    case Kind::remove:
+      return say(fmt::format("Removing {}. {}", member, step.why));
+    case Kind::done:
+      if (said_.empty() && wish_.old_word == step.member.name) {
+        say(
+            fmt::format("{} responds, so it counts as the new member. To replace it all the same, "
+                        "stop it first or give its ID as OLD.",
+                        member));
+      }
+      return say(fmt::format("Done: {} votes and has caught up.", member));
+    case Kind::unsafe:
+      return;
+  }
+}
+
+Status Replacer::change(const ReplaceStep& step, Client& client) {
+  const auto status_of = [](const auto& response) {
+    return response ? Status{} : Status{response.error()};
+  };
+  const Deadline deadline = context_.deadline();
+  if (step.kind == Kind::add) {
+    pb::MemberAddRequest request;
+    for (const std::string& url : wish_.new_urls) request.add_peerurls(url);
+    request.set_islearner(true);
+    // With the mark, the learner gets its vote even if this command is interrupted.
+    return status_of(add_with_mark(client, request, deadline));
+  }
+  if (step.kind == Kind::promote) {
+    pb::MemberPromoteRequest request;
+    request.set_id(step.member.id);
+    return status_of(client.call<pb::MemberPromoteResponse>("/etcdserverpb.Cluster/MemberPromote",
+                                                            request, deadline));
+  }
+  if (step.kind == Kind::move_leader) {
+    pb::MoveLeaderRequest request;
+    request.set_targetid(step.member.id);
+    return status_of(client.call<pb::MoveLeaderResponse>("/etcdserverpb.Maintenance/MoveLeader",
+                                                         request, deadline));
+  }
+  if (step.kind != Kind::remove) return {};
+  // The old name may soon be the new member's. With a zero in front, the id is nobody's name.
+  wish_.old_word = fmt::format("0{:x}", step.member.id);
+  pb::MemberRemoveRequest request;
+  request.set_id(step.member.id);
+  return status_of(client.call<pb::MemberRemoveResponse>("/etcdserverpb.Cluster/MemberRemove",
+                                                         request, deadline));
+}
+
+// Each line appears once, however often its step is repeated.
+void Replacer::say(const std::string& line) {
+  if (said_.insert(line).second) context_.out() << line << std::endl;
+}
+
+class MemberReplace final : public ClientCommand {
+ public:
+  MemberReplace()
+      : ClientCommand{
+            {.use = "replace <old name or ID> <new name> [options]",
+             .summary = "Replace a member with a new one, step by step",
+             .description =
+                 "Adds the new member, waits until it runs, promotes it and removes the old one, "
+                 "in the order that keeps the quorum safe. You may interrupt it at any time: the "
+                 "same command goes on from there.",
+             .examples = "  quoratectl member replace m3 m4 # m4 comes by quorate --join\n"
+                         "  quoratectl member replace m3 m4 --peer-urls=http://10.0.0.4:2380",
+             .group = Group::none}} {
+    flags().add("peer-urls", peer_urls_,
+                "the new member's peer URLs, comma separated; without them, wait for it to join");
+  }
+
+  Outcome<> run(Context& context, const std::vector<std::string>& args) override {
+    if (args.size() != 2 || args[0].empty() || args[1].empty()) {
+      return bad_args("member replace needs the old member's name or ID, and the new one's name");
+    }
+    if (auto usable = check_member_name(args[1]); !usable) return usable;
+    Replacement wish{args[0], args[1], {}};
+    if (!peer_urls_.empty()) {
+      const auto urls = parse_urls(peer_urls_);
+      if (!urls) return Failure{kExitError, urls.error().message};
+      wish.new_urls = url_texts(*urls);
+      std::ranges::sort(wish.new_urls);
+    }
+    auto config = context.client_config();
+    if (!config) return config.error();
+    if (context.printer().format() != OutputFormat::simple) {
+      return Failure{kExitBadFeature, "member replace prints only text; leave out --write-out"};
+    }
+    return Replacer{context, std::move(*config), std::move(wish)}.run();
+  }
+
+ private:
+  std::string peer_urls_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_member_replace() {
+  return std::make_unique<MemberReplace>();
+}
+
+}  // namespace quorate::ctl::v3

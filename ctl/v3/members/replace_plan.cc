@@ -1,0 +1,124 @@
+#include "ctl/v3/members/replace_plan.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "ctl/shell/text/member_name.h"
+#include "ctl/shell/text/quoting.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+using StepKind = ReplaceStep::Kind;
+using SeenMembers = std::vector<SeenMember>;
+
+bool fits_new(const SeenMember& member, const Replacement& wish) {
+  if (wish.new_urls.empty()) return member.name == wish.new_name;
+  return member.peer_urls == wish.new_urls && (member.name.empty() || member.name == wish.new_name);
+}
+
+// True if the new member cannot be in the cluster beside this one.
+bool is_in_the_way(const SeenMember& member, const Replacement& wish) {
+  const auto is_wanted = [&](const std::string& url) {
+    return std::ranges::binary_search(wish.new_urls, url);
+  };
+  return member.name == wish.new_name || std::ranges::any_of(member.peer_urls, is_wanted);
+}
+
+// Null if the old member is gone. In `replace m3 m3`, one member may fit both descriptions. It is
+// the old one only if it is a silent voter, or a second run would replace the new member again.
+Result<const SeenMember*> find_old(const SeenMembers& members, const Replacement& wish) {
+  std::vector<NamedMember> named;
+  for (const SeenMember& member : members) {
+    const bool is_new = fits_new(member, wish) && (member.responds || member.is_learner);
+    named.push_back({member.id, is_new ? std::string{} : member.name});
+  }
+  const auto id = find_member(wish.old_word, named);
+  if (!id) return id.error();
+  const SeenMember* const nobody = nullptr;
+  return *id ? &*std::ranges::find(members, **id, &SeenMember::id) : nobody;
+}
+
+// Null if the new member has not been added.
+Result<const SeenMember*> find_new(const SeenMembers& members, const Replacement& wish,
+                                   const SeenMember* old) {
+  const SeenMember* found = nullptr;
+  for (const SeenMember& member : members) {
+    if (&member == old || !is_in_the_way(member, wish)) continue;
+    if (found != nullptr || !fits_new(member, wish)) {
+      return Error{Code::invalid_argument,
+                   fmt::format("the member {} at {} already has the name or a peer URL of the new "
+                               "member; choose another, or remove that member first",
+                               label_of(member), fmt::join(member.peer_urls, ","))};
+    }
+    found = &member;
+  }
+  return found;
+}
+
+ReplaceStep retire(const SeenMembers& members, const SeenMember& old, std::string why) {
+  if (old.is_learner) return {StepKind::remove, old, "It is a learner, and has no vote to lose."};
+  std::vector<const SeenMember*> present;
+  std::vector<std::string> absent;
+  for (const SeenMember& member : members) {
+    if (member.is_learner || member.id == old.id) continue;
+    if (member.responds) {
+      present.push_back(&member);
+    } else {
+      absent.push_back(label_of(member));
+    }
+  }
+  if (present.empty() && absent.empty()) {
+    return {StepKind::unsafe, old,
+            fmt::format("{} is the only voter, so it must run until the new member votes; give "
+                        "the new member another name and other peer URLs",
+                        label_of(old))};
+  }
+  if (present.size() <= absent.size()) {
+    return {StepKind::unsafe, old,
+            fmt::format("without {}, too few voters would respond; first start or replace {}. If "
+                        "they run, add their client URLs to --endpoints",
+                        label_of(old), fmt::join(absent, ", "))};
+  }
+  if (!old.leads) return {StepKind::remove, old, std::move(why)};
+  const auto heir = std::ranges::find_if(present, &SeenMember::has_caught_up);
+  if (heir == present.end()) return {StepKind::await_catch_up, *present.front()};
+  return {StepKind::move_leader, **heir};
+}
+
+ReplaceStep advance(const SeenMember* fresh, const Replacement& wish) {
+  if (fresh == nullptr) return {wish.new_urls.empty() ? StepKind::await_join : StepKind::add};
+  if (fresh->name.empty()) return {StepKind::await_start, *fresh};
+  if (fresh->is_learner) return {StepKind::promote, *fresh};
+  return {fresh->has_caught_up ? StepKind::done : StepKind::await_catch_up, *fresh};
+}
+
+}  // namespace
+
+Result<ReplaceStep> next_step(const SeenMembers& members, const Replacement& wish) {
+  const auto found_old = find_old(members, wish);
+  if (!found_old) return found_old.error();
+  const SeenMember* const old = *found_old;
+  const auto fresh = find_new(members, wish, old);
+  if (!fresh) return fresh.error();
+  ReplaceStep step = advance(*fresh, wish);
+  if (old == nullptr) return step;
+  if (old->is_learner || !old->responds) {
+    return retire(members, *old, "It does not respond, and only raises the quorum.");
+  }
+  if (step.kind == StepKind::done) return retire(members, *old, "The new member has taken over.");
+  if (*fresh == nullptr && is_in_the_way(*old, wish)) {
+    return retire(members, *old, "The new member needs its name or its address.");
+  }
+  return step;
+}
+
+std::string label_of(const SeenMember& member) {
+  if (member.name.empty()) return fmt::format("{:x}", member.id);
+  return fmt::format("{} ({:x})", shell_word(member.name), member.id);
+}
+
+}  // namespace quorate::ctl::v3

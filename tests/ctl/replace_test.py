@@ -1,0 +1,148 @@
+#!/usr/bin/python3 -B
+"""`member replace` and `member add --auto-promote`, against Quorate and etcd.
+
+    replace_test.py --quoratectl PROGRAM --server PROGRAM      QUORATE_PEERS=DIR in the environment
+"""
+
+import shutil
+
+from cluster_case import ClusterCase, endpoints, leader_of, main, needs_etcd, wait_for
+
+STEPS = ("Adding", "Moving", "Removing", "Done")
+# No election takes the leadership from the old member before the command moves it.
+STEADY = "--election-timeout=10000"
+
+
+def urls_of(member):
+    return f"--peer-urls={member.peer_url}"
+
+
+def steps_in(screen):
+    """The leader may promote before the command does, and waits are not certain either."""
+    return [line.split()[0].rstrip(":") for line in screen.splitlines() if line.startswith(STEPS)]
+
+
+class ReplaceCase(ClusterCase):
+    def listed(self, *words):
+        """The name of each member, and whether it is a learner."""
+        lines = (line.split(", ") for line in self.ctl(*words, "member", "list").splitlines())
+        return sorted((fields[2], fields[5] == "true") for fields in lines)
+
+    def begin(self, *words):
+        return self.terminal(self.quoratectl, "member", "replace", *words)
+
+    def await_words(self, terminal, words):
+        wait_for(words, lambda: terminal.process.poll() is not None or words in terminal.text())
+        self.assertIn(words, terminal.text())
+
+    def start_as_told(self, terminal, member):
+        self.await_words(terminal, 'ETCD_INITIAL_CLUSTER_STATE="existing"')
+        member.joins(terminal.text())
+        member.spawn()
+
+    def finish(self, terminal):
+        screen = terminal.finish()
+        self.assertEqual(terminal.process.returncode, 0, screen)
+        return screen
+
+
+class OfBothServers:
+    def test_the_only_member_is_replaced_in_two_runs(self):
+        old, new = self.single(STEADY, name="old"), self.member("new", STEADY)
+        old.put("key", "value")
+        words = (endpoints(old), "old", "new", urls_of(new), "--dial-timeout=10s")
+        first = self.begin(*words)
+        self.await_words(first, "Waiting for new to start")
+        first.type("\x03")
+        self.assertEqual(steps_in(first.finish()), ["Adding"])
+        second = self.begin(*words)
+        self.start_as_told(second, new)
+        self.assertEqual(steps_in(self.finish(second)), ["Moving", "Removing", "Done"])
+        self.assertEqual(self.listed(endpoints(new)), [("new", False)])
+        self.assertEqual(self.ctl(endpoints(new), "get", "key"), "key\nvalue\n")
+        again = self.ctl(endpoints(new), "member", "replace", *words[1:])
+        self.assertEqual(steps_in(again), ["Done"])
+
+    def test_a_dead_member_returns_with_its_name_and_address(self):
+        *others, lost = self.cluster(["m1", "m2", "m3"])
+        old_id = f"{lost.id():x}"
+        lost.kill()
+        shutil.rmtree(lost.directory)
+        wait_for("a living member leads", lambda: leader_of(others))
+        words = (endpoints(*others), "m3", "m3", urls_of(lost))
+        terminal = self.begin(*words)
+        new = self.member("m3")
+        new.peer_url = lost.peer_url
+        self.start_as_told(terminal, new)
+        self.assertEqual(steps_in(self.finish(terminal)), ["Removing", "Adding", "Done"])
+        voters = [(f"m{n}", False) for n in (1, 2, 3)]
+        wait_for("three voters", lambda: self.listed(endpoints(*others)) == voters)
+        self.assertNotIn(old_id, self.ctl(endpoints(*others), "member", "list"))
+        self.assertEqual(steps_in(self.ctl("member", "replace", *words)), ["Done"])
+
+
+class OfQuorate(OfBothServers, ReplaceCase):
+    def test_it_refuses_to_endanger_the_quorum(self):
+        first, second, dead = self.cluster(["m1", "m2", "m3"])
+        dead.kill()
+        wait_for("a living member leads", lambda: leader_of([first, second]))
+        at = endpoints(first, second)
+        self.ctl(at, "member", "replace", "m1", "m4", urls_of(first), status=1)
+        self.assertIn("first start or replace m3", self.stderr)
+        self.ctl(at, "member", "replace", "m3", "m4", urls_of(second), status=1)
+        self.assertIn("already has the name or a peer URL", self.stderr)
+        self.assertEqual(len(self.listed(at)), 3)
+
+    def test_the_only_voter_keeps_its_place(self):
+        only = self.single()
+        self.ctl(endpoints(only), "member", "replace", "a", "b", urls_of(only), status=1)
+        self.assertIn("is the only voter", self.stderr)
+        self.ctl(endpoints(only), "member", "re", "abc", status=1)  # it still means `remove`
+        self.assertIn("member not found", self.stderr)
+
+    def test_without_urls_it_waits_for_a_member_that_enters_by_itself(self):
+        old, new = self.single(STEADY, "--bcrypt-cost=4", name="old"), self.member("new", STEADY)
+        self.enable_auth(old)
+        self.ctl(endpoints(old), "--user=ann:pw", "member", "replace", "old", "new", urls_of(new),
+                 status=1)
+        self.assertIn("permission denied", self.stderr)
+        as_root = (endpoints(old), "--user=root:pw", "--dial-timeout=5s")
+        terminal = self.begin(*as_root, "old", "new")
+        self.await_words(terminal, f"quorate --name new --join {old.url}")
+        new.joins(self.ctl(*as_root, "member", "add", "new", urls_of(new), "--auto-promote"))
+        new.spawn()
+        self.assertEqual(steps_in(self.finish(terminal)), ["Moving", "Removing", "Done"])
+
+    def test_auto_promote(self):
+        first, new = self.single(), self.member("b")
+        at = endpoints(first)
+        new.joins(self.ctl(at, "member", "add", "b", urls_of(new), "--auto-promote"))
+        self.assertEqual(self.listed(at), [("", True), ("a", False)])
+        new.spawn()
+        wait_for("b votes", lambda: self.listed(at) == [("a", False), ("b", False)])
+
+
+@needs_etcd
+class OfEtcd(OfBothServers, ReplaceCase):
+    def setUp(self):
+        super().setUp()
+        self.use_etcd()
+
+    def test_auto_promote_is_refused_before_any_change(self):
+        at = endpoints(self.single())
+        self.ctl(at, "member", "add", "b", urls_of(self.member("b")), "--auto-promote", status=1)
+        self.assertIn("would not promote the learner", self.stderr)
+        self.assertEqual(self.listed(at), [("a", False)])
+
+    def test_a_learner_says_that_etcd_will_not_promote_it(self):
+        at = endpoints(self.single())
+        self.program = ReplaceCase.program
+        new = self.member("b")
+        wait_for("etcd takes the learner", lambda: new.joins(self.ctl(
+            at, "member", "add", "b", urls_of(new), "--learner", status=None)) or self.status == 0)
+        new.spawn()
+        new.await_line("quoratectl member promote ")
+
+
+if __name__ == "__main__":
+    main()

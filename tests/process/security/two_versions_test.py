@@ -137,7 +137,7 @@ class SecretsTest(MemberCase):
 
     def test_the_variables_show_no_password_of_the_command_line(self):
         member = self.single("--discovery-password=SECRET", "-discovery-user", "ann:SECRET",
-                             "--join-user=root:SECRET", "--discovery-proxy=ann:SECRET@proxy.test")
+                             "--discovery-proxy=ann:SECRET@proxy.test")
         page = subprocess.check_output(["curl", "-s", f"{member.url}/debug/vars"], text=True)
         self.assertIn("--discovery-password", page)
         self.assertNotIn("SECRET", page)

@@ -84,6 +84,7 @@ std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
   ReplicaMember::Options options{config_, founders, uses_sqlite_, has_rollbacks_};
   options.config.id = id;
   options.config.raft.id = id;
+  options.config.raft.has_failover = has_failover(id);
   options.config.name = raft::to_text(id);
   machines_.insert(id);
   machines_.insert(founders.begin(), founders.end());

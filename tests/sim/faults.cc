@@ -14,13 +14,12 @@ void Simulation::choose_character() {
   const std::uint64_t size = kSizes[rng.below(kSizes.size())];
   if (options_.members == 0) options_.members = size;
 
-  Weather weather;
-  if (rng.chance(2, 3)) weather.lost = static_cast<std::uint32_t>(rng.below(150));
-  if (rng.chance(1, 2)) weather.doubled = static_cast<std::uint32_t>(rng.below(100));
-  if (rng.chance(1, 2)) weather.late = static_cast<std::uint32_t>(rng.below(100));
-  if (rng.chance(1, 2)) weather.delay_max = millis(rng.between(5, 60));
-  world_.network.set_weather(weather);
+  if (rng.chance(2, 3)) weather_.lost = static_cast<std::uint32_t>(rng.below(150));
+  if (rng.chance(1, 2)) weather_.doubled = static_cast<std::uint32_t>(rng.below(100));
+  if (rng.chance(1, 2)) weather_.late = static_cast<std::uint32_t>(rng.below(100));
+  if (rng.chance(1, 2)) weather_.delay_max = millis(rng.between(5, 60));
 
+  is_mixed_ = rng.chance(1, 4);
   fault_interval_ = millis(rng.between(100, 3'000));
   client_interval_ = millis(rng.between(5, 150));
   client_burst_max_ = rng.chance(1, 3) ? 20 : 3;
@@ -29,6 +28,7 @@ void Simulation::choose_character() {
   add_fault(1, [this] {
     for (const auto& [id, place] : places_) crash(id, millis(world_.rng.between(0, 2'000)));
   });
+  add_fault(4, [this] { forge_evidence(); });
   add_fault(4, [this] { pause_one(); });
   add_fault(5, [this] { partition(); });
   add_fault(4, [this] { cut_one_way(); });
@@ -64,6 +64,35 @@ void Simulation::crash(MemberId id, Time down_for) {
   place.member->crash();
   count("crashes");
   after(down_for, [this, id] { start(id); });
+  if (world_.rng.chance(1, 3)) return;  // the whole machine has stopped, and refuses nothing
+  const Time delay_max = millis(world_.rng.chance(3, 4) ? 10 : 2'000);
+  for (const auto& [other, ignored] : places_) report_gone(id, other, delay_max);
+}
+
+void Simulation::report_gone(MemberId gone, MemberId to, Time delay_max) {
+  if (to == gone) return;
+  after(Time{world_.rng.between(0, delay_max.count())}, [this, gone, to] {
+    deliver(to, [this, gone](Member& member) {
+      world_.trace.note(member.id(), "finds " + raft::to_text(gone) + " gone");
+      member.hear_gone(gone);
+    });
+  });
+}
+
+// Models a firewall that resets and refuses the connections to a member that lives.
+void Simulation::forge_evidence() {
+  const Member* leads = leader();
+  const MemberId accused =
+      leads != nullptr && world_.rng.chance(3, 4) ? leads->id() : random_member();
+  const bool cuts = world_.rng.chance(1, 2);
+  for (const auto& [id, place] : places_) {
+    if (id == accused || world_.rng.chance(1, 4)) continue;
+    if (cuts) {
+      world_.network.cut(accused, id);
+      world_.network.cut(id, accused);
+    }
+    report_gone(accused, id, millis(20));
+  }
 }
 
 // Models a process that gets no CPU time, or a virtual machine that is migrated.

@@ -12,6 +12,7 @@ sim_lib = static_library(
   'clients/client_checker.cc',
   'clients/clients.cc',
   'cluster_simulation.cc',
+  'drills.cc',
   'faults.cc',
   'clients/lease_clients.cc',
   'storage/memory_storage.cc',

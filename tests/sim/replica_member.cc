@@ -134,6 +134,10 @@ void ReplicaMember::tick() {
   turn([this] { replica().tick(); });
 }
 
+void ReplicaMember::hear_gone(MemberId peer) {
+  turn([this, peer] { replica().gone(peer); });
+}
+
 void ReplicaMember::set_disk_speed(const DiskSpeed& speed) {
   log_.set_speed(speed);
   backend_.set_speed(speed);

@@ -46,6 +46,8 @@ void Simulation::set_up() {
   std::vector<MemberId> founders;
   for (std::uint64_t id = 1; id <= options_.members; ++id) founders.emplace_back(id);
   for (const MemberId id : founders) add_member(id, founders);
+  drill();
+  world_.network.set_weather(weather_);
   act_as_client();
   cause_trouble();
 }

@@ -55,7 +55,8 @@ class Simulation : private Host {
   virtual void choose(Rng& rng) = 0;
   [[nodiscard]] virtual std::unique_ptr<Member> make_member(
       MemberId id, const std::vector<MemberId>& founders) = 0;
-  virtual void ask(Member& member) = 0;  // a client does something
+  [[nodiscard]] virtual const raft::Config& raft_config() const = 0;  // as choose() has drawn it
+  virtual void ask(Member& member) = 0;                               // a client does something
   // Called repeatedly after the faults end. Sends this leader requests that must succeed.
   virtual void demand(Member& leader) = 0;
   [[nodiscard]] virtual bool is_served() const = 0;  // all demanded requests are done
@@ -75,6 +76,8 @@ class Simulation : private Host {
   [[nodiscard]] MemberId random_member();
   [[nodiscard]] Member* leader();  // of the newest term; null = none
   [[nodiscard]] bool is_healing() const { return is_healing_; }
+  // In a mixed cluster, every third member holds its elections as etcd does.
+  [[nodiscard]] bool has_failover(MemberId id) const { return !is_mixed_ || id.value() % 3 != 0; }
   [[nodiscard]] MemberId newest_member() const { return newest_member_; }
   void count(const char* what) { ++counts_[what]; }
   [[nodiscard]] World& world() { return world_; }
@@ -108,10 +111,16 @@ class Simulation : private Host {
   void deliver(MemberId to, const std::function<void(Member&)>& arrive);
   void act_as_client();
 
+  // drills.cc
+  class Drills;
+  void drill();
+
   // faults.cc
   void choose_character();
   void cause_trouble();
   void crash(MemberId id, Time down_for);
+  void report_gone(MemberId gone, MemberId to, Time delay_max);
+  void forge_evidence();
   void pause_one();
   void partition();
   void cut_one_way();
@@ -124,10 +133,12 @@ class Simulation : private Host {
   std::map<MemberId, Place> places_;
   RaftChecker raft_;
   std::vector<Fault> faults_;
+  Weather weather_;  // from the end of the drills
   Time fault_interval_{};
   Time client_interval_{};
   std::uint64_t client_burst_max_ = 1;
   MemberId newest_member_;
+  bool is_mixed_ = false;
   bool is_healing_ = false;
   std::map<std::string, std::uint64_t> counts_;
 };

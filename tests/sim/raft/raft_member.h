@@ -58,6 +58,7 @@ class RaftMember final : public Member {
   void start() override;
   void crash() override;
   void tick() override { step(raft::Tick{}); }
+  void hear_gone(MemberId peer) override { step(raft::PeerGone{peer}); }
   void set_disk_speed(const DiskSpeed& speed) override;
 
   // Requires for all of these: is_up().

@@ -44,6 +44,7 @@ std::unique_ptr<Member> RaftSimulation::make_member(MemberId id,
   RaftMember::Options options;
   options.config = config_;
   options.config.id = id;
+  options.config.has_failover = has_failover(id);
   options.founders = founders;
   options.flush_entries = flush_entries_;
   options.log_entries_kept = kLogEntriesKept;

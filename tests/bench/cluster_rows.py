@@ -53,7 +53,7 @@ def longest_pause(followers: list[Member], leader: Member, how: signal.Signals) 
 
     times = put_for_a_while([put()])[-1:]
     leader.process.send_signal(how)
-    while leader.process.poll() is None:
+    while how != signal.SIGSTOP and leader.process.poll() is None:
         if times[-1] > deadline:
             raise Failure(f"the leader does not end after {how.name}")
         times.append(put())
@@ -61,14 +61,18 @@ def longest_pause(followers: list[Member], leader: Member, how: signal.Signals) 
     return max(later - earlier for earlier, later in zip(times, times[1:]))
 
 
+def lose_leader(bench: Bench, how: signal.Signals) -> float:
+    """Returns the pause in milliseconds, once the old leader is back as a follower."""
+    members, leader = bench.cluster.members, bench.cluster.leader()
+    took = longest_pause([each for each in members if each is not leader], leader, how)
+    leader.kill()
+    leader.spawn(members)
+    leader.await_ready()
+    return took * 1e3
+
+
 def pause(name: str, how: signal.Signals) -> Step:
-    def measure(bench: Bench) -> Iterator[Sample]:
-        members, leader = bench.cluster.members, bench.cluster.leader()
-        took = longest_pause([each for each in members if each is not leader], leader, how)
-        leader.spawn(members)
-        leader.await_ready()
-        yield Sample(name, took * 1e3, "ms")
-    return Step(name, measure)
+    return Step(name, lambda bench: [Sample(name, lose_leader(bench, how), "ms")])
 
 
 def has_caught_up(metrics_url: str, index: int, keys: int) -> bool:

@@ -6,7 +6,7 @@ from kv_steps import SMALL, Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 
-from . import auth, everyday, keys, large_store, leases, v2, watches
+from . import auth, everyday, failover, keys, large_store, leases, v2, watches
 
 
 def alone(name: str, measure: Callable[[Bench], Iterable[Sample]], store: Store | None = None,
@@ -29,6 +29,7 @@ SCENARIOS = [
     alone("watch memory", watches.measure_memory),
     alone("lease keep-alive", leases.measure_keep_alive),
     alone("lease expiry", leases.measure_expiry),
+    Scenario("failover", 3, failover.STEPS, repetitions=1, is_published=False),
     alone("auth", auth.measure),
     alone("read 1 GB", large_store.measure_reads, large_store.STORE),
     alone("snapshot of 1 GB", large_store.measure_snapshot, large_store.STORE),

@@ -27,7 +27,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   // ---- Simulation
   void choose(Rng& rng) override;
   std::unique_ptr<Member> make_member(MemberId id, const std::vector<MemberId>& founders) override;
-  [[nodiscard]] const raft::Config& raft_config() const override { return config_.raft; }
+  [[nodiscard]] const raft::Config* raft_config() const override { return &config_.raft; }
   void ask(Member& member) override;
   void demand(Member& leader) override;
   [[nodiscard]] bool is_served() const override;

@@ -35,7 +35,8 @@ class Simulation::Drills {
 };
 
 void Simulation::drill() {
-  if (options_.members < 3 || is_mixed_ || world_.rng.chance(1, 2)) return;
+  if (raft_config() == nullptr || options_.members < 3 || is_mixed_) return;
+  if (world_.rng.chance(1, 2)) return;
   count("drills");
   Drills drills{*this};
   drills.await_calm();
@@ -77,7 +78,7 @@ void Simulation::Drills::break_one_link() {
   const MemberId follower = other_than(leads.id());
   // Without these two, a member that is cut off for an election timeout disrupts, as in etcd.
   const std::int64_t ticks_max =
-      sim_.raft_config().pre_vote && sim_.raft_config().check_quorum ? 30 : 5;
+      sim_.raft_config()->pre_vote && sim_.raft_config()->check_quorum ? 30 : 5;
   for (int flap = 0; flap < 3; ++flap) {
     if (world_.rng.chance(1, 2)) sim_.ask(leads);
     world_.network.cut(leads.id(), follower);

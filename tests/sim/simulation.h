@@ -55,8 +55,9 @@ class Simulation : private Host {
   virtual void choose(Rng& rng) = 0;
   [[nodiscard]] virtual std::unique_ptr<Member> make_member(
       MemberId id, const std::vector<MemberId>& founders) = 0;
-  [[nodiscard]] virtual const raft::Config& raft_config() const = 0;  // as choose() has drawn it
-  virtual void ask(Member& member) = 0;                               // a client does something
+  // The settings that choose() has drawn. Null: this simulation has no drills.
+  [[nodiscard]] virtual const raft::Config* raft_config() const { return nullptr; }
+  virtual void ask(Member& member) = 0;  // a client does something
   // Called repeatedly after the faults end. Sends this leader requests that must succeed.
   virtual void demand(Member& leader) = 0;
   [[nodiscard]] virtual bool is_served() const = 0;  // all demanded requests are done
@@ -111,8 +112,7 @@ class Simulation : private Host {
   void deliver(MemberId to, const std::function<void(Member&)>& arrive);
   void act_as_client();
 
-  // drills.cc
-  class Drills;
+  class Drills;  // in drills.cc
   void drill();
 
   // faults.cc

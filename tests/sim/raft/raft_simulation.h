@@ -19,7 +19,7 @@ class RaftSimulation final : public Simulation, public RaftUser {
   // ---- Simulation
   void choose(Rng& rng) override;
   std::unique_ptr<Member> make_member(MemberId id, const std::vector<MemberId>& founders) override;
-  [[nodiscard]] const raft::Config& raft_config() const override { return config_; }
+  [[nodiscard]] const raft::Config* raft_config() const override { return &config_; }
   void ask(Member& member) override;
   void demand(Member& leader) override;
   [[nodiscard]] bool is_served() const override;

@@ -16,7 +16,7 @@ import tempfile
 from cluster_clients import PREFIX, Crowd
 from cluster_member import await_same_hash, kept_in_sight
 from cluster_network import Machine, ip, make_networks, run_inside
-from joining import await_voters, ids_at, reasons_of, wipe
+from joining import await_serving, await_voters, ids_at, reasons_of, wipe
 from member import WAIT_SECONDS, Wrong, text
 from member_case import QUICK
 
@@ -92,8 +92,7 @@ def main():
             await_voters(a, "abc", old_ids=[old])
 
             crowd.await_writes()
-            for member in (a, b, c):
-                member.await_ready()
+            await_serving(a, b, c)
             print(f"{crowd.finish(lambda: stored_keys(c))} keys")
             await_same_hash([a, b, c])
             claim_name(a, twin)

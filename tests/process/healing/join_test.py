@@ -11,7 +11,7 @@ import socket
 import threading
 
 from cluster_member import await_same_hash, change_members, check_everywhere
-from joining import JoinCase, await_reason, await_voters, ids_at, members_at, reasons_of, wipe
+from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
 from member import WAIT_SECONDS, Wrong
 from member_case import lines_of, main, stop
 
@@ -72,14 +72,16 @@ class NewMachines(JoinCase):
         a = self.single()
         a.put("colour", "green")
         b, c, d = (self.joiner(name, at=[a]) for name in "bcd")
+        change_members(a, "add", {"peerURLs": [self.member("e").peer_url], "isLearner": True})
+        absent = ids_at(a)[""]
         for member in (b, c, d):
             member.spawn()
-        await_voters(a, "abcd")
         for member in (b, c, d):
-            member.await_ready()
+            await_reason(member, f"member remove {absent:x}")
+        change_members(a, "remove", {"ID": absent})
+        await_voters(a, "abcd")
+        await_serving(b, c, d)
         check_everywhere([b, c, d], {"colour": "green"})
-        self.assertTrue(any("--max-learners" in reason
-                            for member in (b, c, d) for reason in reasons_of(member)))
         ids = ids_at(a)
         a.kill()
         b.kill()
@@ -166,6 +168,7 @@ class WipedMachines(JoinCase):
         c.start()
         await_voters(a, "abc", old_ids=[old])
         self.assertEqual(ids_at(a)["c"], added)
+        await_serving(a, b, c)
         await_same_hash([a, b, c])
 
     def test_the_old_machine_that_returns_with_its_disk_ends(self):
@@ -198,7 +201,7 @@ class WipedMachines(JoinCase):
         a.kill()
         a.start("--force-new-cluster")
         await_voters(a, "ab", old_ids=[old])
-        b.await_ready()
+        await_serving(b)
         self.assertEqual(b.get("colour"), "green")
 
 

@@ -1,6 +1,7 @@
 """What the tests of --join share."""
 
 import contextlib
+import functools
 import http.client
 import json
 import shutil
@@ -34,6 +35,18 @@ def await_voters(member, names, old_ids=()):
         return (sorted(each.get("name", "") for each in listed) == sorted(names)
                 and not any(each.get("isLearner") or int(each["ID"]) in old_ids for each in listed))
     wait_for(f"{', '.join(names)} are the voters", are_voters, seconds=3 * WAIT_SECONDS)
+
+
+def await_serving(*members):
+    """Waits until these voters know of their promotion: a learner refuses to list the members."""
+    def serves(member):
+        try:
+            return bool(members_at(member))
+        except Wrong:
+            return False
+    for member in members:
+        member.await_ready()
+        wait_for(f"{member.name} serves as a voter", functools.partial(serves, member))
 
 
 def wipe(member):

@@ -4,6 +4,7 @@
     join_access_test.py --server PROGRAM
 """
 
+import contextlib
 import http.client
 import json
 import os
@@ -13,10 +14,9 @@ from unittest import mock
 
 from joining import JoinCase, await_reason, wipe
 from member import WAIT_SECONDS, wait_for
-from member_case import lines_of, main
+from member_case import main
 
 PASSWORD = "open-sesame"
-PROMOTED = "promoted a learner that has kept up"
 NEW_KEY = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
 
 
@@ -28,14 +28,15 @@ def enable_authentication(member):
     member.ask("auth/enable", {})
 
 
-def await_promotion(member, others):
-    """Waits until the member's newest id votes. The leader is one of the others."""
-    def is_promoted():
+def await_promotion(member):
+    """/readyz needs no login, and a learner is not ready."""
+    def is_ready():
         member.check_alive()
-        own = [line["local-member-id"] for line in lines_of(member, "joined the cluster")[-1:]]
-        return any(line["promoted-member-id"] in own
-                   for other in others for line in lines_of(other, PROMOTED))
-    wait_for(f"{member.name} is promoted", is_promoted)
+        with contextlib.suppress(OSError), contextlib.closing(member._connect()) as connection:
+            connection.request("GET", "/readyz")
+            return connection.getresponse().status == 200
+        return False
+    wait_for(f"{member.name} is promoted", is_ready)
 
 
 class Access(JoinCase):
@@ -56,17 +57,17 @@ class Access(JoinCase):
 
         with mock.patch.dict(os.environ, ETCD_JOIN_PASSWORD=PASSWORD, ETCD_JOIN_PASWORD=PASSWORD):
             b.spawn("--join-user=root")
-        await_promotion(b, [a])
+        await_promotion(b)
 
         with open(self.path("password"), "w", encoding="ascii") as file:
             file.write(PASSWORD + "\n")
         login = ("--join-user=root", f"--join-password-file={self.path('password')}")
         c.spawn(*login)
-        await_promotion(c, [a, b])
+        await_promotion(c)
         wipe(c)
         c.spawn(*login)
-        c.await_line("joined the cluster", times=2)
-        await_promotion(c, [a, b])
+        c.await_line("removed a member in order to join")
+        await_promotion(c)
         for member in (a, b, c):
             self.assertNotIn(PASSWORD, member.log())
 
@@ -86,15 +87,15 @@ class Access(JoinCase):
                              f"--key-file={self.path('member.key')}", "--client-cert-auth",
                              f"--trusted-ca-file={self.path('ca.crt')}", "--bcrypt-cost=4")
         member.url = f"https://localhost:{member.port}"
+        context = ssl.create_default_context(cafile=self.path("ca.crt"))
+        context.load_cert_chain(self.path("root.crt"), self.path("root.key"))
+        member._connect = lambda: http.client.HTTPSConnection(
+            "localhost", member.port, context=context, timeout=WAIT_SECONDS)
         return member
 
     def test_certificates_are_the_members_own_unless_flags_name_others(self):
         self.issue("member", "root")
         a, b, c = (self.secure(name) for name in "abc")
-        context = ssl.create_default_context(cafile=self.path("ca.crt"))
-        context.load_cert_chain(self.path("root.crt"), self.path("root.key"))
-        a._connect = lambda: http.client.HTTPSConnection("localhost", a.port, context=context,
-                                                         timeout=WAIT_SECONDS)
         a.forms([a])
         a.start()
         join = f"--join=localhost:{a.port}"
@@ -104,7 +105,7 @@ class Access(JoinCase):
         await_reason(b, "certificate")
         b.kill()
         b.spawn(join)
-        await_promotion(b, [a])
+        await_promotion(b)
 
         enable_authentication(a)
         self.assertIn("Joining needs the root role", self.refusal(c, join))
@@ -112,7 +113,7 @@ class Access(JoinCase):
                       self.refusal(c, join, f"--join-cacert={self.path('none')}"))
         c.spawn(join, f"--join-cert={self.path('root.crt')}",
                 f"--join-key={self.path('root.key')}", f"--join-cacert={self.path('ca.crt')}")
-        await_promotion(c, [a, b])
+        await_promotion(c)
 
     def test_a_configuration_file_with_only_the_advertised_urls(self):
         a = self.single("--bcrypt-cost=4")
@@ -125,7 +126,7 @@ class Access(JoinCase):
                        "initial-advertise-peer-urls": b.peer_url}, file)
         b.command = lambda: [self.program, f"--config-file={self.path('b.json')}"]
         b.start()
-        await_promotion(b, [a])
+        await_promotion(b)
         self.assertNotIn(PASSWORD, b.log())
 
 

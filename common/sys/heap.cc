@@ -1,10 +1,14 @@
 #include "common/sys/heap.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdio>
 #include <fstream>
+#include <link.h>
 #include <string>
 #include <sys/mman.h>
+#include <utility>
+#include <vector>
 
 #ifdef QUORATE_JEMALLOC
 #include <jemalloc/jemalloc.h>
@@ -60,9 +64,33 @@ void release_free_heap() {
 }
 #endif
 
-// Drops only read-only file mappings without private pages. A page that the loader has relocated
-// cannot be read again from the file.
+namespace {
+
+using AddressRanges = std::vector<std::pair<std::uintptr_t, std::uintptr_t>>;
+
+AddressRanges writable_segments() {
+  AddressRanges found;
+  ::dl_iterate_phdr(
+      [](dl_phdr_info* object, std::size_t /*size*/, void* ranges) {
+        for (int i = 0; i < object->dlpi_phnum; ++i) {
+          const auto& segment = object->dlpi_phdr[i];
+          if (segment.p_type != PT_LOAD || (segment.p_flags & PF_W) == 0) continue;
+          const std::uintptr_t begin = object->dlpi_addr + segment.p_vaddr;
+          static_cast<AddressRanges*>(ranges)->emplace_back(begin, begin + segment.p_memsz);
+        }
+        return 0;
+      },
+      &found);
+  return found;
+}
+
+}  // namespace
+
+// Drops only read-only file mappings without private pages, which cannot be read again from the
+// file. The loader relocates parts of the writable segments and then makes them read-only. smaps
+// does not count those pages as private while they are swapped out, nor under an emulator.
 void release_start_pages() {
+  const AddressRanges relocated = writable_segments();
   std::ifstream maps{"/proc/self/smaps"};
   std::uintptr_t begin = 0;
   std::uintptr_t end = 0;
@@ -73,7 +101,10 @@ void release_start_pages() {
     unsigned long to = 0;
     if (std::sscanf(line.c_str(), "%lx-%lx %4s %*x %*s %lu", &from, &to, mode, &inode) == 4) {
       const bool is_read_only_file = inode != 0 && mode[1] == '-' && mode[3] == 'p';
-      begin = is_read_only_file ? from : 0;
+      const auto overlaps = [&](const auto& range) {
+        return range.first < to && from < range.second;
+      };
+      begin = is_read_only_file && std::ranges::none_of(relocated, overlaps) ? from : 0;
       end = to;
     } else if (begin != 0 && line.rfind("Anonymous:", 0) == 0 && line.find(" 0 kB") != line.npos) {
       ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_DONTNEED);

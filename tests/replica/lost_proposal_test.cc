@@ -320,3 +320,16 @@ TEST_CASE_FIXTURE(Forwarder, "a follower never passes a pinned batch on") {
   member.replica->receive(pinned_put({Term{2}, 1, 1, 1}));
   CHECK(sent().empty());
 }
+
+TEST_CASE_FIXTURE(Forwarder, "a proposal for one attempt is not sent again to any leader") {
+  hear(2);
+  etcdserverpb::PutRequest put;
+  put.set_key("k");
+  member.replica->proposer().propose_own(
+      {}, put, [](const Command& /*command*/, const Result<Applied>& /*result*/) {}, Repeat::once);
+  CHECK(sent().size() == 1);
+  wait(20);
+  CHECK(sent().empty());
+  next_leader_commits();
+  CHECK(sent().empty());
+}

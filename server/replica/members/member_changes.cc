@@ -28,6 +28,17 @@ raftpb::ConfChange make_change(raftpb::ConfChangeType type,
   return out;
 }
 
+// A change rests on checks that held under one leader. If that leader loses the change, `again`
+// makes the checks anew.
+template <class Again>
+MemberChanges::Done again_if_lost(MemberChanges::Done done, Again again) {
+  return [done = std::move(done),
+          again = std::move(again)](Result<std::vector<membership::Member>> changed) mutable {
+    if (changed || changed.error() != leader_changed()) return done(std::move(changed));
+    again(std::move(done));
+  };
+}
+
 }  // namespace
 
 MemberChanges::MemberChanges(const Core& core, PeerPort& peers)
@@ -60,19 +71,29 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
     return propose(call.id(), make_change(raftpb::ConfChangeAddLearnerNode, change),
                    std::move(done));
   }
+  add_voter(call.id(), member, std::move(done));
+}
+
+void MemberChanges::add_voter(RequestId call, const membership::Member& member, Done done) {
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_add_voter(members()); !status) return done(status.error());
   }
   propose_if_healthy(
-      call.id(), make_change(raftpb::ConfChangeAddNode, {member, false}),
+      call, make_change(raftpb::ConfChangeAddNode, {member, false}),
       [this](const auto& present) { return membership::has_all_voters(members(), present); },
-      std::move(done));
+      again_if_lost(std::move(done), [this, call, member](Done waiting) {
+        add_voter(call, member, std::move(waiting));
+      }));
 }
 
 void MemberChanges::remove(MemberId id, Done done) {
   core_.thread.check();
   if (core_.lifecycle.is_stopped()) return done(stopped());
   const Proposer::Call call{core_.proposer};
+  remove(call.id(), id, std::move(done));
+}
+
+void MemberChanges::remove(RequestId call, MemberId id, Done done) {
   if (core_.config.strict_reconfig_check) {
     if (Status status = membership::may_remove(members(), id); !status) {
       return done(status.error());
@@ -81,11 +102,13 @@ void MemberChanges::remove(MemberId id, Done done) {
   raftpb::ConfChange change;
   change.set_type(raftpb::ConfChangeRemoveNode);
   change.set_node_id(id.value());
+  done = again_if_lost(std::move(done),
+                       [this, call, id](Done waiting) { remove(call, id, std::move(waiting)); });
   const auto* const known = members().find(id);
   if (known == nullptr || known->is_learner)
-    return propose(call.id(), std::move(change), std::move(done));
+    return propose(call, std::move(change), std::move(done), Repeat::never);
   propose_if_healthy(
-      call.id(), std::move(change),
+      call, std::move(change),
       [this, id](const auto& present) {
         return membership::has_quorum_without(members(), id, present);
       },
@@ -123,7 +146,7 @@ void MemberChanges::promote(MemberId id, Done done) {
   raftpb::ConfChange change = make_change(raftpb::ConfChangeAddNode, {member, true});
   const auto* const known = members().find(id);
   if (known == nullptr || !known->is_learner)
-    return propose(call.id(), std::move(change), std::move(done));
+    return propose(call.id(), std::move(change), std::move(done), Repeat::never);
   propose_if_healthy(
       call.id(), std::move(change),
       [this, id](const auto& present) {
@@ -157,7 +180,8 @@ Status MemberChanges::check_in_sync(MemberId id) const {
 
 void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change,
                                        RollCall::IsEnough is_safe, Done done) {
-  if (!core_.config.strict_reconfig_check) return propose(call, std::move(change), std::move(done));
+  if (!core_.config.strict_reconfig_check)
+    return propose(call, std::move(change), std::move(done), Repeat::never);
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
   pending_.add(call, call, std::move(done), core_.ticks.deadline());
   std::vector<MemberId> all;
@@ -169,13 +193,7 @@ void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change
     const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
                                 !present.contains(MemberId{change.node_id()});
     if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));
-    // If the change is lost with the leader, one member fewer may respond than in this roll call.
-    auto finish = [this, call, is_safe, change, waiting = std::move(waiting)](
-                      Result<std::vector<membership::Member>> changed) mutable {
-      if (changed || changed.error() != leader_changed()) return waiting(std::move(changed));
-      propose_if_healthy(call, std::move(change), std::move(is_safe), std::move(waiting));
-    };
-    propose(call, std::move(change), std::move(finish), Repeat::never);
+    propose(call, std::move(change), std::move(waiting), Repeat::never);
   };
   roll_call_.begin(all, std::move(is_safe), std::move(decide));
 }

@@ -54,6 +54,8 @@ class MemberChanges {
   void stop(const Error& error) { pending_.fail_all(error); }
 
  private:
+  void add_voter(RequestId call, const membership::Member& member, Done done);
+  void remove(RequestId call, MemberId id, Done done);
   void ask_leader_to_promote(MemberId id, Done done);
   [[nodiscard]] Status check_in_sync(MemberId id) const;
   // `is_safe` says whether the members that respond are enough for this change.

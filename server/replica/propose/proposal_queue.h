@@ -26,6 +26,7 @@ struct Deadline {
 enum class Repeat : std::uint8_t {
   if_lost,  // once it is certain that the proposal can never be committed
   never,    // it rests on what was true in its term, and fails with leader_changed() in any other
+  once,     // it is not sent again even within its term, because a late copy would do harm
   freely    // also in doubt, because applying it twice does no harm
 };
 

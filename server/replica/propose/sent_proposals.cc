@@ -29,6 +29,7 @@ std::uint64_t SentProposals::add(Term term, Route route, std::vector<OwnProposal
   ENSURE(batches_.empty() || batches_.back().term <= term);
   // No term ends the life of an unpinned proposal. Its caller waits for the timeout.
   if (route == Route::unpinned) std::erase_if(proposals, std::not_fn(is_harmless_twice));
+  std::erase_if(proposals, [](const OwnProposal& each) { return each.repeat == Repeat::once; });
   ++last_number_;
   if (!proposals.empty()) {
     batches_.push_back({term, route, last_number_, std::move(proposals), tick});

@@ -112,9 +112,11 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
     response_(services_, *call_, contender_.lock_call(), step);
   }
 
+  // The client may have called again and won with the same key by the time that a copy arrives.
   void carry_out(const concurrency::Withdraw& step) {
-    propose_txn(services_.replica, who(), withdrawal(step.place),
-                [](const Result<replica::Applied>&) {});
+    propose_txn(
+        services_.replica, who(), withdrawal(step.place), [](const Result<replica::Applied>&) {},
+        replica::Repeat::once);
   }
 
   void carry_out(const concurrency::Lost& step) {

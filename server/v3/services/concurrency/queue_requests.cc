@@ -38,14 +38,15 @@ void grant_session(replica::Replica& replica, const auth::Identity& who,
       });
 }
 
-void propose_txn(replica::Replica& replica, const auth::Identity& who, TxnRequest txn,
-                 TxnDone done) {
+void propose_txn(replica::Replica& replica, const auth::Identity& who, TxnRequest txn, TxnDone done,
+                 replica::Repeat repeat) {
   const std::string wire = txn.SerializeAsString();
   replica.proposer().propose(
       who, std::make_shared<const TxnRequest>(std::move(txn)), wire,
       [done = std::move(done)](const replica::Command&, Result<replica::Applied> applied) mutable {
         done(std::move(applied));
-      });
+      },
+      repeat);
 }
 
 TxnRequest if_still_there(const concurrency::Place& place) {

@@ -17,7 +17,7 @@ void grant_session(replica::Replica& replica, const auth::Identity& who,
 // Proposes a transaction in the caller's name.
 using TxnDone = Callback<void(Result<replica::Applied>)>;
 void propose_txn(replica::Replica& replica, const auth::Identity& who, etcdserverpb::TxnRequest txn,
-                 TxnDone done);
+                 TxnDone done, replica::Repeat repeat = replica::Repeat::if_lost);
 
 // A transaction that succeeds if the key still has the create revision of `place`.
 [[nodiscard]] etcdserverpb::TxnRequest if_still_there(const concurrency::Place& place);

@@ -69,6 +69,7 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.watch_progress_interval = std::chrono::seconds{2};
 
   config_.strict_reconfig_check = rng.chance(1, 2);
+  config_.learners_max = 1 + rng.below(3);
   // with 0, a lagging member soon needs a snapshot
   config_.catchup_entries = rng.chance(1, 2) ? 0 : 5'000;
   has_rollbacks_ = rng.chance(1, 4);
@@ -82,6 +83,7 @@ void ClusterSimulation::choose(Rng& rng) {
 std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
                                                        const std::vector<MemberId>& founders) {
   ReplicaMember::Options options{config_, founders, uses_sqlite_, has_rollbacks_};
+  options.log = Log{promotions_, LogLevel::info};
   options.config.id = id;
   options.config.raft.id = id;
   options.config.raft.has_failover = has_failover(id);
@@ -106,6 +108,7 @@ void ClusterSimulation::stepped(const ReplicaMember& member) {
     learn(entries_.at(entry_key(index, raft().committed_term(index))));
   }
   check_backend(member);
+  promotions_->stepped(member);
 }
 
 void ClusterSimulation::learn(const raft::Entry& entry) {
@@ -131,6 +134,7 @@ void ClusterSimulation::learn_change(const raft::Entry& entry) {
   ENSURE(change.ParseFromArray(data.data(), static_cast<int>(data.size())));
   claim(change.id() == 0 || changes_.emplace(change.id()).second, "no change happens twice");
   operators_.happened(change);
+  promotions_->happened(change);
   const MemberId id{change.node_id()};
   if (!machines_.insert(id).second) return;
   count("members added");
@@ -201,6 +205,7 @@ void ClusterSimulation::demand(Member& leader) {
   ReplicaMember& member = replica_member(leader);
   if (!member.is_serving()) return;
   member.replica().quota().set_disk_space(kPlenty);
+  has_promoted_all_ = promotions_->has_promoted_all(member);
   if (!clients_.is_served()) clients_.demand(member);
   for (const auto& watcher : watchers_) {
     if (!watcher->is_watching()) watcher->watch(member);
@@ -209,7 +214,7 @@ void ClusterSimulation::demand(Member& leader) {
 }
 
 bool ClusterSimulation::is_served() const {
-  return clients_.is_served() && model_.leases().empty() &&
+  return has_promoted_all_ && clients_.is_served() && model_.leases().empty() &&
          std::ranges::all_of(watchers_, [](const auto& each) { return each->is_up_to_date(); });
 }
 

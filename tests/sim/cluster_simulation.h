@@ -12,6 +12,7 @@
 #include "tests/sim/clients/clients.h"
 #include "tests/sim/clients/lease_clients.h"
 #include "tests/sim/clients/operators.h"
+#include "tests/sim/clients/promotion_checker.h"
 #include "tests/sim/clients/watch_client.h"
 #include "tests/sim/model.h"
 #include "tests/sim/replica_member.h"
@@ -33,6 +34,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   [[nodiscard]] bool is_served() const override;
 
   // ---- Observer
+  void ticks(ReplicaMember& member) override { promotions_->ticks(member); }
   void writes(const raft::Persist& persist) override;
   void stepped(const ReplicaMember& member) override;
 
@@ -56,6 +58,10 @@ class ClusterSimulation final : public Simulation, public Observer {
   LeaseClients leases_;
   Operators operators_;
   std::vector<std::unique_ptr<WatchClient>> watchers_;
+  // Shared with the members, whose log it is.
+  std::shared_ptr<PromotionChecker> promotions_ = std::make_shared<PromotionChecker>(
+      world().scheduler, [this] { count("automatic promotions"); });
+  bool has_promoted_all_ = false;
   // The hash of the buckets at each applied index. It must be the same on all members.
   std::map<Index, std::size_t> buckets_;
   struct Seen {

@@ -19,6 +19,7 @@ sim_lib = static_library(
   'model.cc',
   'network.cc',
   'clients/operators.cc',
+  'clients/promotion_checker.cc',
   'raft/raft_checker.cc',
   'raft/raft_member.cc',
   'raft/raft_simulation.cc',

@@ -59,7 +59,7 @@ void ReplicaMember::start() {
   const replica::Ports ports{*this,    backend_, *this, *this, tokens_, auth::StoreWorld::hash_of,
                              &backend_};
   life_->replica = std::make_unique<replica::Replica>(options_.config, ports, restored(),
-                                                      rng_.fork(), clock_, Log{});
+                                                      rng_.fork(), clock_, options_.log);
   world_.trace.note(id(), "starts applied=" + std::to_string(store().applied.value()) +
                               " last=" + std::to_string(node()->last_index().value()));
   checker_.started(*this);
@@ -131,6 +131,7 @@ void ReplicaMember::show() const {
 }
 
 void ReplicaMember::tick() {
+  observer_.ticks(*this);
   turn([this] { replica().tick(); });
 }
 

@@ -31,6 +31,7 @@ class ReplicaMember;
 class Observer {
  public:
   virtual ~Observer() = default;
+  virtual void ticks(ReplicaMember& /*member*/) {}  // before the tick
   virtual void writes(const raft::Persist& persist) = 0;
   virtual void stepped(const ReplicaMember& member) = 0;  // after one or more steps
 };
@@ -45,6 +46,7 @@ class ReplicaMember final : public Member,
     std::vector<MemberId> founders;  // the initial members; empty for one that joins
     bool uses_sqlite = false;
     bool may_be_rolled_back = false;  // some of its processes know nothing of pinned proposals
+    Log log{};
   };
 
   ReplicaMember(World& world, Host& host, RaftChecker& checker, Observer& observer,

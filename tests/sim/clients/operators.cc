@@ -1,5 +1,6 @@
 #include "tests/sim/clients/operators.h"
 
+#include <array>
 #include <utility>
 
 #include "common/ensure.h"
@@ -23,8 +24,9 @@ void Operators::ask(ReplicaMember& member) {
 
 void Operators::add(ReplicaMember& member) {
   const std::string url = fresh_url();
-  const auto kind =
-      rng_.chance(1, 2) ? membership::MemberKind::learner : membership::MemberKind::voter;
+  using enum membership::MemberKind;
+  constexpr std::array kKinds{voter, voter, learner, auto_promoted_learner, auto_promoted_learner};
+  const auto kind = kKinds[rng_.below(kKinds.size())];
   member.turn(
       [&] { member.replica().members().add({*Url::parse(url)}, kind, expect(member, url)); });
 }

@@ -47,6 +47,8 @@ FOLDERS = {
     "server/net": "common",
     "server/peer": "common common/dial common/http server/http server/membership server/metrics"
                    " server/net server/raft server/replica",
+    "server/repair": "common common/http proto server/backend server/config server/datadir"
+                     " server/join server/membership server/peer server/wal",
     "server/tcp_gateway": "common common/dial server/config server/net",
     "server/ui": "common server/http server/net",
     "server/v2/http": "common common/json server/auth server/http server/membership server/net"
@@ -61,7 +63,7 @@ FOLDERS = {
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
               " server/join"
-              " server/ui server/v2/store server/v3 server/wal",
+              " server/repair server/ui server/v2/store server/v3 server/wal",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/cli common/json",
@@ -95,7 +97,7 @@ LIBRARIES = {
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http"
-                 " ctl/overview ctl/transfer server/discovery",
+                 " ctl/overview ctl/transfer server/discovery server/repair",
     "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
                 " ctl/overview server/membership server/net",
     "prometheus/": "server/metrics",

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <stdexcept>
 #include <utility>
 
 #include "common/rng.h"
 #include "common/sys/heap.h"
 #include "server/datadir/agreement.h"
+#include "server/datadir/damage.h"
 #include "server/part_settings.h"
 #include "server/state_log.h"
 
@@ -50,9 +50,9 @@ void Cluster::restore_state() {
   const config::Config& config = runtime_.config;
   replica::Restored& state = storage_.data().state;
   if (const Status restored = replica_.restore_state(state); !restored) {
-    throw std::runtime_error{"the table of data directory " + config.member.data_dir +
-                             " cannot be used: " + restored.error().message +
-                             std::string{datadir::kReplaceAdvice}};
+    throw datadir::Damage{"the table of data directory " + config.member.data_dir +
+                              " cannot be used: " + restored.error().message,
+                          datadir::kReplaceAdvice};
   }
   const replica::BackendSize size = state.size;
   state = {};

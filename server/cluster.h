@@ -49,6 +49,8 @@ class Cluster {
   [[nodiscard]] const Backups& backups() const { return *backups_; }
   // Why the replica has stopped the loop, if it has.
   [[nodiscard]] const std::optional<std::string>& halted() const { return loop_tasks_.halted(); }
+  // True if it has halted because a majority has another history.
+  [[nodiscard]] bool is_damaged() const { return loop_tasks_.is_damaged(); }
   void dump_to_log();
 
  private:

@@ -16,9 +16,11 @@
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
 #include "server/membership/running_cluster.h"
+#include "server/notify.h"
 #include "server/part_settings.h"
 #include "server/peer/clients/member_lists.h"
 #include "server/peers.h"
+#include "server/repair/repair.h"
 #include "server/replica/errors.h"
 
 namespace quorate {
@@ -129,6 +131,11 @@ datadir::FirstCluster enter_existing(const config::Config& config, const Initial
 }  // namespace
 
 datadir::FirstCluster first_cluster(const config::Config& config, const Log& log) {
+  // Whatever the flags say, a member that has set its files aside belongs to its former cluster.
+  if (const auto place = data_layout(config.member); repair::has_note(place)) {
+    const std::jthread more_time = extend_start_timeout();
+    return repair::rejoin({config, place, peer_client_options(config), log});
+  }
   if (config.join.is_given()) return join::join_cluster(config, config.join.urls, log);
   if (config::uses_discovery_service(config)) return bootstrap_by_discovery(config, log);
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
@@ -138,10 +145,12 @@ datadir::FirstCluster first_cluster(const config::Config& config, const Log& log
                : bootstrap(config, *cluster, config.cluster.initial_cluster_token);
 }
 
+bool is_just_restored(const datadir::DataDir& data) {
+  return data.raft.start_index != Index{} && data.raft.hard_state.term == Term{1};
+}
+
 void check_restored_member(const config::Config& config, const datadir::DataDir& data) {
-  const raft::Restored& log = data.raft;
-  const bool is_just_restored = log.start_index != Index{} && log.hard_state.term == Term{1};
-  if (!is_just_restored || config.cluster.force_new_cluster) return;
+  if (!is_just_restored(data) || config.cluster.force_new_cluster) return;
   const auto lists = peer::ask_for_members(
       {other_peer_urls(data), peer_client_options(config), std::chrono::seconds{1}});
   if (!peer::has_run_before(data.identity.member, lists)) return;

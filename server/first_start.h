@@ -10,6 +10,9 @@ namespace quorate {
 // member has run before. Its disk was wiped then, and it has forgotten its votes and entries.
 [[nodiscard]] datadir::FirstCluster first_cluster(const config::Config& config, const Log& log);
 
+// True at the first start after `snapshot restore`, until the member has heard of a leader.
+[[nodiscard]] bool is_just_restored(const datadir::DataDir& data);
+
 // At the first start after `snapshot restore`: throws std::runtime_error with a sentence if the
 // other members still run the cluster from before the restore. They would overwrite the restored
 // data, or count on votes and entries that this member has forgotten.

@@ -2,6 +2,8 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
+#include <stdexcept>
+#include <string>
 #include <unistd.h>
 
 #include "common/clock.h"
@@ -14,7 +16,9 @@
 #include "server/config/machine.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
+#include "server/peers.h"
 #include "server/process.h"
+#include "server/repair/repair.h"
 #include "server/server.h"
 #include "server/tcp_gateway/gateway.h"
 
@@ -34,12 +38,37 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   return out;
 }
 
-int serve(const quorate::config::Loaded& loaded, const quorate::Clock& clock) {
+// Requires: the server is destroyed.
+[[noreturn]] void repair_and_restart(const quorate::config::Loaded& loaded,
+                                     const quorate::datadir::Damage& damage, char** argv) {
+  const quorate::config::Config& config = loaded.config;
+  if (!config.checks.auto_repair) {
+    throw std::runtime_error{damage.what() + std::string{quorate::repair::kFlagAdvice}};
+  }
+  quorate::ignore_notices();  // the loop has put the default actions back
+  quorate::end_at_once_on_request();
+  const std::jthread extension = quorate::extend_start_timeout();
+  quorate::repair::give_up_data({config, quorate::data_layout(config.member),
+                                 quorate::peer_client_options(config), loaded.log},
+                                damage);
+  quorate::start_again(loaded, argv);
+}
+
+int run_server(const quorate::config::Loaded& loaded, const quorate::Clock& clock, char** argv) {
+  quorate::repair::finish_moving(loaded.config, quorate::data_layout(loaded.config.member),
+                                 loaded.log);
+  try {
+    return quorate::Server{loaded.config, clock, loaded.log}.run();
+  } catch (const quorate::datadir::Damage& damage) {
+    repair_and_restart(loaded, damage, argv);
+  }
+}
+
+int serve(const quorate::config::Loaded& loaded, const quorate::Clock& clock, char** argv) {
   int signal = 0;
   quorate::report_fatal_to_log(loaded);
   try {
-    quorate::Server server{loaded.config, clock, loaded.log};
-    signal = server.run();
+    signal = run_server(loaded, clock, argv);
   } catch (const std::exception& error) {
     quorate::say_fatal(loaded, error.what());
     return quorate::config::kExitRefused;
@@ -80,7 +109,7 @@ int main(int argc, char** argv) {
     }
     // Static too: a crash handler may use the log until the process is gone.
     static const auto loaded = quorate::config::load(surroundings(argc, argv), clock);
-    return serve(loaded, clock);
+    return serve(loaded, clock, argv);
   } catch (const quorate::config::ConfigError& error) {
     return report(error);
   } catch (const std::exception& error) {

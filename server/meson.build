@@ -20,6 +20,7 @@ subdir('net')
 subdir('http')
 subdir('peer')
 subdir('join')
+subdir('repair')
 subdir('v3')
 subdir('v2/http')
 subdir('ui')
@@ -34,6 +35,7 @@ quorate = executable(
   'certificate_files.cc',
   'cluster.cc',
   'tasks/credential_monitor.cc',
+  'tasks/damage_monitor.cc',
   'tasks/disk_monitor.cc',
   'first_start.cc',
   'frontend.cc',
@@ -57,7 +59,7 @@ quorate = executable(
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
     join_dep,
     metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,
-    discovery_dep, tcp_gateway_dep,
+    discovery_dep, repair_dep, tcp_gateway_dep,
   ],
   install : true,
 )

@@ -8,6 +8,7 @@
 #include "server/config/machine.h"
 #include "server/first_start.h"
 #include "server/lease/lease_table.h"
+#include "server/repair/repair.h"
 
 namespace quorate {
 namespace {
@@ -72,7 +73,7 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   // The new member may be an etcd, and old entries may be of a version that it cannot apply.
   out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;
-  out.expects_promotion = config.join.is_given();
+  out.expects_promotion = config.join.is_given() || repair::has_note(data_layout(config.member));
   out.learners_max =
       static_cast<std::size_t>(std::max<std::int64_t>(0, config.cluster.max_learners));
   const auto ticks_of = [&](std::chrono::nanoseconds time) {

@@ -3,10 +3,14 @@
 #include <cerrno>
 #include <csignal>
 #include <fcntl.h>
+#include <filesystem>
+#include <stdexcept>
 #include <string>
+#include <sys/auxv.h>
 #include <unistd.h>
 
 #include "common/stop_process.h"
+#include "common/text/go_text.h"
 
 namespace quorate {
 namespace {
@@ -51,8 +55,25 @@ std::vector<int> requests_to_end() {
 }
 
 void end_at_once_on_request() {
-  if (::getpid() != 1) return;
-  for (const int signal : requests_to_end()) std::signal(signal, exit_at_once);
+  for (const int signal : requests_to_end()) {
+    std::signal(signal, ::getpid() == 1 ? &exit_at_once : SIG_DFL);
+  }
+}
+
+// The process gets its name from the path, so prefer the one by which it was started. But after an
+// upgrade of the package, only /proc still has the program that runs.
+void start_again(const config::Loaded& loaded, char** argv) {
+  constexpr const char* kRunning = "/proc/self/exe";
+  const auto* const started_as = reinterpret_cast<const char*>(::getauxval(AT_EXECFN));
+  std::error_code ignored;
+  const bool is_same =
+      started_as != nullptr && std::filesystem::equivalent(started_as, kRunning, ignored);
+  loaded.log.info("starting again");
+  loaded.sink->finish();
+  if (!is_same) ::execv(kRunning, argv);
+  if (started_as != nullptr) ::execv(started_as, argv);
+  throw std::runtime_error{"cannot start again: " + go_errno(errno) +
+                           ". Start this member with the same flags"};
 }
 
 void report_fatal_to_log(const config::Loaded& loaded) {

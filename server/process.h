@@ -20,10 +20,13 @@ void ignore_notices();
 // process was started with it ignored, as nohup(1) does.
 [[nodiscard]] std::vector<int> requests_to_end();
 
-// Until the server handles those signals, their default action ends the process. Process 1 of a
-// container gets no default actions (pid_namespaces(7)), so there this installs a handler that
-// exits.
+// Makes those signals end the process at once, for the time in which no loop watches them. Process
+// 1 of a container gets no default actions (pid_namespaces(7)), so there a handler exits.
 void end_at_once_on_request();
+
+// Replaces the process with a new run of the same program, under the same process id. Throws
+// std::runtime_error if that fails.
+[[noreturn]] void start_again(const config::Loaded& loaded, char** argv);
 
 // From now on the log says why the process aborts, and a process that aborts or crashes first waits
 // until its log is written. Requires: `loaded` stays where it is until the process ends.

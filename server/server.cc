@@ -16,6 +16,7 @@
 #include "server/runtime.h"
 #include "server/storage.h"
 #include "server/tasks/credential_monitor.h"
+#include "server/tasks/damage_monitor.h"
 
 namespace quorate {
 namespace {
@@ -25,6 +26,8 @@ constexpr std::chrono::seconds kStopTimeout{3};
 // After that, the last responses and messages get this long to be sent.
 constexpr std::chrono::milliseconds kLastWords{500};
 constexpr std::chrono::milliseconds kStopStep{10};
+// Stands in for the signal when the member stops for a repair.
+constexpr int kForRepair = -1;
 
 void set_constant_metrics(const config::Config& config, MemberId id, metrics::Server& server) {
   server.quorate_version.with({std::string{project_version()}}).set(1);
@@ -55,6 +58,7 @@ struct Server::Parts {
   v3::MethodTable methods{runtime.metrics.grpc};  // outlives the calls that the replica holds
   Listeners listeners{runtime};  // before the storage: a port in use must leave no data directory
   Storage storage{runtime};
+  DamageMonitor damage{runtime, storage};
   Cluster cluster{runtime, storage};
   CredentialMonitor credentials{runtime, listeners};
   Frontend frontend{runtime, listeners, methods, storage, cluster};
@@ -75,6 +79,7 @@ Server::Parts::Parts(const config::Config& config, const Clock& clock, Log log)
 // connection, in a worker, in the backend or in the loop.
 Server::Parts::~Parts() {
   credentials.stop();
+  damage.close();
   frontend.close();
   cluster.close();
   storage.close();
@@ -83,8 +88,12 @@ Server::Parts::~Parts() {
 
 void Server::Parts::start() {
   net::Loop& loop = runtime.loop;
+  damage.start(cluster.replica(), cluster.transport(), [this] {
+    if (stop_signal == 0) stop(kForRepair);
+  });
   storage.start([this] {
     cluster.start([this] {
+      damage.serves();
       if (stop_signal == 0) frontend.serve_clients();
     });
   });
@@ -97,6 +106,7 @@ void Server::Parts::start() {
     storage.tick();
     cluster.run_tasks();
     credentials.tick();
+    if (stop_signal == 0) damage.tick();
   });
   auto signals = requests_to_end();
   signals.push_back(SIGUSR1);
@@ -113,7 +123,11 @@ void Server::Parts::stop(int signal) {
   if (std::exchange(stop_signal, signal) != 0) return runtime.loop.stop();
   const char* const name =
       signal == SIGTERM ? "terminated" : (signal == SIGINT ? "interrupt" : "hangup");
-  runtime.log.info("received signal; shutting down", {{"signal", name}});
+  if (signal == kForRepair) {
+    runtime.log.warn("shutting down for a repair");
+  } else {
+    runtime.log.info("received signal; shutting down", {{"signal", name}});
+  }
   stop_deadline = runtime.clock.now() + kStopTimeout + 2 * runtime.config.raft.election_timeout;
   // Clients must learn of the shutdown before their streams end, or they would reopen them here.
   frontend.drain_clients();
@@ -154,8 +168,17 @@ Server::~Server() = default;
 int Server::run() {
   parts_->start();
   parts_->runtime.loop.run();
-  if (const auto& why = parts_->cluster.halted()) throw std::runtime_error{*why};
-  return parts_->stop_signal;
+  const auto& why = parts_->cluster.halted();
+  const auto& damage = parts_->damage.found();
+  if (parts_->stop_signal > 0) {
+    if (why) throw std::runtime_error{*why};
+    return parts_->stop_signal;
+  }
+  end_at_once_on_request();  // the loop takes no signal any more, and a repair would outlive it
+  if (why && (damage || parts_->cluster.is_damaged())) throw datadir::Damage{*why};
+  if (why) throw std::runtime_error{*why};
+  if (damage && parts_->stop_signal == kForRepair) throw datadir::Damage{*damage};
+  return 0;
 }
 
 }  // namespace quorate

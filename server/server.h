@@ -18,7 +18,8 @@ class Server {
   ~Server();
 
   // Serves until a signal asks it to end (requests_to_end()), and returns that signal. Throws
-  // std::runtime_error with a sentence when the member cannot go on.
+  // std::runtime_error with a sentence when the member cannot go on. Both functions throw
+  // datadir::Damage if the reason is one that a repair removes.
   int run();
 
  private:

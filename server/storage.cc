@@ -8,6 +8,7 @@
 #include "server/first_start.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
+#include "server/repair/facts.h"
 
 namespace quorate {
 namespace {
@@ -21,6 +22,12 @@ datadir::DataDir open_data(Runtime& runtime) {
   const Status removed = discovery::Ticket{data_layout(runtime.config.member).member}.remove();
   if (!removed) throw std::runtime_error{removed.error().message};
   check_restored_member(runtime.config, data);
+  if (is_just_restored(data)) {
+    const Status marked = repair::mark_restored(data_layout(runtime.config.member));
+    if (!marked && runtime.config.checks.auto_repair) {
+      throw std::runtime_error{marked.error().message};
+    }
+  }
   return data;
 }
 

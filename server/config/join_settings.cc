@@ -88,7 +88,8 @@ Url join_url(const std::string& address, const Config& c) {
   return std::move(*url);
 }
 
-void refuse_without_join(const JoinConfig& join) {
+// A repair joins with the same login and certificate.
+void refuse_without_join(const JoinConfig& join, bool repairs) {
   const std::pair<std::string_view, bool> settings[] = {
       {"--join-user", !join.user.empty()},
       {"--join-password", !join.password.empty()},
@@ -99,7 +100,8 @@ void refuse_without_join(const JoinConfig& join) {
       {"--bootstrap-expect", join.bootstrap_expect != 0},
   };
   for (const auto& [flag, is_set] : settings) {
-    if (is_set) refuse(fmt::format("{} needs --join, the client URLs of the members", flag));
+    if (!is_set || (repairs && flag != "--bootstrap-expect")) continue;
+    refuse(fmt::format("{} needs --join, the client URLs of the members", flag));
   }
 }
 
@@ -157,7 +159,10 @@ void derive_join_addresses(Config& c, const FlagSet& flags) {
 }
 
 void check_join(Config& c) {
-  if (!c.join.is_given()) return refuse_without_join(c.join);
+  if (!c.join.is_given()) {
+    refuse_without_join(c.join, c.checks.auto_repair);
+    return check_login(c.join);
+  }
   refuse_other_ways(c);
   check_login(c.join);
   c.join.urls.clear();
@@ -168,8 +173,8 @@ void check_join(Config& c) {
 }
 
 void fill_join_defaults(Config& c, const Result<std::string>& default_host) {
-  if (!c.join.is_given()) return;
   for (auto* urls : {&c.cluster.advertise_peer_urls, &c.cluster.advertise_client_urls}) {
+    if (!c.join.is_given()) break;  // the rest also serves a repair
     for (Url& url : *urls) {
       if (default_host && is_wildcard(url)) url = at_host(url, *default_host);
     }

@@ -49,6 +49,7 @@ struct BackupConfig {
 };
 
 struct CheckConfig {
+  bool auto_repair = false;
   std::chrono::nanoseconds corrupt_check_time{0};  // between checks of the members; 0 = never
   std::chrono::nanoseconds compact_hash_check_time{std::chrono::minutes{1}};
   std::chrono::nanoseconds downgrade_check_time{std::chrono::seconds{5}};

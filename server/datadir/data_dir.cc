@@ -364,7 +364,13 @@ replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend)
       throw backend::SqliteError{error.what() + std::string{kReplaceAdvice}, error.cause()};
     }
   };
-  out.v2_store = [&backend](v2store::Store& into) { return backend.load_v2_store(into); };
+  out.v2_store = [&backend](v2store::Store& into) {
+    try {
+      return backend.load_v2_store(into);
+    } catch (const backend::SqliteError& error) {
+      refuse_backend(error);
+    }
+  };
   return out;
 }
 

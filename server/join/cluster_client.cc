@@ -282,6 +282,13 @@ Status ClusterClient::remove(MemberId member) {
   return {};
 }
 
+// Only the root role may list the users, and that changes nothing.
+Status ClusterClient::check_root() {
+  const auto response = call_chosen(request("/etcdserverpb.Auth/UserList", {}));
+  if (!response) return response.error();
+  return {};
+}
+
 // A member that is starting gives an overview but no status, and etcd a status but no overview.
 void ClusterClient::ask_one(Contact& contact, Callback<void(Result<Report>)> done) {
   using StatusResponse = etcdserverpb::StatusResponse;

@@ -25,9 +25,10 @@ class ClusterClient {
 
   // Asks all addresses of all URLs at once, and takes the first list.
   [[nodiscard]] Result<MemberList> list();
-  // These two go to the member that gave the last list. Requires: the last list() succeeded.
+  // These three go to the member that gave the last list. Requires: the last list() succeeded.
   [[nodiscard]] Result<MemberList> add_learner();
   [[nodiscard]] Status remove(MemberId member);
+  [[nodiscard]] Status check_root();  // fails unless the caller may change the members
   // The reports of the members that respond at the URLs, or at these advertised ones.
   [[nodiscard]] std::vector<Report> ask(const std::vector<std::string>& client_urls);
 

@@ -1,6 +1,7 @@
 #include "server/tasks/backups.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/sys/thread_priority.h"
 #include "server/part_settings.h"
@@ -110,6 +111,10 @@ void Backups::opened(Result<backup::OpenHistory> history) {
 
 void Backups::tick(replica::Replica& replica) {
   if (archiver_) archiver_->tick(settled_state(replica));
+  // The backend tells the damage monitor if one of its own reads fails. A hash reads all rows.
+  if (std::exchange(suspects_backend_, false)) {
+    replica.hash_kv(Revision{}, [](const Result<replica::KvHash>&) {});
+  }
   if (!thread_ || is_busy_ || clock_.now() < retry_at_) return;
   if (!folder_) return open();
   // A member that does not serve yet may hold nothing, or a history that is not the cluster's.
@@ -159,6 +164,7 @@ void Backups::make(backup::Occasion occasion) {
 
 void Backups::made(const Result<backup::SnapshotInfo>& snapshot, const Status& cleaned) {
   is_busy_ = false;
+  suspects_backend_ = !snapshot && snapshot.error().code == Code::data_loss;
   if (!snapshot) return failed(snapshot.error(), kRetryAfter);
   metrics_.last_success.set(seconds_of(clock_.wall()));
   report_ = report_of(*snapshot);

@@ -72,6 +72,7 @@ class Backups {
   Clock::Steady check_at_;  // of the archive's files
   Report report_;           // of the snapshots
   bool is_busy_ = false;
+  bool suspects_backend_ = false;  // a snapshot could not read it
   std::atomic<bool> is_cancelled_{false};
   std::optional<WorkerThread> thread_;  // nothing: there are no backups to make
 };

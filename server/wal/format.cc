@@ -133,6 +133,11 @@ Error unreadable(std::string_view what) {
   return {Code::data_loss, "has " + std::string{what}};
 }
 
+// A later release may have written it.
+Error unknown_format(std::string_view what) {
+  return {Code::unimplemented, "has " + std::string{what}};
+}
+
 raft::HardState take_state(Cursor& from) {
   raft::HardState state;
   state.term = Term{from.take<std::uint64_t>()};
@@ -142,7 +147,7 @@ raft::HardState take_state(Cursor& from) {
 }
 
 Result<Record> decode_head(Cursor from) {
-  if (from.take(kMagic.size()) != kMagic) return unreadable("a head of another format");
+  if (from.take(kMagic.size()) != kMagic) return unknown_format("a head of another format");
   Head head;
   head.chain = from.take<std::uint32_t>();
   head.identity.cluster = ClusterId{from.take<std::uint64_t>()};
@@ -166,7 +171,7 @@ Result<Record> decode_entries(Cursor from) {
   run.reserve(count);
   for (std::size_t i = 0; i < count; ++i) {
     const auto type = from.take<std::uint8_t>();
-    if (type > 2) return unreadable("an entry of unknown type");
+    if (type > 2) return unknown_format("an entry of unknown type");
     const auto bytes = from.take<std::uint32_t>();
     run.push_back({.term = term,
                    .index = Index{first + i},
@@ -208,7 +213,7 @@ Result<Record> decode_record(RecordType type, Cursor from) {
       return Record{state};
     }
   }
-  return unreadable("a record of unknown type");
+  return unknown_format("a record of unknown type");
 }
 
 }  // namespace

@@ -115,7 +115,7 @@ void encode(const raft::Persist& batch, ByteSink& to);
 [[nodiscard]] std::uint64_t encoded_bytes(const raft::Persist& batch);
 
 // Decodes the records of one group. The bytes are untrusted; the error says what is wrong with
-// them.
+// them. Its code is unimplemented for what a later release may have written, otherwise data_loss.
 Result<std::vector<Record>> decode_records(std::string_view bytes);
 
 // How many sectors a group with that many bytes of records takes.

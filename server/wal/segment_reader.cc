@@ -100,7 +100,10 @@ Result<Group> SegmentReader::check(const std::string& content) {
     return damage(offset(), "the group's checksum is wrong");
   }
   auto records = decode_records(bytes.substr(kGroupHeadBytes, record_bytes));
-  if (!records) return damage(offset(), "the group " + records.error().message);
+  if (!records) {
+    return Error{records.error().code,
+                 damage(offset(), "the group " + records.error().message).message};
+  }
   return Group{.offset = offset(),
                .bytes = content.size() / kContentBytes * kSectorBytes,
                .crc = crc,

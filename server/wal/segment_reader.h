@@ -22,7 +22,7 @@ struct Group {
 
 // Reads forward and changes nothing. Holds a window of the file and the current group in memory;
 // the group is never larger than the file's real content. Errors are Code::data_loss with file and
-// offset, or the disk's own errors.
+// offset (Code::unimplemented for an unknown format), or the disk's own errors.
 class SegmentReader {
  public:
   // Checks the head. The first group next() returns is the one with the head.

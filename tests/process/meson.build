@@ -162,6 +162,15 @@ foreach protocol : ['2', '3']
     timeout : 300,
   )
 endforeach
+foreach name, part : {'start' : 'AtTheStart', 'running' : 'WhileRunning', 'refused' : 'LeftAlone'}
+  test(
+    'repair_' + name,
+    process_python,
+    args : ['-B', files('healing/repair_test.py'), '--server', quorate] + with_ctl + [part],
+    env : process_env,
+    timeout : 300,
+  )
+endforeach
 
 # Attacks the server from outside; requires the Python package for HPACK. It checks times and
 # memory, which are unreliable on a shared machine, so run it by hand like a benchmark: meson test

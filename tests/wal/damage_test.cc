@@ -56,7 +56,8 @@ std::optional<std::string> refusal(LogHost& host, const Image& files) {
   host.load(files);
   const auto opened = Wal::open(host.around(), host.options);
   if (opened) return std::nullopt;
-  CHECK(opened.error().code == Code::data_loss);
+  const bool is_unknown = opened.error().message.ends_with("of unknown type");
+  CHECK(opened.error().code == (is_unknown ? Code::unimplemented : Code::data_loss));
   return opened.error().message;
 }
 

@@ -31,9 +31,9 @@ raft::Persist full_batch() {
   return batch;
 }
 
-bool is_refused(const std::string& bytes) {
+bool is_refused(const std::string& bytes, Code code = Code::data_loss) {
   const auto records = decode_records(bytes);
-  return !records && records.error().code == Code::data_loss;
+  return !records && records.error().code == code;
 }
 
 }  // namespace
@@ -85,7 +85,7 @@ TEST_CASE("hostile counts and lengths are refused before anything is reserved fo
   CHECK(is_refused(std::string{"\x02\x19\0\0\0", 5} + index1 +          // entry length
                    std::string{"\1\0\0\0\0", 5} + huge));
   CHECK(is_refused(std::string{"\x04\x15\0\0\0", 5} + zeros16 + '\0' + huge));  // members
-  CHECK(is_refused(std::string{"\x09\0\0\0\0", 5}));                            // record type
+  CHECK(is_refused(std::string{"\x09\0\0\0\0", 5}, Code::unimplemented));       // record type
   CHECK(is_refused(std::string{"\x02\x14\0\0\0", 5} + index1 + std::string(4, '\0')));
   CHECK(is_refused(std::string{"\x02\x19\0\0\0", 5} + zeros16 +  // index 0
                    std::string{"\1\0\0\0\0\0\0\0\0", 9}));

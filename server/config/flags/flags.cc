@@ -228,6 +228,8 @@ Flags storage_flags(Config& c) {
       renamed("experimental-compaction-sleep-interval",
               {"compaction-sleep-interval", &c.compaction.sleep_interval,
                "Pause between compaction batches; 0 means 10ms.", g}),
+      {"auto-repair", &c.checks.auto_repair,
+       "If this member's data is damaged, keep it aside and copy that of the others.", g},
       renamed("experimental-corrupt-check-time",
               {"corrupt-check-time", &c.checks.corrupt_check_time,
                "Time between corruption checks of all members' data; 0 means never.", g}),

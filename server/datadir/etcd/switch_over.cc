@@ -71,17 +71,6 @@ bool is_present(const fs::path& path) {
   return fs::symlink_status(path, ignored).type() != fs::file_type::not_found;
 }
 
-// False for a link and for a mount point: a rename cannot take files out of those. Kernels before
-// 5.8 do not report mount points, so compare the devices too.
-bool is_plain_directory_in(const fs::path& dir, const fs::path& parent) {
-  struct ::statx inner {};
-  struct ::statx outer {};
-  return ::statx(AT_FDCWD, dir.c_str(), AT_SYMLINK_NOFOLLOW, STATX_TYPE, &inner) == 0 &&
-         ::statx(AT_FDCWD, parent.c_str(), 0, STATX_TYPE, &outer) == 0 && S_ISDIR(inner.stx_mode) &&
-         (inner.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0 &&
-         inner.stx_dev_major == outer.stx_dev_major && inner.stx_dev_minor == outer.stx_dev_minor;
-}
-
 // One move, named after the directory that gets the old files.
 struct Move {
   Move(const Layout& place, std::string kept_name) : name{std::move(kept_name)} {
@@ -268,6 +257,16 @@ Result<std::vector<fs::path>> switch_over(const Layout& place, Program to,
 }
 
 // etcd's own `proxy` is a directory.
+// Kernels before 5.8 do not report mount points, so compare the devices too.
+bool is_plain_directory_in(const fs::path& dir, const fs::path& parent) {
+  struct ::statx inner {};
+  struct ::statx outer {};
+  return ::statx(AT_FDCWD, dir.c_str(), AT_SYMLINK_NOFOLLOW, STATX_TYPE, &inner) == 0 &&
+         ::statx(AT_FDCWD, parent.c_str(), 0, STATX_TYPE, &outer) == 0 && S_ISDIR(inner.stx_mode) &&
+         (inner.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0 &&
+         inner.stx_dev_major == outer.stx_dev_major && inner.stx_dev_minor == outer.stx_dev_minor;
+}
+
 bool is_switching(const Layout& place) {
   std::error_code ignored;
   return fs::is_regular_file(switch_file(place), ignored);

@@ -1,0 +1,81 @@
+// Decides whether a damaged member may give up its data. Pure: no clock, socket or file.
+//
+// The member asks only after it has stopped. So of two damaged members of three, the one that stops
+// last finds no majority, and keeps its files.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/id.h"
+#include "server/membership/members.h"
+
+namespace quorate::repair {
+
+// A disk that fails again and again must not fill up with kept files.
+inline constexpr std::size_t kKeptMax = 3;
+
+// What the damaged member knows of itself.
+struct Facts {
+  std::string name{};
+  std::vector<std::string> peer_urls{};   // sorted
+  std::optional<ClusterId> cluster{};     // nothing: no file tells it any more
+  std::optional<MemberId> member{};       // likewise
+  std::vector<std::string> other_urls{};  // the peer URLs of the others, by the files
+  bool is_running = false;                // it only asks whether it may stop
+  bool is_alone = false;                  // the backend and the log list no other member
+  bool has_mixed_files = false;           // the log and the backend name different clusters
+  bool is_restored = false;               // from a snapshot, and it has not served since
+  bool is_forced = false;                 // --force-new-cluster
+  bool is_to_vote = false;                // if it is a learner, then only on its way to a voter
+  bool has_space = true;                  // for a copy beside the kept files
+  std::size_t kept = 0;                   // the earlier repairs whose files are still there
+};
+
+// What responds at a peer URL.
+struct Witness {
+  ClusterId cluster{};
+  MemberId member{};        // 0: an etcd or an earlier release, which tells no position
+  bool is_serving = false;  // it has passed the check of its history
+  Term leads{};             // its term if it is the leader
+  std::vector<membership::Member> members{};
+};
+
+struct Verdict {
+  enum class Kind : std::uint8_t { repair, wait, refuse };
+  Kind kind = Kind::refuse;
+  std::string reason{};  // for `wait` and `refuse`: a sentence with the next step
+  // For `repair`:
+  ClusterId cluster{};
+  MemberId member{};                       // the identity to give up
+  std::vector<std::string> peer_urls{};    // of all others
+  std::vector<std::string> client_urls{};  // of the voters that serve
+};
+
+// The reason to refuse whatever the others say, if there is one.
+[[nodiscard]] std::optional<std::string> obstacle(const Facts& facts);
+
+[[nodiscard]] Verdict decide(const Facts& facts, const std::vector<Witness>& witnesses);
+
+// The leader of that cluster with the highest term; null if none has responded.
+[[nodiscard]] const Witness* leader_in(ClusterId cluster, const std::vector<Witness>& witnesses);
+
+// A hash of the history up to `at`, made after a compaction at `compacted`.
+struct HistoryHash {
+  Revision at;
+  Revision compacted;
+  std::uint32_t value = 0;
+
+  friend bool operator==(const HistoryHash&, const HistoryHash&) = default;
+};
+
+// True if a majority of all `voters` agrees on a hash that is comparable with `own` and differs.
+// An alarm alone proves nothing: a client may raise one, and etcd's leader blames the followers
+// even if it is the damaged one.
+[[nodiscard]] bool is_contradicted(const HistoryHash& own, const std::vector<HistoryHash>& others,
+                                   std::size_t voters);
+
+}  // namespace quorate::repair

@@ -1,0 +1,32 @@
+repair_cases = static_library(
+  'repair_cases', 'set_aside_test.cc', 'verdict_test.cc',
+  dependencies : [test_dep, fake_disk_dep],
+)
+test(
+  'repair_rules',
+  executable(
+    'repair_rules_test',
+    link_whole : repair_cases,
+    link_with : repair_rules_lib,
+    dependencies : [test_dep, fake_disk_dep],
+  ),
+  timeout : 120,
+)
+
+# The same tests, on a copy of the rules in which a variable switches on one of many faults.
+repair_faults = [find_program('/usr/bin/python3'), '-B', files('faults.py')]
+faulty_rules = custom_target(
+  input : repair_rules,
+  output : 'faulty_rules.cc',
+  command : repair_faults + ['plant', '@OUTPUT@', '@INPUT@'],
+)
+test(
+  'repair_faults',
+  repair_faults[0],
+  args : ['-B', files('faults.py'), 'find', executable(
+    'repair_faults_test', faulty_rules,
+    link_whole : repair_cases,
+    dependencies : [test_dep, fake_disk_dep],
+  )],
+  timeout : 300,
+)

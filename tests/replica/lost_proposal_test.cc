@@ -323,10 +323,11 @@ TEST_CASE_FIXTURE(Forwarder, "a follower never passes a pinned batch on") {
 
 TEST_CASE_FIXTURE(Forwarder, "a proposal for one attempt is not sent again to any leader") {
   hear(2);
-  etcdserverpb::PutRequest put;
-  put.set_key("k");
+  etcdserverpb::DeleteRangeRequest deletion;
+  deletion.set_key("k");
   member.replica->proposer().propose_own(
-      {}, put, [](const Command& /*command*/, const Result<Applied>& /*result*/) {}, Repeat::once);
+      {}, deletion, [](const Command& /*command*/, const Result<Applied>& /*result*/) {},
+      Repeat::once);
   CHECK(sent().size() == 1);
   wait(20);
   CHECK(sent().empty());

@@ -190,6 +190,38 @@ FAULTS = [
     Fault("pinned: the next leader gets the revokes of a deposed one",
           "server/replica/propose/proposer.cc",
           "each.repeat == Repeat::never && each.term != term;", "each.term > term;"),
+    Fault("a joiner removes a member of its name that the cluster hears",
+          "server/join/joiner.cc",
+          "return each.contacts && each.contacts->connected.contains(member);",
+          "return each.from == member;"),
+    Fault("a joiner removes a member of its name that has only just fallen silent",
+          "server/join/joiner.cc",
+          "!streak_.is_heard && has_lasted(machine_.silence())", "!streak_.is_heard"),
+    Fault("a joiner adds up separate moments of silence",
+          "server/join/joiner.cc",
+          " && last_streak_.is_heard == is_heard;\n  streak_ = goes_on ? last_streak_ :",
+          ";\n  last_streak_.is_heard = is_heard;\n  streak_ = goes_on ? last_streak_ :"),
+    Fault("a joiner takes the id of the wiped member at its address",
+          "server/join/joiner.cc",
+          "  if (namesake() != nullptr) return ask();",
+          "  if (const Member* old = holder_of_urls(*list_)) return enter(list_->cluster, old->id);"
+          "\n  if (namesake() != nullptr) return ask();"),
+    Fault("a joiner takes the id of a nameless member that has acknowledged entries",
+          "server/join/joiner.cc",
+          "if (!leader->contacts->acknowledged.contains(own.id)) return", "if (leader) return"),
+    Fault("a joiner believes a connection that outlasts a power cut",
+          "server/join/joiner.cc",
+          "streak_.is_heard && has_lasted(kLinger + machine_.silence())",
+          "streak_.is_heard && kLinger.count() > 0"),
+    Fault("a joiner does not wait for the name of a learner that was added earlier",
+          "server/join/joiner.cc",
+          "if (!has_started(member) && member.id != own_)", "if (member.id == MemberId{})"),
+    Fault("a joiner that is refused leaves its learner behind",
+          "server/join/joiner.cc",
+          "  if (own_ != MemberId{}) return remove(own_, refusal_);\n", ""),
+    Fault("a joiner waits for a majority that needs it",
+          "server/join/joiner.cc",
+          "learners_of(list).size() == 2", "learners_of(list).size() == 0"),
     Fault("a watcher that lags is not sent what it missed",
           "server/watch/catch_up.cc",
           "if (scan.position < context_.ring.oldest()) return read_history(scan);", ""),
@@ -239,7 +271,7 @@ def is_found(fault, seeds):
     try:
         build()
         simulation = os.path.join(BUILD, "tests", "sim", "sim_test")
-        for kind in ([], ["--raft"]):
+        for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
             found = run(simulation, *kind, "--seeds", str(seeds), "--to-failure")
             if found.returncode != 0:
                 words = [line for line in found.stdout.splitlines() if " failed: " in line]

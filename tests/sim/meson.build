@@ -41,11 +41,15 @@ sim_dep = declare_dependency(
   dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, datadir_dep],
 )
 
-sim_test = executable('sim_test', 'sim_main.cc', dependencies : sim_dep)
+sim_test = executable(
+  'sim_test', 'sim_main.cc', 'joining/join_process.cc', 'joining/join_simulation.cc',
+  dependencies : [sim_dep, joiner_dep],
+)
 # A sanitized or emulated program is up to a hundred times slower.
 sim_is_slow = is_sanitized or meson.is_cross_build()
 sim_seeds = sim_is_slow ? ['--seeds', '4', '--steps', '10000'] : []
 test('sim', sim_test, args : sim_seeds, timeout : 120)
+test('sim_join', sim_test, args : ['--join', sim_seeds], timeout : 120)
 test('sim_raft', sim_test, args : ['--raft', sim_seeds], timeout : 120)
 test(
   'sim_sqlite',

@@ -1,10 +1,11 @@
 // Runs simulated clusters. The same seed always gives the same run.
 //
-//   sim_test [--raft | --sqlite] [--seed N] [--seeds N] [--members N] [--steps N] [--trace]
-//            [--to-failure]
+//   sim_test [--raft | --sqlite | --join] [--seed N] [--seeds N] [--members N] [--steps N]
+//            [--trace] [--to-failure]
 //
 // --raft        bare raft nodes instead of whole members
 // --sqlite      members have the server's own backend, and transfer its files: slower
+// --join        machines enter by --join, lose their disks, and claim each other's names
 // --seed        the first seed (1)
 // --seeds       how many, one after the other (300)
 // --members     how many begin; otherwise each seed decides
@@ -21,6 +22,7 @@
 
 #include "common/ensure.h"
 #include "tests/sim/cluster_simulation.h"
+#include "tests/sim/joining/join_simulation.h"
 #include "tests/sim/raft/raft_simulation.h"
 
 namespace {
@@ -33,6 +35,7 @@ using quorate::sim::Simulation;
 
 struct Flags {
   bool is_raft = false;
+  bool is_join = false;
   RunOptions first;
   std::uint64_t seeds = 300;
   bool prints_trace = false;
@@ -52,6 +55,7 @@ Flags flags_from(int argc, char** argv) {
   Flags flags;
   const std::map<std::string_view, bool*> switches{{"--raft", &flags.is_raft},
                                                    {"--sqlite", &flags.first.uses_sqlite},
+                                                   {"--join", &flags.is_join},
                                                    {"--trace", &flags.prints_trace},
                                                    {"--to-failure", &flags.ends_with_failure}};
   for (int i = 1; i < argc; ++i) {
@@ -89,6 +93,7 @@ void print_replay() {
   std::cout << "replay: sim_test " << (under_way.flags.is_raft ? "--raft " : "") << "--seed "
             << options.seed << " --seeds 1 --steps " << options.steps;
   if (options.uses_sqlite) std::cout << " --sqlite";
+  if (under_way.flags.is_join) std::cout << " --join";
   if (options.members != 0) std::cout << " --members " << options.members;
   std::cout << std::endl;
 }
@@ -101,6 +106,7 @@ void print_under_way() {
 
 std::unique_ptr<Simulation> make_simulation(const Flags& flags, const RunOptions& options) {
   if (flags.is_raft) return std::make_unique<RaftSimulation>(options);
+  if (flags.is_join) return std::make_unique<quorate::sim::JoinSimulation>(options);
   return std::make_unique<ClusterSimulation>(options);
 }
 

@@ -90,9 +90,7 @@ void Simulation::retire_non_members(const Member& leads) {
   // a removed leader must step down first
   if (!std::ranges::binary_search(members, leads.id())) return;
   for (auto& [id, place] : places_) {
-    if (place.is_retired || std::ranges::binary_search(members, id)) continue;
-    place.is_retired = true;
-    if (place.member->is_up()) place.member->crash();
+    if (!std::ranges::binary_search(members, id)) retire(id);
   }
 }
 
@@ -113,9 +111,18 @@ bool Simulation::is_settled() {
 
 void Simulation::add_member(MemberId id, const std::vector<MemberId>& founders) {
   newest_member_ = std::max(newest_member_, id);
-  places_[id].member = make_member(id, founders);
-  places_[id].member->start();
-  tick(id);
+  Place& place = places_[id];
+  const bool is_ticking = place.member != nullptr;
+  if (is_ticking) replaced_.push_back(std::move(place.member));
+  place = {make_member(id, founders)};
+  place.member->start();
+  if (!is_ticking) tick(id);
+}
+
+void Simulation::retire(MemberId id) {
+  Place& place = places_.at(id);
+  place.is_retired = true;
+  if (place.member->is_up()) place.member->crash();
 }
 
 void Simulation::start(MemberId id) {

@@ -68,7 +68,9 @@ class Simulation : private Host {
   void add_fault(std::uint32_t weight, std::function<void()> happen) {
     faults_.push_back({weight, std::move(happen)});
   }
+  // A retired member's id may be added again: it then begins with an empty disk.
   void add_member(MemberId id, const std::vector<MemberId>& founders);
+  void retire(MemberId id);  // switches the member off for good
   [[nodiscard]] Host& host() { return *this; }
   void after(Time delay, std::function<void()> action) {
     world_.scheduler.after(delay, std::move(action));
@@ -131,6 +133,7 @@ class Simulation : private Host {
   RunOptions options_;
   World world_;
   std::map<MemberId, Place> places_;
+  std::vector<std::unique_ptr<Member>> replaced_;  // scheduled work still points to them
   RaftChecker raft_;
   std::vector<Fault> faults_;
   Weather weather_;  // from the end of the drills

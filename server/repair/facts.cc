@@ -140,7 +140,8 @@ Facts outer_facts(const config::Config& config, const datadir::Layout& place) {
               .is_restored = std::filesystem::exists(restored_mark(place), ignored),
               .is_forced = config.cluster.force_new_cluster,
               .is_to_vote = config.join.is_given() || (is_joining && *is_joining),
-              .has_space = has_space_for_copy(place)};
+              .has_space = has_space_for_copy(place),
+              .learners_max = static_cast<std::size_t>(config.cluster.max_learners)};
   std::ranges::sort(facts.peer_urls);
   // If the directory cannot be listed, begin_repair() fails before it has moved anything.
   if (const auto numbers = kept_numbers(disk, place)) facts.kept = numbers->size();

@@ -12,6 +12,7 @@
 #include "common/text/hex.h"
 #include "server/join/join.h"
 #include "server/membership/initial_cluster.h"
+#include "server/membership/reach.h"
 #include "server/repair/facts.h"
 #include "server/repair/set_aside.h"
 #include "server/repair/survey.h"
@@ -84,15 +85,30 @@ std::vector<std::string> urls_by_flags(const config::Config& config) {
   return urls;
 }
 
+// The advertised URLs that may get the login. None lacks TLS if the operator's own URLs, or some of
+// these, have it. Another machine's localhost is not this one's.
+std::vector<Url> safe_urls(const config::Config& config,
+                           const std::vector<std::string>& advertised) {
+  std::vector<Url> urls;
+  for (const std::string& text : advertised) {
+    if (auto url = Url::parse(text)) urls.push_back(std::move(*url));
+  }
+  const bool needs_tls =
+      std::ranges::any_of(config.join.is_given() ? config.join.urls : urls, &Url::is_tls);
+  const bool is_one_machine =
+      std::ranges::all_of(config.cluster.advertise_peer_urls, membership::is_local);
+  std::erase_if(urls, [&](const Url& url) {
+    return (needs_tls && !url.is_tls()) || (!is_one_machine && membership::is_local(url));
+  });
+  return urls;
+}
+
 // The client URLs at which this member may join that cluster: those of --join, or else the
 // advertised ones.
 Result<std::vector<Url>> open_entrances(const config::Config& config, ClusterId cluster,
                                         const std::vector<std::string>& advertised) {
-  std::vector<Url> others;
-  for (const std::string& text : advertised) {
-    if (auto url = Url::parse(text)) others.push_back(std::move(*url));
-  }
-  Error error{Code::unavailable, "the others have no client URLs"};
+  const std::vector<Url> others = safe_urls(config, advertised);
+  Error error{Code::unavailable, "the others have no client URLs that are safe for a login"};
   for (const std::vector<Url>& urls : {config.join.urls, others}) {
     std::vector<Url> open;
     for (const Url& url : urls) {

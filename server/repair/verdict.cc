@@ -82,6 +82,25 @@ Verdict count_voters(const Witness& leader, MemberId self, const std::vector<Wit
                  kIfLost);
 }
 
+// The member joins again by its name and its flags, and only after it has given up its files.
+std::optional<Verdict> hindrance_to_join(const Facts& facts, const Member& self,
+                                         const std::vector<Member>& members) {
+  if (!std::ranges::is_permutation(self.peer_urls, facts.peer_urls)) {
+    return refusal(
+        "--initial-advertise-peer-urls differs from its peer URLs in the cluster. Set the flag to "
+        "what `quoratectl member list` shows");
+  }
+  std::size_t learners = 0;
+  for (const Member& other : members) {
+    if (other.id == self.id) continue;
+    if (other.name == facts.name) return refusal("another member has its name. Set --name");
+    if (other.is_learner) ++learners;
+  }
+  if (learners < facts.learners_max) return {};
+  return waiting(
+      "the cluster takes no further learner. Promote or remove one, or raise --max-learners");
+}
+
 }  // namespace
 
 std::optional<std::string> obstacle(const Facts& facts) {
@@ -130,6 +149,8 @@ Verdict decide(const Facts& facts, const std::vector<Witness>& witnesses) {
   if (self->is_learner && !facts.is_to_vote) {
     return refusal("it is a learner, and would come back as a voter. Remove it and add it again");
   }
+  if (auto hindrance = hindrance_to_join(facts, *self, leader->members))
+    return std::move(*hindrance);
   Verdict counted = count_voters(*leader, self->id, witnesses);
   if (counted.kind != Verdict::Kind::repair || facts.has_space) return counted;
   return waiting("the disk has no space for a copy beside the damaged files. Free some space");

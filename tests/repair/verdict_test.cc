@@ -65,6 +65,24 @@ TEST_CASE("a member is repaired exactly if the serving voters are a quorum witho
   }
 }
 
+TEST_CASE("a member keeps its files if it could not join again") {
+  Scene scene{4};
+  REQUIRE(scene.kind() == Kind::repair);
+  SUBCASE("its flags name another peer URL") {
+    scene.facts.peer_urls = {"http://localhost:2380"};
+    CHECK(scene.kind() == Kind::refuse);
+  }
+  SUBCASE("another member has its name") {
+    scene.listed()[2].name = "m1";
+    CHECK(scene.kind() == Kind::refuse);
+  }
+  SUBCASE("the learner's place is taken") {
+    scene.facts.learners_max = 1;
+    scene.listed()[3].is_learner = true;
+    CHECK(scene.kind() == Kind::wait);
+  }
+}
+
 TEST_CASE("a damaged leader that still runs does not count for the quorum") {
   Scene scene{3};
   scene.witnesses.push_back({kOurs, MemberId{1}, true, Term{6}, scene.listed()});

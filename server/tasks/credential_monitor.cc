@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
@@ -32,7 +33,14 @@ CredentialMonitor::CredentialMonitor(Runtime& runtime, const Listeners& listener
             "When the first certificate of a file ends, in seconds since 1970.",
             {"file", "purpose"}} {
   if (auto options = auth::parse_token_options(runtime.config.auth.token)) {
-    token_options_ = std::move(*options);
+    // A pipe gives its key only once.
+    const auto is_rereadable = [](const std::string& path) {
+      std::error_code ignored;
+      return path.empty() || std::filesystem::is_regular_file(path, ignored);
+    };
+    if (is_rereadable(options->private_key_file) && is_rereadable(options->public_key_file)) {
+      token_options_ = std::move(*options);
+    }
   }
   if (token_options_.is_jwt) {
     if (auto texts = read_token_keys()) loaded_keys_ = std::move(*texts);
@@ -105,7 +113,7 @@ Status CredentialMonitor::load_token_keys(const KeyTexts& texts) {
   const bool is_new = loaded_keys_ != texts;
   for (const auto& [path, text] : {std::tie(options.private_key_file, texts.secret),
                                    std::tie(options.public_key_file, texts.shared)}) {
-    if (is_new && !path.empty() && text.empty()) {
+    if (!path.empty() && text.empty()) {
       return Error{Code::invalid_argument, "the key file " + path + " is empty"};
     }
   }

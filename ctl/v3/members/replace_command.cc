@@ -97,6 +97,8 @@ Outcome<bool> Replacer::look_and_step() {
     say(fmt::format("{} is not a member, so only the steps for {} remain.",
                     shell_word(wish_.old_word), shell_word(wish_.new_name)));
   }
+  // Once the old member is gone, its name may come to stand for the new one. No member has id 0.
+  if (std::ranges::none_of(members, is_old)) wish_.old_word = "00";
   return is_believed(*step) ? take(*step) : false;
 }
 

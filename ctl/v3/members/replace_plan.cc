@@ -83,6 +83,13 @@ ReplaceStep retire(const SeenMembers& members, const SeenMember& old, std::strin
                         "they run, add their client URLs to --endpoints",
                         label_of(old), fmt::join(absent, ", "))};
   }
+  // A voter may respond although it has no leader, or is stalled.
+  const auto helping =
+      static_cast<std::size_t>(std::ranges::count_if(present, &SeenMember::has_caught_up));
+  if (old.responds && 2 * helping <= present.size() + absent.size()) {
+    return {StepKind::await_catch_up,
+            **std::ranges::find(present, false, &SeenMember::has_caught_up)};
+  }
   if (!old.leads) return {StepKind::remove, old, std::move(why)};
   const auto heir = std::ranges::find_if(present, &SeenMember::has_caught_up);
   if (heir == present.end()) return {StepKind::await_catch_up, *present.front()};

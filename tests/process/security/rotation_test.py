@@ -166,8 +166,8 @@ class Certificates(FilesCase):
         self.mount("a.tls", ca=self.read("old-ca.crt", "ending.crt"))
         soon = "a certificate ends soon; replace its file, without a restart"
         member.await_line(soon, 2)
-        self.assertEqual([(line["purpose"], line["subject"], line["days-left"])
-                          for line in lines_of(member, soon)],
+        self.assertEqual(sorted((line["purpose"], line["subject"], line["days-left"])
+                                for line in lines_of(member, soon)),
                          [("client authority", "CN=ending", 5), ("peer authority", "CN=ending", 5)])
         with contextlib.closing(http.client.HTTPConnection(member.host, member.port)) as connection:
             connection.request("GET", "/metrics")

@@ -40,6 +40,7 @@ FOLDERS = {
                       " server/wal",
     "server/discovery": "common common/dial common/grpc common/http common/json proto server/config"
                         " server/membership",
+    "server/found": "common common/dial common/http server/http server/membership server/net",
     "server/http": "common server/net",
     "server/join": "common common/dial common/grpc proto server/config server/datadir"
                    " server/membership server/wal",
@@ -63,7 +64,7 @@ FOLDERS = {
               " server/config server/datadir server/http server/lease server/membership"
               " server/metrics server/net server/peer server/replica server/v2/http"
               " server/join"
-              " server/repair server/ui server/v2/store server/v3 server/wal",
+              " server/repair server/ui server/v2/store server/v3 server/wal server/found",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/cli common/json",
@@ -97,7 +98,7 @@ LIBRARIES = {
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "ctl/migrate ctl/v2 server server/auth server/config server/v2/store"
                  " server/v2/auth server/membership server/peer server/replica server/v2/http"
-                 " ctl/overview ctl/transfer server/discovery server/repair",
+                 " ctl/overview ctl/transfer server/discovery server/repair server/found",
     "openssl/": "common/boltfile common/dial scripts/packaging/static server/auth"
                 " ctl/overview server/membership server/net",
     "prometheus/": "server/metrics",

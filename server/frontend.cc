@@ -119,6 +119,17 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend) {
   return sources;
 }
 
+found::Report Frontend::founding_report() const {
+  found::Running self{.cluster = replica_.config().cluster,
+                      .name = runtime_.config.member.name,
+                      .peer_urls = runtime_.config.cluster.advertise_peer_urls,
+                      .has_leader = services_.has_leader()};
+  for (const membership::Member& member : replica_.state().members().list()) {
+    if (!member.client_urls.empty()) self.started.push_back(member.id);
+  }
+  return {process_, std::move(self)};
+}
+
 // ---- Serving
 
 void Frontend::open() {
@@ -128,9 +139,13 @@ void Frontend::open() {
       std::clamp<std::size_t>(listeners_.limits.connections_max / 64, 4, 128));
   listeners_.clients.delay_prefaces();
   listeners_.clients.admit_probes(v3::is_monitor_path);
-  listeners_.clients.open(application_, client_threads(runtime_.config.limits));
+  const auto first_of = [this](net::Application & routes, net::Application & others) -> auto& {
+    return runtime_.config.join.is_given() ? routes : others;
+  };
+  listeners_.clients.open(first_of(client_routes_, application_),
+                          client_threads(runtime_.config.limits));
   listeners_.monitors.open(metrics_handlers_);
-  listeners_.peers.open(raft_handlers_);
+  listeners_.peers.open(first_of(peer_routes_, raft_handlers_));
   for (const Url& url : runtime_.config.listen.peer_urls) {
     runtime_.log.info("serving peer traffic", {{"address", url.host()}});
   }

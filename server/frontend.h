@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <memory>
 
+#include "common/rng.h"
 #include "common/sys/worker_thread.h"
 #include "server/auth/password/password_checker.h"
 #include "server/cluster.h"
+#include "server/found/routes.h"
 #include "server/inspector.h"
 #include "server/listening.h"
 #include "server/runtime.h"
@@ -50,6 +52,7 @@ class Frontend {
  private:
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend);
+  [[nodiscard]] found::Report founding_report() const;
 
   Runtime& runtime_;
   Listeners& listeners_;
@@ -66,6 +69,12 @@ class Frontend {
   v3::PeerHandlers peer_handlers_;
   peer::RaftHandlers raft_handlers_;
   v3::MetricsHandlers metrics_handlers_;
+  // With --join, these two come first: machines without data ask whether a cluster exists.
+  const found::ProcessId process_{random_seed()};
+  found::Routes client_routes_{found::Side::clients, [this] { return founding_report(); },
+                               application_};
+  found::Routes peer_routes_{found::Side::peers, [this] { return founding_report(); },
+                             raft_handlers_};
   std::uint64_t heartbeats_without_leader_ = 0;
   WorkerThread helper_{"helper"};  // for miscellaneous slow work; destroyed first
 };

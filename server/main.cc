@@ -29,6 +29,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   out.args.assign(argv, argv + argc);
   for (char** each = environ; *each != nullptr; ++each) out.environment.emplace_back(*each);
   out.file_descriptors_max = quorate::config::raise_file_descriptors_max();
+  out.host_name = quorate::config::host_name();
   out.default_host = quorate::config::default_host;
   out.has_data = [](const quorate::config::MemberConfig& member) {
     return quorate::datadir::has_data(quorate::data_layout(member));

@@ -18,6 +18,7 @@ subdir('datadir')
 subdir('backup')
 subdir('net')
 subdir('http')
+subdir('found')
 subdir('peer')
 subdir('join')
 subdir('repair')
@@ -37,7 +38,8 @@ quorate = executable(
   'tasks/credential_monitor.cc',
   'tasks/damage_monitor.cc',
   'tasks/disk_monitor.cc',
-  'first_start.cc',
+  'start/first_start.cc',
+  'start/founding.cc',
   'frontend.cc',
   'inspector.cc',
   'tasks/leader_step_down.cc',
@@ -56,6 +58,7 @@ quorate = executable(
   'tasks/cluster_version_monitor.cc',
   include_directories : root_inc,
   dependencies : [
+    found_dep,
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, json_dep, membership_dep,
     join_dep,
     metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,

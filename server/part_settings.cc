@@ -6,9 +6,9 @@
 
 #include "common/version.h"
 #include "server/config/machine.h"
-#include "server/first_start.h"
 #include "server/lease/lease_table.h"
 #include "server/repair/repair.h"
+#include "server/start/first_start.h"
 
 namespace quorate {
 namespace {
@@ -101,10 +101,10 @@ datadir::Layout data_layout(const config::MemberConfig& member) {
   return {member.data_dir, member.wal_dir};
 }
 
-datadir::Settings data_settings(const config::Config& config, const Log& log) {
+datadir::Settings data_settings(const config::Config& config, const Log& log,
+                                std::optional<datadir::FirstCluster> first) {
   // Ask the other members before any file is created.
-  std::optional<datadir::FirstCluster> first;
-  if (!datadir::has_data(data_layout(config.member))) first = first_cluster(config, log);
+  if (!first && !datadir::has_data(data_layout(config.member))) first = first_cluster(config, log);
   return {.layout = data_layout(config.member),
           .wal_segment_bytes = config.storage.wal_segment_bytes,
           .syncs = !config.storage.unsafe_no_fsync,

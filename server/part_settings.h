@@ -19,6 +19,7 @@ namespace quorate {
                                              const wal::Identity& identity);
 [[nodiscard]] datadir::Layout data_layout(const config::MemberConfig& member);
 // `config` must outlive the settings.
-[[nodiscard]] datadir::Settings data_settings(const config::Config& config, const Log& log);
+[[nodiscard]] datadir::Settings data_settings(const config::Config& config, const Log& log,
+                                              std::optional<datadir::FirstCluster> first);
 
 }  // namespace quorate

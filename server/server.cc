@@ -14,6 +14,7 @@
 #include "server/listening.h"
 #include "server/process.h"
 #include "server/runtime.h"
+#include "server/start/founding.h"
 #include "server/storage.h"
 #include "server/tasks/credential_monitor.h"
 #include "server/tasks/damage_monitor.h"
@@ -56,8 +57,11 @@ struct Server::Parts {
   Runtime runtime;
   std::optional<SignalWatch> signal_watch;        // from start() until the storage is closed
   v3::MethodTable methods{runtime.metrics.grpc};  // outlives the calls that the replica holds
+  // Comes before the listeners, because it listens on the same ports while it waits.
+  const std::optional<datadir::FirstCluster> first =
+      found_or_join(runtime.config, runtime.clock, runtime.log);
   Listeners listeners{runtime};  // before the storage: a port in use must leave no data directory
-  Storage storage{runtime};
+  Storage storage{runtime, first};
   DamageMonitor damage{runtime, storage};
   Cluster cluster{runtime, storage};
   CredentialMonitor credentials{runtime, listeners};

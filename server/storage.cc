@@ -5,19 +5,20 @@
 
 #include "server/datadir/etcd/take_over.h"
 #include "server/discovery/ticket.h"
-#include "server/first_start.h"
+#include "server/found/promise_file.h"
 #include "server/notify.h"
 #include "server/part_settings.h"
 #include "server/repair/facts.h"
+#include "server/start/first_start.h"
 
 namespace quorate {
 namespace {
 
-datadir::DataDir open_data(Runtime& runtime) {
+datadir::DataDir open_data(Runtime& runtime, const std::optional<datadir::FirstCluster>& first) {
   // Converting a large database of etcd can take longer than systemd waits for a start.
   const bool converts = datadir::etcd::has_etcd_data(data_layout(runtime.config.member));
   const std::jthread extension = converts ? extend_start_timeout() : std::jthread{};
-  datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config, runtime.log),
+  datadir::DataDir data = datadir::open_data_dir(data_settings(runtime.config, runtime.log, first),
                                                  runtime.loop, runtime.clock, runtime.log);
   const Status removed = discovery::Ticket{data_layout(runtime.config.member).member}.remove();
   if (!removed) throw std::runtime_error{removed.error().message};
@@ -43,16 +44,21 @@ void measure_backend(backend::Backend& backend, metrics::Disk& disk) {
 
 }  // namespace
 
-Storage::Storage(Runtime& runtime)
+Storage::Storage(Runtime& runtime, const std::optional<datadir::FirstCluster>& first)
     : loop_{runtime.loop},
+      member_dir_{data_layout(runtime.config.member).member},
       snapshots_{data_layout(runtime.config.member), loop_},
-      data_{open_data(runtime)},
+      data_{open_data(runtime, first)},
       snapshot_loader_{std::make_unique<datadir::SnapshotLoader>(data_layout(runtime.config.member),
                                                                  backend(), loop_)} {
   measure_backend(backend(), runtime.metrics.disk);
 }
 
 void Storage::start(std::function<void()> ready) {
+  ready = [this, then = std::move(ready)] {
+    found::delete_promise(member_dir_);
+    then();
+  };
   if (!data_.bootstrap) return loop_.post(std::move(ready));
   data_.wal->append(*std::exchange(data_.bootstrap, std::nullopt),
                     [ready = std::move(ready)](const wal::WriteStats&) { ready(); });

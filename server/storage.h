@@ -1,8 +1,10 @@
 // A running member's files: the log, the backend, and the snapshots that come and go.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "server/datadir/data_dir.h"
 #include "server/datadir/snapshot/snapshot_loader.h"
@@ -15,7 +17,8 @@ namespace quorate {
 class Storage {
  public:
   // Opens the data directory. Throws std::runtime_error with a sentence if it cannot be used.
-  explicit Storage(Runtime& runtime);
+  // `first` is the cluster of a member without data, if that is known already.
+  Storage(Runtime& runtime, const std::optional<datadir::FirstCluster>& first);
 
   // Writes the first entries of a new member. `ready` is called from the loop once they are
   // durable.
@@ -33,6 +36,7 @@ class Storage {
 
  private:
   net::Loop& loop_;
+  std::filesystem::path member_dir_;
   Snapshots snapshots_;
   datadir::DataDir data_;
   std::unique_ptr<datadir::SnapshotLoader> snapshot_loader_;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/utf8.h"
 #include "server/config/config_error.h"
 #include "server/membership/reach.h"
 
@@ -138,7 +139,56 @@ void check_login(const JoinConfig& join) {
   }
 }
 
+// ---- --bootstrap-expect
+
+bool is_just(const std::vector<Url>& urls, std::string_view text) {
+  return urls.size() == 1 && urls[0].text() == text;
+}
+
+// The container's image advertises `fallback` by default, though it listens on all addresses.
+void advertise_host_name(const std::vector<Url>& listened, std::vector<Url>& advertised,
+                         std::string_view fallback, const std::string& host_name) {
+  if (is_just(advertised, fallback) && !listened.empty() && is_wildcard(listened[0])) {
+    advertised = {listened[0]};
+  }
+  for (Url& url : advertised) {
+    if (is_wildcard(url)) url = at_host(url, host_name);
+  }
+}
+
+void check_bootstrap_expect(const Config& c) {
+  const std::int64_t expected = c.join.bootstrap_expect;
+  if (expected == 0) return;
+  if (expected < 0) {
+    refuse(fmt::format("--bootstrap-expect must be the number of members, such as 3 (set to {})",
+                       expected));
+  }
+  if (c.cluster.initial_cluster_state == "existing") {
+    refuse(
+        "--bootstrap-expect may found a cluster, and --initial-cluster-state=existing forbids "
+        "that: remove one");
+  }
+  if (!is_utf8(c.member.name) || !is_utf8(c.cluster.initial_cluster_token)) {
+    refuse("--bootstrap-expect needs --name and --initial-cluster-token in UTF-8");
+  }
+  if (is_just(c.cluster.advertise_peer_urls, "http://localhost:2380") &&
+      !std::ranges::all_of(c.join.urls, is_local)) {
+    refuse(
+        "the machines in --join cannot reach this one at localhost: set "
+        "--listen-peer-urls=http://0.0.0.0:2380 and --listen-client-urls=http://0.0.0.0:2379");
+  }
+}
+
 }  // namespace
+
+void use_host_name(Config& c, const std::string& host_name) {
+  if (c.join.bootstrap_expect <= 0 || host_name.empty() || host_name == "localhost") return;
+  if (c.member.name == MemberConfig{}.name) c.member.name = host_name;
+  advertise_host_name(c.listen.peer_urls, c.cluster.advertise_peer_urls, "http://localhost:2380",
+                      host_name);
+  advertise_host_name(c.listen.client_urls, c.cluster.advertise_client_urls,
+                      "http://localhost:2379", host_name);
+}
 
 void derive_join_addresses(Config& c, const FlagSet& flags) {
   std::erase(c.join.addresses, "");
@@ -170,6 +220,7 @@ void check_join(Config& c) {
     Url url = join_url(address, c);
     if (std::ranges::count(c.join.urls, url) == 0) c.join.urls.push_back(std::move(url));
   }
+  check_bootstrap_expect(c);
 }
 
 void fill_join_defaults(Config& c, const Result<std::string>& default_host) {

@@ -13,6 +13,10 @@ namespace quorate::config {
 // that it listens on, or listens on those that it advertises.
 void derive_join_addresses(Config& config, const FlagSet& flags);
 
+// With --bootstrap-expect, the host name is the default of --name, and is advertised in place of
+// 0.0.0.0. A container keeps its host name when it gets another address.
+void use_host_name(Config& config, const std::string& host_name);
+
 // Parses the addresses into JoinConfig::urls. Throws ConfigError for settings that contradict
 // --join or need it.
 void check_join(Config& config);

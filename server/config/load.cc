@@ -185,6 +185,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   std::vector<Doubt> doubts;
   try {
     doubts = read_values(to, around);
+    use_host_name(to.config, around.host_name);
     check(to.config, to.log);
   } catch (ConfigError& error) {
     if (!error.is_reported()) {

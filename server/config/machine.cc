@@ -58,6 +58,11 @@ Result<std::string> default_host() {
   return Error{Code::unavailable, "could not find default route"};
 }
 
+std::string host_name() {
+  std::array<char, NI_MAXHOST> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
+
 std::uint64_t file_descriptors_max() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;

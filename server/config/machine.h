@@ -12,6 +12,9 @@ namespace quorate::config {
 // Error: there is no default route.
 Result<std::string> default_host();
 
+// Empty if the system has none.
+[[nodiscard]] std::string host_name();
+
 // How many files and sockets the process may have open (RLIMIT_NOFILE).
 [[nodiscard]] std::uint64_t file_descriptors_max();
 

@@ -34,7 +34,8 @@ class Reasons {
 }  // namespace
 
 datadir::FirstCluster join_cluster(const config::Config& config,
-                                   const std::vector<Url>& client_urls, const Log& log) {
+                                   const std::vector<Url>& client_urls, const Log& log,
+                                   const std::stop_token& stop) {
   const Machine machine{config.member.name, config.cluster.advertise_peer_urls,
                         config.raft.election_timeout};
   const SystemClock clock;
@@ -46,6 +47,7 @@ datadir::FirstCluster join_cluster(const config::Config& config,
   for (Step step;;) {
     switch (step.kind) {
       case Step::Kind::list:
+        if (stop.stop_requested()) throw std::runtime_error{"the join was called off"};
         reasons.say(step.sentence);
         // Machines that started together must not ask together: Raft takes one change at a time.
         std::this_thread::sleep_for(step.pause * rng.between(75, 125) / 100);

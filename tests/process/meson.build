@@ -112,6 +112,8 @@ process_tests = {
   'healing/join' : {'timeout' : 300},
   'healing/join_access' : {'timeout' : 300},
   'healing/join_network' : {'timeout' : 300},
+  'healing/containers' : {'timeout' : 600},
+  'healing/founding' : {'timeout' : 600},
   'inspect/inspect_keys' : {},
   'inspect/inspect_members' : {'timeout' : 180},
   'lifecycle/old_data' : {},

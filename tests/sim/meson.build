@@ -60,3 +60,15 @@ test(
   timeout : 120,
 )
 test('sim_parts', executable('sim_parts_test', 'parts_test.cc', dependencies : [test_dep, sim_dep]))
+
+# The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
+test(
+  'sim_founding',
+  executable(
+    'founding_sim_test', 'founding/founding_main.cc', 'founding/host.cc', 'founding/world.cc',
+    include_directories : root_inc,
+    dependencies : founder_dep,
+  ),
+  args : sim_is_slow ? ['--seeds', '100'] : [],
+  timeout : 120,
+)

@@ -1,4 +1,4 @@
-#include "server/first_start.h"
+#include "server/start/first_start.h"
 
 #include <algorithm>
 #include <chrono>
@@ -22,6 +22,7 @@
 #include "server/peers.h"
 #include "server/repair/repair.h"
 #include "server/replica/errors.h"
+#include "server/start/founding.h"
 
 namespace quorate {
 namespace {
@@ -135,6 +136,9 @@ datadir::FirstCluster first_cluster(const config::Config& config, const Log& log
   if (const auto place = data_layout(config.member); repair::has_note(place)) {
     const std::jthread more_time = extend_start_timeout();
     return repair::rejoin({config, place, peer_client_options(config), log});
+  }
+  if (auto promised = config.join.bootstrap_expect > 0 ? promised_cluster(config) : std::nullopt) {
+    return *std::move(promised);
   }
   if (config.join.is_given()) return join::join_cluster(config, config.join.urls, log);
   if (config::uses_discovery_service(config)) return bootstrap_by_discovery(config, log);

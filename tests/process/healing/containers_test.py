@@ -1,0 +1,271 @@
+#!/usr/bin/python3 -B
+"""Runs the command lines of scripts/packaging/statefulset.yaml and compose.yaml under load, with a
+wipe and a fourth member.
+
+    containers_test.py --server PROGRAM [unittest's arguments]
+
+This program plays the container runtime. Each start has namespaces of its own: a new address, a
+host name, the volume at the image's path, the image's variables, and the server as process 1. A
+shared /etc/hosts lists the running containers, as the DNS of Kubernetes or Docker would.
+"""
+
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+
+import yaml
+
+import cluster_network
+from cluster_network import ip
+from member import WAIT_SECONDS, text, wait_for
+from member_case import MemberCase, lines_of, main
+
+PACKAGING = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../scripts/packaging")
+VOLUME = "/var/lib/quorate"
+NAMESPACE = "shop"
+ADDRESSES = (f"10.9.1.{number}" for number in itertools.count(1))
+# Waits for the network, and then becomes the server.
+ENTRY = f'echo; read -r _; hostname "$1" && mount --bind "$2" {VOLUME} && shift 2 && exec "$@"'
+
+
+def packaged(name):
+    with open(os.path.join(PACKAGING, name), encoding="utf-8") as file:
+        return file.read()
+
+
+class Hosts:
+    """The file keeps its size and changes with one write, so that a lookup never finds it empty."""
+
+    def __init__(self, folder):
+        self._names = {}
+        self._file = os.open(os.path.join(folder, "hosts"), os.O_CREAT | os.O_WRONLY)
+        self.set("127.0.0.1", ["localhost"])
+        for name, content in (("nsswitch.conf", "hosts: files\n"), ("hosts", "")):
+            with open(os.path.join(folder, name), "a", encoding="ascii") as file:
+                file.write(content)
+            subprocess.run(["mount", "--bind", file.name, os.path.realpath(f"/etc/{name}")],
+                           check=True)
+
+    def set(self, address, names):
+        self._names[address] = names
+        lines = (f"{each} {name}\n" for each, its in self._names.items() for name in its)
+        os.pwrite(self._file, "".join(lines).ljust(4000, "\n").encode(), 0)
+
+
+class Container:
+    def __init__(self, case, name, arguments, names):
+        self.name = name
+        self.address = None
+        self._process = None
+        self._hosts = case.hosts
+        self._names = names
+        self._volume = case.path(name)
+        self._log = case.path(f"{name}.log")
+        self._command = [case.program, *arguments]
+        os.mkdir(self._volume, 0o700)
+        case.addCleanup(self._end)
+
+    def start(self):
+        image = dict(re.findall(r"(QUORATE_\w+)=(\S+)", packaged("Containerfile")))
+        with open(self._log, "ab") as log:
+            self._process = subprocess.Popen(
+                ["unshare", "--net", "--uts", "--mount", "--pid", "--fork", "--kill-child",
+                 "sh", "-c", ENTRY, "sh", self.name, self._volume, *self._command],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
+                env={**os.environ, **image, "RESOLV_MULTI": "on"})
+        self._process.stdout.readline()
+        pid, address = self._process.pid, next(ADDRESSES)
+        cable = "cable" + address.rpartition(".")[2]
+        ip("link", "add", "name", cable, "type", "veth", "peer", "name", "eth0", "netns", str(pid))
+        ip("link", "set", cable, "master", "others", "up")
+        subprocess.run(["nsenter", f"--net=/proc/{pid}/ns/net", "ip", "-batch", "-"], check=True,
+                       text=True, input=f"address add {address}/24 dev eth0\n"
+                                        "link set eth0 up\nlink set lo up\n")
+        self._process.stdin.close()
+        self.address = address
+        self._hosts.set(address, self._names)
+
+    def _server_pid(self):
+        for pid in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError), open(f"/proc/{pid}/status", "rb") as status:
+                if f"\nPPid:\t{self._process.pid}\n".encode() in status.read():
+                    return int(pid)
+        raise AssertionError(f"{self.name} has ended")
+
+    def stop(self, how=signal.SIGTERM):
+        """Returns the exit status."""
+        os.kill(self._server_pid(), how)
+        status = self._process.wait(WAIT_SECONDS)
+        self._hosts.set(self.address, [])
+        return status
+
+    def wipe(self):
+        self.stop(signal.SIGKILL)
+        shutil.rmtree(self._volume)
+        os.mkdir(self._volume, 0o700)
+
+    def _end(self):
+        if self._process is not None:
+            self._process.kill()
+            self._process.wait()
+            self._hosts.set(self.address, [])
+            print(f"---- {self.name}\n{self.log()[-4000:]}")
+
+    def log(self):
+        with open(self._log, errors="replace") as log:
+            return log.read()
+
+    def request(self, path, body=None):
+        """Returns the response's body, or None unless its status is 200."""
+        if self.address is None:
+            return None
+        connection = http.client.HTTPConnection(self.address, 2379, timeout=3)
+        failures = OSError, http.client.HTTPException
+        with contextlib.closing(connection), contextlib.suppress(*failures):
+            connection.request("GET" if body is None else "POST", path,
+                               None if body is None else json.dumps(body))
+            response = connection.getresponse()
+            return response.read() if response.status == 200 else None
+        return None
+
+    def ask(self, path, body):
+        responses = []
+        wait_for(f"{self.name} responds to {path}",
+                 lambda: responses.append(self.request(f"/v3/{path}", body)) or responses[-1])
+        return json.loads(responses[-1])
+
+
+class Load(threading.Thread):
+    """Writes new keys through each container in turn."""
+
+    def __init__(self, containers):
+        super().__init__(daemon=True)
+        self.acknowledged = []
+        self._containers = containers
+        self._is_over = threading.Event()
+
+    def run(self):
+        for number, container in enumerate(itertools.cycle(self._containers)):
+            if self._is_over.wait(0.01):
+                return
+            key = text(f"load/{number}")
+            if container.request("/v3/kv/put", {"key": key}) is not None:
+                self.acknowledged.append(key)
+
+    def await_more(self):
+        count = len(self.acknowledged) + 5
+        wait_for("writes succeed", lambda: len(self.acknowledged) >= count)
+
+    def end(self):
+        self._is_over.set()
+        self.join()
+
+
+def await_voters(containers):
+    """Waits until the containers are the voters of one cluster. Returns its id, and theirs."""
+    names = sorted(container.name for container in containers)
+    seen = {}
+
+    def has_all(container):
+        seen[container.name] = listed = container.ask("cluster/member/list", {})
+        return names == sorted(each.get("name", "") for each in listed["members"]
+                               if not each.get("isLearner"))
+    wait_for("all containers vote", lambda: all(map(has_all, containers)), 3 * WAIT_SECONDS)
+    cluster, = {listed["header"]["cluster_id"] for listed in seen.values()}
+    return cluster, {name: listed["header"]["member_id"] for name, listed in seen.items()}
+
+
+class Containers(MemberCase):
+    hosts = None
+
+    def follow_life(self, containers, live="/livez", ready="/readyz"):
+        """The last container is the one that scales the cluster up."""
+        first, second, third, _ = containers
+        load = Load(containers)
+        load.start()
+        self.addCleanup(load.end)
+
+        third.start()
+        wait_for("it says for whom it waits",
+                 lambda: lines_of(third, "waiting for the other machines"))
+        wait_for("it is alive", lambda: third.request(live) is not None)
+        self.assertIsNone(third.request(ready))
+        self.assertEqual(third.stop(), 0)
+        for container in (third, first, second):
+            container.start()
+        cluster, before = await_voters(containers[:3])
+        load.await_more()
+
+        first.wipe()
+        first.start()
+        containers[3].start()
+        wait_for("the wiped one is ready", lambda: first.request(ready) is not None,
+                 3 * WAIT_SECONDS)
+        await_voters(containers)
+        load.await_more()
+
+        second.stop()
+        second.start()
+        same_cluster, after = await_voters(containers)
+        load.await_more()
+        load.end()
+        self.assertEqual(same_cluster, cluster)
+        self.assertEqual([name for name in before if before[name] != after[name]], [first.name])
+        for container in containers:
+            wait_for("it is ready", lambda: container.request(ready) is not None)
+            found = container.ask("kv/range", {"key": text("load/"), "range_end": text("load0")})
+            self.assertLessEqual(set(load.acknowledged), {each["key"] for each in found["kvs"]})
+
+    def test_the_statefulset(self):
+        objects = {(each["kind"], each["metadata"]["name"]): each["spec"]
+                   for each in yaml.safe_load_all(packaged("statefulset.yaml"))}
+        pods = objects["StatefulSet", "quorate"]
+        service = objects["Service", pods["serviceName"]]
+        # The names below exist, and all pods start, only with these settings.
+        self.assertEqual(service["clusterIP"], "None")
+        self.assertTrue(service["publishNotReadyAddresses"])
+        self.assertEqual(service["selector"], pods["template"]["metadata"]["labels"])
+        self.assertEqual((pods["podManagementPolicy"], pods["replicas"]), ("Parallel", 3))
+        spec, = pods["template"]["spec"]["containers"]
+        self.assertEqual([each["mountPath"] for each in spec["volumeMounts"]], [VOLUME])
+        domain = f"{pods['serviceName']}.{NAMESPACE}.svc"
+
+        def pod(name):
+            fields = {"metadata.name": name, "metadata.namespace": NAMESPACE}
+            values = {each["name"]: fields[each["valueFrom"]["fieldRef"]["fieldPath"]]
+                      for each in spec["env"]}
+            arguments = [re.sub(r"\$\((\w+)\)", lambda found: values[found[1]], argument)
+                         for argument in spec["args"]]
+            return Container(self, name, arguments, [f"{name}.{domain}", domain])
+        self.follow_life([pod(f"quorate-{number}") for number in range(4)],
+                         spec["livenessProbe"]["httpGet"]["path"],
+                         spec["readinessProbe"]["httpGet"]["path"])
+
+    def test_the_compose_file(self):
+        services = yaml.safe_load(packaged("compose.yaml"))["services"]
+        for name, service in services.items():
+            self.assertEqual(service["volumes"], [f"{name}:{VOLUME}"])
+        services["quorate4"] = {**services["quorate1"], "hostname": "quorate4"}
+        self.follow_life([Container(self, service["hostname"], service["command"], [name])
+                          for name, service in services.items()])
+
+
+def inside():
+    cluster_network.make_networks()
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", os.path.dirname(VOLUME)], check=True)
+    os.mkdir(VOLUME)
+    Containers.hosts = Hosts(tempfile.mkdtemp(dir=os.path.dirname(VOLUME)))
+    main()
+
+
+if __name__ == "__main__":
+    sys.exit(cluster_network.run_inside(inside))

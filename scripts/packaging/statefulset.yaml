@@ -72,7 +72,11 @@ spec:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
           args:
-            - --join=quorate-members.$(NAMESPACE).svc
+            # No cluster forms without the first three pods, whose volumes may hold one already.
+            - "--join=quorate-members.$(NAMESPACE).svc,\
+              quorate-0.quorate-members.$(NAMESPACE).svc,\
+              quorate-1.quorate-members.$(NAMESPACE).svc,\
+              quorate-2.quorate-members.$(NAMESPACE).svc"
             - --bootstrap-expect=3
             - --name=$(POD_NAME)
             - --initial-advertise-peer-urls=http://$(POD_NAME).quorate-members.$(NAMESPACE).svc:2380

@@ -37,7 +37,7 @@ datadir::FirstCluster join_cluster(const config::Config& config,
                                    const std::vector<Url>& client_urls, const Log& log,
                                    const std::stop_token& stop) {
   const Machine machine{config.member.name, config.cluster.advertise_peer_urls,
-                        config.raft.election_timeout};
+                        config.raft.election_timeout, config.join.bootstrap_expect > 0};
   const SystemClock clock;
   Rng rng{random_seed()};
   ClusterClient cluster{config, client_urls, machine.timeout()};

@@ -262,7 +262,9 @@ Step Joiner::judge_unstarted(const Member& own, const std::vector<Report>& repor
     return wait("member " + described(own) + " was added for this machine; checking that it " +
                 "has never run");
   }
-  if (!leader->contacts->acknowledged.contains(own.id)) return enter(list_->cluster, own.id);
+  const bool may_have_voted = machine_.may_have_founded && !own.is_learner;
+  if (!may_have_voted && !leader->contacts->acknowledged.contains(own.id))
+    return enter(list_->cluster, own.id);
   return remove(own.id, "member " + described(own) + " has run on this machine, and lost its data");
 }
 

@@ -32,6 +32,7 @@ struct Machine {
   std::string name;
   std::vector<Url> peer_urls;
   std::chrono::milliseconds election_timeout{1000};
+  bool may_have_founded = false;  // a founder votes before it publishes its name
 
   // How long the cluster must not have heard of a member before the member is removed.
   [[nodiscard]] std::chrono::milliseconds silence() const { return 5 * election_timeout; }

@@ -208,7 +208,7 @@ FAULTS = [
           "\n  if (namesake() != nullptr) return ask();"),
     Fault("a joiner takes the id of a nameless member that has acknowledged entries",
           "server/join/joiner.cc",
-          "if (!leader->contacts->acknowledged.contains(own.id)) return", "if (leader) return"),
+          "!leader->contacts->acknowledged.contains(own.id)", "leader"),
     Fault("a joiner believes a connection that outlasts a power cut",
           "server/join/joiner.cc",
           "streak_.is_heard && has_lasted(kLinger + machine_.silence())",

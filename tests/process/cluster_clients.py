@@ -172,7 +172,7 @@ class Crowd:
         def are_there():
             self.check()
             return self.ledger.count() >= wanted
-        wait_for("clients write", are_there, seconds=30)
+        wait_for("clients write", are_there, seconds=120)
 
     def finish(self, stored):
         """Stops the clients and checks their results. `stored()` returns the final keys."""

@@ -134,7 +134,8 @@ std::vector<std::string> obstacles(const Survey& survey) {
   for (const MemberFacts& member : survey.members) add_obstacles(member, out);
   if (std::ranges::none_of(survey.members, &MemberFacts::is_leader)) {
     out.emplace_back(
-        "No member says that it leads. Wait for an election, and look at the members' logs.");
+        "No member says that it leads. A majority must run for an election, and to remove a "
+        "member; `quoratectl status` says who is missing.");
   }
   // etcd 3.4 and 3.5 check no permissions during an alarm, so they would apply what Quorate
   // refuses.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "common/text/hex.h"
+#include "server/replica/apply/state_machine.h"
 #include "server/replica/apply_loop.h"
 #include "server/replica/errors.h"
 #include "server/replica/lease_coordinator.h"
@@ -21,6 +23,23 @@ raft::Restored with_founding(raft::Restored log) {
   return log;
 }
 
+// No other member can lead before the only voter has added a second one. Ids derive from the flags,
+// so a founder that lost its disk has its old ids again. Its new log may then match the leader's in
+// index and term, and Raft would join two histories.
+bool is_from_other_cluster(const raft::Message& message, const raft::Node& node) {
+  using raft::MessageType;
+  const auto& voters = node.conf_state().voters;
+  if (voters.size() != 1 || *voters.begin() != node.id() || message.term < node.term())
+    return false;
+  const bool is_from_leader = message.type == MessageType::append ||
+                              message.type == MessageType::heartbeat ||
+                              message.type == MessageType::snapshot;
+  // After a restart, the log may hold changes of the members that are not applied yet.
+  const bool knows_members =
+      node.role() == raft::Role::leader || node.applied_index() == node.last_index();
+  return is_from_leader && knows_members;
+}
+
 }  // namespace
 
 Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Restored restored,
@@ -32,6 +51,14 @@ Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Re
       node_{core.config.raft, rng, with_founding(std::move(restored))} {}
 
 void Consensus::receive(raft::Message message) {
+  if (is_from_other_cluster(message, node_) && !core_.state.members().is_removed(message.from)) {
+    return core_.lifecycle.halt("this member is a cluster by itself, but member " +
+                                to_hex(message.from) +
+                                " leads a larger one with the same id. Most likely this machine "
+                                "has lost its data, and its flags have founded a new cluster. What "
+                                "clients have written here since is not in the other cluster. " +
+                                std::string{kHowToReplaceMember});
+  }
   if (offers_pins(message) && message.term >= node_.term()) pins_term_ = message.term;
   const raft::Event event{raft::Received{std::move(message)}};
   step(event);

@@ -10,7 +10,7 @@ import signal
 import socket
 import threading
 
-from cluster_member import await_same_hash, change_members, check_everywhere
+from cluster_member import await_same_hash, change_members, check_everywhere, leader_of
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
 from member import WAIT_SECONDS, Wrong
 from member_case import lines_of, main, stop
@@ -88,6 +88,27 @@ class NewMachines(JoinCase):
         b.start()
         self.assertEqual(ids_at(b), ids)
         self.assertEqual(len(lines_of(b, "joining a cluster")), 1)
+
+    def test_a_wiped_founder_without_join_ends_when_it_hears_the_leader(self):
+        a = self.single()
+        a.put("colour", "green")
+        others = [self.joiner(name, at=[a]) for name in "bc"]
+        for member in others:
+            member.spawn()
+        await_voters(a, "abc")
+        await_serving(*others)
+        wipe(a)
+        leader_of(others)
+        for member in others:
+            member.process.send_signal(signal.SIGSTOP)
+        a.start()
+        a.put("colour", "red")
+        for member in others:
+            member.process.send_signal(signal.SIGCONT)
+        self.assertEqual(a.process.wait(WAIT_SECONDS), 1)
+        self.assertIn("is a cluster by itself", a.log())
+        leader_of(others)
+        check_everywhere(others, {"colour": "green"})
 
     def test_it_waits_for_its_cluster_and_ends_on_request(self):
         a = self.member("a")

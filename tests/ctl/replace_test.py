@@ -93,6 +93,14 @@ class OfQuorate(OfBothServers, ReplaceCase):
         self.assertIn("already has the name or a peer URL", self.stderr)
         self.assertEqual(len(self.listed(at)), 3)
 
+    def test_an_old_voter_is_no_replacement(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        leader = leader_of(members)
+        old = next(member for member in members if member is not leader)
+        self.ctl(endpoints(*members), "member", "replace", old.name, leader.name, status=1)
+        self.assertIn("votes already", self.stderr)
+        self.assertEqual(len(self.listed(endpoints(leader))), 3)
+
     def test_the_only_voter_keeps_its_place(self):
         only = self.single()
         self.ctl(endpoints(only), "member", "replace", "a", "b", urls_of(only), status=1)

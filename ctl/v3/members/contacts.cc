@@ -15,6 +15,12 @@ Outcome<pb::MemberListResponse> Contacts::look() {
   for (const std::string& endpoint : endpoints_) ask_status(endpoint);
   const Contact* const voter = best();
   if (voter == nullptr) {
+    const auto lacks_login = [](const std::string& trouble) {
+      return trouble.find("user name is empty") != std::string::npos;
+    };
+    if (std::ranges::any_of(troubles_, lacks_login)) {
+      return Failure{kExitError, "authentication is on: log in as root with --user"};
+    }
     if (!contacts_.empty()) troubles_.emplace_back("`quoratectl status` shows what is missing");
     return Failure{kExitError,
                    fmt::format("no voter with a leader responds; {}", fmt::join(troubles_, "; "))};

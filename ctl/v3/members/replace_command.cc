@@ -81,6 +81,15 @@ Outcome<> Replacer::run() {
   }
 }
 
+std::string names_of(const std::vector<SeenMember>& members) {
+  std::vector<std::string> names;
+  names.reserve(members.size());
+  for (const SeenMember& member : members) {
+    names.push_back(label_of(member) + (member.responds ? "" : " [silent]"));
+  }
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
 Outcome<bool> Replacer::look_and_step() {
   auto list = contacts_.look();
   const bool is_first = list_.members().empty();
@@ -94,8 +103,24 @@ Outcome<bool> Replacer::look_and_step() {
     return member.name == wish_.old_word || (id && member.id == *id);
   };
   if (is_first && std::ranges::none_of(members, is_old)) {
-    say(fmt::format("{} is not a member, so only the steps for {} remain.",
-                    shell_word(wish_.old_word), shell_word(wish_.new_name)));
+    say(fmt::format("{} is not a member, so only the steps for {} remain. The members are {}.",
+                    shell_word(wish_.old_word), shell_word(wish_.new_name), names_of(members)));
+  }
+  // A long-standing voter as NEW looks like an interrupted replacement. But that leaves one voter
+  // more than the cluster's size, which is rarely even.
+  const auto is_old_voter = [&](const SeenMember& each) {
+    return is_old(each) && each.responds && !each.is_learner;
+  };
+  const auto is_new_voter = [&](const SeenMember& each) {
+    return !is_old(each) && each.name == wish_.new_name && !each.is_learner;
+  };
+  if (is_first && std::ranges::count(members, false, &SeenMember::is_learner) % 2 == 1 &&
+      std::ranges::any_of(members, is_old_voter) && std::ranges::any_of(members, is_new_voter)) {
+    return Failure{
+        kExitError,
+        fmt::format("{} votes already, and without the old member an even number of voters would "
+                    "remain. The members are {}. If that is what you want, use `member remove`",
+                    shell_word(wish_.new_name), names_of(members))};
   }
   // Once the old member is gone, its name may come to stand for the new one. No member has id 0.
   if (std::ranges::none_of(members, is_old)) wish_.old_word = "00";
@@ -142,7 +167,10 @@ Outcome<bool> Replacer::take(const ReplaceStep& step) {
   const Status changed = change(step, client);
   if (!changed && is_lasting_refusal(changed.error()) &&
       !client.is_auth_retryable(changed.error())) {
-    return Failure{kExitError, error_text(changed.error())};
+    const bool is_full = changed.error().message.find("too many learner") != std::string::npos;
+    return Failure{
+        kExitError, error_text(changed.error()),
+        is_full ? "`quoratectl member list` shows the learner; promote or remove it first.\n" : ""};
   }
   // A learner may take any time to catch up.
   if (changed || step.kind == Kind::promote) trouble_since_.reset();
@@ -168,7 +196,8 @@ void Replacer::explain(const ReplaceStep& step) {
     case Kind::await_join:
       return say(fmt::format(
           "Waiting for {} to join. Start it with its own addresses, an empty data directory and\n"
-          "  quorate --name {} --join {}",
+          "  quorate --name {} --join {} \\\n"
+          "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380",
           fresh, fresh, fmt::join(contacts_.best()->client->config().endpoints, ",")));
     case Kind::await_start: {
       const std::string line = fmt::format(

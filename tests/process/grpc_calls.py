@@ -2,6 +2,7 @@
 
 import os
 import sys
+import threading
 
 from member import WAIT_SECONDS, Wrong
 
@@ -40,8 +41,23 @@ class Client:
     """Balances calls over these members as etcd's client does, but never retries a call."""
 
     def __init__(self, *members):
-        addresses = ",".join(f"{member.host}:{member.port}" for member in members)
-        self._channel = grpc.insecure_channel(f"ipv4:{addresses}", [
+        self._members = members
+        self._channels = {}
+        self._lock = threading.Lock()
+
+    @property
+    def _channel(self):
+        """A lone member gets a new channel after a restart: gRPC would send the next call on the
+        dead connection, unless it has noticed the end by then."""
+        process = getattr(self._members[0], "process", None) if len(self._members) == 1 else None
+        with self._lock:
+            if process not in self._channels:
+                self._channels[process] = self._connect()
+            return self._channels[process]
+
+    def _connect(self):
+        addresses = ",".join(f"{member.host}:{member.port}" for member in self._members)
+        return grpc.insecure_channel(f"ipv4:{addresses}", [
             ("grpc.lb_policy_name", "round_robin"), ("grpc.use_local_subchannel_pool", 1),
             ("grpc.enable_http_proxy", 0), ("grpc.initial_reconnect_backoff_ms", 100),
             ("grpc.max_reconnect_backoff_ms", 100),
@@ -74,4 +90,5 @@ class Client:
         return call(iter(requests), **self._options(options))
 
     def close(self):
-        self._channel.close()
+        for channel in self._channels.values():
+            channel.close()

@@ -152,7 +152,6 @@ class KeysTest(InspectCase):
         self.check(model, self.anybody)
         stop(self.server)
         self.server.start()
-        self.anybody = self.caller(self.server)  # the old one may try its dead connection first
         self.check(model, self.anybody)
         self.assertEqual(self.anybody.call("Inspect/History", key=b"a")["compact_revision"], 150)
         self.assertIn("compacted", self.anybody.refusal("Inspect/List", revision=149))

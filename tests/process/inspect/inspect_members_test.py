@@ -163,10 +163,8 @@ class OverviewTest(InspectCase):
         caller = self.caller(member)
 
         def restart(*flags):
-            nonlocal caller
             stop(member)
             member.start(*flags)
-            caller = self.caller(member)  # the old one may try its dead connection first
 
         def backup_with(field):
             wait_for(field, lambda: field in caller.call("Inspect/Overview")["backup"])

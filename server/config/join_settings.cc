@@ -36,9 +36,9 @@ bool is_remote_address(const Url& url) {
 
 Url at_host(const Url& url, std::string_view host) {
   const bool is_v6 = host.find(':') != std::string_view::npos;
-  auto moved = Url::parse(fmt::format("{}://{}{}{}:{}", url.scheme(), is_v6 ? "[" : "", host,
-                                      is_v6 ? "]" : "", url.port()));
-  return moved ? std::move(*moved) : url;
+  const auto moved = Url::parse(fmt::format("{}://{}{}{}:{}", url.scheme(), is_v6 ? "[" : "", host,
+                                            is_v6 ? "]" : "", url.port()));
+  return moved ? *moved : url;
 }
 
 void sort_unique(std::vector<Url>& urls) {

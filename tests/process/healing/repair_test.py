@@ -149,7 +149,7 @@ class AtTheStart(RepairCase):
             stop(broken)
             segment = damage_log(broken)
             before = content(segment)
-            self.assertIn(REPAIR, self.refusal(broken))
+            self.assertIn("--auto-repair", self.refusal(broken))
             self.check_untouched(broken)
             broken.spawn(REPAIR)
             self.await_repaired(broken, members)

@@ -145,7 +145,7 @@ TEST_CASE("a quorum is not enough if the operator has to decide") {
     change(scene.facts);
     return scene.kind();
   };
-  CHECK(kind_after([](Facts& facts) { facts.name = "m2"; }) == Kind::refuse);
+  CHECK(kind_after([](Facts& facts) { facts.name = "m9"; }) == Kind::refuse);
   CHECK(kind_after([](Facts& facts) { facts.is_forced = true; }) == Kind::refuse);
   CHECK(kind_after([](Facts& facts) { facts.is_restored = true; }) == Kind::refuse);
   CHECK(kind_after([](Facts& facts) { facts.has_mixed_files = true; }) == Kind::refuse);

@@ -275,6 +275,8 @@ class Entries(SnapshotCase):
         client.join()
         self.assertIsNone(client.error)
         if HAS_V2:
+            wait_for("the downgrade is over, and version 2 takes writes",
+                     lambda: ask_on(connect(members[0]), "PUT", "/last")[0] < 400)
             ask(members[0], "PUT", "/last", value="written")
             trees = [ask(each, "GET", "/last", quorum="true") for each in members]
             self.assertEqual(trees, [trees[0]] * len(members))

@@ -17,11 +17,10 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
       : context_{context}, query_{std::move(query)}, done_{std::move(done)} {}
 
   void start() {
-    self_ = shared_from_this();
     if (const auto first = find_in_memory()) return read(*first);
-    context_.backend.locate(query_.from, [this](Result<RowNumber> first) {
-      if (!first) return on_failed(first.error());
-      read(*first);
+    context_.backend.locate(query_.from, [self = shared_from_this()](Result<RowNumber> first) {
+      if (!first) return self->on_failed(first.error());
+      self->read(*first);
     });
   }
 
@@ -43,9 +42,12 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
     return RowNumber{low};
   }
 
+  // The read's pending callback owns the read, and the read owns this search.
   void read(RowNumber first) {
-    read_ = std::make_shared<HistoryRead>(context_, RowNumber{first.value() - 1}, *this);
-    read_->start();
+    const std::shared_ptr<HistoryRead> history{
+        new HistoryRead{context_, RowNumber{first.value() - 1}, *this},
+        [self = shared_from_this()](const HistoryRead* ended) { delete ended; }};
+    history->start();
   }
 
   Wants on_rows(std::span<const mvcc::RowPtr> rows) override {
@@ -62,10 +64,7 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
     return Wants::more;
   }
   void on_end() override { finish(query_.to.next()); }
-  void on_failed(const Error& error) override {
-    const auto self = std::exchange(self_, nullptr);
-    done_(error);
-  }
+  void on_failed(const Error& error) override { done_(error); }
 
   [[nodiscard]] bool is_full() const {
     return slice_.rows.size() >= query_.limit.rows_max || bytes_ >= query_.limit.bytes_max ||
@@ -76,7 +75,6 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
   }
 
   Wants finish(Revision end) {
-    const auto self = std::exchange(self_, nullptr);
     slice_.end = end;
     done_(std::move(slice_));
     return Wants::nothing;
@@ -86,11 +84,9 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
   watch::HistoryQuery query_;
   watch::History::Slice done_;
   watch::HistorySlice slice_;
-  std::shared_ptr<HistoryRead> read_;
   Revision last_;
   std::size_t seen_ = 0;
   std::size_t bytes_ = 0;
-  std::shared_ptr<Search> self_;  // while it runs
 };
 
 }  // namespace

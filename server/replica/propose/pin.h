@@ -3,7 +3,7 @@
 //
 // Only the leader of that term takes it, and no member passes it on. A leader offers this in each
 // append and heartbeat. A term has one leader, and that is one process, so the offer cannot become
-// outdated. What a member has published could: it may have been rolled back since.
+// outdated. The published attributes of a member can: it may have been rolled back since.
 //
 // A message may also reach the process that follows the leader on its machine. If that is etcd or
 // an earlier release, it would pass a proposal on to the next leader. So a pinned proposal has a

@@ -14,6 +14,8 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::uint64_t kPlenty = 1'000'000'000;  // bytes of free disk
+// By this tick, a learner that serves is in the second of its three rounds.
+constexpr int kSecondRoundTick = 15;
 
 using replica::Bucket;
 
@@ -74,7 +76,7 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.catchup_entries = rng.chance(1, 2) ? 0 : 5'000;
   has_rollbacks_ = rng.chance(1, 4);
 
-  add_fault(3, [this] { move_leader(); });
+  add_fault(3, [this] { move_leader(random_member()); });
   add_fault(6, [this] { change_members(); });
   add_fault(2, [this] { set_clock(); });
   add_fault(1, [this] { fill_disk(); });
@@ -95,11 +97,29 @@ std::unique_ptr<Member> ClusterSimulation::make_member(MemberId id,
 
 // ---- Observing the members
 
+void ClusterSimulation::ticks(ReplicaMember& member) {
+  promotions_->ticks(member);
+  if (is_healing() || !promotions_->awaits_promotion(member)) return;
+  if (++learner_ticks_[member.id()] != kSecondRoundTick) return;
+  after(Time{0}, [this, &member] { hinder_promotion(member); });
+}
+
 void ClusterSimulation::writes(const raft::Persist& persist) {
   if (persist.snapshot) count("snapshots received");
   for (const raft::Entry& entry : persist.entries) {
-    entries_.emplace(entry_key(entry.index, entry.term), entry);
+    if (entries_.emplace(entry_key(entry.index, entry.term), entry).second) check_expiry(entry);
   }
+}
+
+// The holder may have renewed the lease with the next leader, so a lost revoke must stay lost.
+void ClusterSimulation::check_expiry(const raft::Entry& entry) {
+  const auto request = request_in(entry);
+  if (!request) return;
+  const bool expires =
+      request->has_lease_revoke() && !leases_.is_given_back(request->lease_revoke().id());
+  if (!expires && !request->has_lease_checkpoint()) return;
+  const Term first = expiries_.emplace(RequestId{request->header().id()}, entry.term).first->second;
+  claim(first == entry.term, "a leader's verdict on a lease ends with its term");
 }
 
 void ClusterSimulation::stepped(const ReplicaMember& member) {
@@ -220,12 +240,34 @@ bool ClusterSimulation::is_served() const {
 
 // ---- Faults specific to this simulation
 
-void ClusterSimulation::move_leader() {
+void ClusterSimulation::move_leader(MemberId to) {
   Member* leads = leader();
   if (leads == nullptr) return;
   ReplicaMember& member = replica_member(*leads);
-  const MemberId to = random_member();
   member.turn([&] { member.replica().leader_transfer().move_to(to, [](const Status&) {}); });
+}
+
+bool ClusterSimulation::add_learner(Member& leader) {
+  operators_.add(replica_member(leader), membership::MemberKind::auto_promoted_learner);
+  return true;
+}
+
+// A learner waits only three seconds for its promotion, and the random faults rarely hit that time.
+// So the leader gives the leadership away and takes it back, or the learner's disk stalls, or the
+// leader's disk stalls with another change of the members under way.
+void ClusterSimulation::hinder_promotion(ReplicaMember& learner) {
+  Member* leads = leader();
+  if (leads == nullptr) return;
+  const auto drawn = world().rng.below(3);
+  if (drawn == 0) {
+    move_leader(random_member());
+    return after(3 * kTick, [this, former = leads->id()] { move_leader(former); });
+  }
+  Member& stalls = drawn == 1 ? learner : *leads;
+  world().trace.note(stalls.id(), "disk stalls");
+  stalls.set_disk_speed({millis(2'000), millis(3'000)});
+  after(3 * kTick, [&stalls] { stalls.set_disk_speed({}); });
+  if (&stalls == leads) operators_.ask(replica_member(*leads));
 }
 
 void ClusterSimulation::change_members() {

@@ -29,15 +29,17 @@ class ClusterSimulation final : public Simulation, public Observer {
   void choose(Rng& rng) override;
   std::unique_ptr<Member> make_member(MemberId id, const std::vector<MemberId>& founders) override;
   [[nodiscard]] const raft::Config* raft_config() const override { return &config_.raft; }
+  bool add_learner(Member& leader) override;
   void ask(Member& member) override;
   void demand(Member& leader) override;
   [[nodiscard]] bool is_served() const override;
 
   // ---- Observer
-  void ticks(ReplicaMember& member) override { promotions_->ticks(member); }
+  void ticks(ReplicaMember& member) override;
   void writes(const raft::Persist& persist) override;
   void stepped(const ReplicaMember& member) override;
 
+  void check_expiry(const raft::Entry& entry);
   void learn(const raft::Entry& entry);
   void learn_request(const etcdserverpb::InternalRaftRequest& request);
   void learn_change(const raft::Entry& entry);
@@ -47,12 +49,14 @@ class ClusterSimulation final : public Simulation, public Observer {
   void change_members();
   void set_clock();
   void fill_disk();
-  void move_leader();
+  void move_leader(MemberId to);
+  void hinder_promotion(ReplicaMember& learner);
 
   bool uses_sqlite_;
   bool has_rollbacks_ = false;
   replica::Config config_;
   std::unordered_map<std::uint64_t, raft::Entry> entries_;  // by index and term
+  std::map<RequestId, Term> expiries_;  // a leader's own revokes and checkpoints, and their terms
   Model model_;
   Clients clients_;
   LeaseClients leases_;
@@ -61,6 +65,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   // Shared with the members, whose log it is.
   std::shared_ptr<PromotionChecker> promotions_ = std::make_shared<PromotionChecker>(
       world().scheduler, [this] { count("automatic promotions"); });
+  std::map<MemberId, int> learner_ticks_;  // for how long each has waited for its promotion
   bool has_promoted_all_ = false;
   // The hash of the buckets at each applied index. It must be the same on all members.
   std::map<Index, std::size_t> buckets_;

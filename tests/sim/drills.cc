@@ -25,6 +25,7 @@ class Simulation::Drills {
   void pass(Time time);
   void break_one_link();
   void lose_leader(Loss loss);
+  void promote_learner();
 
  private:
   void await(const std::function<bool()>& is_so, Time most, const char* words);
@@ -44,6 +45,7 @@ void Simulation::drill() {
   drills.break_one_link();
   drills.lose_leader(Drills::Loss::ended);
   drills.lose_leader(Drills::Loss::silent);
+  if (world_.rng.chance(1, 2)) drills.promote_learner();
 }
 
 void Simulation::Drills::pass(Time time) {
@@ -118,6 +120,16 @@ void Simulation::Drills::lose_leader(Loss loss) {
   claim(sim_.leader()->node()->term() == term.next(), "one round decides");
   for (const MemberId id : down) sim_.start(id);
   pass(20 * kTick);
+}
+
+// The subclass hinders the promotion, and judges the leader's decision. Clients keep the log
+// moving.
+void Simulation::Drills::promote_learner() {
+  if (!sim_.add_learner(await_calm())) return;
+  for (int tick = 0; tick < 60; ++tick) {
+    if (Member* leads = sim_.leader()) sim_.ask(*leads);
+    pass(kTick);
+  }
 }
 
 }  // namespace quorate::sim

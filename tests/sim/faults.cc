@@ -41,6 +41,10 @@ void Simulation::choose_character() {
   add_fault(1, [this] { end_partition(); });
 }
 
+void Simulation::add_fault(std::uint32_t weight, std::function<void()> happen) {
+  faults_.push_back({weight, std::move(happen)});
+}
+
 void Simulation::cause_trouble() {
   after(Time{world_.rng.between(0, 2 * fault_interval_.count())}, [this] {
     if (is_healing_) return;

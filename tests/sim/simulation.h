@@ -57,7 +57,8 @@ class Simulation : private Host {
       MemberId id, const std::vector<MemberId>& founders) = 0;
   // The settings that choose() has drawn. Null: this simulation has no drills.
   [[nodiscard]] virtual const raft::Config* raft_config() const { return nullptr; }
-  virtual void ask(Member& member) = 0;  // a client does something
+  virtual bool add_learner(Member& /*leader*/) { return false; }  // false: leaders promote none
+  virtual void ask(Member& member) = 0;                           // a client does something
   // Called repeatedly after the faults end. Sends this leader requests that must succeed.
   virtual void demand(Member& leader) = 0;
   [[nodiscard]] virtual bool is_served() const = 0;  // all demanded requests are done
@@ -65,9 +66,7 @@ class Simulation : private Host {
   // ---- For use by subclasses
 
   // `weight`: the frequency of this fault relative to the others.
-  void add_fault(std::uint32_t weight, std::function<void()> happen) {
-    faults_.push_back({weight, std::move(happen)});
-  }
+  void add_fault(std::uint32_t weight, std::function<void()> happen);
   // A retired member's id may be added again: it then begins with an empty disk.
   void add_member(MemberId id, const std::vector<MemberId>& founders);
   void retire(MemberId id);  // switches the member off for good

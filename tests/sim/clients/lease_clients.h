@@ -18,6 +18,10 @@ class LeaseClients {
   void ask(ReplicaMember& member);
   // Call when the revocation of this lease is committed.
   void ended(std::int64_t id) const;
+  // True if a client has asked for the revocation of this lease.
+  [[nodiscard]] bool is_given_back(std::int64_t id) const {
+    return leases_[static_cast<std::size_t>(id - 1)].is_given_back;
+  }
 
  private:
   struct Lease {

@@ -23,10 +23,13 @@ void Operators::ask(ReplicaMember& member) {
 }
 
 void Operators::add(ReplicaMember& member) {
-  const std::string url = fresh_url();
   using enum membership::MemberKind;
   constexpr std::array kKinds{voter, voter, learner, auto_promoted_learner, auto_promoted_learner};
-  const auto kind = kKinds[rng_.below(kKinds.size())];
+  add(member, kKinds[rng_.below(kKinds.size())]);
+}
+
+void Operators::add(ReplicaMember& member, membership::MemberKind kind) {
+  const std::string url = fresh_url();
   member.turn(
       [&] { member.replica().members().add({*Url::parse(url)}, kind, expect(member, url)); });
 }

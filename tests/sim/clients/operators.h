@@ -22,6 +22,7 @@ class Operators {
 
   // Sends one random membership change to this member.
   void ask(ReplicaMember& member);
+  void add(ReplicaMember& member, membership::MemberKind kind);
   // Call when this change is committed.
   void happened(const raftpb::ConfChange& change);
 

@@ -27,7 +27,9 @@ void PromotionChecker::ticks(ReplicaMember& member) {
   if (node.role() != raft::Role::leader) return;
   std::deque<Moment>& reign = reigns_[member.id()];
   if (!reign.empty() && reign.front().term != node.term()) reign.clear();
-  reign.push_front({scheduler_.now(), node.term(), node.commit_index()});
+  const bool is_free =
+      !member.replica().members().is_busy() && node.transferring_to() == MemberId{};
+  reign.push_front({scheduler_.now(), node.term(), node.commit_index(), is_free});
   if (reign.size() > 3 * kRoundTicks) reign.pop_back();
 }
 
@@ -38,6 +40,12 @@ void PromotionChecker::stepped(const ReplicaMember& member) {
   record.last_served = now;
   record.logged = std::max(record.logged, member.node()->last_index());
   record.applied = std::max(record.applied, member.applied_index());
+}
+
+bool PromotionChecker::awaits_promotion(const ReplicaMember& member) const {
+  if (!marked_.contains(member.id()) || !member.is_serving()) return false;
+  const auto* const self = member.replica().state().members().find(member.id());
+  return self != nullptr && self->is_learner;
 }
 
 bool PromotionChecker::has_promoted_all(const ReplicaMember& member) const {
@@ -52,6 +60,7 @@ void PromotionChecker::write(LogLevel /*level*/, const LogMessage& message, LogF
   const auto id = parse_hex(std::get<std::string_view>(fields.begin()->value));
   ENSURE(id.has_value());
   judge(MemberId{*id});
+  reigns_.at(ticking_->id()).front().was_idle = false;
   decided_();
 }
 
@@ -69,6 +78,12 @@ void PromotionChecker::judge(MemberId learner) const {
   claim(record.last_served >= last_round.time, "a promoted learner has responded lately");
   claim(record.applied >= reign.back().commit, "a promoted learner has applied the log");
   claim(record.logged >= last_round.commit, "a promoted learner holds the log");
+  // A leader that was idle a tick ago has used no slack: the third round has ended with this tick.
+  if (!reign[1].was_idle) return;
+  for (const auto& peer : ticking_->node()->progress()) {
+    claim(peer.id != learner || peer.match >= reign[kRoundTicks].commit,
+          "a promoted learner has stored what was committed a round ago");
+  }
 }
 
 }  // namespace quorate::sim

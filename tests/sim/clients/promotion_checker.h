@@ -25,6 +25,8 @@ class PromotionChecker final : public LogSink {
   void happened(const raftpb::ConfChange& change);  // it is committed
   void ticks(ReplicaMember& member);                // call before the tick
   void stepped(const ReplicaMember& member);
+  // True if this member is a learner that serves, and was added with the mark.
+  [[nodiscard]] bool awaits_promotion(const ReplicaMember& member) const;
   // True if this member's state has no learner that was added with the mark.
   [[nodiscard]] bool has_promoted_all(const ReplicaMember& member) const;
 
@@ -36,6 +38,7 @@ class PromotionChecker final : public LogSink {
     Time time;
     Term term;
     Index commit;
+    bool was_idle = false;  // nothing kept it from promoting, and it promoted nobody
   };
   // The most that a learner has ever done.
   struct Record {

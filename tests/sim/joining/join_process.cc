@@ -99,6 +99,9 @@ void JoinProcess::list() {
       if (*pending == 0 || (--*pending > 0 && !list)) return;
       *pending = 0;
       chosen_ = to;
+      for (const membership::Member& member : list ? list->members : MemberList{}.members) {
+        if (member.name == machine_.name) namesakes_.try_emplace(member.id);
+      }
       take(joiner_.listed(list));
     });
   }
@@ -119,9 +122,24 @@ void JoinProcess::ask() {
   for (const MemberId to : addresses) {
     call<Report>(to, serve, [this, round](const Result<Report>& report) {
       if (report) round->reports.push_back(*report);
-      if (--round->pending == 0) take(joiner_.asked(round->reports));
+      if (--round->pending > 0) return;
+      note_namesakes(round->reports);
+      take(joiner_.asked(round->reports));
     });
   }
+}
+
+void JoinProcess::note_namesakes(const std::vector<Report>& reports) {
+  for (auto& [id, heard_at] : namesakes_) {
+    for (const Report& each : reports) {
+      if (each.contacts && each.contacts->connected.contains(id)) heard_at = world_.scheduler.now();
+    }
+  }
+}
+
+std::optional<Time> JoinProcess::namesake_heard_at(MemberId member) const {
+  const auto found = namesakes_.find(member);
+  return found == namesakes_.end() ? std::nullopt : found->second;
 }
 
 void JoinProcess::add() {

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "server/join/joiner.h"
@@ -27,6 +29,8 @@ class JoinProcess : public std::enable_shared_from_this<JoinProcess> {
   // The last learner whose addition was confirmed to this process, and when.
   [[nodiscard]] MemberId added() const { return added_; }
   [[nodiscard]] Time added_at() const { return added_at_; }
+  // When this process last got a report of a connection to that member of its own name.
+  [[nodiscard]] std::optional<Time> namesake_heard_at(MemberId member) const;
 
  private:
   template <class T>
@@ -39,6 +43,7 @@ class JoinProcess : public std::enable_shared_from_this<JoinProcess> {
   void call(MemberId to, Serve<T> serve, Respond<T> done);
   void list();
   void ask();
+  void note_namesakes(const std::vector<join::Report>& reports);
   void add();
   void remove(MemberId member);
 
@@ -52,6 +57,7 @@ class JoinProcess : public std::enable_shared_from_this<JoinProcess> {
   MemberId chosen_;  // gave the last list
   MemberId added_;
   Time added_at_{};
+  std::map<MemberId, std::optional<Time>> namesakes_;  // in the lists so far, and when last heard
 };
 
 }  // namespace quorate::sim

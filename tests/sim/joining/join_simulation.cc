@@ -171,6 +171,9 @@ void JoinSimulation::decided(Site& site, const join::Step& step) {
   claim(health == health_.end() ||
             health->second.long_well_until + kSilence <= world().scheduler.now(),
         "only a member that has been silent for five election timeouts is removed");
+  const auto heard_at = site.process->namesake_heard_at(step.member);
+  claim(!heard_at || *heard_at + kSilence <= world().scheduler.now(),
+        "the silence begins anew when a joiner hears of the member");
 }
 
 void JoinSimulation::enter(Site& site, MemberId id) {

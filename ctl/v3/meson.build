@@ -53,6 +53,7 @@ ctl_v3_lib = static_library(
   'members/adding.cc',
   'members/contacts.cc',
   'members/replace_command.cc',
+  'members/replace_note.cc',
   'members/replace_plan.cc',
   'output/fields_printer.cc',
   'output/json_printer.cc',

@@ -62,6 +62,11 @@ class OfBothServers:
         self.assertEqual(self.ctl(endpoints(new), "get", "key"), "key\nvalue\n")
         again = self.ctl(endpoints(new), "member", "replace", *words[1:])
         self.assertEqual(steps_in(again), ["Done"])
+        self.assertIn("An earlier run has removed old", again)
+        for rest in (["new"], ["third", urls_of(old)]):
+            self.ctl(endpoints(new), "member", "replace", "odl", *rest, status=1)
+            self.assertRegex(self.stderr, "no member has the name or the ID odl.*members are new ")
+        self.assertEqual(self.listed(endpoints(new)), [("new", False)])
 
     def test_a_dead_member_returns_with_its_name_and_address(self):
         *others, lost = self.cluster(["m1", "m2", "m3"])
@@ -70,11 +75,15 @@ class OfBothServers:
         shutil.rmtree(lost.directory)
         wait_for("a living member leads", lambda: leader_of(others))
         words = (endpoints(*others), "m3", "m3", urls_of(lost))
+        first = self.begin(*words)
+        self.await_words(first, "Waiting for m3 to start")
+        first.type("\x03")
+        self.assertEqual(steps_in(first.finish()), ["Removing", "Adding"])
         terminal = self.begin(*words)
         new = self.member("m3")
         new.peer_url = lost.peer_url
         self.start_as_told(terminal, new)
-        self.assertEqual(steps_in(self.finish(terminal)), ["Removing", "Adding", "Done"])
+        self.assertEqual(steps_in(self.finish(terminal)), ["Done"])
         voters = [(f"m{n}", False) for n in (1, 2, 3)]
         wait_for("three voters", lambda: self.listed(endpoints(*others)) == voters)
         self.assertNotIn(old_id, self.ctl(endpoints(*others), "member", "list"))

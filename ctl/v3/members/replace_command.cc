@@ -18,6 +18,7 @@
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/members/adding.h"
 #include "ctl/v3/members/contacts.h"
+#include "ctl/v3/members/replace_note.h"
 #include "ctl/v3/members/replace_plan.h"
 
 namespace quorate::ctl::v3 {
@@ -51,6 +52,7 @@ class Replacer {
   Outcome<bool> endure(const std::string& trouble);
 
   std::vector<SeenMember> seen_members();
+  Outcome<> check_earlier_run(const std::vector<SeenMember>& members);
   bool is_believed(const ReplaceStep& step);
   void explain(const ReplaceStep& step);
   Status change(const ReplaceStep& step, Client& client);
@@ -59,6 +61,7 @@ class Replacer {
   Context& context_;
   Contacts contacts_;
   Replacement wish_;
+  const ReplaceNote note_{wish_};
   pb::MemberListResponse list_;
   std::optional<std::uint64_t> committed_;  // at the look before
   std::pair<Kind, std::uint64_t> last_step_{};
@@ -103,8 +106,7 @@ Outcome<bool> Replacer::look_and_step() {
     return member.name == wish_.old_word || (id && member.id == *id);
   };
   if (is_first && std::ranges::none_of(members, is_old)) {
-    say(fmt::format("{} is not a member, so only the steps for {} remain. The members are {}.",
-                    shell_word(wish_.old_word), shell_word(wish_.new_name), names_of(members)));
+    if (const auto known = check_earlier_run(members); !known) return known.error();
   }
   // A long-standing voter as NEW looks like an interrupted replacement. But that leaves one voter
   // more than the cluster's size, which is rarely even.
@@ -125,6 +127,25 @@ Outcome<bool> Replacer::look_and_step() {
   // Once the old member is gone, its name may come to stand for the new one. No member has id 0.
   if (std::ranges::none_of(members, is_old)) wish_.old_word = "00";
   return is_believed(*step) ? take(*step) : false;
+}
+
+// The old member is not in the list.
+Outcome<> Replacer::check_earlier_run(const std::vector<SeenMember>& members) {
+  const auto is_noted = note_.is_there(*contacts_.best()->client, context_.deadline());
+  if (!is_noted) return Failure{kExitError, error_text(is_noted.error())};
+  const std::string old = shell_word(wish_.old_word);
+  const std::string fresh = shell_word(wish_.new_name);
+  if (*is_noted) {
+    say(fmt::format("An earlier run has removed {}, so only the steps for {} remain.", old, fresh));
+    return {};
+  }
+  return Failure{kExitError,
+                 fmt::format("no member has the name or the ID {}; nothing was changed. The "
+                             "members are {}",
+                             old, names_of(members)),
+                 fmt::format("If {} was removed before, and {} is still missing, start {} with "
+                             "--join, or use `quoratectl member add`.\n",
+                             old, fresh, fresh)};
 }
 
 std::vector<SeenMember> Replacer::seen_members() {
@@ -236,6 +257,7 @@ Status Replacer::change(const ReplaceStep& step, Client& client) {
   const auto status_of = [](const auto& response) {
     return response ? Status{} : Status{response.error()};
   };
+  if (step.kind == Kind::remove) note_.try_to_leave(client, context_.deadline());
   const Deadline deadline = context_.deadline();
   if (step.kind == Kind::add) {
     pb::MemberAddRequest request;

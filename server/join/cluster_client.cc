@@ -120,6 +120,13 @@ Result<Report> report_of_etcd(const Result<MemberList>& list,
   return Report{from, status.leader() == from.value(), *list, std::nullopt};
 }
 
+// A peer port knows no call of the API.
+std::string reason_of(const Error& error) {
+  if (error.message.find("received from server: 404") == std::string::npos) return error.message;
+  return "this port serves no clients (HTTP status 404); --join takes client URLs, usually with "
+         "port 2379, and no peer URLs";
+}
+
 // One error for all addresses. A denied permission keeps its code, because waiting does not help.
 Error summary(std::vector<std::string> failures, Code code) {
   if (failures.empty()) return {code, "--join names only this machine; add another member's URL"};
@@ -242,7 +249,7 @@ Result<MemberList> ClusterClient::list() {
       auto list = list_in<etcdserverpb::MemberListResponse>(bytes);
       if (!list) {
         if (list.error().code == Code::permission_denied) code = Code::permission_denied;
-        targets.failures.push_back(target.name + ": " + list.error().message);
+        targets.failures.push_back(target.name + ": " + reason_of(list.error()));
       } else if (!first) {
         first = std::move(*list);
         chosen_ = target.contact;

@@ -161,6 +161,8 @@ class NewMachines(JoinCase):
         ):
             with self.subTest(flags=flags):
                 self.assertIn(words, self.refusal(b, *flags))
+        b.spawn(f"--join={a.peer_url}")
+        await_reason(b, "--join takes client URLs")
         self.assertEqual(list(ids_at(a)), ["a"])
 
 

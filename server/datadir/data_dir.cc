@@ -18,6 +18,7 @@
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/membership/ids.h"
+#include "server/wal/directory.h"
 #include "server/wal/new_log.h"
 
 namespace quorate::datadir {
@@ -85,7 +86,7 @@ class Opening {
       refuse_files("the log of " + paths_.backend.string() + " is missing: " + paths_.wal.string() +
                    " holds none. Check --wal-dir, and that its disk is mounted");
     }
-    has_log ? restart() : begin();
+    has_log ? restart() : begin(settings_.first_cluster());
     if (!settings_.is_left_alone) fs::remove(forced_mark(paths_), error);
     if (!backend_cluster_) note_cluster(paths_.backend, out_.identity.cluster);
     out_.state.size = out_.backend->size();
@@ -117,8 +118,7 @@ class Opening {
 
   // Create the log before the backend. A backend without a log is refused, so in the other order a
   // crash between the two steps would leave a directory that cannot start.
-  void begin() {
-    const FirstCluster cluster = settings_.first_cluster();
+  void begin(const FirstCluster& cluster) {
     out_.identity = cluster.identity();
     make_dir(paths_.wal.parent_path(), log_);
     auto wal = wal::Wal::create(surroundings(), wal_options(), out_.identity);
@@ -251,12 +251,34 @@ class Opening {
   // The last process ended after it created the log, but before it wrote the first entries.
   void begin_again() {
     const FirstCluster cluster = settings_.first_cluster();
-    if (cluster.identity() != out_.identity) {
+    if (cluster.identity() == out_.identity) return write_bootstrap(cluster);
+    if (!cluster.members().empty()) {
       refuse("data directory " + paths_.root.string() +
              " was begun for a member with other peer URLs or another cluster token, and holds "
              "nothing yet: start with those, or remove it");
     }
-    write_bootstrap(cluster);
+    // A running cluster has given this machine another id. The former one has never sent a message.
+    remove_empty_files();
+    begin(cluster);
+  }
+
+  // The backend goes first, for the reason that begin() gives.
+  void remove_empty_files() {
+    out_.backend.reset();
+    out_.wal.reset();
+    backend_cluster_.reset();
+    const auto insist = [](const Status& done) {
+      if (!done && done.error().code != Code::not_found) refuse(done.error().message);
+    };
+    for (const char* ending : {"", "-wal", "-shm", "-journal"}) {
+      insist(out_.disk->remove(paths_.backend.string() + ending));
+    }
+    insist(out_.disk->sync_dir(paths_.backend.parent_path()));
+    const auto files = wal::read_directory(*out_.disk, paths_.wal);
+    if (!files) refuse(files.error().message);
+    for (const wal::SegmentFile& segment : files->segments) {
+      insist(out_.disk->remove(paths_.wal / wal::segment_name(segment.sequence)));
+    }
   }
 
   // ---- --force-new-cluster

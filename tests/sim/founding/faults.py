@@ -16,7 +16,7 @@ COMPILE = ["c++", "-std=c++20", f"-I{ROOT}"]
 SOURCES = [*ROOT.glob("tests/sim/founding/*.cc"), ROOT / "server/found/report.cc"]
 LIBRARIES = [ROOT / "build/release/server/membership/libmembership.a",
              ROOT / "build/release/common/libcommon.a",
-             "-lcrypto", "-lfmt", "-lprotobuf", "-lz", "-lresolv"]
+             "-lssl", "-lcrypto", "-lfmt", "-lresolv", "-pthread"]
 
 # The name, the correct code, which must occur once, and the wrong code.
 FAULTS = [
@@ -77,12 +77,18 @@ def is_found(folder, name, right, wrong):
     compile_in(folder, core.replace(right, wrong), "world.o", *LIBRARIES, "-o", "sim")
     run = subprocess.run(["./sim"], cwd=folder, text=True, capture_output=True, check=False)
     words = [line for line in run.stdout.splitlines() if " failed: " in line]
-    print(f"found: {name}\n       {words[0]}" if words else f"MISSED: {name}", flush=True)
-    return bool(words)
+    if run.returncode == 0:
+        print(f"MISSED: {name}", flush=True)
+        return False
+    words = words or run.stderr.splitlines()[:1] or ["it crashed"]
+    print(f"found: {name}\n       {words[0]}", flush=True)
+    return True
 
 
 def main():
     faults = [fault for fault in FAULTS if " ".join(sys.argv[1:]) in fault[0]]
+    if not faults:
+        sys.exit("no fault has that word in its name")
     with tempfile.TemporaryDirectory() as folder:
         compile_in(folder, "".join(f'#include "{each}"\n' for each in SOURCES), "-O1", "-c", "-o",
                    "world.o")

@@ -29,13 +29,15 @@ struct MemberState {
   std::string name{};    // or else its id or its endpoint
   std::string endpoint{};
   bool is_learner = false;
+  bool will_be_promoted = false;  // by the leader itself
   bool has_started = true;
   std::optional<bool> is_connected{};  // to the leader, or else to any member that responds
   std::optional<std::int64_t> lag{};   // in entries
   std::vector<Certificate> certificates{};
 
   bool responds = false;
-  std::string error{};  // why it does not; then the fields below are empty
+  bool is_waiting = false;  // its machine has no data, and waits to found or join a cluster
+  std::string error{};      // why it does not respond; then the fields below are empty
   bool is_quorate = false;
   std::string version{};
   bool is_leader = false;

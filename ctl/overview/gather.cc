@@ -35,7 +35,8 @@ Outcome<v3::ClientConfig> logged_in(v3::Context& context, std::string& login_err
   config.credentials.reset();
   if (!client) {
     const std::string& error = client.error().text;
-    if (!v3::may_lack_quorum(error) && !error.ends_with("for learner")) return client.error();
+    const bool lacks_voter = error.ends_with("for learner") || v3::may_be_no_member(error);
+    if (!v3::may_lack_quorum(error) && !lacks_voter) return client.error();
     login_error = error;
     return config;
   }
@@ -182,6 +183,7 @@ MemberState state_of(const Visit& visit) {
   if (visit.certificate) member.certificates = {*visit.certificate};
   member.responds = member.id != 0;
   if (!member.responds) {
+    member.is_waiting = visit.is_waiting();
     member.error = visit.error();
     return member;
   }
@@ -239,6 +241,8 @@ MemberState listed_state(const pb::Member& listed, const Visit* visit, const Vis
   for (const quoratepb::MemberView& view : best.overview->members()) {
     if (view.id() != member.id) continue;
     member.is_connected = view.connected();
+    // A leader of etcd or of an earlier release promotes nobody, whatever a follower has noted.
+    member.will_be_promoted = view.auto_promote() && best.overview->leader() == best.member_id();
     if (view.lag_known() && view.connected()) member.lag = view.lag_entries();
   }
   return member;

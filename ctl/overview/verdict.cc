@@ -39,7 +39,15 @@ std::string advice_on_error(const std::string& error) {
   if (says("TLS") || says("EOF") || says("reset by peer")) {
     return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key.";
   }
-  return "Check that the server runs, and that --endpoints names it.";
+  std::string advice = "Check that the server runs, and that --endpoints names it.";
+  if (!says("in time")) return advice;
+  return advice + " A machine that waits with --join does not respond yet; its log says why.";
+}
+
+constexpr const char* kWaitingAdvice = "Its log says what it waits for.";
+
+std::string waiting_problem(const MemberState& machine) {
+  return shown(machine.endpoint) + " is no member yet: it waits to found or join a cluster.";
 }
 
 std::string certificate_name(const std::string& purpose) {
@@ -95,6 +103,8 @@ class Judge {
   void check_login();
   void check_member(const MemberState& member);
   void check_silent(const MemberState& member);
+  [[nodiscard]] bool takes_joiners() const;
+  [[nodiscard]] std::string advice_on_loss(const MemberState& member) const;
   void add_partial_view();
   void check_view();
   void check_space();
@@ -110,6 +120,10 @@ class Judge {
 
 void Judge::check_endpoints() {
   for (const MemberState& member : state_.members) {
+    if (member.is_waiting) {
+      fail("No member responds.", "waiting", waiting_problem(member), kWaitingAdvice);
+      continue;
+    }
     fail("No member responds.", "unreachable",
          fmt::format("{} does not respond: {}.", shown(member.endpoint), shown(member.error)),
          advice_on_error(member.error));
@@ -162,8 +176,10 @@ void Judge::check_alarms() {
                       state_.revision.value_or(0)));
     } else {
       fail(headline, "alarm", fmt::format("The members' data differs (alarm {}).", shown(alarm)),
-           "Find the member with `quoratectl alarm list`. Remove it, add it again without its "
-           "data, and run `quoratectl alarm disarm`.");
+           fmt::format("Find the member with `quoratectl alarm list`. {}, and run `quoratectl "
+                       "alarm disarm`.",
+                       takes_joiners() ? "Start it with --join and an empty data directory"
+                                       : "Replace it with `quoratectl member replace`"));
     }
   }
 }
@@ -176,8 +192,31 @@ void Judge::check_login() {
        "slow, raise --dial-timeout.");
 }
 
+// A leader of etcd cannot tell a joining machine that its former member is silent.
+bool Judge::takes_joiners() const {
+  return std::ranges::any_of(state_.members, [](const MemberState& member) {
+    return member.is_leader && member.is_quorate;
+  });
+}
+
+std::string Judge::advice_on_loss(const MemberState& member) const {
+  const std::string remove = fmt::format("`quoratectl member remove {:x}`", member.id);
+  if (!member.has_started) return " If it is gone for good, run " + remove + '.';
+  return fmt::format(
+      "{} If it is gone for good, run `quoratectl member replace {:x} NEW-NAME{}`, or {} to go on "
+      "without it.",
+      takes_joiners() ? " If it has lost its disk, start it with --join and the client URL of "
+                        "another member."
+                      : "",
+      member.id, takes_joiners() ? "" : " --peer-urls=URL", remove);
+}
+
 void Judge::check_silent(const MemberState& member) {
   const std::string name = shown(member.name);
+  if (member.is_waiting) {
+    const std::string lost = state_.has_member_list ? name + " has no data. " : "";
+    return add(Health::warning, "waiting", lost + waiting_problem(member), kWaitingAdvice);
+  }
   const std::string problem = fmt::format("{} does not respond at {}: {}.", name,
                                           shown(member.endpoint), shown(member.error));
   if (!state_.has_member_list) {
@@ -194,10 +233,7 @@ void Judge::check_silent(const MemberState& member) {
   std::string advice = is_last ? "The cluster stops if one more member fails. " : "";
   advice += member.has_started ? "Start it, or look at its log and its network."
                                : "Start it with the settings that `member add` has printed.";
-  if (has_quorum_) {
-    advice +=
-        fmt::format(" If it is gone for good, run `quoratectl member remove {:x}`.", member.id);
-  }
+  if (has_quorum_) advice += advice_on_loss(member);
   if (member.has_started) return add(Health::warning, "unreachable", problem, advice);
   add(Health::warning, "not-started", name + " was added, but has not started.", advice);
 }
@@ -217,6 +253,9 @@ void Judge::check_member(const MemberState& member) {
         fmt::format("{} is {} entries behind.", name, count_text(*member.lag)),
         "After a start it catches up by itself. If the lag grows, its disk or its network is too "
         "slow.");
+  } else if (member.is_learner && member.will_be_promoted) {
+    add(Health::healthy, "learner", name + " is a learner, and does not vote yet.",
+        "The leader promotes it once it has kept up for a few seconds.");
   } else if (member.is_learner && state_.has_member_list) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote.",
         fmt::format("To give it a vote, run `quoratectl member promote {:x}`.", member.id));
@@ -252,6 +291,8 @@ void Judge::check_view() {
       add(Health::warning, "stray-endpoint",
           shown(stray.endpoint) + " responds, but not as a member of this cluster.",
           "Correct --endpoints: clients with this list would use two different stores.");
+    } else if (stray.is_waiting) {
+      add(Health::warning, "waiting", waiting_problem(stray), kWaitingAdvice);
     } else if (missing_.empty()) {  // otherwise it may be another address of a missing member
       add(Health::healthy, "stray-endpoint",
           fmt::format("{} does not respond: {}.", shown(stray.endpoint), shown(stray.error)),
@@ -320,6 +361,7 @@ Verdict judge(const ClusterState& state, std::int64_t certificate_days) {
 
 std::string role_of(const MemberState& member) {
   if (!member.has_started) return "not started";
+  if (member.is_waiting) return "waiting";
   if (!member.responds) return "unreachable";
   if (member.is_starting) return "starting";
   if (!member.has_leader) return "no leader";

@@ -100,7 +100,14 @@ std::uint64_t Visit::member_id() const {
   return 0;
 }
 
+bool Visit::is_waiting() const {
+  const std::string& response = page_.response();
+  return metrics().empty() &&
+         response.find("\r\n\r\nthis machine is no member yet") != std::string::npos;
+}
+
 std::string Visit::error() const {
+  if (is_waiting()) return "the machine is no member yet";
   return v3::reason_of(*client_, error_.value_or(Error{Code::deadline_exceeded, ""}));
 }
 

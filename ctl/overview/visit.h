@@ -26,6 +26,8 @@ class Visit {
   [[nodiscard]] const std::string& endpoint() const { return client_->config().endpoints[0]; }
   [[nodiscard]] std::string_view metrics() const;  // empty if they have not come
   [[nodiscard]] std::uint64_t member_id() const;   // 0 if it is not known
+  // True if the machine says that it waits to found or join a cluster.
+  [[nodiscard]] bool is_waiting() const;
   // Why the status, or else the list of members, has not come.
   [[nodiscard]] std::string error() const;
 

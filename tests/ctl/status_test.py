@@ -62,10 +62,13 @@ class OfBothServers:
         self.assertEqual(report["members"][0]["quota_bytes"], 2 << 30)
         self.assertTrue(self.text.startswith("The cluster is healthy."), self.text)
 
+        first_id = first.id()
         first.kill()
         self.report(endpoints(first, second), kinds=["unreachable"], status=1)
         self.assertIn(f"{first.name} does not respond at {first.url}", self.text)
         self.assertIn("stops if one more member fails", self.text)
+        self.assertIn(f"`quoratectl member replace {first_id:x} NEW-NAME", self.text)
+        self.assertEqual("start it with --join" in self.text, self.server == "quorate")
 
         second.process.send_signal(signal.SIGSTOP)  # it accepts connections, and says nothing
         wait_for("the leader steps down", lambda: "leader" not in leader.status())
@@ -165,6 +168,7 @@ class OfQuorate(OfBothServers, StatusCase):
         learner.spawn()
         at = endpoints(learner)
         self.report(at, kinds=["learner"])
+        self.assertIn("run `quoratectl member promote", self.text)
         leader = leader_of(voters)
         leader.kill()
         self.report(at, kinds=["no-quorum", "unreachable"], status=2)
@@ -222,6 +226,23 @@ class OfQuorate(OfBothServers, StatusCase):
         self.ctl(endpoints(one), "member", "add", "new", "--learner", "--peer-urls",
                  self.member("new").peer_url)
         self.report(endpoints(one), kinds=["not-started"], status=1)
+
+    def test_a_learner_that_the_leader_will_promote(self):
+        slow = "--election-timeout=50000"  # the promotion takes three of them
+        first = self.single(slow)
+        self.member("new", slow, f"--join={first.url}").spawn()
+        self.report(endpoints(first), kinds=["learner"])
+        self.assertIn("The leader promotes it", self.text)
+        self.assertNotIn("member promote", self.text)
+
+    def test_a_machine_that_waits_for_its_cluster(self):
+        one, machine = self.single(), self.member("b", "--bootstrap-expect=3")
+        machine.spawn(f"--join={machine.url}")
+        for login in ([], ["--user=root:pw"]):
+            report = self.report(endpoints(machine), *login, kinds=["waiting"], status=2)
+            self.assertEqual([member["role"] for member in report["members"]], ["waiting"])
+            self.assertIn(f"{machine.url} is no member yet", self.text)
+            self.report(endpoints(machine, one), *login, kinds=["waiting"], status=1)
 
     def test_a_hostile_name_on_a_terminal(self):
         at = endpoints(self.single(name="\x1b[2J" + "界" * 40))

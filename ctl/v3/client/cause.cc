@@ -63,6 +63,10 @@ bool may_lack_quorum(std::string_view error) {
   return false;
 }
 
+bool may_be_no_member(std::string_view error) {
+  return error.find("HTTP status code received from server: 503") != std::string_view::npos;
+}
+
 std::string find_cause(EventLoop& loop, ClientConfig config) {
   config.credentials.reset();  // a login needs a quorum
   const auto deadline = std::chrono::steady_clock::now() + kCauseTimeout;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "ctl/v3/client/cause.h"
 #include "ctl/v3/client/error_text.h"
 
 namespace quorate::ctl::v3 {
@@ -128,7 +129,10 @@ grpc::Call Client::start_login(Deadline deadline, Callback<void(Status)> done) {
 Status Client::log_in(Deadline deadline) {
   for (int attempt = 1;; ++attempt) {
     Status done = log_in_once(deadline);
-    if (done || attempt == kAttemptsMax || !may_ask_voter(done.error())) return done;
+    if (done || attempt == kAttemptsMax) return done;
+    const bool may_ask_member =
+        config_.endpoints.size() > 1 && may_be_no_member(done.error().message);
+    if (!may_ask_member && !may_ask_voter(done.error())) return done;
     pause(attempt);
   }
 }

@@ -24,6 +24,8 @@ class HttpGet {
 
   // Set when the request has ended: the body of a response with status 200, or the error.
   [[nodiscard]] const std::optional<Result<std::string>>& body() const { return body_; }
+  // All bytes that have come, with the head, whatever the status.
+  [[nodiscard]] const std::string& response() const { return response_; }
 
  private:
   std::string request_;

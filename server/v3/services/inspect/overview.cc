@@ -32,6 +32,7 @@ void add_member_views(const Services& services, quoratepb::OverviewResponse& res
     for (const auto& url : member.client_urls) out.add_client_urls(url);
     for (const auto& url : member.peer_urls) out.add_peer_urls(url);
     out.set_learner(member.is_learner);
+    out.set_auto_promote(member.is_learner && member.auto_promote);
     out.set_connected(member.id == services.replica.config().id);
     if (const auto position = position_of(services, member.id)) {
       out.set_lag_known(true);

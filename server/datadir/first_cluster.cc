@@ -43,7 +43,7 @@ raft::Persist FirstCluster::log() const {
     log.entries.push_back(
         {Term{1}, index, raft::EntryType::conf_change, SharedBytes{change.SerializeAsString()}});
   }
-  log.hard_state = members_.empty() ? raft::HardState{}
+  log.hard_state = members_.empty() ? raft::HardState{joining_term_, MemberId{}, Index{}}
                                     : raft::HardState{Term{1}, MemberId{}, Index{members_.size()}};
   return log;
 }

@@ -71,7 +71,7 @@ datadir::FirstCluster join_cluster(const config::Config& config,
       case Step::Kind::enter:
         log.info("joined the cluster",
                  {{"cluster-id", to_hex(step.cluster)}, {"local-member-id", to_hex(step.member)}});
-        return datadir::FirstCluster{wal::Identity{step.cluster, step.member}};
+        return datadir::FirstCluster{wal::Identity{step.cluster, step.member}, step.term};
       case Step::Kind::refuse:
         throw std::runtime_error{"cannot join the cluster: " + step.sentence};
     }

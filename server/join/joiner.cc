@@ -105,8 +105,8 @@ Step remove(MemberId member, std::string why) {
   return {.kind = Kind::remove, .sentence = std::move(why), .member = member};
 }
 
-Step enter(ClusterId cluster, MemberId member) {
-  return {.kind = Kind::enter, .cluster = cluster, .member = member};
+Step enter(ClusterId cluster, MemberId member, Term term = {}) {
+  return {.kind = Kind::enter, .cluster = cluster, .member = member, .term = term};
 }
 
 }  // namespace
@@ -243,7 +243,7 @@ Step Joiner::refuse_name(const Member& other) {
 
 // An operator has added it, or this machine before an interruption. It may even have run, and lost
 // its disk before it published its name. The leader then still counts on the entries that it
-// acknowledged. An earlier leader does not matter: the present one has a majority without it.
+// acknowledged. An earlier leader cannot commit anything with those entries.
 Step Joiner::judge_unstarted(const Member& own, const std::vector<Report>& reports) {
   const Report* const leader = leader_of(reports);
   if (leader == nullptr) {
@@ -263,8 +263,11 @@ Step Joiner::judge_unstarted(const Member& own, const std::vector<Report>& repor
                 "has never run");
   }
   const bool may_have_voted = machine_.may_have_founded && !own.is_learner;
-  if (!may_have_voted && !leader->contacts->acknowledged.contains(own.id))
-    return enter(list_->cluster, own.id);
+  if (!may_have_voted && !leader->contacts->acknowledged.contains(own.id)) {
+    // A deposed leader may still count entries that an earlier process has acknowledged to it. In
+    // this leader's term, the member ignores that one.
+    return enter(list_->cluster, own.id, leader->list.term);
+  }
   return remove(own.id, "member " + described(own) + " has run on this machine, and lost its data");
 }
 

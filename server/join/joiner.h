@@ -51,6 +51,7 @@ struct Step {
   std::vector<std::string> client_urls{};  // ask: besides the URLs of --join
   ClusterId cluster{};                     // enter
   MemberId member{};                       // remove, enter
+  Term term{};                             // enter: the first term of the new member
 };
 
 // The first step is `list`. Each method takes the outcome of the step of its name.

@@ -23,8 +23,9 @@ ReplicaMember& as_replica(Member& member) {
   return static_cast<ReplicaMember&>(member);
 }
 
-raft::testing::DurableLog first_log(const std::vector<MemberId>& founders) {
+raft::testing::DurableLog first_log(const std::vector<MemberId>& founders, Term joining_term) {
   raft::testing::DurableLog log;
+  log.hard_state.term = joining_term;
   if (!founders.empty()) log.write(replica::testing::founding_log(founders));
   return log;
 }
@@ -40,7 +41,7 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
       options_{std::move(options)},
       rng_{world.rng.fork()},
       clock_{world.scheduler},
-      log_{world.scheduler, rng_.fork(), first_log(options_.founders)},
+      log_{world.scheduler, rng_.fork(), first_log(options_.founders, options_.joining_term)},
       backend_{
           options_.uses_sqlite ? make_sqlite_storage() : make_memory_storage(), rng_.fork(),
           [this](Time delay, std::function<void()> work) { later(delay, std::move(work)); },

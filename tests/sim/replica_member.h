@@ -47,6 +47,7 @@ class ReplicaMember final : public Member,
     bool uses_sqlite = false;
     bool may_be_rolled_back = false;  // some of its processes know nothing of pinned proposals
     Log log{};
+    Term joining_term{};
   };
 
   ReplicaMember(World& world, Host& host, RaftChecker& checker, Observer& observer,

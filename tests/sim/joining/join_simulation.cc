@@ -76,6 +76,7 @@ std::unique_ptr<Member> JoinSimulation::make_member(MemberId id,
   options.config.id = id;
   options.config.raft.id = id;
   options.config.name = site.name;
+  options.joining_term = site.joining_term;
   auto member = std::make_unique<ReplicaMember>(world(), host(), raft(), *this, std::move(options));
   members_[id] = member.get();
   health_[id] = {.well_since = world().scheduler.now(), .long_well_until = -kSilence};
@@ -163,6 +164,7 @@ void JoinSimulation::decided(Site& site, const join::Step& step) {
   if (!step.sentence.empty()) world().trace.note(site.address, site.name + ": " + step.sentence);
   const bool is_routine = step.kind == StepKind::ask || step.pause.count() > 0;
   if (!is_healing() && world().rng.chance(1, is_routine ? 100 : 8)) return kill_process(site);
+  site.joining_term = step.term;
   if (step.kind == StepKind::enter) return enter(site, step.member);
   if (step.kind == StepKind::refuse) return refused(site);
   if (step.kind != StepKind::remove) return;

@@ -30,6 +30,7 @@ class JoinSimulation final : public Simulation, public Observer {
     MemberId address;
     MemberId identity{};                     // on its disk; none while the disk is empty
     std::shared_ptr<JoinProcess> process{};  // while it joins
+    Term joining_term{};
     bool was_refused_after_healing = false;
     bool could_miss_twin = false;  // it entered without seeing the names of all earlier members
   };

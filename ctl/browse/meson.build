@@ -22,6 +22,7 @@ ctl_browse_lib = static_library(
   'tree_drawing.cc',
   'undo_command.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [ctl_offline_dep, ctl_v3_dep, fmt_dep],
 )
 ctl_browse_dep = declare_dependency(

@@ -31,6 +31,7 @@ ctl_shell_lib = static_library(
   'text/typed_time.cc',
   'words.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [cli_dep, event_loop_dep, fmt_dep, man_page_dep, message_json_dep],
 )
 ctl_shell_dep = declare_dependency(

@@ -21,6 +21,7 @@ ctl_v2_lib = static_library(
   'commands/watch_commands.cc',
   'commands/write_commands.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [ctl_shell_dep, datadir_dep, fmt_dep, http_dep, json_dep],
 )
 ctl_v2_dep = declare_dependency(

@@ -70,6 +70,7 @@ ctl_v3_lib = static_library(
   'resume/checkpoint.cc',
   'resume/position_file.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [
     boltfile_dep, ctl_shell_dep, fmt_dep, grpc_client_dep, message_json_dep, proto_dep,
   ],

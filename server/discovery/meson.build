@@ -9,6 +9,7 @@ discovery_lib = static_library(
   'web_address.cc',
   'web_client.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [
     config_dep, grpc_client_dep, http_dep, json_dep, membership_dep, message_json_dep, proto_dep,
   ],

@@ -4,6 +4,7 @@ founder_lib = static_library(
   'founder.cc',
   'report.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [membership_dep],
 )
 founder_dep = declare_dependency(link_with : founder_lib, dependencies : [membership_dep])
@@ -15,6 +16,7 @@ found_lib = static_library(
   'surveyor.cc',
   'wire.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [founder_dep, http_dep, http_server_dep, json_dep],
 )
 found_dep = declare_dependency(

@@ -3,6 +3,7 @@
 joiner_lib = static_library(
   'joiner', 'joiner.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : [membership_dep],
 )
 joiner_dep = declare_dependency(link_with : joiner_lib, dependencies : [membership_dep])
@@ -14,6 +15,7 @@ join_lib = static_library(
   'contact.cc',
   'join.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : join_deps,
 )
 join_dep = declare_dependency(link_with : join_lib, dependencies : join_deps)

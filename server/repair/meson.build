@@ -6,6 +6,7 @@ repair_lib = static_library(
   'repair.cc',
   'survey.cc',
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : repair_deps,
 )
 # The decisions and the steps on the disk are a library of their own, for the tests.
@@ -13,6 +14,7 @@ repair_rules = files('set_aside.cc', 'verdict.cc')
 repair_rules_lib = static_library(
   'repair_rules', repair_rules,
   include_directories : root_inc,
+  cpp_args : cold_args,
   dependencies : wal_dep,
 )
 repair_dep = declare_dependency(

@@ -35,6 +35,7 @@ common_lib = static_library(
   'version.cc',
   'sys/worker_thread.cc',
   'sys/descriptor.cc',
+  'sys/bus_guard.cc',
   cpp_args : '-DQUORATE_VERSION="' + meson.project_version() + '"',
   include_directories : root_inc,
   dependencies : [boost_dep, fmt_dep, resolv_dep, threads_dep],

@@ -5,18 +5,6 @@
 
 namespace quorate::wire {
 
-std::optional<std::uint64_t> Reader::varint() {
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64; shift += 7) {
-    if (rest_.empty()) return {};
-    const auto byte = static_cast<unsigned char>(rest_.front());
-    rest_.remove_prefix(1);
-    value |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
-    if (byte < 0x80) return value;
-  }
-  return {};
-}
-
 // Flattened: the optional values of the calls inside then stay in registers.
 [[gnu::flatten]] std::optional<Reader::Field> Reader::next() {
   while (auto field = read()) {
@@ -45,7 +33,7 @@ std::optional<std::uint64_t> Reader::varint() {
 
 std::optional<Reader::Field> Reader::read() {
   if (rest_.empty()) return {};
-  const auto key = varint();
+  const auto key = take_varint(rest_);
   if (!key || (*key >> 3) == 0 || (*key >> 3) > 0x1fffffff) return fail();
   Field field;
   field.number = static_cast<std::uint32_t>(*key >> 3);
@@ -53,7 +41,7 @@ std::optional<Reader::Field> Reader::read() {
   std::size_t size = 0;
   switch (field.type) {
     case Type::varint: {
-      const auto value = varint();
+      const auto value = take_varint(rest_);
       if (!value) return fail();
       field.value = *value;
       return field;
@@ -65,7 +53,7 @@ std::optional<Reader::Field> Reader::read() {
       size = 4;
       break;
     case Type::bytes: {
-      const auto length = varint();
+      const auto length = take_varint(rest_);
       if (!length || *length > rest_.size()) return fail();
       field.bytes = rest_.substr(0, *length);
       rest_.remove_prefix(*length);

@@ -26,6 +26,19 @@ inline void append_varint(std::uint64_t value, std::string& out) {
   out.append(bytes, static_cast<std::size_t>(put_varint(value, bytes) - bytes));
 }
 
+// Removes a varint from the front of `bytes`. Nothing if there is none.
+inline std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
+  std::uint64_t value = 0;
+  for (std::size_t i = 0; i < bytes.size() && i < 10; ++i) {
+    const auto byte = static_cast<unsigned char>(bytes[i]);
+    value |= std::uint64_t{byte & 0x7fu} << (7 * i);
+    if (byte >= 0x80) continue;
+    bytes.remove_prefix(i + 1);
+    return value;
+  }
+  return std::nullopt;
+}
+
 [[nodiscard]] constexpr std::size_t varint_size(std::uint64_t value) {
   std::size_t size = 1;
   for (; value >= 0x80; value >>= 7) ++size;
@@ -101,7 +114,6 @@ class Reader {
   }
   std::optional<Field> read();
   bool skip_group(std::uint32_t number);
-  std::optional<std::uint64_t> varint();
 
   std::string_view rest_;
   bool is_sound_ = true;

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <exception>
 #include <utility>
 
 #include "common/rng.h"
 #include "common/sys/heap.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/damage.h"
+#include "server/datadir/saved_index.h"
 #include "server/part_settings.h"
 #include "server/state_log.h"
 
@@ -112,12 +114,31 @@ void Cluster::removed() {
 }
 
 void Cluster::stop() {
+  has_stopped_ = true;
   backups_->finish(replica_);
   replica_.stop();
   peers_.port().set_members({});
 }
 
+// During a compaction or an installation, the backend has other rows than the index. An exception
+// may have interrupted an entry.
+bool Cluster::has_index_to_save() const {
+  return has_stopped_ && !halted() && std::uncaught_exceptions() == 0 &&
+         !replica_.is_dropping_rows() && !replica_.is_installing_snapshot() &&
+         replica_.backend_size().used_bytes >= datadir::kSavedIndexFromBytes;
+}
+
+void Cluster::save_index() const {
+  if (!has_index_to_save()) return;
+  const Clock::Steady begun = runtime_.clock.now();
+  const Status saved = datadir::save_index(data_layout(runtime_.config.member), replica_.state());
+  if (saved) return runtime_.log.info("saved the index", {{"took", runtime_.clock.now() - begun}});
+  runtime_.log.warn("the index was not saved; the next start reads all rows",
+                    {{"error", saved.error().message}});
+}
+
 void Cluster::close() {
+  if (has_index_to_save()) replica_.when_written([] {});
   backups_.reset();
   disk_monitor_.stop();
 }

@@ -42,6 +42,8 @@ class Cluster {
   void stop();
   // Ends the threads of the tasks. Call before the storage closes. Requires: the loop is stopped.
   void close();
+  // Makes the next start fast. Requires: the storage is closed, and its backend is not damaged.
+  void save_index() const;
 
   [[nodiscard]] replica::Replica& replica() { return replica_; }
   [[nodiscard]] peer::Transport& transport() { return peers_.transport(); }
@@ -57,6 +59,7 @@ class Cluster {
   void restore_state();
   [[nodiscard]] std::uint64_t heartbeats_at_rest() const;
   void removed();
+  [[nodiscard]] bool has_index_to_save() const;
 
   Runtime& runtime_;
   Storage& storage_;
@@ -70,6 +73,7 @@ class Cluster {
   ClusterVersionMonitor version_monitor_;
   AutoCompactor auto_compactor_;
   DiskMonitor disk_monitor_;
+  bool has_stopped_ = false;
 };
 
 }  // namespace quorate

@@ -6,7 +6,7 @@
 
 #include "common/text/utf8.h"
 #include "proto/inspect.pb.h"
-#include "server/backend/value_sizes.h"
+#include "server/backend/read/value_sizes.h"
 #include "server/part_settings.h"
 
 namespace quorate {

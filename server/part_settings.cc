@@ -18,7 +18,8 @@ using std::chrono::milliseconds;
 
 std::size_t reader_count(const config::StorageConfig& storage) {
   if (storage.reader_threads > 0) return static_cast<std::size_t>(storage.reader_threads);
-  return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, 4);
+  // They mostly wait for the disk.
+  return std::clamp<std::size_t>(std::size_t{2} * std::thread::hardware_concurrency(), 2, 8);
 }
 
 // 0 means no limit, which we represent as a century.
@@ -87,7 +88,6 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.read_retry_ticks = std::max(1u, ticks_of(milliseconds{500}));
   out.request_bytes_max = request_bytes_max(config.limits);
   out.cache_bytes_max = config.storage.value_cache_bytes;
-  out.current_bytes_max = config.storage.list_cache_bytes;
   out.quota_bytes = config.storage.quota_backend_bytes;
   out.election_timeout = duration_cast<milliseconds>(config.raft.election_timeout);
   out.lease_ttl_min = lease::shortest_ttl(

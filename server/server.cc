@@ -87,6 +87,7 @@ Server::Parts::~Parts() {
   frontend.close();
   cluster.close();
   storage.close();
+  if (!damage.found()) cluster.save_index();
   runtime.loop.discard();
 }
 
@@ -97,6 +98,7 @@ void Server::Parts::start() {
   });
   storage.start([this] {
     cluster.start([this] {
+      storage.serves();
       damage.serves();
       if (stop_signal == 0) frontend.serve_clients();
     });

@@ -32,6 +32,14 @@ datadir::DataDir open_data(Runtime& runtime, const std::optional<datadir::FirstC
   return data;
 }
 
+// Indexing and hashing a backend of gigabytes can take longer than systemd waits, too.
+std::jthread extend_start_if_large(const datadir::Layout& layout) {
+  constexpr std::uintmax_t kLargeBytes = std::uintmax_t{1} << 30;
+  std::error_code error;
+  const std::uintmax_t bytes = std::filesystem::file_size(layout.backend, error);
+  return !error && bytes >= kLargeBytes ? extend_start_timeout() : std::jthread{};
+}
+
 void measure_backend(backend::Backend& backend, metrics::Disk& disk) {
   backend.on_snapshot(
       [&disk](std::chrono::nanoseconds took) { disk.backend_snapshot_duration.observe(took); });
@@ -47,6 +55,7 @@ void measure_backend(backend::Backend& backend, metrics::Disk& disk) {
 Storage::Storage(Runtime& runtime, const std::optional<datadir::FirstCluster>& first)
     : loop_{runtime.loop},
       member_dir_{data_layout(runtime.config.member).member},
+      start_extension_{extend_start_if_large(data_layout(runtime.config.member))},
       snapshots_{data_layout(runtime.config.member), loop_},
       data_{open_data(runtime, first)},
       snapshot_loader_{std::make_unique<datadir::SnapshotLoader>(data_layout(runtime.config.member),

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <system_error>
 
-#include "common/boltfile/bus_guard.h"
 #include "common/ensure.h"
+#include "common/sys/bus_guard.h"
 #include "common/sys/descriptor.h"
 
 namespace quorate::boltfile {
@@ -34,7 +34,7 @@ Result<MappedFile> MappedFile::open(const std::filesystem::path& path) {
   void* address = nullptr;
   if (size > 0) address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file.get(), 0);
   if (address == MAP_FAILED) return system_error("mmap", path);
-  if (address != nullptr) guard(address, size);
+  if (address != nullptr) bus_guard::guard(address, size);
   return MappedFile{address, size};
 }
 
@@ -45,7 +45,7 @@ void MappedFile::release_memory(std::size_t offset, std::size_t bytes) const {
 
 MappedFile::~MappedFile() {
   if (address_ == nullptr) return;
-  unguard(address_);
+  bus_guard::unguard(address_);
   ::munmap(address_, size_);
 }
 

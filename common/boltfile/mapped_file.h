@@ -10,7 +10,7 @@
 
 namespace quorate::boltfile {
 
-// If the file is truncated while it is mapped, the missing part reads as zeros (bus_guard.h).
+// If the file is truncated while it is mapped, the missing part reads as zeros (sys/bus_guard.h).
 class MappedFile {
  public:
   static Result<MappedFile> open(const std::filesystem::path& path);

@@ -2,7 +2,6 @@
 boltfile_lib = static_library(
   'boltfile',
   'bucket.cc',
-  'bus_guard.cc',
   'cursor.cc',
   'file.cc',
   'file_writer.cc',

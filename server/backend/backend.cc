@@ -7,8 +7,8 @@
 
 #include "common/ensure.h"
 #include "common/sys/worker_thread.h"
-#include "server/backend/row_pipe.h"
-#include "server/backend/row_reader.h"
+#include "server/backend/read/row_pipe.h"
+#include "server/backend/read/row_reader.h"
 #include "server/backend/snapshot/snapshot_spool.h"
 #include "server/backend/writer_thread.h"
 
@@ -27,7 +27,9 @@ struct Reader {
 
 struct Backend::State {
   State(const Options& options, Executor& main_loop, Log log)
-      : executor{main_loop}, path{options.path}, writer{options, main_loop, std::move(log)} {
+      : executor{main_loop},
+        path{options.path},
+        writer{options, mapped, main_loop, std::move(log)} {
     for (std::size_t i = 0; i < std::max<std::size_t>(options.readers, 1); ++i) {
       readers.push_back(std::make_unique<Reader>(options.path, i));
     }
@@ -72,6 +74,7 @@ struct Backend::State {
   bool is_replacing = false;  // from take_over() until its `done`
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
   std::function<void(const std::string&, FoundBy)> on_damage;
+  MappedRows mapped;
   WriterThread writer;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
   Disposer disposer;  // snapshots close their connections before the writer's, too
@@ -90,6 +93,7 @@ void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   State& state = *state_;
   ENSURE(!state.is_replacing);
   state.is_replacing = true;
+  (void)state.mapped.take_missed();
   for (const auto& reader : state.readers) ENSURE(reader->under_way == 0);
   // The readers' threads have nothing to do until `done`.
   state.writer.post([&state] {
@@ -117,6 +121,16 @@ void Backend::load_rows(const std::function<void(const mvcc::Row&)>& take) {
     pipe.close(std::move(failure));
   });
   pipe.take_all(take);
+}
+
+RowNumber Backend::last_row() {
+  RowNumber last;
+  state_->writer.run([&](BackendWriter& writer) { last = writer.find_last_row(); });
+  return last;
+}
+
+void Backend::preload() {
+  state_->writer.run([](BackendWriter& writer) { writer.preload(); });
 }
 
 Status Backend::load_v2_store(v2store::Store& v2_store) {
@@ -156,8 +170,17 @@ void Backend::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritte
 }
 
 void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
-  state_->read<std::vector<mvcc::RowPtr>>(
-      [rows = std::move(rows)](RowReader& reader) { return reader.read(rows); }, std::move(done));
+  auto ask = [rows = std::move(rows), missed = state_->mapped.take_missed()](RowReader& reader) {
+    missed.request();
+    return reader.read(rows);
+  };
+  state_->read<std::vector<mvcc::RowPtr>>(std::move(ask), std::move(done));
+}
+
+void Backend::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                            std::size_t bytes_max) {
+  ENSURE(!state_->is_replacing);
+  state_->mapped.read(numbers, rows, bytes_max);
 }
 
 void Backend::scan(const replica::HistoryPart& part, RowsRead done) {

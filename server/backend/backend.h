@@ -31,7 +31,7 @@ struct Loaded {
   Term term;
 };
 
-// Thread: main. The work itself runs on the backend's own threads.
+// Thread: main. All work that may block runs on the backend's own threads.
 class Backend final : public replica::BackendPort, public replica::MaintenancePort {
  public:
   // Opens or creates the file. Throws std::runtime_error if the file cannot be used.
@@ -46,6 +46,11 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   // Call after load() or take_over(). Passes all rows without their values; each key's rows come in
   // order.
   void load_rows(const std::function<void(const mvcc::Row&)>& take);
+  // The highest row number in the file, or 0. Call this or load_rows() before the first write.
+  [[nodiscard]] RowNumber last_row();
+  // Has the kernel read the file in the background, if it fits into memory. load_rows() has the
+  // same effect.
+  void preload();
   // An error means that the v2 store's tables are damaged.
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
   [[nodiscard]] replica::BackendSize size();
@@ -65,6 +70,8 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
              Callback<void(const replica::BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
   void read(std::vector<RowNumber> rows, RowsRead done) override;
+  void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                     std::size_t bytes_max) override;
   void scan(const replica::HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 

@@ -5,6 +5,7 @@
 
 #include "common/ensure.h"
 #include "server/backend/checkpoint.h"
+#include "server/backend/mapped/preload.h"
 #include "server/backend/row_insert.h"
 
 namespace quorate::backend {
@@ -61,7 +62,7 @@ struct BackendWriter::Statements {
   std::vector<std::unique_ptr<Statement>> removals;  // by bucket
 };
 
-BackendWriter::BackendWriter(const Options& options)
+BackendWriter::BackendWriter(const Options& options, MappedRows* mapped)
     : file_{options.path},
       database_{options.path, Database::Access::write},
       syncs_{options.syncs},
@@ -79,6 +80,7 @@ BackendWriter::BackendWriter(const Options& options)
   // Takes the place of SQLite's automatic checkpoint.
   database_.on_commit([this](std::size_t write_ahead_pages) { committed(write_ahead_pages); });
   statements_ = std::make_shared<Statements>(database_);
+  if (mapped != nullptr) frozen_.emplace(database_, file_, *mapped);
 }
 
 Loaded BackendWriter::load() {
@@ -112,10 +114,42 @@ Loaded BackendWriter::load() {
 // On a full disk the backend cannot grow, but it must still be readable.
 void BackendWriter::checkpoint_if_there_is_space() {
   try {
-    (void)database_.checkpoint();
+    (void)copy_write_ahead();
   } catch (const SqliteError& error) {
     if (error.cause() != SqliteError::Cause::full) throw;
   }
+}
+
+bool BackendWriter::copy_write_ahead() {
+  if (is_held_by_scan()) return false;
+  if (frozen_) frozen_->thaw();
+  const bool is_complete = database_.checkpoint();
+  if (frozen_ && is_complete) frozen_->freeze();
+  return is_complete;
+}
+
+bool BackendWriter::has_older_scan() const {
+  return OpenScan::exists(database_.path(), scans_before_commit_);
+}
+
+// A checkpoint during a snapshot could copy only some pages, and the mapped file would be of no use
+// until the snapshot ends.
+bool BackendWriter::is_held_by_scan() const {
+  return frozen_ && frozen_->is_frozen() && has_older_scan();
+}
+
+bool BackendWriter::has_unfinished_checkpoint() const {
+  const bool is_unmapped = frozen_ && !frozen_->is_frozen();
+  return (settled_pages_ < copied_pages_ || is_unmapped) && !has_older_scan();
+}
+
+RowNumber BackendWriter::find_last_row() {
+  last_row_ = RowNumber{database_.number("SELECT max(row) FROM revisions")};
+  return last_row_;
+}
+
+void BackendWriter::preload() {
+  preloader_ = preload_file(file_.descriptor());
 }
 
 void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take) {
@@ -156,10 +190,12 @@ Status BackendWriter::load_v2_store(v2store::Store& v2_store) {
 }
 
 bool BackendWriter::retire() {
+  if (frozen_) frozen_->close();
   return database_.lock_out_others();
 }
 
 void BackendWriter::copy_from(const std::string& path) {
+  if (frozen_) frozen_->thaw();  // the rows get other numbers
   {
     Database source{path, Database::Access::read};
     copy_database(source, database_);
@@ -167,7 +203,7 @@ void BackendWriter::copy_from(const std::string& path) {
   last_row_ = {};
   v2_store_pages_.reset();
   // The whole copy went through the write-ahead file, which is now as large as the backend.
-  if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
+  if (database_.truncate_write_ahead()) write_ahead_truncated();
 }
 
 replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendBatch>& batches) {
@@ -259,8 +295,9 @@ void BackendWriter::save_applied(Index applied, Term term) {
 
 // SQLite restarts the write-ahead file at the first commit after a complete checkpoint.
 void BackendWriter::committed(std::size_t write_ahead_pages) {
-  if (write_ahead_pages < write_ahead_pages_) copied_pages_ = 0;
+  if (write_ahead_pages < write_ahead_pages_) copied_pages_ = settled_pages_ = 0;
   write_ahead_pages_ = write_ahead_pages;
+  scans_before_commit_ = OpenScan::begun();
 }
 
 std::size_t BackendWriter::uncopied_bytes() const {
@@ -280,8 +317,11 @@ replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeo
   // Spread the writes over half of the time since the last checkpoint, so that the writer keeps up.
   const std::chrono::nanoseconds half = (std::chrono::steady_clock::now() - checkpoint_ended_) / 2;
   const auto time_to_spread = std::max(half, timeout);
+  const WriteAhead pages{page_bytes_, settled_pages_, copied_pages_, write_ahead_pages_};
+  const auto copy = [this] { return copy_write_ahead(); };
   const bool is_complete =
-      syncs_ ? checkpoint_gently(database_, file_, time_to_spread) : database_.checkpoint();
+      syncs_ ? checkpoint_gently(database_, file_, pages, copy, time_to_spread) : copy();
+  if (is_complete) settled_pages_ = write_ahead_pages_;
   durable_ = applied_;
   copied_pages_ = write_ahead_pages_;
   log_bytes_ = 0;
@@ -292,10 +332,18 @@ replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeo
 }
 
 void BackendWriter::truncate_write_ahead() {
-  if (write_ahead_pages_ == 0) return;
+  if (write_ahead_pages_ == 0 || is_held_by_scan()) return;
   database_.set_busy_timeout(kReaderTimeout);
-  if (database_.truncate_write_ahead()) write_ahead_pages_ = copied_pages_ = 0;
+  if (frozen_ && settled_pages_ < write_ahead_pages_) frozen_->thaw();
+  const bool is_truncated = database_.truncate_write_ahead();
   database_.set_busy_timeout(Database::kTimeout);
+  if (!is_truncated) return;
+  write_ahead_truncated();
+  if (frozen_) frozen_->freeze();
+}
+
+void BackendWriter::write_ahead_truncated() {
+  write_ahead_pages_ = copied_pages_ = settled_pages_ = 0;
 }
 
 void BackendWriter::tick(Pace pace) {

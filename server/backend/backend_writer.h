@@ -7,10 +7,12 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <thread>
 #include <vector>
 
 #include "server/backend/backend.h"
 #include "server/backend/kept_file.h"
+#include "server/backend/mapped/frozen_file.h"
 #include "server/backend/schema.h"
 #include "server/backend/sqlite.h"
 #include "server/backend/v2_tables.h"
@@ -22,10 +24,13 @@ namespace quorate::backend {
 // Thread: the writer thread. Failures throw SqliteError.
 class BackendWriter {
  public:
-  explicit BackendWriter(const Options& options);
+  // Lends the file to `mapped` between checkpoints. `mapped` must outlive this writer.
+  explicit BackendWriter(const Options& options, MappedRows* mapped = nullptr);
 
   [[nodiscard]] Loaded load();
   void load_rows(const std::function<void(mvcc::RowPtr)>& take);
+  [[nodiscard]] RowNumber find_last_row();
+  void preload();
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
 
   // Locks out all other connections. Afterwards this writer may only be destroyed. Returns false,
@@ -45,6 +50,8 @@ class BackendWriter {
   [[nodiscard]] bool wants_checkpoint() const;
   // The same with a lower limit, for compaction and vacuuming, which should use little extra space.
   [[nodiscard]] bool wants_checkpoint_between_slices() const;
+  // True if the last checkpoint was incomplete or left the file unmapped, and another may not.
+  [[nodiscard]] bool has_unfinished_checkpoint() const;
   [[nodiscard]] bool is_synced() const { return durable_ == applied_; }
   // Makes all writes durable and returns the new state. Pass a `timeout` if nobody waits for the
   // result: the disk writes may then be spread over that time.
@@ -74,12 +81,18 @@ class BackendWriter {
   void change(const replica::BucketChange& change);
   void save_applied(Index applied, Term term);
   void checkpoint_if_there_is_space();
+  bool copy_write_ahead();                    // true: the main file holds all commits
+  [[nodiscard]] bool has_older_scan() const;  // than the last commit
+  [[nodiscard]] bool is_held_by_scan() const;
+  void write_ahead_truncated();
   void committed(std::size_t write_ahead_pages);
   [[nodiscard]] std::size_t uncopied_bytes() const;
   [[nodiscard]] replica::BackendWritten state();
 
   KeptFile file_;  // first: closed after the connection
+  std::jthread preloader_;
   Database database_;
+  std::optional<FrozenFile> frozen_;
   struct BucketStatements;
   struct Statements;
   std::shared_ptr<Statements> statements_;  // never shared; shared_ptr for the incomplete type
@@ -89,9 +102,11 @@ class BackendWriter {
   std::chrono::steady_clock::time_point checkpoint_ended_ = std::chrono::steady_clock::now();
   std::size_t write_ahead_pages_ = 0;           // in the write-ahead file
   std::size_t copied_pages_ = 0;                // of those, copied by the last checkpoint
+  std::size_t settled_pages_ = 0;               // copied by the last complete checkpoint
   std::size_t log_bytes_ = 0;                   // log bytes applied since the last checkpoint
   std::size_t recent_bytes_ = 0;                // row bytes written in about the last minute
   std::optional<V2StorePages> v2_store_pages_;  // counted once, then updated by each write
+  std::uint64_t scans_before_commit_ = 0;
   RowNumber last_row_;
   Index applied_;
   Index durable_;

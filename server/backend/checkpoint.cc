@@ -1,35 +1,39 @@
 #include "server/backend/checkpoint.h"
 
+#include <array>
 #include <chrono>
 #include <fcntl.h>
+#include <set>
 #include <string>
-#include <sys/stat.h>
 #include <thread>
 
 #include <sqlite3.h>
 
+#include "common/byte_order.h"
 #include "common/sys/descriptor.h"
 
 namespace quorate::backend {
 namespace {
 
-constexpr off_t kSliceBytes = 128 * 1024;
+constexpr std::size_t kSliceBytes = 128 * 1024;
 // A slice without dirty pages takes a microsecond or two. A slower slice was written to the disk,
 // and is followed by a pause.
 constexpr std::chrono::microseconds kWritten{50};
 
+constexpr std::chrono::microseconds kTimePerHeldPage{50};
+
 using Clock = std::chrono::steady_clock;
 
-// Asks the kernel to write the file's dirty pages. This is only a hint: the later sync makes them
-// durable.
-void write_back(int file, Clock::time_point deadline) {
-  struct ::stat status {};
-  const off_t end = ::fstat(file, &status) == 0 ? status.st_size : 0;
-  for (off_t at = 0; at < end; at += kSliceBytes) {
+using Slices = std::set<std::size_t>;
+
+// Asks the kernel to write the dirty pages of these slices. This is only a hint: the later sync
+// makes them durable.
+void write_back(int file, const Slices& slices, Clock::time_point deadline) {
+  for (const std::size_t slice : slices) {
     const auto begun = Clock::now();
     if (begun >= deadline) break;
     const int done = ::sync_file_range(
-        file, at, kSliceBytes,
+        file, static_cast<off_t>(slice * kSliceBytes), kSliceBytes,
         SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
     if (done != 0) break;
     const auto took = Clock::now() - begun;
@@ -37,11 +41,34 @@ void write_back(int file, Clock::time_point deadline) {
   }
 }
 
-// SQLite holds no locks on the write-ahead file (https://sqlite.org/wal.html, "The WAL-index
-// file"), so closing a descriptor of it is safe.
-void write_back_write_ahead(const std::string& backend_path, Clock::time_point deadline) {
-  const Descriptor file = Descriptor::open(backend_path + "-wal", O_RDONLY);
-  if (file.is_open()) write_back(file.get(), deadline);
+// The write-ahead file has a header, and then a frame for each page. A frame's header begins with
+// the page's number in the main file (https://sqlite.org/fileformat2.html, section 4.1).
+std::size_t frame_offset(const WriteAhead& pages, std::size_t frame) {
+  constexpr std::size_t kFileHeaderBytes = 32;
+  constexpr std::size_t kFrameHeaderBytes = 24;
+  return kFileHeaderBytes + frame * (kFrameHeaderBytes + pages.page_bytes);
+}
+
+Slices unsynced_slices(const WriteAhead& pages) {
+  Slices slices;
+  const std::size_t last = frame_offset(pages, pages.end) / kSliceBytes;
+  for (std::size_t at = frame_offset(pages, pages.synced) / kSliceBytes; at <= last; ++at) {
+    slices.insert(at);
+  }
+  return slices;
+}
+
+// The slices of the main file to which the frames from `first` on belong. Trying every slice would
+// take longer the larger the file is.
+Slices copied_slices(int write_ahead, const WriteAhead& pages, std::size_t first) {
+  Slices slices;
+  std::array<char, sizeof(std::uint32_t)> number{};
+  for (std::size_t frame = first; frame < pages.end; ++frame) {
+    if (read_all_at(write_ahead, frame_offset(pages, frame), number) != number.size()) break;
+    const std::size_t page = get_big_endian<std::uint32_t>(number.data());
+    if (page > 0) slices.insert((page - 1) * pages.page_bytes / kSliceBytes);
+  }
+  return slices;
 }
 
 // `which` is SQLITE_FCNTL_FILE_POINTER or SQLITE_FCNTL_JOURNAL_POINTER.
@@ -82,17 +109,24 @@ void sync_write_ahead(Database& database) {
   sync(database, SQLITE_FCNTL_JOURNAL_POINTER);
 }
 
-bool checkpoint_gently(Database& database, const KeptFile& backend,
-                       std::chrono::nanoseconds time_to_spread) {
+bool checkpoint_gently(Database& database, const KeptFile& backend, const WriteAhead& pages,
+                       FunctionRef<bool()> copy, std::chrono::nanoseconds time_to_spread) {
   const auto deadline = Clock::now() + time_to_spread;
-  write_back_write_ahead(database.path(), deadline);
+  // SQLite holds no locks on the write-ahead file (https://sqlite.org/wal.html, "The WAL-index
+  // file"), so closing a descriptor of it is safe.
+  const Descriptor write_ahead = Descriptor::open(database.path() + "-wal", O_RDONLY);
+  write_back(write_ahead.get(), unsynced_slices(pages), deadline);
   sync_write_ahead(database);
   bool is_complete = false;
   {
     const WithoutSyncs pause{database};
-    is_complete = database.checkpoint();
+    is_complete = copy();
   }
-  write_back(backend.descriptor(), deadline);
+  const std::size_t first = is_complete ? pages.settled : pages.synced;
+  // A snapshot may have held up gigabytes, which need time of their own.
+  const auto backlog = static_cast<std::int64_t>(pages.synced - first) * kTimePerHeldPage;
+  write_back(backend.descriptor(), copied_slices(write_ahead.get(), pages, first),
+             deadline + backlog);
   sync_backend(database);
   return is_complete;
 }

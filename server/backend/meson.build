@@ -1,3 +1,16 @@
+# Reads rows from a map of the backend's file.
+mapped_lib = static_library(
+  'backend_mapped',
+  'mapped/file_map.cc',
+  'mapped/mapped_rows.cc',
+  'mapped/preload.cc',
+  'mapped/record.cc',
+  'mapped/row_finder.cc',
+  include_directories : root_inc,
+  cpp_args : hot_args,
+  dependencies : [common_dep, mvcc_dep],
+)
+
 # The backend: an SQLite file.
 backend_lib = static_library(
   'backend',
@@ -5,17 +18,19 @@ backend_lib = static_library(
   'checkpoint.cc',
   'snapshot/etcd_snapshot.cc',
   'kept_file.cc',
+  'mapped/frozen_file.cc',
   'snapshot/v2_source.cc',
   'v2_tables.cc',
   'lock_holders.cc',
+  'vfs/open_scans.cc',
   'vfs/page_sink.cc',
   'snapshot/replace_backend.cc',
   'row_insert.cc',
   'snapshot/row_loader.cc',
   'snapshot/chunk_outlet.cc',
-  'row_pipe.cc',
-  'row_reader.cc',
-  'row_scan.cc',
+  'read/row_pipe.cc',
+  'read/row_reader.cc',
+  'read/row_scan.cc',
   'vfs/scan_files.cc',
   'schema.cc',
   'snapshot/snapshot_spool.cc',
@@ -29,7 +44,8 @@ backend_lib = static_library(
   'snapshot/unnamed_file.cc',
   'vfs/virtual_file.cc',
   'writer_thread.cc',
-  'value_sizes.cc',
+  'read/value_sizes.cc',
+  link_with : mapped_lib,
   include_directories : root_inc,
   dependencies : [boltfile_dep, common_dep, v2store_dep, replica_dep, sqlite_dep],
 )

@@ -50,6 +50,7 @@ Database::Database(const std::string& path, Access access) : path_{path} {
     open(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     return;
   }
+  if (access == Access::scan) scan_.emplace(path);
   // The file may be replaced between the open and the first lock. SQLite would then use the new
   // file's write-ahead file with the old file, so open again.
   const char* const files = access == Access::scan ? scan_files() : nullptr;

@@ -6,10 +6,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "server/backend/sqlite_error.h"
+#include "server/backend/vfs/open_scans.h"
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -79,6 +81,7 @@ class Database {
   [[nodiscard]] bool has_moved() const;
 
   std::string path_;
+  std::optional<OpenScan> scan_;
   sqlite3* handle_ = nullptr;
   std::function<void(std::size_t)> on_commit_;
 };

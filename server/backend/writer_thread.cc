@@ -1,6 +1,7 @@
 #include "server/backend/writer_thread.h"
 
 #include <algorithm>
+#include <bit>
 #include <exception>
 #include <filesystem>
 #include <future>
@@ -22,6 +23,7 @@ using std::chrono::milliseconds;
 // The backend counts as idle after this many ticks without a batch.
 constexpr int kIdleTicks = 5;
 constexpr int kLongIdleTicks = 60;
+constexpr unsigned kTicksPerAttemptMax = 32;
 // The time in each second that may be spent on returning free pages.
 constexpr milliseconds kBusyHousekeeping{50};
 constexpr milliseconds kIdleHousekeeping{500};
@@ -40,13 +42,14 @@ constexpr int kFailuresPerWarning = 20;
 
 }  // namespace
 
-WriterThread::WriterThread(const Options& options, Executor& executor, Log log)
-    : executor_{executor},
+WriterThread::WriterThread(const Options& options, MappedRows& mapped, Executor& executor, Log log)
+    : mapped_{mapped},
+      executor_{executor},
       log_{std::move(log)},
       options_{options},
       path_{options.path},
       reserve_{path_},
-      writer_{std::in_place, options} {}
+      writer_{std::in_place, options, &mapped} {}
 
 WriterThread::~WriterThread() {
   is_closing_ = true;
@@ -172,7 +175,7 @@ void WriterThread::replace(const std::string& path) {
     replace_backend(path, path_);
   }
   writer_.reset();
-  writer_.emplace(options_);
+  writer_.emplace(options_, &mapped_);
 }
 
 void WriterThread::write_waiting() {
@@ -217,8 +220,18 @@ void WriterThread::keep_house(Pace pace) {
   writer_->tick(pace);
   insist([&] {
     give_back(pace == Pace::idle ? kIdleHousekeeping : kBusyHousekeeping);
+    finish_checkpoint();
     if (pace == Pace::idle) rest();
   });
+}
+
+// A reader that has held up a checkpoint may stay for hours, so the pauses between attempts double.
+void WriterThread::finish_checkpoint() {
+  unfinished_ticks_ = writer_->has_unfinished_checkpoint() ? unfinished_ticks_ + 1 : 0;
+  if (unfinished_ticks_ == 0) return;
+  if (std::has_single_bit(unfinished_ticks_) || unfinished_ticks_ % kTicksPerAttemptMax == 0) {
+    checkpoint();
+  }
 }
 
 // Starts only when the surplus is large, and then continues until none is left, because each run

@@ -31,8 +31,8 @@ class WriterThread {
   using Told = std::function<void(const replica::BackendWritten&)>;
   using Took = std::function<void(std::chrono::nanoseconds)>;
 
-  // Opens or creates the backend. `executor` must outlive this object.
-  WriterThread(const Options& options, Executor& executor, Log log);
+  // Opens or creates the backend. `mapped` and `executor` must outlive this object.
+  WriterThread(const Options& options, MappedRows& mapped, Executor& executor, Log log);
   ~WriterThread();  // finishes pending writes, then makes them durable
 
   // For start-up, before anything is written.
@@ -84,12 +84,14 @@ class WriterThread {
   void checkpoint(std::chrono::nanoseconds timeout = {});
   void keep_house(BackendWriter::Pace pace);
   void give_back(std::chrono::nanoseconds time_max);
+  void finish_checkpoint();
   void rest();
   void warn_of_reader();
   void drop_slice(Dropping rest);
   void defragment_slice(Defragmentation rest);
   void end_defragment(const Defragmentation& ended);
 
+  MappedRows& mapped_;
   Executor& executor_;
   Log log_;
   Options options_;
@@ -98,6 +100,7 @@ class WriterThread {
   std::optional<BackendWriter> writer_;  // empty only while the file is replaced
   bool has_given_up_ = false;            // the writer's side; while closing, or after damage
   bool is_giving_back_ = false;          // the writer's side
+  unsigned unfinished_ticks_ = 0;        // the writer's side
   std::function<void(const std::string&)> on_damage_;  // the writer's side
   std::size_t write_ahead_warned_ = 0;  // the writer's side; the size at the last warning
 

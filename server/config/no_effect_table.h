@@ -1,4 +1,4 @@
-// The one table of settings that the server accepts for the sake of etcd's command lines and does
+// The one table of settings that the server accepts for the sake of existing command lines and does
 // not use. Every other setting has a test of its effect (tests/config/effects.txt). A setting that
 // promises safety must never be listed here. `quoratectl migrate check` reads the table too.
 #pragma once
@@ -23,6 +23,7 @@ inline constexpr NoEffect kNoEffect[] = {
     {"bootstrap-defrag-threshold-megabytes", "The table returns free space while the server runs."},
     {"backend-bbolt-freelist-type memory-mlock TxnModeWriteWithSharedBuffer",
      "It tunes bbolt, which this server does not use."},
+    {"list-cache-bytes", "Lists read their values from the system's page cache."},
     {"StopGRPCServiceOnDefrag", "The server goes on serving while it defragments."},
     {"initial-election-tick-advance",
      "A single member elects itself at once; others wait for an election timeout."},

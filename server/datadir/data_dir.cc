@@ -16,6 +16,7 @@
 #include "server/datadir/ignored_flags.h"
 #include "server/datadir/lone_member.h"
 #include "server/datadir/new_directory.h"
+#include "server/datadir/saved_index.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/membership/ids.h"
 #include "server/wal/directory.h"
@@ -158,9 +159,25 @@ class Opening {
                       std::to_string(out_.raft.start_index.value()) + ", but " +
                       paths_.backend.string() + " with what came before is missing");
     }
+    const auto stamp = stamp_of_backend(paths_);
     open_backend();
     load_state();
+    if (out_.state.rows) use_saved_index(stamp);
     remove_all_received(paths_);
+  }
+
+  void use_saved_index(const std::optional<BackendStamp>& stamp) {
+    auto saved = take_saved_index(paths_, stamp, out_.backend->last_row());
+    if (saved && *saved) {
+      log_.info("loaded the saved index");
+      out_.state.prepared = std::move(*saved);
+      out_.backend->preload();
+    } else if (const std::int64_t bytes = out_.backend->size().used_bytes;
+               bytes >= kSavedIndexFromBytes) {
+      log_.info("reading all rows, because the saved index cannot be used",
+                {{"reason", saved ? "the last stop has left none" : saved.error().message},
+                 {"table-bytes", bytes}});
+    }
   }
 
   // If the log lies elsewhere, a wrong --wal-dir or a missing mount explains this without damage.

@@ -2,6 +2,7 @@
 //
 //   DIR/LOCK                  held by the process that uses the directory
 //   DIR/member/table.db       the backend: the state up to some log entry (server/backend/schema.h)
+//   DIR/member/table.db-index the key index of a large backend, after a clean stop (saved_index.h)
 //   DIR/member/wal/ or        the log: all entries since then (server/wal/format.h)
 //     the --wal-dir
 //   DIR/member/received/      snapshots from the leader (snapshot/snapshot_receiver.h)
@@ -20,6 +21,7 @@ struct Layout {
         lock{root / "LOCK"},
         member{root / "member"},
         backend{member / "table.db"},
+        index{member / "table.db-index"},
         received{member / "received"},
         backup_history{member / "backup-history"},
         wal{wal_dir.empty() ? member / "wal" : wal_dir},
@@ -29,6 +31,7 @@ struct Layout {
   std::filesystem::path lock;
   std::filesystem::path member;
   std::filesystem::path backend;
+  std::filesystem::path index;
   std::filesystem::path received;
   std::filesystem::path backup_history;
   std::filesystem::path wal;

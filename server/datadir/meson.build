@@ -22,6 +22,7 @@ datadir_lib = static_library(
   'snapshot/read_bucket.cc',
   'roster.cc',
   'running_copy.cc',
+  'saved_index.cc',
   'snapshot/snapshot_file.cc',
   'snapshot/snapshot_loader.cc',
   'snapshot/snapshot_receiver.cc',

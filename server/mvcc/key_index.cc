@@ -95,6 +95,14 @@ void KeyIndex::restore(const Row& row) {
   state.tree.update(path, Entry::with(history));
 }
 
+Revision KeyIndex::last_revision() const {
+  return state_->last_main;
+}
+
+RowNumber KeyIndex::last_row() const {
+  return state_->last_row;
+}
+
 std::optional<KeyState> KeyIndex::find(std::string_view key) const {
   state_->thread_checker.check();
   const Path path = state_->tree.seek(key);

@@ -74,6 +74,13 @@ class KeyIndex {
   // earlier rows may have been compacted. A tombstone may come without any put before it.
   void restore(const Row& row);
 
+  // The whole index as bytes, in chunks. load() returns nothing if the bytes are not sound.
+  void save(FunctionRef<void(std::string_view)> write) const;
+  [[nodiscard]] static std::optional<KeyIndex> load(std::string_view bytes);
+  // Of the newest change.
+  [[nodiscard]] Revision last_revision() const;
+  [[nodiscard]] RowNumber last_row() const;
+
   // ---- Reading the newest state
 
   [[nodiscard]] std::optional<KeyState> find(std::string_view key) const;
@@ -128,6 +135,7 @@ class KeyIndex {
 
  private:
   struct State;
+  class Loader;
   std::unique_ptr<State> state_;
 };
 

@@ -35,15 +35,6 @@ class KeyReader {
   std::size_t prefix_size_ = 0;
 };
 
-// Histories are scattered over the heap. Prefetching lets their cache misses overlap.
-void prefetch_histories(const Node& leaf) {
-  for (std::uint32_t i = 0; i < leaf.count(); ++i) {
-    if (const Entry entry{leaf.cell(i)}; entry.has_history()) {
-      __builtin_prefetch(entry.history());
-    }
-  }
-}
-
 // The version of an entry that a read at `at` sees. The caller fills in the key.
 std::optional<Found> seen_at(const Entry& entry, Revision at) {
   if (!entry.has_history()) {
@@ -75,6 +66,15 @@ Span span_of(const Node& leaf, const KeyRange& range) {
       break;
   }
   return {begin, leaf.count()};
+}
+
+// Histories are scattered over the heap. Prefetching lets their cache misses overlap.
+void prefetch_histories(const Node& leaf, const Span& span) {
+  for (std::uint32_t i = span.begin; i < span.end; ++i) {
+    if (const Entry entry{leaf.cell(i)}; entry.has_history()) {
+      __builtin_prefetch(entry.history());
+    }
+  }
 }
 
 // The position where a backward walk over the range starts.
@@ -111,7 +111,7 @@ void KeyIndex::visit(const KeyRange& range, Revision at, Visitor visitor) const 
     const Node& leaf = path.leaf();
     const Span span = span_of(leaf, range);
     keys.enter(leaf);
-    prefetch_histories(leaf);
+    prefetch_histories(leaf, span);
     for (std::uint32_t i = span.begin; i < span.end; ++i) {
       auto found = seen_at(Entry{leaf.cell(i)}, at);
       if (!found) continue;
@@ -132,7 +132,7 @@ void KeyIndex::visit_back(const KeyRange& range, Revision at, Visitor visitor) c
     const Node& leaf = path.leaf();
     const Span span = span_of(leaf, range);
     keys.enter(leaf);
-    prefetch_histories(leaf);
+    prefetch_histories(leaf, span);
     for (std::uint32_t i = span.end; i > span.begin; --i) {
       auto found = seen_at(Entry{leaf.cell(i - 1)}, at);
       if (!found) continue;
@@ -152,7 +152,7 @@ void KeyIndex::visit_changes(const KeyRange& range, ChangesVisitor visitor) cons
     const Node& leaf = path.leaf();
     const Span span = span_of(leaf, range);
     keys.enter(leaf);
-    prefetch_histories(leaf);
+    prefetch_histories(leaf, span);
     for (std::uint32_t i = span.begin; i < span.end; ++i) {
       if (visitor(keys.key(i), KeyChanges{Entry{leaf.cell(i)}}) == Visit::stop) return;
     }

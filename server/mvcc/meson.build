@@ -2,12 +2,12 @@
 mvcc_lib = static_library(
   'mvcc',
   'arrange.cc',
-  'current_rows.cc',
   'evaluator.cc',
   'history_hash.cc',
   'key_index.cc',
   'key_index_compact.cc',
   'key_index_read.cc',
+  'key_index_saved.cc',
   'key_value.cc',
   'keytree/blocks.cc',
   'keytree/check.cc',

@@ -41,15 +41,7 @@ RangeScan::RangeScan(const RangeOp& op, Revision at, Revision newest)
 }
 
 KeyRange RangeScan::rest() const {
-  switch (shape_) {
-    case KeyRange::Shape::single:
-      return KeyRange::single(begin_);
-    case KeyRange::Shape::bounded:
-      return KeyRange::bounded(begin_, end_);
-    case KeyRange::Shape::open:
-      break;
-  }
-  return KeyRange::from(begin_);
+  return shape_ == KeyRange::Shape::open ? KeyRange::from(begin_) : KeyRange::bounded(begin_, end_);
 }
 
 bool RangeScan::advance(const KeyIndex& index, std::size_t keys_max, std::vector<RowNumber>& rows) {
@@ -57,6 +49,10 @@ bool RangeScan::advance(const KeyIndex& index, std::size_t keys_max, std::vector
 }
 
 bool RangeScan::advance(const KeyIndex& index, std::size_t keys_max, Take take) {
+  if (shape_ == KeyRange::Shape::single) {
+    if (const auto found = index.find_at(begin_, at_); found && counts(*found)) take(*found);
+    return true;
+  }
   if (!is_started_) {
     is_started_ = true;
     // The tree counts the live keys. Counting at an older revision needs a walk.
@@ -99,7 +95,6 @@ bool RangeScan::counts(const Found& found) {
 void RangeScan::move_past(std::string_view key) {
   if (!is_descending_) {
     begin_.assign(key).push_back('\0');  // the smallest key after `key`
-    if (shape_ == KeyRange::Shape::single) shape_ = KeyRange::Shape::bounded;
     return;
   }
   end_.assign(key);

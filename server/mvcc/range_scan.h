@@ -28,7 +28,7 @@ class RangeScan {
   [[nodiscard]] Revision at() const { return at_; }
 
  private:
-  [[nodiscard]] KeyRange rest() const;
+  [[nodiscard]] KeyRange rest() const;            // of a range of more than one key
   [[nodiscard]] bool counts(const Found& found);  // counts the key; true if it is to be taken
   void move_past(std::string_view key);
 

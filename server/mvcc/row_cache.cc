@@ -30,48 +30,32 @@ void RowCache::flushed(RowNumber number) {
 }
 
 void RowCache::trim_newest() {
-  while (newest_bytes_ > bytes_max_ / 2 && !newest_.empty() && first_ <= flushed_) {
+  while (bytes() > bytes_max_ && !newest_.empty() && first_ <= flushed_) {
     newest_bytes_ -= newest_.front()->footprint();
     newest_.pop_front();
     first_ = first_.next();
   }
 }
 
-void RowCache::add_cold(RowPtr row, Read read) {
-  const RowNumber number = row->number();
-  if (read == Read::in_list && !was_listed(number)) return;
-  const std::size_t bytes = row->footprint();
-  if (bytes > bytes_max_ / 8) return;  // one value must not push out all others
-  if (!cold_.emplace(number, std::move(row)).second) return;
-  cold_order_.push_back(number);
-  cold_bytes_ += bytes;
-  trim_cold();
-}
-
-bool RowCache::was_listed(RowNumber number) {
-  constexpr std::size_t kListedMax = 32 * 1024;  // about as many rows as fit
-  listed_.resize(kListedMax);
-  const auto value = static_cast<std::uint64_t>(number.value());
-  const auto rest = static_cast<std::uint32_t>(value / kListedMax) + 1;  // 0: none
-  return std::exchange(listed_[value % kListedMax], rest) == rest;
-}
-
-void RowCache::trim_cold() {
-  while (cold_bytes_ > bytes_max_ / 2) {
-    const auto found = cold_.find(cold_order_.front());
-    cold_order_.pop_front();
-    cold_bytes_ -= found->second->footprint();
-    cold_.erase(found);
+void RowCache::share(const RowPtr& row) {
+  if (row->footprint() > bytes_max_ / 2 || find(row->number()) != nullptr) return;
+  shared_.emplace(row->number(), row);
+  shared_order_.push_back(row->number());
+  shared_bytes_ += row->footprint();
+  while (shared_bytes_ > bytes_max_ / 2) {
+    shared_bytes_ -= shared_.extract(shared_order_.front()).mapped()->footprint();
+    shared_order_.pop_front();
   }
+  trim_newest();
 }
 
 const RowPtr* RowCache::find(RowNumber number) const {
-  if (!newest_.empty() && number >= first_) {
-    const auto at = static_cast<std::size_t>(number.value() - first_.value());
-    return at < newest_.size() ? &newest_[at] : nullptr;
+  if (newest_.empty() || number < first_) {
+    const auto found = shared_.find(number);
+    return found == shared_.end() ? nullptr : &found->second;
   }
-  const auto found = cold_.find(number);
-  return found == cold_.end() ? nullptr : &found->second;
+  const auto at = static_cast<std::size_t>(number.value() - first_.value());
+  return at < newest_.size() ? &newest_[at] : nullptr;
 }
 
 }  // namespace quorate::mvcc

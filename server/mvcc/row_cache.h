@@ -1,14 +1,11 @@
-// The rows in memory: the newest rows of the history, and older (cold) rows that were read
-// recently. Thread: main. Memory: at most `bytes_max`, plus the unflushed rows, which cannot be
-// evicted. The caller must keep unflushed_bytes() within bounds.
+// The newest rows of the history. Watchers need them, and the backend cannot serve them from its
+// mapped file before the next checkpoint. Also some large rows that were read last, so that the
+// responses to many clients share one copy.
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
-#include <vector>
-
-#include <boost/unordered/unordered_flat_map.hpp>
+#include <map>
 
 #include "server/mvcc/row.h"
 
@@ -25,10 +22,10 @@ class RowCache {
   void add_newest(RowPtr row);
   // The backend holds everything up to `number`.
   void flushed(RowNumber number);
-  // Adds a row that was read from the backend. A row of a long list is kept only if it is read
-  // again soon, so that one full scan does not evict the rows that are read often.
-  enum class Read : std::uint8_t { alone, in_list };
-  void add_cold(RowPtr row, Read read = Read::alone);
+  // Call with each row that was read from the backend.
+  void was_read(const RowPtr& row) {
+    if (row->footprint() >= kSharedFromBytes) share(row);
+  }
 
   // The number of the oldest of the consecutive newest rows; 0 if there are none.
   [[nodiscard]] RowNumber first() const { return newest_.empty() ? RowNumber{} : first_; }
@@ -36,12 +33,13 @@ class RowCache {
   // it.
   [[nodiscard]] const RowPtr* find(RowNumber number) const;
   [[nodiscard]] std::size_t unflushed_bytes() const { return unflushed_bytes_; }
-  [[nodiscard]] std::size_t bytes() const { return newest_bytes_ + cold_bytes_; }
+  [[nodiscard]] std::size_t bytes() const { return newest_bytes_ + shared_bytes_; }
 
  private:
+  static constexpr std::size_t kSharedFromBytes = 16 << 10;
+
   void trim_newest();
-  void trim_cold();
-  [[nodiscard]] bool was_listed(RowNumber number);  // also records this read
+  void share(const RowPtr& row);
 
   std::size_t bytes_max_;
   std::deque<RowPtr> newest_;  // consecutive numbers
@@ -49,10 +47,9 @@ class RowCache {
   RowNumber flushed_;
   std::size_t newest_bytes_ = 0;
   std::size_t unflushed_bytes_ = 0;
-  boost::unordered_flat_map<RowNumber, RowPtr, std::hash<RowNumber>> cold_;
-  std::deque<RowNumber> cold_order_;  // oldest first
-  std::size_t cold_bytes_ = 0;
-  std::vector<std::uint32_t> listed_;  // rows recently read in lists, by row number % size
+  std::map<RowNumber, RowPtr> shared_;
+  std::deque<RowNumber> shared_order_;  // oldest first
+  std::size_t shared_bytes_ = 0;
 };
 
 }  // namespace quorate::mvcc

@@ -114,7 +114,6 @@ class Store::Writer {
 
   void add_put(std::string_view key, std::string_view value, LeaseId lease) {
     const RowNumber number = store_.last_row_.next();
-    forget_current(key);
     const KeyState state = store_.index_.put(key, main_, number);
     Row::Fields fields;
     fields.number = number;
@@ -122,9 +121,7 @@ class Store::Writer {
     fields.create_revision = state.create_revision;
     fields.version = state.version;
     fields.lease = lease;
-    RowPtr row = RowPtr::make(fields, key, value);
-    store_.current_.add(row);
-    add(std::move(row));
+    add(RowPtr::make(fields, key, value));
     if (lease == LeaseId{}) {
       store_.leases_.detach(key);
     } else {
@@ -134,7 +131,6 @@ class Store::Writer {
 
   void add_tombstone(std::string_view key) {
     const RowNumber number = store_.last_row_.next();
-    forget_current(key);
     ENSURE(store_.index_.remove(key, main_, number));
     Row::Fields fields;
     fields.number = number;
@@ -142,11 +138,6 @@ class Store::Writer {
     fields.kind = RowKind::tombstone;
     add(RowPtr::make(fields, key, {}));
     store_.leases_.detach(key);
-  }
-
-  void forget_current(std::string_view key) {
-    if (store_.current_.is_off()) return;
-    if (const auto before = store_.index_.find(key)) store_.current_.remove(before->row);
   }
 
   void add(RowPtr row) {
@@ -161,13 +152,12 @@ class Store::Writer {
   std::int64_t sub_ = 0;
 };
 
-Store::Store(const Memory& memory, LeaseLookup& leases)
-    : cache_{memory.cache_bytes_max}, current_{memory.current_bytes_max}, leases_{leases} {}
+Store::Store(std::size_t cache_bytes_max, LeaseLookup& leases)
+    : cache_{cache_bytes_max}, leases_{leases} {}
 
 void Store::clear() {
   index_ = KeyIndex{};
   cache_.clear();
-  current_.clear();
   revision_ = Revision{1};
   compacted_ = Revision{-1};
   last_row_ = RowNumber{};
@@ -179,10 +169,10 @@ void Store::restore(const Row& row) {
   revision_ = std::max(revision_, row.mod_revision());
 }
 
-void Store::restore(RestoredRows rows) {
-  index_ = std::move(rows.index_);
-  last_row_ = rows.last_row_;
-  revision_ = rows.newest_;
+void Store::restore(KeyIndex index) {
+  index_ = std::move(index);
+  last_row_ = index_.last_row();
+  revision_ = std::max(revision_, index_.last_revision());
 }
 
 void Store::restored(Revision newest, Revision compacted) {
@@ -275,8 +265,7 @@ std::vector<RowNumber> Store::needed_rows(const TxnOp& op) const {
   return take(std::move(needed));
 }
 
-// Return all rows or none. Fetching only the missing rows could evict the others from the cache,
-// and so on for ever.
+// Return all rows or none: the cache may evict the others while the missing rows are fetched.
 std::vector<RowNumber> Store::take(Needed needed) {
   if (!needed.is_missing) return {};
   auto& rows = needed.rows;

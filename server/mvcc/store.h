@@ -9,14 +9,12 @@
 #include <vector>
 
 #include "common/result.h"
-#include "server/mvcc/current_rows.h"
 #include "server/mvcc/held_rows.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_lookup.h"
 #include "server/mvcc/operation.h"
 #include "server/mvcc/outcome.h"
 #include "server/mvcc/range_scan.h"
-#include "server/mvcc/restored_rows.h"
 #include "server/mvcc/row_cache.h"
 
 namespace quorate::mvcc {
@@ -32,18 +30,14 @@ class Evaluator;
 // Thread: main.
 class Store {
  public:
-  struct Memory {
-    std::size_t cache_bytes_max = 0;    // see RowCache
-    std::size_t current_bytes_max = 0;  // see CurrentRows
-  };
-  // `leases` must outlive the store.
-  Store(const Memory& memory, LeaseLookup& leases);
+  // `cache_bytes_max`: see RowCache. `leases` must outlive the store.
+  Store(std::size_t cache_bytes_max, LeaseLookup& leases);
 
   // ---- Restoring from the backend: call clear(), then restore() for all rows (those of each key
   // in order), then restored().
   void clear();
   void restore(const Row& row);
-  void restore(RestoredRows rows);  // all at once
+  void restore(KeyIndex index);  // all at once
   // `newest` is at least the last row's revision, `compacted` -1 when never compacted.
   void restored(Revision newest, Revision compacted);
 
@@ -60,7 +54,6 @@ class Store {
   [[nodiscard]] const KeyIndex& index() const { return index_; }
   [[nodiscard]] KeyIndex& index() { return index_; }
   [[nodiscard]] RowCache& cache() { return cache_; }
-  [[nodiscard]] CurrentRows& current() { return current_; }
   [[nodiscard]] std::size_t unflushed_bytes() const { return cache_.unflushed_bytes(); }
 
   // ---- Writing, and transactions that only read. Rows made are appended to `rows`; on an error
@@ -114,7 +107,6 @@ class Store {
 
   KeyIndex index_;
   RowCache cache_;
-  CurrentRows current_;
   LeaseLookup& leases_;
   const HeldRows* lent_ = nullptr;  // see Loan
   Revision revision_{1};

@@ -94,7 +94,7 @@ bool ApplyLoop::begin_command(const raft::Entry& entry) {
   return true;
 }
 
-// True if the command needs rows that are only in the backend. Applying then pauses until the rows
+// True if the command needs rows that are only on the disk. Applying then pauses until the rows
 // arrive.
 bool ApplyLoop::fetch_needed_rows() {
   const mvcc::Store::Loan loan{core_.state.store(), in_progress_->held};
@@ -113,7 +113,7 @@ bool ApplyLoop::fetch_needed_rows() {
     is_stalled_ = false;
     run();
   });
-  return true;
+  return is_stalled_;
 }
 
 void ApplyLoop::finish_command() {

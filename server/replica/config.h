@@ -28,10 +28,6 @@ struct Config {
   std::uint32_t read_retry_ticks = 5;        // 500 ms
   std::size_t request_bytes_max = 1'572'864;
   std::size_t cache_bytes_max = 16 << 20;
-  // The memory limit for the newest rows of all keys. These rows are loaded once range reads have
-  // looked up `looked_up_min` rows in the backend, or more if there are many keys. See RowWarmer.
-  std::size_t current_bytes_max = 512 << 20;
-  std::size_t looked_up_min = 1000;
   std::int64_t quota_bytes = std::int64_t{2} << 30;  // negative: none
   std::int64_t lease_ttl_min = 2;                    // in seconds; see lease::shortest_ttl()
   std::chrono::milliseconds election_timeout{1000};  // Raft's

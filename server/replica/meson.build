@@ -51,7 +51,6 @@ replica_lib = static_library(
   'propose/taken_batches.cc',
   'members/member_update.cc',
   'members/roll_call.cc',
-  'read/row_warmer.cc',
   'read/rows.cc',
   'storage/snapshot_installer.cc',
   'apply/space.cc',

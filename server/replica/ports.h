@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -113,10 +114,12 @@ class BackendPort {
   // Rows in the order asked for. Requires: they were written and not dropped.
   using RowsRead = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void read(std::vector<RowNumber> rows, RowsRead done) = 0;
+  // As read(), but at once: it fills those empty places of `rows` that need no waiting.
+  virtual void read_resident(std::span<const RowNumber> /*numbers*/,
+                             std::span<mvcc::RowPtr> /*rows*/, std::size_t /*bytes_max*/) {}
   // The next rows of a part of the history, ascending; none when the part holds no more.
   virtual void scan(const HistoryPart& part, RowsRead done) = 0;
-  // Finds the first row in the backend with this revision or a later one. If there is none, the
-  // result is one past the last row.
+  // Finds the backend's first row with this revision or a later one, or else one past its last row.
   virtual void locate(Revision main, Callback<void(Result<RowNumber>)> done) = 0;
 };
 
@@ -137,8 +140,7 @@ class TaskPort {
  public:
   virtual ~TaskPort() = default;
   virtual void later(Callback<void()> work) = 0;
-  // The member cannot go on, and its process has to end. The sentence tells the operator why, and
-  // what to do.
+  // The member's process has to end. The sentence tells the operator why, and what to do.
   virtual void halt(const std::string& sentence) { stop_process(sentence); }
   // The same, because a majority of the voters has another history than this member.
   virtual void halt_damaged(const std::string& sentence) { halt(sentence); }

@@ -20,7 +20,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       log_{std::move(log)},
       state_{
           StateMachine::Options{
-              .memory = {config_.cache_bytes_max, config_.current_bytes_max},
+              .cache_bytes_max = config_.cache_bytes_max,
               .lease_ttl_min = config_.lease_ttl_min,
               .lease_checkpoint_interval = config_.lease_checkpoint_interval,
               .learners_max = config_.learners_max,
@@ -36,7 +36,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
             ids_,    state_, consensus_, proposer_, reads_},
       consensus_{core_, ports_, {apply_loop_, leases_, installer_}, std::move(restored), rng},
       proposer_{core_, {apply_loop_, flusher_, members_, quota_}},
-      reads_{core_, ports_, {flusher_}},
+      reads_{core_, ports_},
       compaction_hashes_{store(), whole_history()},
       hasher_{store(), compaction_hashes_, whole_history()},
       watches_{core_, reads_, ports_.tasks, rng_.fork()},
@@ -128,6 +128,7 @@ bool Replica::is_at_rest() const {
 
 void Replica::flush() {
   thread_checker_.check();
+  gate_.end_turn();
   if (lifecycle_.is_stopped() || lifecycle_.is_halted()) return;
   campaign_alone();
   proposer_.end_turn();

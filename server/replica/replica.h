@@ -99,6 +99,7 @@ class Replica final {
   [[nodiscard]] RaftStatus raft_status() const { return consensus_.status(); }
   [[nodiscard]] Position position() const { return consensus_.position(); }
   [[nodiscard]] bool is_installing_snapshot() const { return installer_.is_busy(); }
+  [[nodiscard]] bool is_dropping_rows() const { return flusher_.is_dropping_rows(); }
   [[nodiscard]] BackendSize backend_size() const { return flusher_.size(); }
   void set_backend_size(BackendSize size) { flusher_.set_size(size); }
   void dump(std::ostream& out) const;

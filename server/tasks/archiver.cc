@@ -41,7 +41,9 @@ Archiver::~Archiver() {
   for (const Unsynced& each : unsynced_) blocks.push_back(each.block);
   if (const Status written = write_blocks(*writer_, blocks, true); !written) {
     log_.error("the last changes could not be archived", {{"error", written.error().message}});
+    return;
   }
+  for (Held& each : held_) each.call();
 }
 
 void Archiver::begin(std::unique_ptr<backup::ArchiveWriter> writer) {
@@ -107,6 +109,11 @@ void Archiver::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritt
 
 void Archiver::read(std::vector<RowNumber> rows, RowsRead done) {
   backend_.read(std::move(rows), std::move(done));
+}
+
+void Archiver::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                             std::size_t bytes_max) {
+  backend_.read_resident(numbers, rows, bytes_max);
 }
 
 void Archiver::scan(const replica::HistoryPart& part, RowsRead done) {

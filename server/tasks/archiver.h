@@ -53,6 +53,8 @@ class Archiver final : public replica::BackendPort {
              Callback<void(const replica::BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
   void read(std::vector<RowNumber> rows, RowsRead done) override;
+  void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                     std::size_t bytes_max) override;
   void scan(const replica::HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 

@@ -194,7 +194,7 @@ TEST_CASE("a snapshot is of one moment, and the log of changes is free while a s
   f.wait_for([&] { return are_dropped; });
   // The snapshot no longer holds a read transaction, so the write-ahead file can be truncated.
   f.wait_for([&] {
-    f.file.tick();
+    for (int i = 0; i < 10; ++i) f.file.tick();  // a backend that is long idle skips most ticks
     return std::filesystem::file_size(dir.file("table.db-wal")) == 0;
   });
   CHECK(files_in(dir) == files);  // the spooled file has no name

@@ -7,7 +7,7 @@
 #include <sqlite3.h>
 
 #include "common/rng.h"
-#include "server/backend/row_reader.h"
+#include "server/backend/read/row_reader.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
 #include "tests/common/test_seed.h"

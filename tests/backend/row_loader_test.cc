@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "server/backend/row_reader.h"
+#include "server/backend/read/row_reader.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
 

@@ -1,4 +1,4 @@
-#include "server/backend/row_reader.h"
+#include "server/backend/read/row_reader.h"
 
 #include <doctest/doctest.h>
 

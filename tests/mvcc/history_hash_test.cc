@@ -20,7 +20,7 @@ class NoLeases final : public LeaseLookup {
 
 struct HashFixture {
   NoLeases leases;
-  Store store{{.cache_bytes_max = std::size_t{1} << 20}, leases};
+  Store store{std::size_t{1} << 20, leases};
   std::vector<const Row*> rows;  // every row ever written
 
   void put(std::string_view key, std::string_view value) {

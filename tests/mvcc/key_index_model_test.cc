@@ -111,6 +111,7 @@ class Duel {
       REQUIRE(index_.live_keys() == model_.live_keys());
       for (int n = 0; n < 10; ++n) ask();
       if (rng_.chance(1, 10)) restart();
+      if (rng_.chance(1, 20)) save_and_load();
     }
     finish_compaction();
     index_.check_invariants();
@@ -225,6 +226,23 @@ class Duel {
     index_ = KeyIndex{KeyIndex::NodeLimits{64 + rng_.below(1000), 64 + rng_.below(1000)}};
     for (const auto& [number, row] : rows) index_.restore(*row);
     index_.check_invariants();
+  }
+
+  // Also tries damaged bytes: they must be refused, or give an index that can be walked.
+  void save_and_load() {
+    finish_compaction();
+    std::string bytes;
+    index_.save([&](std::string_view chunk) { bytes += chunk; });
+    auto loaded = KeyIndex::load(bytes);
+    REQUIRE(loaded.has_value());
+    index_ = std::move(*loaded);
+    index_.check_invariants();
+    if (bytes.empty()) return;
+    CHECK(!KeyIndex::load(bytes.substr(0, bytes.size() - 1)));
+    bytes[rng_.below(bytes.size())] = static_cast<char>(rng_.next());
+    if (const auto damaged = KeyIndex::load(bytes)) {
+      CHECK(std::ssize(visited(*damaged, KeyRange::from(""), 0, 0)) == damaged->live_keys());
+    }
   }
 
   Rng rng_;

@@ -3,7 +3,6 @@ test(
   executable(
     'mvcc_test',
     'arrange_test.cc',
-    'current_rows_test.cc',
     'history_hash_test.cc',
     'index_model.cc',
     'key_index_model_test.cc',

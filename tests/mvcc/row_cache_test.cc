@@ -33,7 +33,7 @@ TEST_CASE("rows that are not flushed are never dropped, whatever the limit") {
 
 TEST_CASE("the newest rows stay for as long as they fit") {
   const std::size_t each = cached_row(1)->footprint();
-  RowCache cache{each * 8};  // half of the capacity is for the newest rows
+  RowCache cache{each * 4};
   for (int i = 1; i <= 10; ++i) cache.add_newest(cached_row(i));
   cache.flushed(RowNumber{10});
   CHECK(cache.find(RowNumber{6}) == nullptr);
@@ -41,31 +41,18 @@ TEST_CASE("the newest rows stay for as long as they fit") {
   CHECK(cache.find(RowNumber{11}) == nullptr);
 }
 
-TEST_CASE("cold rows are kept, the oldest making way, one large value never displacing all") {
-  const std::size_t each = cached_row(1)->footprint();
-  RowCache cache{each * 16};
-  for (int i = 1; i <= 9; ++i) cache.add_cold(cached_row(i));
+TEST_CASE("large rows that were read are shared, in half of the cache") {
+  const std::size_t each = cached_row(1, 100'000)->footprint();
+  RowCache cache{each * 6};
+  for (int i = 11; i <= 16; ++i) cache.add_newest(cached_row(i, 100'000));
+  cache.flushed(RowNumber{16});
+  cache.was_read(cached_row(9));
+  CHECK(cache.find(RowNumber{9}) == nullptr);
+  for (int i = 1; i <= 4; ++i) cache.was_read(cached_row(i, 100'000));
   CHECK(cache.find(RowNumber{1}) == nullptr);
   CHECK(cache.find(RowNumber{2}) != nullptr);
-  cache.add_cold(cached_row(50, each * 4));
-  CHECK(cache.find(RowNumber{50}) == nullptr);
-  CHECK(cache.find(RowNumber{9}) != nullptr);
-}
-
-TEST_CASE("rows of a list are kept when they come again soon") {
-  RowCache cache{1 << 20};
-  const auto list = [&cache](int first, int last) {
-    for (int i = first; i <= last; ++i) cache.add_cold(cached_row(i), RowCache::Read::in_list);
-  };
-  list(1, 100);
-  CHECK(cache.bytes() == 0);
-  list(100, 110);
-  CHECK(cache.bytes() == cached_row(1)->footprint());
-  CHECK(cache.find(RowNumber{100}) != nullptr);
-  // After very many other rows, the cache has forgotten that it saw row 50.
-  list(1000, 100'000);
-  list(50, 50);
-  CHECK(cache.find(RowNumber{50}) == nullptr);
+  CHECK(cache.first() == RowNumber{14});
+  CHECK(cache.bytes() == each * 6);
 }
 
 TEST_CASE("after a start, word of rows that never were here changes nothing") {

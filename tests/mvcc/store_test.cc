@@ -33,7 +33,7 @@ class FakeLeases final : public LeaseLookup {
 // A store that keeps everything in memory, with shorthands for its operations.
 struct StoreFixture {
   FakeLeases leases;
-  Store store{{std::size_t{1} << 20, std::size_t{1} << 20}, leases};
+  Store store{std::size_t{1} << 20, leases};
   std::vector<const Row*> rows;
 
   Result<PutOutcome> put(std::string_view key, std::string_view value) {
@@ -77,15 +77,6 @@ PutOp put_op(std::string_view key, std::string_view value) {
 }
 
 }  // namespace
-
-TEST_CASE("another state does not show rows that were in memory") {
-  StoreFixture f;
-  f.store.current().begin();
-  REQUIRE(is_ok(f.put("a", "1")));
-  CHECK(f.store.current().find(RowNumber{1}) != nullptr);
-  f.store.clear();
-  CHECK(f.store.current().find(RowNumber{1}) == nullptr);
-}
 
 TEST_CASE("an empty store is at revision 1 and its first change makes revision 2") {
   StoreFixture f;
@@ -345,7 +336,7 @@ TEST_CASE("a descending scan meets the same keys backwards") {
 
 TEST_CASE("operations name the rows that decide them and are not in memory") {
   FakeLeases leases;
-  Store store{Store::Memory{}, leases};  // nothing stays once it is flushed
+  Store store{0, leases};  // nothing stays once it is flushed
   std::vector<const Row*> rows;
   REQUIRE(is_ok(store.put(put_op("a", "1"), rows)));
   REQUIRE(is_ok(store.put(put_op("b", "2"), rows)));
@@ -376,7 +367,7 @@ TEST_CASE("a table rebuilt from its rows goes on where it was") {
   REQUIRE(is_ok(f.put("a", "2")));
   f.remove(KeyRange::single("a"));
   REQUIRE(is_ok(f.put("b", "1")));
-  Store again{Store::Memory{}, f.leases};
+  Store again{0, f.leases};
   for (const Row* row : f.rows) again.restore(*row);
   again.restored(Revision{-1}, Revision{-1});
   CHECK(again.revision() == Revision{5});

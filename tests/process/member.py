@@ -117,8 +117,8 @@ class Member:
         path = os.path.join(self.directory, "member", *path)
         return int(subprocess.check_output(["du", "-s", "-B1", path]).split()[0])
 
-    def memory(self, name="VmRSS"):
-        """Returns resident bytes, or with "VmHWM" the peak so far."""
+    def memory(self, name="RssAnon"):
+        """Returns resident bytes without mapped files, or with "VmHWM" the peak of all so far."""
         with open(f"/proc/{self.process.pid}/status", encoding="ascii") as status:
             return next(int(line.split()[1]) * 1024 for line in status if line.startswith(name))
 

@@ -117,6 +117,7 @@ process_tests = {
   'inspect/inspect_keys' : {},
   'inspect/inspect_members' : {'timeout' : 180},
   'lifecycle/old_data' : {},
+  'lifecycle/saved_index' : {},
   'lifecycle/settings' : {'timeout' : 300},
   'lifecycle/start_scripts' : {'timeout' : 300},
   'lifecycle/stop' : {},

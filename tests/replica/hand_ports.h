@@ -41,6 +41,13 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
   void read(std::vector<RowNumber> numbers, RowsRead done) override {
     reads.push_back({std::move(numbers), std::move(done)});
   }
+  void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> found,
+                     std::size_t /*bytes_max*/) override {
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+      if (found[i] || numbers[i] > last_resident) continue;
+      found[i] = BackendContents::read({numbers[i]}).front();
+    }
+  }
   // scan() and locate() complete at once.
   void scan(const HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
@@ -66,6 +73,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
   };
   std::deque<Write> writes;
   std::deque<Read> reads;
+  RowNumber last_resident;  // later rows need a read
   BackendContents received;
   Callback<void(Result<Restored>)> loaded;
 };

@@ -65,8 +65,6 @@ void ClusterSimulation::choose(Rng& rng) {
   config_.unflushed_bytes_max = rng.chance(1, 2) ? 40'000 : 256 << 20;
   constexpr std::array<std::size_t, 3> kCaches{0, 2'000, 1 << 20};
   config_.cache_bytes_max = kCaches[rng.below(kCaches.size())];
-  config_.current_bytes_max = kCaches[rng.below(kCaches.size())];
-  config_.looked_up_min = 1;
   config_.lease_checkpoint_interval = std::chrono::seconds{rng.chance(1, 2) ? 1 : 300};
   config_.watch_progress_interval = std::chrono::seconds{2};
 

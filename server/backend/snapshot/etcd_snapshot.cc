@@ -6,7 +6,7 @@
 
 #include "common/byte_order.h"
 #include "common/version.h"
-#include "server/backend/row_scan.h"
+#include "server/backend/read/row_scan.h"
 #include "server/backend/schema.h"
 #include "server/backend/snapshot/v2_source.h"
 #include "server/backend/v2_tables.h"

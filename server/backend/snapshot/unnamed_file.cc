@@ -33,7 +33,12 @@ Status UnnamedFile::create_in(const std::filesystem::path& directory) {
 
 Status UnnamedFile::append(std::string_view bytes) {
   ENSURE(is_open());
-  return write_all(file_.get(), bytes) ? Status{} : system_error("writing");
+  if (!write_all(file_.get(), bytes)) return system_error("writing");
+  // Left alone, the kernel would write gigabytes at once, and the log's syncs would wait for them.
+  ::sync_file_range(file_.get(), static_cast<off_t>(size_), static_cast<off_t>(bytes.size()),
+                    SYNC_FILE_RANGE_WRITE);
+  size_ += bytes.size();
+  return {};
 }
 
 Status UnnamedFile::read(std::uint64_t offset, std::span<char> into) const {

@@ -23,6 +23,7 @@ class UnnamedFile {
 
  private:
   Descriptor file_;
+  std::uint64_t size_ = 0;
 };
 
 }  // namespace quorate::backend

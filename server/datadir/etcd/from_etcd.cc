@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "common/boltfile/bus_guard.h"
+#include "common/sys/bus_guard.h"
 #include "common/text/hex.h"
 #include "common/version.h"
 #include "proto/raft.pb.h"
@@ -100,7 +100,7 @@ class FromEtcd {
 };
 
 Result<Converted> FromEtcd::run(Progress progress) {
-  const std::uint64_t failed_reads = boltfile::failed_reads();
+  const std::uint64_t failed_reads = bus_guard::failed_reads();
   Status done = read_log(progress);
   if (done) done = open_database();
   if (!done) return done.error();
@@ -118,7 +118,7 @@ Result<Converted> FromEtcd::run(Progress progress) {
         [&](std::uint64_t bytes) { return progress(std::min(log_bytes_ + bytes, whole), whole); });
   }
   // A page that the disk cannot deliver reads as zeros, which no check finds within a value.
-  if (boltfile::failed_reads() != failed_reads) {
+  if (bus_guard::failed_reads() != failed_reads) {
     return damaged_database({Code::data_loss, "a part of it cannot be read. Check the disk"});
   }
   if (!done) return done.error();

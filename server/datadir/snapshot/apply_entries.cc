@@ -5,7 +5,7 @@
 
 #include "proto/raft.pb.h"
 #include "server/backend/backend_writer.h"
-#include "server/backend/row_reader.h"
+#include "server/backend/read/row_reader.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/snapshot/offline_machine.h"
 

@@ -28,11 +28,13 @@ void History::destroy(Blocks& blocks, History* history) noexcept {
   }
 }
 
-History* History::make(Blocks& blocks, const Generation& generation, const Change& first) {
-  History* history = allocate(blocks, 1);
+History* History::make(Blocks& blocks, const Generation& generation,
+                       std::span<const Change> changes) {
+  ENSURE(!changes.empty());
+  History* history = allocate(blocks, static_cast<std::uint32_t>(changes.size()));
   history->generation_ = generation;
-  new (history->data()) Change{first};
-  history->count_ = 1;
+  history->count_ = history->capacity_;
+  std::uninitialized_copy(changes.begin(), changes.end(), history->data());
   return history;
 }
 

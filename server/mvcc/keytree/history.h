@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <vector>
 
 #include "common/id.h"
@@ -45,7 +46,12 @@ class History {
   History(const History&) = delete;
   History& operator=(const History&) = delete;
 
-  static History* make(Blocks& blocks, const Generation& generation, const Change& first);
+  // Requires: at least one change, in order.
+  static History* make(Blocks& blocks, const Generation& generation,
+                       std::span<const Change> changes);
+  static History* make(Blocks& blocks, const Generation& generation, const Change& first) {
+    return make(blocks, generation, {&first, 1});
+  }
   // Appends `change` and returns the history's new address. `history` is invalid afterwards.
   static History* append(Blocks& blocks, History* history, const Change& change);
   static void destroy(Blocks& blocks, History* history) noexcept;
@@ -57,10 +63,12 @@ class History {
   // Calls visit(change) for the `n` oldest ones, in order. Requires: n <= size().
   template <class Visit>
   void for_oldest(std::uint32_t n, Visit&& visit) const {
-    if (n == 0) return;
-    for (const History* part : parts()) {
+    const auto visit_part = [&](const History* part) {
       for (std::uint32_t i = 0; i < part->count_ && n > 0; ++i, --n) visit(part->data()[i]);
-    }
+    };
+    if (n == 0) return;
+    if (before_ == nullptr) return visit_part(this);  // saves the list's allocation
+    for (const History* part : parts()) visit_part(part);
   }
   // Calls visit(change) for those at or before `at`, the newest first, until it returns false.
   template <class Visit>

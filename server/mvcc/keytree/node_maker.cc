@@ -128,6 +128,10 @@ Node* NodeMaker::make(NodeKind kind, std::span<const Item> items) {
   return node;
 }
 
+std::string_view NodeMaker::separator(std::string_view left, std::string_view right) {
+  return right.substr(0, common_prefix(left, right) + 1);
+}
+
 std::size_t NodeMaker::bytes_with(const Node& node, std::string_view key) {
   // The prefix shrinks to the part that the key shares. Every tail grows by the difference, except
   // the addresses of long keys.
@@ -196,12 +200,9 @@ NodeMaker::Halves NodeMaker::split(NodeKind kind, Node* node, std::uint32_t at,
   items_.insert(items_.begin() + at, {key, nullptr, cell});
   const std::span<const Item> all = items_;
   const std::size_t cut = cut_point(all, at, least, key.starts_with(node->prefix()));
-  // A leaf's separator is only as long as it must be to tell the sides apart.
-  std::string_view separator = all[cut].key;
-  if (kind == NodeKind::leaf) {
-    separator = separator.substr(0, common_prefix(all[cut - 1].key, separator) + 1);
-  }
-  Halves halves{nullptr, nullptr, std::string{separator}};
+  const std::string_view first = all[cut].key;
+  Halves halves{nullptr, nullptr,
+                std::string{kind == NodeKind::leaf ? separator(all[cut - 1].key, first) : first}};
   halves.left = make(kind, all.first(cut));
   halves.right = make(kind, all.subspan(cut));
   give_block(node);

@@ -34,6 +34,8 @@ class NodeMaker {
 
   // Requires: at least one item, in order.
   [[nodiscard]] Node* make(NodeKind kind, std::span<const Item> items);
+  // The shortest beginning of `right` that is above `left`. Requires: left < right.
+  [[nodiscard]] static std::string_view separator(std::string_view left, std::string_view right);
   // The block size after an insertion.
   [[nodiscard]] static std::size_t bytes_with(const Node& node, std::string_view key);
   // Requires: `key` belongs before key `at`; in an inner node `at` is not 0.

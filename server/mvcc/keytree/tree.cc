@@ -136,6 +136,30 @@ void Tree::insert(const Path& path, std::string_view key, const Entry& entry) {
   insert_at(path, path.levels() - 1, path.at(), key, entry.cell());
 }
 
+void Tree::append_leaf(std::span<const NodeMaker::Item> items) {
+  Node* leaf = maker_.make(NodeKind::leaf, items);
+  const Child child{leaf, live_in(NodeKind::leaf, *leaf, leaf->count())};
+  const Path path = seek_end();
+  ++nodes_;
+  add_live(path, static_cast<std::int64_t>(child.live));
+  if (root_ == nullptr) {
+    root_ = leaf;
+    levels_ = 1;
+    return;
+  }
+  std::string buffer;
+  const std::string_view separator =
+      NodeMaker::separator(path.leaf().key(path.at() - 1, buffer), items.front().key);
+  if (levels_ == 1) return grow_root(NodeKind::leaf, {root_, leaf, std::string{separator}});
+  // add_live() has counted the new keys for the leaf before.
+  const std::size_t parent = levels_ - 2;
+  const Path::Step& above = path.step(parent);
+  Child before = path.child(parent);
+  before.live -= child.live;
+  above.node->set_cell(above.at, before.cell());
+  insert_at(path, parent, above.at + 1, separator, child.cell());
+}
+
 void Tree::insert_at(const Path& path, std::size_t level, std::uint32_t at, std::string_view key,
                      const Cell& cell) {
   const NodeKind kind = kind_at(path, level);

@@ -73,6 +73,8 @@ class Tree {
 
   // Requires: `path` leads to where `key` is missing.
   void insert(const Path& path, std::string_view key, const Entry& entry);
+  // Adds a whole leaf at the end. Requires: its keys ascend, and follow all keys of the tree.
+  void append_leaf(std::span<const NodeMaker::Item> items);
   // Requires: `path` is exact.
   void update(const Path& path, const Entry& entry);
   // Like update(), for entry `i` of the path's leaf. Requires: is_live() does not change.

@@ -13,7 +13,7 @@ void prepare(Restored& restored) {
   }
   if (!restored.rows) return;
   restored.rows([&out](const mvcc::Row& row) {
-    out.rows.add(row);
+    out.index.restore(row);
     if (row.lease() != LeaseId{}) {
       out.leases.insert_or_assign(std::string{row.key()}, row.lease());
     } else if (!out.leases.empty()) {

@@ -4,14 +4,14 @@
 #include <map>
 #include <string>
 
-#include "server/mvcc/restored_rows.h"
+#include "server/mvcc/key_index.h"
 #include "server/replica/apply/restored.h"
 #include "server/v2/store/store.h"
 
 namespace quorate::replica {
 
 struct PreparedRows {
-  mvcc::RestoredRows rows;
+  mvcc::KeyIndex index;
   std::map<std::string, LeaseId> leases;  // the lease of each key that has one
   v2store::Store v2_store;
 };

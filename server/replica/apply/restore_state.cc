@@ -114,7 +114,7 @@ Result<std::optional<Revision>> StateMachine::restore_state(const Restored& rest
 }
 
 void StateMachine::take(PreparedRows& prepared) {
-  store_.restore(std::move(prepared.rows));
+  store_.restore(std::move(prepared.index));
   for (const auto& [key, lease] : prepared.leases) leases_.restore_key(lease, key);
 }
 

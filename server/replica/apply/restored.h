@@ -25,7 +25,7 @@ struct Restored {
   // rows.
   using TakeRow = std::function<void(const mvcc::Row&)>;
   std::function<void(const TakeRow&)> rows;
-  // Set by prepare(), and used instead of `rows`. restore_state() moves the content out. It is a
+  // If set, it is used instead of `rows`. restore_state() moves the content out. It is a
   // shared_ptr so that this struct can be copied.
   std::shared_ptr<PreparedRows> prepared;
   // Replaces the content of the given v2 store. An error means that the stored data is damaged.

@@ -21,7 +21,7 @@ StateMachine::StateMachine(Options options, auth::TokenProvider& tokens, const C
       leases_{1, lease::ExpiryOptions{.checkpoint_interval = options_.lease_checkpoint_interval,
                                       .ttl_min = options_.lease_ttl_min}},
       access_{tokens, options_.hash_password, leases_.lease_table()},
-      store_{options_.memory, leases_.attachments()} {}
+      store_{options_.cache_bytes_max, leases_.attachments()} {}
 
 StateMachine::Work::Work(const Command& work, Index entry, Waiting waits)
     : command{work}, index{entry}, waiting{waits} {

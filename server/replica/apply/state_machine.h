@@ -35,7 +35,7 @@ namespace quorate::replica {
 class StateMachine {
  public:
   struct Options {
-    mvcc::Store::Memory memory;
+    std::size_t cache_bytes_max = 0;
     std::int64_t lease_ttl_min = 0;
     std::chrono::seconds lease_checkpoint_interval{};
     std::size_t learners_max = 1;

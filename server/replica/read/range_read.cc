@@ -77,7 +77,7 @@ void RangeRead::fill() {
 }
 
 std::size_t RangeRead::slices_ahead() const {
-  return has_seen_rows_ ? kSlicesAhead : 1;
+  return row_bytes_ > 0 ? kSlicesAhead : 1;
 }
 
 void RangeRead::fetch_slice() {
@@ -93,13 +93,11 @@ void RangeRead::fetch_slice() {
   const std::size_t slice = first_slice_ + slices_.size();
   slices_.emplace_back();
   if (!needs_values && known.size() == numbers.size()) return arrived(slice, std::move(known));
-  context_.warmer.used();
-  const Rows rows{context_.store, context_.backend};
-  if (auto found = rows.find_in_memory(numbers, kBytesAtOnce)) {
-    arrived(slice, std::move(*found));
-  } else {
-    fetch_in_turn(slice, std::move(numbers));
+  if (numbers.size() * row_bytes_ <= kBytesAtOnce) {
+    auto found = Rows{context_.store, context_.backend}.find_in_memory(numbers, kBytesAtOnce);
+    if (found) return arrived(slice, std::move(*found));
   }
+  fetch_in_turn(slice, std::move(numbers));
 }
 
 void RangeRead::fetch_in_turn(std::size_t slice, std::vector<RowNumber> numbers) {
@@ -108,13 +106,11 @@ void RangeRead::fetch_in_turn(std::size_t slice, std::vector<RowNumber> numbers)
     if (self->consumer_ == nullptr || !self->consumer_->has_capacity())
       return self->context_.gate.leave();
     const Rows rows{self->context_.store, self->context_.backend};
-    const std::size_t looked_up =
-        rows.fetch(numbers, [self, slice](Result<std::vector<mvcc::RowPtr>> read) {
-          self->arrived(slice, std::move(read));
-          // Admit the next read in another turn, because rows from memory arrive at once.
-          self->context_.tasks.later([&gate = self->context_.gate] { gate.leave(); });
-        });
-    self->context_.warmer.looked_up(looked_up, self->context_.store_bytes);
+    rows.fetch(numbers, [self, slice](Result<std::vector<mvcc::RowPtr>> read) {
+      self->arrived(slice, std::move(read));
+      // Admit the next read in another turn, because rows from memory arrive at once.
+      self->context_.tasks.later([&gate = self->context_.gate] { gate.leave(); });
+    });
   });
 }
 
@@ -122,9 +118,8 @@ void RangeRead::learn_row_size(std::span<const mvcc::RowPtr> rows) {
   if (rows.empty()) return;
   std::size_t bytes = 0;
   for (const auto& row : rows) bytes += row->footprint();
-  keys_per_slice_ =
-      std::clamp(kBytesPerRangeSlice / (bytes / rows.size()), kKeysOfFirstSlice, kKeysPerSlice);
-  has_seen_rows_ = true;
+  row_bytes_ = bytes / rows.size();
+  keys_per_slice_ = std::clamp(kBytesPerRangeSlice / row_bytes_, kKeysOfFirstSlice, kKeysPerSlice);
 }
 
 void RangeRead::arrived(std::size_t slice, Result<std::vector<mvcc::RowPtr>> rows) {

@@ -12,7 +12,6 @@
 #include "server/replica/ports.h"
 #include "server/replica/read/read_gate.h"
 #include "server/replica/read/read_pins.h"
-#include "server/replica/read/row_warmer.h"
 
 namespace quorate::replica {
 
@@ -45,8 +44,6 @@ struct ReadContext {
   BackendPort& backend;
   TaskPort& tasks;
   ReadGate& gate;
-  RowWarmer& warmer;
-  std::int64_t store_bytes;  // the backend's used bytes when the read was made
 };
 
 // Thread: main. The read keeps itself alive while it waits for the backend or the event loop. The
@@ -86,10 +83,10 @@ class RangeRead : public std::enable_shared_from_this<RangeRead> {
   RangeConsumer* consumer_;  // null: cancelled or done
   ReadPin pin_;
   std::unique_ptr<mvcc::RangeScan> scan_;
-  std::deque<Slice> slices_;     // fetched or being fetched
-  std::size_t first_slice_ = 0;  // number of slices_.front()
-  std::size_t keys_per_slice_;   // adjusted to the size of the rows seen
-  bool has_seen_rows_ = false;
+  std::deque<Slice> slices_;       // fetched or being fetched
+  std::size_t first_slice_ = 0;    // number of slices_.front()
+  std::size_t keys_per_slice_;     // adjusted to the size of the rows seen
+  std::size_t row_bytes_ = 0;      // the average in the last slice; 0 before the first
   std::vector<mvcc::RowPtr> all_;  // collects the rows if is_arranged()
   std::int64_t delivered_ = 0;
   bool is_scanned_ = false;

@@ -1,11 +1,11 @@
 #include "server/replica/read/reads.h"
 
+#include <optional>
 #include <utility>
 
 #include "common/ensure.h"
 #include "server/replica/consensus.h"
 #include "server/replica/errors.h"
-#include "server/replica/storage/backend_flusher.h"
 
 namespace quorate::replica {
 
@@ -16,14 +16,12 @@ void hold(std::vector<mvcc::RowPtr> rows, mvcc::HeldRows& held) {
   }
 }
 
-Reads::Reads(const Core& core, const Ports& ports, Parts parts)
+Reads::Reads(const Core& core, const Ports& ports)
     : core_{core},
-      parts_{parts},
       store_{core.state.store()},
       backend_{ports.backend},
       tasks_{ports.tasks},
       index_queue_{core.config.read_retry_ticks, core.config.request_timeout_ticks},
-      warmer_{store_, pins_, ports, core.config.looked_up_min},
       rows_{store_, ports.backend} {}
 
 void Reads::confirm(ReadWaiter waiter) {
@@ -34,7 +32,6 @@ void Reads::confirm(ReadWaiter waiter) {
 
 void Reads::tick() {
   index_queue_.tick(timed_out());
-  warmer_.tick();
 }
 
 void Reads::end_turn() {
@@ -47,13 +44,12 @@ void Reads::end_turn() {
 std::shared_ptr<RangeRead> Reads::make_range_read(RangeQuery query, RangeConsumer& consumer) {
   core_.thread.check();
   ++core_.state.counters().ranges;
-  return std::make_shared<RangeRead>(context(parts_.flusher.size().used_bytes), std::move(query),
-                                     consumer);
+  return std::make_shared<RangeRead>(context(), std::move(query), consumer);
 }
 
 std::shared_ptr<HistoryRead> Reads::make_history_read(RowNumber after, HistoryConsumer& consumer) {
   core_.thread.check();
-  return std::make_shared<HistoryRead>(context(parts_.flusher.size().used_bytes), after, consumer);
+  return std::make_shared<HistoryRead>(context(), after, consumer);
 }
 
 void Reads::fetch_rows(const std::vector<RowNumber>& rows, Rows::Done done) {
@@ -69,9 +65,10 @@ void Reads::read_txn(const mvcc::TxnOp& op, TxnRead done) {
 }
 
 void Reads::read_txn(const mvcc::TxnOp& op, std::unique_ptr<mvcc::HeldRows> held, TxnRead done) {
-  const mvcc::Store::Loan loan{store_, *held};
+  std::optional<mvcc::Store::Loan> loan{std::in_place, store_, *held};
   const auto needed = store_.needed_rows(op);
   if (!needed.empty()) {
+    loan.reset();
     // The state may change during the fetch, so check again afterwards which rows are needed.
     fetch_rows(needed, [this, &op, held = std::move(held),
                         done = std::move(done)](Result<std::vector<mvcc::RowPtr>> rows) mutable {

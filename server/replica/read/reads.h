@@ -12,15 +12,10 @@
 
 namespace quorate::replica {
 
-class BackendFlusher;
-
 // Thread: main. This object must outlive the reads that it makes.
 class Reads {
  public:
-  struct Parts {
-    const BackendFlusher& flusher;
-  };
-  Reads(const Core& core, const Ports& ports, Parts parts);
+  Reads(const Core& core, const Ports& ports);
 
   // ---- Requests
 
@@ -43,10 +38,7 @@ class Reads {
   void tick();
   // Asks Raft for a read index if reads wait for one.
   void end_turn();
-  // `store_bytes`: the backend's used bytes.
-  [[nodiscard]] ReadContext context(std::int64_t store_bytes) {
-    return {store_, pins_, backend_, tasks_, gate_, warmer_, store_bytes};
-  }
+  [[nodiscard]] ReadContext context() { return {store_, pins_, backend_, tasks_, gate_}; }
   [[nodiscard]] ReadIndexQueue& index_queue() { return index_queue_; }
   [[nodiscard]] ReadPins& pins() { return pins_; }
   [[nodiscard]] Rows& rows() { return rows_; }
@@ -58,14 +50,12 @@ class Reads {
   void read_txn(const mvcc::TxnOp& op, std::unique_ptr<mvcc::HeldRows> held, TxnRead done);
 
   Core core_;
-  Parts parts_;
   mvcc::Store& store_;
   BackendPort& backend_;
   TaskPort& tasks_;
   ReadIndexQueue index_queue_;
   ReadPins pins_;
   ReadGate gate_{kColdReadsMax};
-  RowWarmer warmer_;
   Rows rows_;
 };
 

@@ -5,65 +5,64 @@
 namespace quorate::replica {
 namespace {
 
-// Rows found so far; the cold ones are filled in when they arrive.
-struct Partial {
-  std::vector<mvcc::RowPtr> rows;
-  std::vector<std::size_t> gaps;  // positions of the cold ones
-  Rows::Done done;
-};
+// One fetch copies at most this much on the main thread, which takes a few milliseconds if the rows
+// are short. The reader threads read the rest.
+constexpr std::size_t kCopiedBytesMax = std::size_t{2} << 20;
+constexpr std::size_t kCopiedRowsMax = 2000;
 
 }  // namespace
 
-mvcc::RowPtr Rows::find(RowNumber number) const {
-  if (const mvcc::RowPtr* row = store_.cache().find(number)) return *row;
-  const mvcc::RowPtr* row = store_.current().find(number);
-  return row == nullptr ? mvcc::RowPtr{} : *row;
-}
-
-std::optional<std::vector<mvcc::RowPtr>> Rows::find_in_memory(const std::vector<RowNumber>& numbers,
-                                                              std::size_t bytes_max) const {
-  if (auto rows = store_.current().find(numbers, bytes_max)) return rows;
-  std::vector<mvcc::RowPtr> rows;
-  rows.reserve(numbers.size());
-  std::size_t bytes = 0;
-  for (const RowNumber number : numbers) {
-    rows.push_back(find(number));
-    if (!rows.back()) return std::nullopt;
-    bytes += rows.back()->footprint();
-    if (bytes > bytes_max) return std::nullopt;
+std::vector<mvcc::RowPtr> Rows::find(std::span<const RowNumber> numbers,
+                                     std::size_t copied_bytes_max) const {
+  std::vector<mvcc::RowPtr> rows(numbers.size());
+  std::size_t missing = 0;
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    if (const mvcc::RowPtr* row = store_.cache().find(numbers[i])) {
+      rows[i] = *row;
+    } else {
+      ++missing;
+    }
+  }
+  if (missing > 0 && missing <= kCopiedRowsMax) {
+    backend_.read_resident(numbers, rows, copied_bytes_max);
+    for (const mvcc::RowPtr& row : rows) {
+      if (row) store_.cache().was_read(row);
+    }
   }
   return rows;
 }
 
-std::size_t Rows::fetch(const std::vector<RowNumber>& numbers, Done done) const {
-  Partial partial;
-  partial.rows.reserve(numbers.size());
-  std::vector<RowNumber> cold;
+std::optional<std::vector<mvcc::RowPtr>> Rows::find_in_memory(const std::vector<RowNumber>& numbers,
+                                                              std::size_t bytes_max) const {
+  std::vector<mvcc::RowPtr> rows = find(numbers, bytes_max);
+  std::size_t bytes = 0;
+  for (const mvcc::RowPtr& row : rows) {
+    if (!row) return std::nullopt;
+    bytes += row->footprint();
+  }
+  if (bytes > bytes_max) return std::nullopt;
+  return rows;
+}
+
+void Rows::fetch(const std::vector<RowNumber>& numbers, Done done) const {
+  std::vector<mvcc::RowPtr> rows = find(numbers, kCopiedBytesMax);
+  std::vector<RowNumber> missing;
   for (std::size_t i = 0; i < numbers.size(); ++i) {
-    partial.rows.push_back(find(numbers[i]));
-    if (partial.rows.back()) continue;
-    partial.gaps.push_back(i);
-    cold.push_back(numbers[i]);
+    if (!rows[i]) missing.push_back(numbers[i]);
   }
-  const std::size_t looked_up = cold.size();
-  if (looked_up == 0) {
-    done(std::move(partial.rows));
-    return 0;
-  }
-  partial.done = std::move(done);
-  using Read = mvcc::RowCache::Read;
-  const Read how = looked_up <= 16 ? Read::alone : Read::in_list;
+  if (missing.empty()) return done(std::move(rows));
   // This object may be destroyed before the callback runs, but the cache is not.
-  backend_.read(std::move(cold), [&cache = store_.cache(), how, partial = std::move(partial)](
-                                     Result<std::vector<mvcc::RowPtr>> read) mutable {
-    if (!read) return partial.done(read.error());
-    for (std::size_t i = 0; i < partial.gaps.size(); ++i) {
-      cache.add_cold((*read)[i], how);
-      partial.rows[partial.gaps[i]] = std::move((*read)[i]);
-    }
-    partial.done(std::move(partial.rows));
-  });
-  return looked_up;
+  backend_.read(std::move(missing),
+                [&cache = store_.cache(), rows = std::move(rows),
+                 done = std::move(done)](Result<std::vector<mvcc::RowPtr>> read) mutable {
+                  if (!read) return done(read.error());
+                  for (const mvcc::RowPtr& row : *read) cache.was_read(row);
+                  auto next = read->begin();
+                  for (mvcc::RowPtr& row : rows) {
+                    if (!row) row = std::move(*next++);
+                  }
+                  done(std::move(rows));
+                });
 }
 
 }  // namespace quorate::replica

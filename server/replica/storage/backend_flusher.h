@@ -26,6 +26,7 @@ class BackendFlusher {
   void compact(Revision at, Revision before) { compaction_.start(at, before); }
   void resume_compaction(Revision at) { compaction_.resume(at); }
   [[nodiscard]] bool is_compacting() const { return compaction_.is_running(); }
+  [[nodiscard]] bool is_dropping_rows() const { return compaction_.is_dropping(); }
   // Calls back when everything compacted so far is gone from the backend.
   void when_compacted(Callback<void()> done) { compaction_waiters_.push_back(std::move(done)); }
 

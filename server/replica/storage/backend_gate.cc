@@ -1,11 +1,25 @@
 #include "server/replica/storage/backend_gate.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/ensure.h"
 #include "server/replica/errors.h"
 
 namespace quorate::replica {
+namespace {
+
+constexpr std::size_t kCopiedBytesPerTurn = std::size_t{16} << 20;
+// Finding a row takes about as long as copying this many bytes.
+constexpr std::size_t kBytesPerLookup = 1024;
+
+std::size_t cost_of_copies(std::span<const mvcc::RowPtr> rows) {
+  std::size_t bytes = 0;
+  for (const mvcc::RowPtr& row : rows) bytes += row ? kBytesPerLookup + row->footprint() : 0;
+  return bytes;
+}
+
+}  // namespace
 
 void BackendGate::close(Callback<void()> idle) {
   ENSURE(!is_closed_);
@@ -44,6 +58,14 @@ void BackendGate::pass(Done done, Start start) {
 
 void BackendGate::read(std::vector<RowNumber> rows, RowsRead done) {
   pass(std::move(done), [&](RowsRead ended) { backend_.read(std::move(rows), std::move(ended)); });
+}
+
+void BackendGate::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                                std::size_t bytes_max) {
+  if (is_closed_ || copied_bytes_ >= kCopiedBytesPerTurn) return;
+  const std::size_t before = cost_of_copies(rows);
+  backend_.read_resident(numbers, rows, bytes_max);
+  copied_bytes_ += std::max(cost_of_copies(rows), before) - before;
 }
 
 void BackendGate::scan(const HistoryPart& part, RowsRead done) {

@@ -16,10 +16,14 @@ class BackendGate final : public BackendPort {
   // Requires: nothing is written or dropped until open().
   void close(Callback<void()> idle);
   void open();
+  // In each turn, read_resident() may take only some milliseconds. Then it finds nothing more.
+  void end_turn() { copied_bytes_ = 0; }
 
   void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) override;
   void read(std::vector<RowNumber> rows, RowsRead done) override;
+  void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                     std::size_t bytes_max) override;
   void scan(const HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 
@@ -31,7 +35,8 @@ class BackendGate final : public BackendPort {
   BackendPort& backend_;
   TaskPort& tasks_;
   bool is_closed_ = false;
-  std::size_t reads_ = 0;  // under way
+  std::size_t copied_bytes_ = 0;  // in this turn
+  std::size_t reads_ = 0;         // under way
   Callback<void()> idle_;
 };
 

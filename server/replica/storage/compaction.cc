@@ -54,6 +54,7 @@ void Compaction::begin_next() {
 void Compaction::wait_or_walk() {
   if (!is_waiting_ || !pins_.is_clear_before(epoch_)) return;
   is_waiting_ = false;
+  is_dropping_ = true;
   walk();
 }
 
@@ -70,6 +71,7 @@ void Compaction::walk() {
   drop_(std::exchange(dropped_, {}), [this, walked] {
     counters_.backend_compactions.add(clock_.now() - walked);
     counters_.compactions.add(clock_.now() - begun_);
+    is_dropping_ = false;
     finished_(current_->at);
     begin_next();
   });

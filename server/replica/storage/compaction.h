@@ -37,6 +37,8 @@ class Compaction {
   // are gone already.
   void resume(Revision at);
   [[nodiscard]] bool is_running() const { return current_.has_value(); }
+  // True while the backend may hold rows that the index has dropped.
+  [[nodiscard]] bool is_dropping() const { return is_dropping_; }
   [[nodiscard]] bool has_next() const { return next_.has_value(); }
 
  private:
@@ -63,7 +65,8 @@ class Compaction {
   std::optional<Task> next_;
   std::uint64_t epoch_ = 0;  // reads of earlier epochs may still need the rows to drop
   bool is_waiting_ = false;  // for those reads
-  std::string from_;         // the next key to visit
+  bool is_dropping_ = false;
+  std::string from_;  // the next key to visit
   mvcc::RowSet dropped_;
 };
 

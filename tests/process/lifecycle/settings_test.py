@@ -1,7 +1,6 @@
 #!/usr/bin/python3 -B
 """The effects of settings. tests/config/effects.txt says which test shows which setting."""
 
-import base64
 import contextlib
 import glob
 import http.client
@@ -109,26 +108,8 @@ class Storage(MemberCase):
             member.put("key", "written")
             wait_for("the backend has the key", lambda: member.sqlite("SELECT key FROM latest"))
             member.sqlite("PRAGMA busy_timeout = 60000; UPDATE revisions SET value = 'edited'")
+            member.put("other", "")  # the mapped file gets the edit with the next checkpoint
             wait_for(f"the value is {expected}", lambda: member.get("key") == expected)
-
-    def test_lists_come_from_memory_unless_their_cache_is_off(self):
-        def is_from_memory(member, value):
-            member.sqlite(f"PRAGMA busy_timeout = 60000; UPDATE revisions SET value = '{value}'")
-            found = member.ask("kv/range", {"key": text("k"), "range_end": text("l")})["kvs"]
-            return base64.b64decode(found[0]["value"]).decode() != value
-
-        def filled(name, flag):
-            member = self.single("--value-cache-bytes=0", "--max-txn-ops=500", flag, name=name)
-            member.ask("kv/txn", {"success": [{"request_put": {"key": text(f"k{n}")}}
-                                              for n in range(500)]})
-            stop(member)
-            member.start()
-            return member
-
-        cached, uncached = filled("a", "--list-cache-bytes=9000000"), filled(
-            "b", "--list-cache-bytes=0")
-        rounds = next(n for n in range(1000) if is_from_memory(cached, f"v{n}"))
-        self.assertFalse(any(is_from_memory(uncached, f"v{n}") for n in range(rounds + 2)))
 
     def test_history_is_compacted_by_time_only_in_the_periodic_mode(self):
         counted = self.single("--auto-compaction-mode=revision", "--auto-compaction-retention=1s")

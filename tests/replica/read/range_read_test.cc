@@ -246,92 +246,19 @@ TEST_CASE("a read that waits for its turn and is cancelled takes no turn") {
   check_ascending(consumers[17], 40);
 }
 
-namespace {
-
-// Reads all keys until all their rows are in memory.
-void warm(RangeFixture& f) {
-  for (int i = 0; i < 3 && !f.member.replica->store().current().is_whole(); ++i) {
-    Consumer consumer;
-    const auto read = f.begin(everything(), consumer);
-    f.member.run();
-  }
-  REQUIRE(f.member.replica->store().current().is_whole());
-}
-
-// Reads all keys without the backend. Returns "key=value@revision" for each.
-std::vector<std::string> read_without_file(RangeFixture& f) {
+TEST_CASE("rows in the page cache come at once, and a reader thread gets only the others") {
+  RangeFixture f{10};
   Consumer consumer;
-  const auto read = f.begin(everything(), consumer);
-  while (!f.member.tasks.waiting.empty()) f.member.tasks.run_one();
-  CHECK(f.member.backend.reads.empty());
-  CHECK(!consumer.end.empty());
-  return consumer.values;
-}
+  f.member.backend.last_resident = RowNumber{10};
+  const auto at_once = f.begin(everything(), consumer);
+  check_ascending(consumer, 10);
+  CHECK(consumer.end == "10");
 
-}  // namespace
-
-TEST_CASE("once lists have looked up many rows, all are in memory, and stay up to date") {
-  RangeFixture f{3000};
-  warm(f);
-  CHECK(read_without_file(f).size() == 3000);
-  (void)f.member.put(RangeFixture::key(1), "changed");
-  (void)f.member.remove(RangeFixture::key(2));
-  (void)f.member.put("new", "v");
+  Consumer second;
+  f.member.backend.last_resident = RowNumber{8};
+  const auto later = f.begin(everything(), second);
+  REQUIRE(f.member.backend.reads.size() == 1);
+  CHECK(f.member.backend.reads[0].numbers == std::vector{RowNumber{9}, RowNumber{10}});
   f.member.run();
-  const auto values = read_without_file(f);
-  REQUIRE(values.size() == 3000);
-  CHECK(values[0] == "00000=v@2");
-  CHECK(values[1] == "00001=changed@3002");
-  CHECK(values[2] == "00003=v@5");
-  CHECK(values.back() == "new=v@3004");
-}
-
-TEST_CASE("keys that change while all rows are brought into memory are not brought as they were") {
-  RangeFixture f{3000};
-  Consumer consumer;
-  const auto read = f.begin(everything(), consumer);
-  const mvcc::CurrentRows& current = f.member.replica->store().current();
-  while (current.is_off())
-    f.member.backend.reads.empty() ? f.member.tasks.run_one() : f.member.backend.read_one();
-  // The load has already visited keys 1 and 2, but not yet 2998 and 2999.
-  for (const int key : {1, 2999}) (void)f.member.put(RangeFixture::key(key), "changed");
-  for (const int key : {2, 2998}) (void)f.member.remove(RangeFixture::key(key));
-  f.member.run();
-  REQUIRE(current.is_whole());
-  CHECK(current.find(RowNumber{2}) == nullptr);
-  CHECK(current.find(RowNumber{3}) == nullptr);
-  CHECK(current.find(RowNumber{2999}) == nullptr);
-  CHECK(current.find(RowNumber{3000}) == nullptr);
-  CHECK(read_without_file(f).size() == 2998);
-}
-
-TEST_CASE("rows that no list reads for ten minutes leave the memory, some at a time") {
-  RangeFixture f{30'000};
-  warm(f);
-  const mvcc::CurrentRows& current = f.member.replica->store().current();
-  f.member.tick(5000);
-  CHECK(read_without_file(f).size() == 30'000);  // and the ten minutes begin anew
-  f.member.tick(5999);
-  CHECK(current.is_whole());
-  f.member.tick();
-  CHECK(current.is_off());
-  CHECK(!current.has_released());
-  f.member.tick(10);
-  CHECK(current.has_released());
-  warm(f);
-}
-
-TEST_CASE("rows that take more memory than they may are looked up in the file") {
-  auto options = RangeFixture::options();
-  options.config.current_bytes_max = 500'000;
-  RangeFixture f{2000, options};
-  warm(f);
-  for (int i = 0; i < 100; ++i) (void)f.member.put(RangeFixture::key(i), std::string(5000, 'v'));
-  f.member.run();
-  CHECK(f.member.replica->store().current().is_off());
-  Consumer consumer;
-  const auto read = f.begin(everything(), consumer);
-  CHECK(!f.member.backend.reads.empty());
-  f.member.run();
-  check_ascending(consumer, 2000);
+  check_ascending(second, 10);
 }

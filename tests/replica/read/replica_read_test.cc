@@ -169,7 +169,7 @@ TEST_CASE("a read that asked the old leader is confirmed by the new one") {
 TEST_CASE("a transaction compares more rows than memory may hold") {
   constexpr int kRows = 8;
   HandMember::Options options = HandMember{}.options;
-  options.config.cache_bytes_max = 10'000;  // half is for rows that were read: four rows
+  options.config.cache_bytes_max = 5'000;  // four rows
   HandMember member{options};
   member.run();
   const std::string value(1000, 'v');
@@ -183,11 +183,14 @@ TEST_CASE("a transaction compares more rows than memory may hold") {
     compare->set_value(value);
   }
   member.run();
-  // Some rows are cached already, and reading the others would evict them.
-  std::vector<RowNumber> first;
-  for (int i = 1; i <= kRows / 2; ++i) first.emplace_back(i);
-  member.replica->reads().fetch_rows(first, [](const Result<std::vector<mvcc::RowPtr>>&) {});
-  member.run();
+  SUBCASE("and writes, with all rows in the page cache") {
+    member.backend.last_resident = RowNumber{kRows};
+    txn.add_success()->mutable_request_put()->set_key("done");
+    const auto response = member.txn(txn);
+    member.run();
+    REQUIRE(response->is_there());
+    CHECK(member.read_all().find("done=") != std::string::npos);
+  }
   SUBCASE("and writes") {
     auto* put = txn.add_success()->mutable_request_put();
     put->set_key("done");

@@ -96,6 +96,20 @@ void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
       [this, rows = std::move(rows)] { return storage_->read(rows); }, std::move(done));
 }
 
+void Backend::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+                            std::size_t bytes_max) {
+  claim(!loaded_, "nothing is read while a snapshot is loaded");
+  // Often all pages are in memory, often none.
+  const auto quarters = rng_.below(5);
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    if (rows[i] || !rng_.chance(quarters, 4)) continue;
+    mvcc::RowPtr row = storage_->read({numbers[i]}).front();
+    if (row->footprint() > bytes_max) return;
+    bytes_max -= row->footprint();
+    rows[i] = std::move(row);
+  }
+}
+
 void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
   begin_read<std::vector<mvcc::RowPtr>>([this, part] { return storage_->scan(part); },
                                         std::move(done));

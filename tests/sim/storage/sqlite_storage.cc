@@ -15,6 +15,7 @@
 #include "server/datadir/data_dir.h"
 #include "server/datadir/snapshot/snapshot_loader.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
+#include "server/mvcc/key_value.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "tests/common/temp_dir.h"
 #include "tests/sim/failure.h"
@@ -24,6 +25,9 @@ namespace quorate::sim {
 namespace {
 
 namespace fs = std::filesystem;
+
+// So little that the mapped file changes many times in a run.
+constexpr std::size_t kCheckpointBytes = 100 << 10;
 
 class WaitingExecutor final : public Executor {
  public:
@@ -68,6 +72,12 @@ Value value_of(Result<Value> result) {
   return std::move(*result);
 }
 
+std::string encoded(const mvcc::Row& row) {
+  std::string bytes;
+  mvcc::append_key_value(1, row, mvcc::Values::with, bytes);
+  return bytes;
+}
+
 class SqliteStorage final : public Storage {
  public:
   SqliteStorage() { fs::create_directories(layout_.member); }
@@ -77,7 +87,10 @@ class SqliteStorage final : public Storage {
     const bool has_received = fs::exists(received);
     if (has_received) backend::replace_backend(received, layout_.backend);
     datadir::remove_all_received(layout_);
-    backend_.emplace(backend::Options{.path = layout_.backend, .syncs = false}, executor_, Log{});
+    backend_.emplace(
+        backend::Options{
+            .path = layout_.backend, .syncs = false, .checkpoint_bytes = kCheckpointBytes},
+        executor_, Log{});
     loader_.emplace(layout_, *backend_, executor_);
     mirror(backend_->load());
     if (has_received) checkpoint();
@@ -118,8 +131,16 @@ class SqliteStorage final : public Storage {
         [&](auto done) { backend_->drop(std::move(set), done); });
   }
 
-  std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& rows) override {
-    return value_of(executor_.await<Rows>([&](auto done) { backend_->read(rows, done); }));
+  // Which rows the mapped file serves depends on the backend's threads, but the result does not.
+  std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& numbers) override {
+    std::vector<mvcc::RowPtr> mapped(numbers.size());
+    backend_->read_resident(numbers, mapped, std::numeric_limits<std::int32_t>::max());
+    auto rows = value_of(executor_.await<Rows>([&](auto done) { backend_->read(numbers, done); }));
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      claim(!mapped[i] || encoded(*mapped[i]) == encoded(*rows[i]),
+            "the mapped file has the same rows as SQLite");
+    }
+    return rows;
   }
   std::vector<mvcc::RowPtr> scan(const replica::HistoryPart& part) override {
     return value_of(executor_.await<Rows>([&](auto done) { backend_->scan(part, done); }));

@@ -74,7 +74,7 @@ void SlicedRead::later(Callback<void()> step) {
 void SlicedRead::fetch(std::vector<RowNumber> rows,
                        Callback<void(std::span<const mvcc::RowPtr>)> step) {
   replica::Replica& replica = services_.replica;
-  replica::ReadGate& gate = replica.reads().context(0).gate;
+  replica::ReadGate& gate = replica.reads().context().gate;
   auto arrived = [self = shared_from_this(), &replica, &gate,
                   step = std::move(step)](Result<std::vector<mvcc::RowPtr>> read) mutable {
     // Admit the next read in another turn, because rows from memory arrive at once.

@@ -1,4 +1,4 @@
-#include "server/backend/value_sizes.h"
+#include "server/backend/read/value_sizes.h"
 
 #include "server/backend/sqlite.h"
 

@@ -1,4 +1,4 @@
-#include "server/backend/row_pipe.h"
+#include "server/backend/read/row_pipe.h"
 
 #include <algorithm>
 #include <array>

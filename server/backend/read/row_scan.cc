@@ -1,4 +1,4 @@
-#include "server/backend/row_scan.h"
+#include "server/backend/read/row_scan.h"
 
 #include <new>
 #include <string>

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace quorate::boltfile {
+namespace quorate::bus_guard {
 
 // Guards the range on all threads until unguard(). Does nothing if too many ranges are guarded.
 void guard(const void* address, std::size_t size);
@@ -15,4 +15,4 @@ void unguard(const void* address);
 // The number of pages that this process has read as zeros so far. A disk's read error counts too.
 [[nodiscard]] std::uint64_t failed_reads();
 
-}  // namespace quorate::boltfile
+}  // namespace quorate::bus_guard

@@ -1,4 +1,4 @@
-#include "common/boltfile/bus_guard.h"
+#include "common/sys/bus_guard.h"
 
 #include <array>
 #include <atomic>
@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-namespace quorate::boltfile {
+namespace quorate::bus_guard {
 namespace {
 
 struct Range {
@@ -77,4 +77,4 @@ void unguard(const void* address) {
   }
 }
 
-}  // namespace quorate::boltfile
+}  // namespace quorate::bus_guard

@@ -1,0 +1,51 @@
+// Keeps the backend's main file unchanged between two checkpoints, and lends it to MappedRows.
+//
+// Commits go to the write-ahead file, so after a complete checkpoint the main file holds one
+// committed state until the next checkpoint. Rows never change, so that state serves every row that
+// it has. An open read transaction keeps other processes, such as an sqlite3 shell, from making a
+// checkpoint: SQLite copies no page that a reader's state lacks (https://sqlite.org/wal.html,
+// "Concurrency"). The transaction does not keep the write-ahead file from being restarted, because
+// it needs none of its pages.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "server/backend/kept_file.h"
+#include "server/backend/mapped/mapped_rows.h"
+#include "server/backend/sqlite.h"
+
+namespace quorate::backend {
+
+// Thread: the writer thread. Failures throw SqliteError.
+class FrozenFile {
+ public:
+  // The arguments must outlive this object. `writer` is the file's only writing connection.
+  FrozenFile(Database& writer, const KeptFile& file, MappedRows& rows)
+      : writer_{writer}, file_{file}, rows_{rows} {}
+  ~FrozenFile() { thaw(); }
+  FrozenFile(const FrozenFile&) = delete;
+  FrozenFile& operator=(const FrozenFile&) = delete;
+
+  // Call after a complete checkpoint. Does nothing if the file cannot be read or mapped: the reader
+  // threads then serve all rows, and report any damage.
+  void freeze();
+  // Call before a checkpoint.
+  void thaw();
+  // Also closes the connection, so that the writer can lock out all others.
+  void close();
+
+  [[nodiscard]] bool is_frozen() const { return reading_ && map_ && map_->is_sound(); }
+
+ private:
+  [[nodiscard]] std::optional<RowTree> begin_reading();
+
+  Database& writer_;
+  const KeptFile& file_;
+  MappedRows& rows_;
+  std::optional<FileMap> map_;
+  std::optional<Database> reader_;
+  std::optional<Transaction> reading_;
+};
+
+}  // namespace quorate::backend

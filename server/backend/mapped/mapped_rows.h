@@ -1,0 +1,49 @@
+// Lets the main thread read rows straight from the kernel's page cache, through a map of the
+// backend's main file. The writer lends the file while it is frozen (frozen_file.h).
+#pragma once
+
+#include <mutex>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "server/backend/mapped/file_map.h"
+#include "server/backend/mapped/row_finder.h"
+
+namespace quorate::backend {
+
+// Pages of the backend's file that are only on the disk.
+struct MissedPages {
+  int descriptor = -1;
+  std::size_t page_bytes = 0;
+  std::vector<std::size_t> offsets{};
+
+  // Has the disk deliver all at once; SQLite would wait for one after the other. Thread: any that
+  // may block. Requires: the file was not replaced since the pages were missed.
+  void request() const;
+};
+
+class MappedRows {
+ public:
+  // See BackendPort::read_resident(). Thread: main. It never waits for the writer, and for the disk
+  // only if the kernel has just evicted a page (file_map.h).
+  void read(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+            std::size_t bytes_max);
+  // Those of the last read(). Thread: main.
+  [[nodiscard]] MissedPages take_missed() { return std::exchange(missed_, {}); }
+
+  // Thread, for these two: the writer. Until withdraw() has returned, the file must not change, and
+  // the writer must not change the map. Requires: `tree` lies in `map`.
+  void lend(int descriptor, FileMap& map, const RowTree& tree);
+  void withdraw();
+
+ private:
+  std::mutex mutex_;  // guards the loan, and is held during a read
+  int descriptor_ = -1;
+  FileMap* map_ = nullptr;
+  RowTree tree_;
+
+  MissedPages missed_;
+};
+
+}  // namespace quorate::backend

@@ -1,0 +1,191 @@
+// The index as bytes: its leaves in order. All numbers are protobuf's varints.
+//
+//   leaf     keys | size of the prefix | prefix | key...
+//   key      size of the rest | rest | changes | once or history
+//   once     revision | row                                   if changes is 0
+//   history  create revision | version | change...
+//   change   revision | 2 * row + 1 if it is a tombstone      both as steps from the change before
+#include <algorithm>
+
+#include "common/wire.h"
+#include "server/mvcc/key_index.h"
+#include "server/mvcc/key_index_state.h"
+
+namespace quorate::mvcc {
+
+using keytree::Change;
+using keytree::Entry;
+using keytree::History;
+using keytree::Node;
+using keytree::NodeMaker;
+
+namespace {
+
+constexpr std::size_t kSavedChunkBytes = std::size_t{1} << 20;
+// More than any leaf has, and less than the offsets in a node can express.
+constexpr std::size_t kLoadedLeafBytesMax = 24 << 10;
+constexpr std::int64_t kLoadedNumberMax = Entry::kRowMax - 1;
+
+void append_count(std::int64_t number, std::string& out) {
+  wire::append_varint(static_cast<std::uint64_t>(number), out);
+}
+
+void append_text(std::string_view text, std::string& out) {
+  wire::append_varint(text.size(), out);
+  out += text;
+}
+
+void append_entry(const Entry& entry, std::string& out) {
+  if (!entry.has_history()) {
+    append_count(0, out);
+    append_count(entry.revision().value(), out);
+    return append_count(entry.row().value(), out);
+  }
+  const History& history = *entry.history();
+  append_count(history.size(), out);
+  append_count(history.generation().create_revision.value(), out);
+  append_count(history.generation().version, out);
+  Change before{Revision{}, RowNumber{}, RowKind::put};
+  history.for_oldest(history.size(), [&](const Change& change) {
+    append_count(change.main().value() - before.main().value(), out);
+    append_count(2 * (change.row().value() - before.row().value()) + change.is_tombstone(), out);
+    before = change;
+  });
+}
+
+void append_leaf(const Node& leaf, std::string& out) {
+  for (std::uint32_t i = 0; i < leaf.count(); ++i) {
+    if (const Entry entry{leaf.cell(i)}; entry.has_history()) __builtin_prefetch(entry.history());
+  }
+  append_count(leaf.count(), out);
+  append_text(leaf.prefix(), out);
+  for (std::uint32_t i = 0; i < leaf.count(); ++i) {
+    append_text(leaf.rest(i), out);
+    append_entry(Entry{leaf.cell(i)}, out);
+  }
+}
+
+}  // namespace
+
+class KeyIndex::Loader {
+ public:
+  Loader(State& state, std::string_view bytes) : state_{state}, rest_{bytes} {}
+
+  [[nodiscard]] bool load() {
+    while (is_sound_ && !rest_.empty()) load_leaf();
+    return is_sound_;
+  }
+
+ private:
+  void load_leaf() {
+    const std::int64_t count = number();
+    const std::string_view prefix = text();
+    expect(count > 0 && prefix.size() <= keytree::kPackedKeyMax);
+    items_.clear();
+    ends_.clear();
+    keys_.clear();
+    std::size_t tails = 0;
+    for (std::int64_t i = 0; i < count && is_sound_; ++i) {
+      const std::string_view rest = text();
+      ends_.push_back(keys_.append(prefix).append(rest).size());
+      tails += prefix.size() + rest.size() > keytree::kPackedKeyMax ? sizeof(void*) : rest.size();
+      expect(Node::block_bytes(ends_.size(), prefix.size(), tails) <= kLoadedLeafBytesMax);
+      if (const auto loaded = entry()) items_.push_back({{}, nullptr, loaded->cell()});
+    }
+    name_items();
+    if (!is_sound_) return destroy_items();
+    state_.tree.append_leaf(items_);
+    last_key_ = items_.back().key;
+  }
+
+  // The keys have their final place in `keys_` only now.
+  void name_items() {
+    for (std::size_t i = 0; i < items_.size() && is_sound_; ++i) {
+      const std::size_t begin = i == 0 ? 0 : ends_[i - 1];
+      items_[i].key = std::string_view{keys_}.substr(begin, ends_[i] - begin);
+      expect(i > 0 ? items_[i - 1].key < items_[i].key : !last_key_ || *last_key_ < items_[i].key);
+    }
+  }
+
+  void destroy_items() {
+    for (const NodeMaker::Item& item : items_) {
+      const Entry entry{item.cell};
+      if (entry.has_history()) History::destroy(state_.blocks, entry.history());
+    }
+  }
+
+  std::optional<Entry> entry() {
+    const std::int64_t count = number();
+    if (count > 0) return history(count);
+    const Revision main{number()};
+    const RowNumber row{number()};
+    if (!expect(row > RowNumber{})) return std::nullopt;
+    state_.restored(main, row);
+    return Entry::put_once(main, row);
+  }
+
+  std::optional<Entry> history(std::int64_t count) {
+    const History::Generation generation{Revision{number()}, number()};
+    changes_.clear();
+    std::int64_t main = 0;
+    std::int64_t row = 0;
+    for (std::int64_t i = 0; i < count && is_sound_; ++i) {
+      main += number();
+      const std::int64_t step = number();
+      row += step / 2;
+      expect(step >= 2 && std::max(main, row) <= kLoadedNumberMax);
+      changes_.emplace_back(Revision{main}, RowNumber{row},
+                            step % 2 == 0 ? RowKind::put : RowKind::tombstone);
+    }
+    if (!is_sound_) return std::nullopt;
+    state_.restored(Revision{main}, RowNumber{row});
+    return Entry::with(History::make(state_.blocks, generation, changes_));
+  }
+
+  // These two return 0 or nothing once the bytes are unsound.
+  std::int64_t number() {
+    const auto value = wire::take_varint(rest_);
+    if (!value) is_sound_ = false;
+    return value && expect(*value <= kLoadedNumberMax) ? static_cast<std::int64_t>(*value) : 0;
+  }
+  std::string_view text() {
+    const auto size = static_cast<std::size_t>(number());
+    const std::string_view taken = rest_.substr(0, expect(size <= rest_.size()) ? size : 0);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+
+  bool expect(bool condition) { return is_sound_ = is_sound_ && condition; }
+
+  State& state_;
+  std::string_view rest_;
+  bool is_sound_ = true;
+  std::optional<std::string> last_key_;  // of the leaf before
+  // Scratch space for one leaf.
+  std::vector<NodeMaker::Item> items_;
+  std::string keys_;
+  std::vector<std::size_t> ends_;  // of the keys in `keys_`
+  std::vector<Change> changes_;
+};
+
+void KeyIndex::save(FunctionRef<void(std::string_view)> write) const {
+  state_->thread_checker.check();
+  keytree::Path path = state_->tree.seek({});
+  if (path.levels() == 0) return;
+  std::string chunk;
+  do {
+    append_leaf(path.leaf(), chunk);
+    if (chunk.size() < kSavedChunkBytes) continue;
+    write(chunk);
+    chunk.clear();
+  } while (path.next_leaf());
+  write(chunk);
+}
+
+std::optional<KeyIndex> KeyIndex::load(std::string_view bytes) {
+  KeyIndex index;
+  if (!Loader{*index.state_, bytes}.load()) return std::nullopt;
+  return index;
+}
+
+}  // namespace quorate::mvcc

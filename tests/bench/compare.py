@@ -22,12 +22,15 @@ import detail
 import figures_pages
 import machine
 import server_rows
+import size_page
+import size_rows
 from results import Results
 from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
 
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: ten minutes
+  scripts/bench --etcd /opt/etcd/etcd --sizes   up to ten million keys: 15 minutes, 20 GB of memory
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --from build/bench/published.json --write   draw the pages again
@@ -43,6 +46,7 @@ def parse_options() -> argparse.Namespace:
     add("--etcdctl", metavar="PATH", help="default: the one beside that etcd, or else Debian's")
     add("--baseline", metavar="PATH", help="compare with this quorate instead, on the chief rows")
     add("--only", metavar="WORDS", help="the rows with these words in their name or section")
+    add("--sizes", action="store_true", help="reads and lists at three sizes of the store instead")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
     add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
@@ -53,6 +57,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.write and (options.quick or options.baseline):
         parser.error("--write needs a full comparison with etcd: leave out --quick and --baseline")
+    if options.write and options.sizes and options.only:
+        parser.error("--write needs all sizes: leave out --only")
     if not (options.etcd or options.baseline or options.saved):
         parser.error("name a server to compare with: --etcd or --baseline")
     return options
@@ -98,13 +104,17 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
 
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
-    for scenario in cluster_rows.SCENARIOS + server_rows.SCENARIOS + detail.SCENARIOS:
+    usual = cluster_rows.SCENARIOS + server_rows.SCENARIOS + detail.SCENARIOS
+    for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [s for s in scenario.steps if options.only in f"{scenario.section}: {s.name}"]
+        elif options.sizes:
+            steps = list(scenario.steps)
         elif options.baseline and not options.all:
             steps = [step for step in scenario.steps if step.is_chief]
         else:
-            steps = list(scenario.steps) if scenario.is_published or options.all else []
+            is_detail = options.all and scenario.section != detail.huge_store.SECTION
+            steps = list(scenario.steps) if scenario.is_published or is_detail else []
         if steps and (has_v2 or not scenario.needs_v2):
             repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
             wanted.append(dataclasses.replace(scenario, steps=steps, repetitions=repetitions))
@@ -140,8 +150,13 @@ def measure(runner: Runner, scenarios: list[Scenario], file: Path) -> bool:
 
 
 def publish(results: Results) -> None:
-    if results.is_quick or results.contenders[0] != "etcd" or not results.published().rows:
+    has_sizes = list(results.sections()) == [each.section for each in size_rows.SCENARIOS]
+    if (results.is_quick or results.contenders[0] != "etcd"
+            or not (has_sizes or results.published().rows)):
         sys.exit("--write needs the results of a full comparison with etcd")
+    if has_sizes:
+        size_page.write(results)
+        return print("updated docs/performance.md and docs/sizes.svg", file=sys.stderr)
     figures_pages.write(results)
     print("updated README.md, docs/performance.md and docs/performance.svg", file=sys.stderr)
 
@@ -167,7 +182,7 @@ def compare(options: argparse.Namespace) -> None:
         runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)
         is_complete = measure(runner, scenarios, file)
     print(figures_pages.report_of(results), end="")
-    if options.write:
+    if options.write and not options.sizes:
         results = earlier.updated(results) if earlier else results
         results.save(published)
     if not is_complete:

@@ -10,9 +10,6 @@ from results import OVERLOADED, SATURATED, Results, Row, median_with_spread, ver
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
 
-BETWEEN_MARKERS = re.compile(
-    r"(?<=<!-- figures: begin \(scripts/bench\) -->\n).*?(?=<!-- figures: end -->)", re.DOTALL)
-
 # The README shows these rows of the first table.
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
              "pause after kill -9 of the leader", "memory of a member")
@@ -74,9 +71,19 @@ def headlines(report: str) -> str:
     return "\n\n".join([caption, short, *footnotes_of(short)]) + "\n"
 
 
+def between_markers(name: str) -> re.Pattern[str]:
+    return re.compile(
+        rf"(?<=<!-- {name}: begin \(scripts/bench\) -->\n).*?(?=<!-- {name}: end -->)", re.DOTALL)
+
+
+def replace_between_markers(page: Path, name: str, text: str) -> None:
+    before, after = between_markers(name).split(page.read_text(encoding="utf-8"))
+    page.write_text(before + text + after, encoding="utf-8")
+
+
 def shown_in(page: Path) -> str:
     """The text between the page's markers."""
-    found = BETWEEN_MARKERS.search(page.read_text(encoding="utf-8"))
+    found = between_markers("figures").search(page.read_text(encoding="utf-8"))
     if found is None:
         raise ValueError(f"{page} lacks the markers of its figures")
     return found[0]
@@ -84,7 +91,6 @@ def shown_in(page: Path) -> str:
 
 def write(results: Results) -> None:
     report = report_of(results.published())
-    for page, figures in ((ALL, report), (SHORT, headlines(report))):
-        before, after = BETWEEN_MARKERS.split(page.read_text(encoding="utf-8"))
-        page.write_text(before + figures + after, encoding="utf-8")
+    replace_between_markers(ALL, "figures", report)
+    replace_between_markers(SHORT, "figures", headlines(report))
     CHART.write_text(chart_of(results.published()), encoding="utf-8")

@@ -8,10 +8,12 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import cluster_rows
+import size_page
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
 from figures_pages import HEADLINES, headlines, report_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
                      verdict_of)
+from size_rows import LISTS, READS
 
 SVG = "{http://www.w3.org/2000/svg}"
 
@@ -161,6 +163,25 @@ class Chart(unittest.TestCase):
         for each in texts:
             self.assertLess(float(each.get("x")), WIDTH)
             self.assertLess(float(each.get("y")), float(self.svg.get("height")))
+
+
+class Sizes(unittest.TestCase):
+    def setUp(self):
+        self.results = empty()
+        for section, etcd, quorate in (("10 keys", 100, 400), ("100 keys", 50, 300)):
+            for name in (READS, LISTS):
+                add(self.results, name, "/s", [etcd], [quorate], section=section)
+
+    def test_the_table_has_a_column_for_each_size(self):
+        lines = size_page.table_of(self.results).splitlines()
+        self.assertTrue(lines[0].endswith("| 10 keys | 100 keys |"))
+        self.assertEqual(lines[2], f"| {READS} | /s | 100; 400 (4.0×) | 50.0; 300 (6.0×) |")
+
+    def test_the_heights_of_the_points_are_in_proportion_to_the_rates(self):
+        svg = ElementTree.fromstring(size_page.chart_of(self.results))
+        heights = [size_page.PLOT_BOTTOM - int(each.get("cy")) for each in svg.iter(f"{SVG}circle")]
+        for height, rate in zip(heights, (100, 50, 400, 300) * 2, strict=True):
+            self.assertAlmostEqual(height, max(heights) * rate / 400, delta=1)
 
 
 if __name__ == "__main__":

@@ -32,8 +32,6 @@ class Store:
 SMALL = Store(keys=100_000, value_bytes=256)
 # With so many log entries, a new member of a recent etcd gets a snapshot too.
 MEDIUM = Store(keys=200_000, value_bytes=1000, puts_per_txn=10)
-# Its current values exceed --list-cache-bytes.
-LARGE = Store(keys=600_000, value_bytes=1000, overwrites=200_000)
 
 
 def rate(name: str, store: Store, kind: str, clients: int, seconds: float,

@@ -114,6 +114,7 @@ class Scenario:
     budget_seconds: float = float("inf")
     needs_v2: bool = False
     is_published: bool = True
+    is_compared: bool = True  # false: only the second contender runs it
 
 
 @dataclass
@@ -128,13 +129,14 @@ class Runner:
     def run(self, scenario: Scenario, deadline: float) -> None:
         """Adds the samples to the results, unless a step fails."""
         samples: dict[Step, list[tuple[str, Sample]]] = {step: [] for step in scenario.steps}
+        contenders = self.contenders if scenario.is_compared else self.contenders[1:]
         with contextlib.ExitStack() as stack:
             kept = {} if scenario.is_fresh else {
-                each: self._set_up(scenario, each, stack) for each in self.contenders}
+                each: self._set_up(scenario, each, stack) for each in contenders}
             for repetition in range(scenario.repetitions):
                 begun = time.monotonic()
                 # They take turns at going first, so that a drift of the machine favours neither.
-                for contender in self.contenders[::-1 if repetition % 2 else 1]:
+                for contender in contenders[::-1 if repetition % 2 else 1]:
                     print(f"  run {repetition + 1} of {scenario.repetitions}: {contender.name}",
                           file=sys.stderr, flush=True)
                     with contextlib.ExitStack() as own:

@@ -1,18 +1,17 @@
-"""The published rows of one server: rates, snapshots, a store beyond our caches, version 2."""
+"""The published rows of one server: rates, snapshots, version 2."""
 
 import os
 import re
 import shutil
 from collections.abc import Iterator, Sequence
 
-from kv_steps import LARGE, LIST_KEYS, MEDIUM, SMALL, memory, rate
+from kv_steps import LIST_KEYS, MEDIUM, SMALL, rate
 from results import Sample
 from scenario import Bench, Outcome, Scenario, Step
 from servers import Failure
 
-SECTION, LARGE_SECTION = "one server", "one server, large store"
+SECTION = "one server"
 LISTS = f"lists of {LIST_KEYS} keys, 6 clients"
-START = "start until the first read"
 V2_CLIENTS = 50
 V2_KEYS = [f"/v2/keys/services/{n % 10}/{n}" for n in range(1000)]
 V2_FORM = "value=" + "v" * SMALL.value_bytes
@@ -71,12 +70,6 @@ SCENARIOS = [
     ]),
     Scenario(SECTION, 1, prepare=MEDIUM.fill, budget_seconds=50,
              steps=[Step("snapshot save and restore", measure_snapshot)]),
-    Scenario(LARGE_SECTION, 1, prepare=LARGE.fill, budget_seconds=125, steps=[
-        Step(START, lambda bench: [Sample(START, bench.cluster.restart(), "s")]),
-        rate("reads, 300 clients", LARGE, "get", 300, 1.5),
-        rate(LISTS, LARGE, "list", 6, 1.5),
-        memory("memory after those reads"),
-    ]),
     Scenario(SECTION, 1, prepare=fill_v2, needs_v2=True, budget_seconds=20, steps=[
         v2_rate(f"version 2: sets, {V2_CLIENTS} clients", "PUT", V2_FORM),
         v2_rate(f"version 2: gets, {V2_CLIENTS} clients", "GET"),

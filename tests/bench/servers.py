@@ -18,7 +18,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "conformance"))
 
 from harness.ports import free_port  # noqa: E402
 
-TIMEOUT = 180  # seconds, for anything that should end by itself
+TIMEOUT = 1800  # seconds, for anything that should end by itself
 PROBE = {"key": "cHJvYmU="}  # a request for a key that no load uses
 
 T = TypeVar("T")
@@ -57,17 +57,20 @@ class Member:
         self.port, self.peer_url = free_port(), f"http://127.0.0.1:{free_port()}"
         self.endpoint = f"127.0.0.1:{self.port}"
         self.process: subprocess.Popen[bytes]
+        self.control_group: Path | None = None  # for the next spawn()
 
     def spawn(self, members: list["Member"], *flags: str) -> None:
         url = f"http://{self.endpoint}"
+        enter = (["sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', str(self.control_group)]
+                 if self.control_group else [])
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
-                [self.contender.server, f"--name={self.name}", f"--data-dir={self.data}",
+                [*enter, self.contender.server, f"--name={self.name}", f"--data-dir={self.data}",
                  f"--listen-client-urls={url}", f"--advertise-client-urls={url}",
                  f"--listen-peer-urls={self.peer_url}",
                  f"--initial-advertise-peer-urls={self.peer_url}",
                  "--initial-cluster=" + ",".join(f"{m.name}={m.peer_url}" for m in members),
-                 f"--quota-backend-bytes={8 * 10**9}", "--log-level=error", *flags],
+                 f"--quota-backend-bytes={10**11}", "--log-level=error", *flags],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def kill(self) -> None:
@@ -112,9 +115,20 @@ class Member:
         # The id of another process's CPU clock, as clock_getcpuclockid(3) makes it on Linux.
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
+    def threads(self) -> dict[str, float]:
+        """The processor seconds of the threads, by their names. "main" is the first thread."""
+        seconds: dict[str, float] = {}
+        for task in Path(f"/proc/{self.process.pid}/task").iterdir():
+            with contextlib.suppress(OSError):  # the thread has ended
+                name = (task / "comm").read_text(encoding="utf-8").strip()
+                name = "main" if task.name == str(self.process.pid) else name
+                running = int((task / "schedstat").read_text(encoding="ascii").split()[0]) / 1e9
+                seconds[name] = seconds.get(name, 0) + running
+        return seconds
+
     def megabytes(self, name: str = "RssAnon") -> float:
-        """Anonymous memory by default. VmRSS would count etcd's mapped database against it, though
-        that is page cache like the cached parts of our files."""
+        """Anonymous memory by default. VmRSS would also count the mapped parts of the database,
+        which are page cache."""
         status = Path(f"/proc/{self.process.pid}/status").read_text(encoding="ascii")
         return int(re.findall(rf"{name}:\s+(\d+)", status)[0]) * 1024 / 1e6
 

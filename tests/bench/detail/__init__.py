@@ -6,7 +6,7 @@ from kv_steps import SMALL, Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 
-from . import auth, everyday, failover, keys, large_store, leases, v2, watches
+from . import auth, everyday, failover, huge_store, keys, large_store, leases, threads, v2, watches
 
 
 def alone(name: str, measure: Callable[[Bench], Iterable[Sample]], store: Store | None = None,
@@ -33,6 +33,12 @@ SCENARIOS = [
     alone("auth", auth.measure),
     alone("read 1 GB", large_store.measure_reads, large_store.STORE),
     alone("snapshot of 1 GB", large_store.measure_snapshot, large_store.STORE),
+    Scenario(huge_store.SECTION, 1, huge_store.rates(huge_store.SMALL_STORE, "small store"),
+             huge_store.SMALL_STORE.fill, repetitions=1, is_published=False, is_compared=False),
+    Scenario(huge_store.SECTION, 1, huge_store.STEPS, huge_store.STORE.fill, repetitions=1,
+             is_published=False, is_compared=False),
+    Scenario("details", 1, [Step("main thread's share", threads.measure)], threads.STORE.fill,
+             repetitions=3, is_published=False, is_compared=False),
     alone("v2 wake", v2.measure_wake, needs_v2=True),
     alone("v2 nodes", v2.measure_nodes, needs_v2=True),
 ]

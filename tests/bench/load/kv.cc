@@ -5,6 +5,7 @@
 // At a fixed rate, the time counts from when a request was due. So if a slow request delays later
 // ones, that delay counts too.
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -32,6 +33,7 @@ struct Options {
   std::uint64_t list_keys = 500;
   double seconds = 3;
   double rate = 0;
+  bool is_endless = false;
   std::string token;
   std::size_t connections = 10;
   std::size_t streams = 100;
@@ -39,6 +41,8 @@ struct Options {
 
 // The load runs for this share of --seconds before the measurement begins.
 constexpr double kWarmUp = 0.1;
+
+volatile std::sig_atomic_t is_terminated = 0;
 
 Steady::duration duration_of(double seconds) {
   return std::chrono::duration_cast<Steady::duration>(std::chrono::duration<double>{seconds});
@@ -107,6 +111,9 @@ class Pace {
         warm_up_{static_cast<std::uint64_t>(options.rate * options.seconds * kWarmUp)},
         count_{warm_up_ + static_cast<std::uint64_t>(options.rate * options.seconds)} {
     if (count_ == warm_up_) give_up("--rate and --seconds leave no request to measure");
+    if (!options.is_endless) return;
+    count_ = UINT64_MAX;
+    std::signal(SIGTERM, [](int) { is_terminated = 1; });
   }
 
   void arrived(std::uint64_t number) {
@@ -120,6 +127,7 @@ class Pace {
     for (std::uint64_t next = 0; next < count_;) {
       loop.run_until([] { return false; }, due(next));
       while (next < count_ && due(next) <= Steady::now()) calls.set_limit(++next);
+      if (is_terminated != 0 && next > warm_up_) count_ = next;
     }
     loop.run_until([&] { return arrived_ == count_ && calls.is_idle(); });
     std::sort(latencies_.begin(), latencies_.end());
@@ -223,6 +231,7 @@ void add_kv(CLI::App& app, Run& run) {
   auto* command = add("kv", "write or read random keys for some seconds", kv);
   command->add_option("kind", options->kind)->required()->transform(CLI::CheckedTransformer(kinds));
   command->add_option("--list-keys", options->list_keys)->capture_default_str();
+  command->add_flag("--until-terminated", options->is_endless, "with --rate: go on until SIGTERM");
   command->add_option("--token", options->token);
   add("lag", "put at a rate and time the events", lag);
 }

@@ -91,8 +91,12 @@ def an_open_reader_keeps_the_log_from_nothing(member):
 
 def space_returns_after_a_compaction(member):
     revision = member.put_megabytes(100)
-    member.sqlite("PRAGMA wal_checkpoint")  # move the latest writes into the backend's main file
-    full = member.bytes_of()
+    wait_for("the backend has all rows",
+             lambda: member.sqlite("SELECT max(main) FROM revisions") == str(revision))
+    # The main file grows to this size with the next checkpoint.
+    table = int(member.sqlite("PRAGMA page_count")) * int(member.sqlite("PRAGMA page_size"))
+    missing = table - os.path.getsize(member.backend)
+    full = member.bytes_of() + missing
     member.ask("kv/compaction", {"revision": revision})
     most = full
 

@@ -92,6 +92,7 @@ void SnapshotSender::send_next() {
     if (self == nullptr || !self->call_) return;
     if (!chunk) return self->finish(chunk.error());
     self->given_bytes_ += chunk->size();
+    self->watch_progress();  // nobody asks for more after the last chunk
     self->status_.count_sent(chunk->size());
     self->call_->write(*std::move(chunk));
   });

@@ -27,7 +27,8 @@ class MemorySnapshots final : public peer::SnapshotStore {
   std::string received_document;
   std::string received;
   bool is_held = false;
-  bool is_full = false;  // writes fail
+  bool is_finish_held = false;  // finish() waits until release()
+  bool is_full = false;         // writes fail
   std::size_t unwritten = 0;
   std::size_t dropped = 0;  // snapshots that were dropped before they were complete
 
@@ -46,7 +47,7 @@ class MemorySnapshots final : public peer::SnapshotStore {
     return std::make_unique<Incoming>(*this);
   }
   void release() {
-    is_held = false;
+    is_held = is_finish_held = false;
     for (auto& write : std::exchange(held_, {})) write();
   }
 
@@ -88,7 +89,9 @@ class MemorySnapshots final : public peer::SnapshotStore {
     }
     void finish(Callback<void(Status)> done) override {
       is_complete_ = true;
-      store_.loop_.post([done = std::move(done)]() mutable { done({}); });
+      Callback<void()> work = [done = std::move(done)]() mutable { done({}); };
+      if (store_.is_finish_held) return store_.held_.push_back(std::move(work));
+      store_.loop_.post(std::move(work));
     }
 
    private:

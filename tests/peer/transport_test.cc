@@ -277,6 +277,24 @@ TEST_CASE("a snapshot that does not arrive is reported, and nothing is left of i
   CHECK(std::ranges::count(b.received, MessageType::snapshot, &raft::Message::type) == 0);
 }
 
+TEST_CASE("a member gets more time to check a large snapshot than for a chunk") {
+  LocalLoop loop;
+  const Town town{{0xa, 0xb}};
+  peer::Options options = quick();
+  options.snapshot_stall_max = 2s;
+  PeerHost a{loop, town, kA, options};
+  PeerHost b{loop, town, kB};
+  a.snapshots.place = raft::SnapshotMeta{Index{90}, Term{2}, {{kA, kB}, {}}};
+  a.snapshots.image = std::string(64 << 20, 'x');
+  b.snapshots.is_finish_held = true;
+  a.send({.type = MessageType::snapshot, .to = kB, .term = Term{2}});
+  REQUIRE(loop.run_until([&] { return b.snapshots.received.size() == a.snapshots.image.size(); }));
+  Timer checked{loop.events()};
+  checked.set(options.snapshot_stall_max + 100ms, [&] { b.snapshots.release(); });
+  REQUIRE(loop.run_until([&] { return !a.reported.empty(); }));
+  CHECK(a.reported.front() == std::pair{kB, true});
+}
+
 TEST_CASE("members show each other certificates") {
   const TempDir dir;
   const Authority authority{dir.path()};

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from results import SATURATED, Results, Sample
+from results import SATURATED, Results, Sample, number
 from servers import TIMEOUT, Cluster, Contender, Failure, Member
 
 # A load generator is saturated if it runs, or waits for a processor, for this share of its time.
@@ -117,6 +117,13 @@ class Scenario:
     is_compared: bool = True  # false: only the second contender runs it
 
 
+def shown(scenario: Scenario, sample: Sample) -> Sample:
+    """Prints the samples of a scenario that runs once: it takes long, and may fail later."""
+    if scenario.repetitions == 1:
+        print(f"    {sample.name}: {number(sample.value)} {sample.unit}", file=sys.stderr)
+    return sample
+
+
 @dataclass
 class Runner:
     contenders: list[Contender]
@@ -142,7 +149,8 @@ class Runner:
                     with contextlib.ExitStack() as own:
                         bench = kept.get(contender) or self._set_up(scenario, contender, own)
                         for step in sorted(scenario.steps, key=lambda each: each.writes_freely):
-                            samples[step] += [(contender.name, s) for s in step.measure(bench)]
+                            samples[step] += [(contender.name, shown(scenario, sample))
+                                              for sample in step.measure(bench)]
                             bench.cluster.settle()
                 now = time.monotonic()
                 if repetition + 1 >= REPETITIONS_MIN and now + (now - begun) > deadline:

@@ -1,6 +1,8 @@
 """Reads, lists, memory and the start at three sizes of the store: scripts/bench --sizes."""
 
+import contextlib
 from collections.abc import Iterator
+from pathlib import Path
 
 from kv_steps import LIST_KEYS, Store
 from results import Sample
@@ -13,6 +15,14 @@ WARM_RUNS = 3
 
 def section_of(keys: int) -> str:
     return f"{keys:,} keys"
+
+
+def read_files(directory: Path) -> None:
+    """Some machines empty the page cache of what nobody has read for a minute."""
+    for path in filter(Path.is_file, directory.rglob("*")):
+        with contextlib.suppress(FileNotFoundError), path.open("rb", buffering=0) as file:
+            while file.read(1 << 20):
+                pass
 
 
 def measure(bench: Bench, store: Store) -> Iterator[Sample]:
@@ -29,6 +39,7 @@ def measure(bench: Bench, store: Store) -> Iterator[Sample]:
 
     yield Sample("start after a clean stop", bench.cluster.restart(), "s")
     yield from rates(", cold")
+    read_files(bench.cluster.members[0].data)
     bench.cluster.settle()
     for _ in range(WARM_RUNS):
         yield from rates("")

@@ -1,6 +1,7 @@
 #include "server/backend/mapped/preload.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <fcntl.h>
 #include <filesystem>
@@ -44,6 +45,7 @@ std::int64_t usable_memory_bytes() {
 std::jthread preload_file(int descriptor) {
   return std::jthread{[descriptor](const std::stop_token& stop) {
     constexpr std::size_t kStepBytes = std::size_t{1} << 20;
+    constexpr std::chrono::microseconds kFromDisk{200};
     ::pthread_setname_np(::pthread_self(), "preload");
     make_this_thread_background();
     struct ::stat status {};
@@ -51,7 +53,11 @@ std::jthread preload_file(int descriptor) {
     // This waits for the disk like a read, but copies nothing.
     const Descriptor nowhere = Descriptor::open("/dev/null", O_WRONLY);
     for (off_t at = 0; at < status.st_size && !stop.stop_requested();) {
+      const auto begun = std::chrono::steady_clock::now();
       if (::sendfile(nowhere.get(), descriptor, &at, kStepBytes) <= 0) return;
+      // Leave the disk to the log's syncs for half of the time.
+      const auto took = std::chrono::steady_clock::now() - begun;
+      if (took > kFromDisk) std::this_thread::sleep_for(took);
     }
   }};
 }

@@ -68,11 +68,15 @@ def memory_limit(member: Member) -> Iterator[None]:
         group.rmdir()
 
 
+def await_preload(member: Member) -> None:
+    wait_for("the file to be read", lambda: "preload" not in member.threads() or None, pause=1)
+
+
 def measure_start(bench: Bench) -> Iterator[Sample]:
     member = bench.cluster.members[0]
     yield Sample("start after a clean stop, from the disk", restart_from_disk(bench), "s")
     yield Sample("size of the table", (member.data / "member/table.db").stat().st_size / 1e9, "GB")
-    wait_for("the file to be read", lambda: "preload" not in member.threads() or None, pause=1)
+    await_preload(member)
     yield from measure_rates(bench, "large store")
     begun = time.monotonic()
     started = bench.cluster.restart()

@@ -119,3 +119,39 @@ TEST_CASE("the log keeps what followers may still need") {
   CHECK(alone.log.released > Index{1});
   CHECK(member.log.released == Index{0});
 }
+
+TEST_CASE("the log keeps the entries behind a snapshot while its receiver is briefly silent") {
+  HandMember::Options options = one_of_three();
+  options.config.catchup_entries = 0;
+  HandMember member{options};
+  lead_and_respond(member);
+  const MemberId third{3};
+  const raft::Node& node = member.replica->node();
+  // Member 3 responds to nothing by itself.
+  const auto pass = [&](int ticks, int puts_per_tick) {
+    for (; ticks > 0; --ticks) {
+      for (int i = 0; i < puts_per_tick; ++i) member.put("key", "value");
+      member.tick();
+      for (int i = 0; i < 5; ++i) {
+        member.run();
+        std::erase_if(member.peers.sent, [&](const auto& message) { return message.to == third; });
+        respond(member);
+      }
+    }
+  };
+  pass(1, 1);
+  member.replica->unreachable(third);
+  pass(25, 100);
+  member.replica->receive({.type = MessageType::heartbeat_response,
+                           .to = MemberId{1},
+                           .from = third,
+                           .term = node.term()});
+  REQUIRE(node.progress().back().state == raft::ProgressState::snapshot);
+  const Index snapshot = node.applied_index();
+  pass(25, 100);
+  member.replica->snapshot_reported(third, true);
+  pass(15, 1);
+  CHECK(node.first_index() <= snapshot.next());
+  pass(15, 1);
+  CHECK(node.first_index() > snapshot.next());
+}

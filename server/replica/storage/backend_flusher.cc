@@ -119,15 +119,28 @@ void BackendFlusher::trim_log() {
 
 // Returns the index before the first entry that an active follower needs. Such a follower lags
 // briefly, or is receiving a snapshot. Without its next entries it would need another snapshot.
-Index BackendFlusher::before_needed_entries() const {
+Index BackendFlusher::before_needed_entries() {
   const raft::Node& node = core_.consensus.node();
   Index before = node.applied_index();
   for (const auto& peer : node.progress()) {
     const bool gets_snapshot = peer.state == raft::ProgressState::snapshot;
-    const bool is_there = peer.state != raft::ProgressState::probe || peer.recently_active;
-    if (is_there) before = std::min(before, gets_snapshot ? peer.next.prev() : peer.match);
+    if (is_there(peer)) before = std::min(before, gets_snapshot ? peer.next.prev() : peer.match);
   }
   return before;
+}
+
+// Raft clears every follower's mark of activity once in each election timeout. That moment must not
+// cost a follower the snapshot that it has just received, which may have taken minutes.
+bool BackendFlusher::is_there(const raft::Node::PeerProgress& peer) {
+  const std::uint64_t now = core_.ticks.now();
+  const bool is_active = peer.state != raft::ProgressState::probe || peer.recently_active;
+  if (peer.state == raft::ProgressState::snapshot) catching_up_[peer.id] = now;
+  const auto known = catching_up_.find(peer.id);
+  if (known == catching_up_.end()) return is_active;
+  if (is_active) known->second = now;
+  const bool is_gone = now - known->second > 2 * std::uint64_t{core_.config.raft.election_ticks};
+  if (is_gone || peer.match >= core_.consensus.node().applied_index()) catching_up_.erase(known);
+  return !is_gone;
 }
 
 // ---- Compaction

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "server/replica/core.h"
@@ -42,7 +43,8 @@ class BackendFlusher {
  private:
   void write(Callback<void()> written);
   void trim_log();
-  [[nodiscard]] Index before_needed_entries() const;
+  [[nodiscard]] Index before_needed_entries();
+  [[nodiscard]] bool is_there(const raft::Node::PeerProgress& peer);
   void drop_rows(mvcc::RowSet rows, Callback<void()> done);
   void compacted(Revision at);
   [[nodiscard]] bool is_alone() const { return core_.state.members().size() <= 1; }
@@ -53,6 +55,8 @@ class BackendFlusher {
   Compaction compaction_;
   std::vector<Callback<void()>> compaction_waiters_;
   BackendSize size_;
+  // The followers that catch up after a snapshot, and the tick at which each was last active.
+  std::map<MemberId, std::uint64_t> catching_up_;
   std::uint64_t written_tick_ = 0;            // when the last write began
   std::size_t v2_store_bytes_unwritten_ = 0;  // in the writes under way
   std::size_t log_bytes_unwritten_ = 0;       // likewise

@@ -175,7 +175,7 @@ class Opening {
     } else if (const std::int64_t bytes = out_.backend->size().used_bytes;
                bytes >= kSavedIndexFromBytes) {
       log_.info("reading all rows, because the saved index cannot be used",
-                {{"reason", saved ? "the last stop has left none" : saved.error().message},
+                {{"reason", saved ? "there is no table.db-index" : saved.error().message},
                  {"table-bytes", bytes}});
     }
   }

@@ -57,7 +57,8 @@ bool take_leases(std::string_view& bytes, replica::PreparedRows& out) {
 
 Result<std::shared_ptr<replica::PreparedRows>> parse_saved_index(
     std::string_view bytes, const std::optional<BackendStamp>& stamp, RowNumber last_row) {
-  const Error outdated{Code::failed_precondition, "the table has changed since it was saved"};
+  const Error outdated{Code::failed_precondition,
+                       "table.db has another size or time than at the stop"};
   const Error damaged{Code::data_loss, "it is damaged or incomplete"};
   if (!stamp) return outdated;
   const std::string header = index_header(*stamp);
@@ -96,7 +97,9 @@ std::optional<BackendStamp> stamp_of_backend(const Layout& layout) {
 Status save_index(const Layout& layout, const replica::StateMachine& state) {
   const auto stamp = stamp_of_backend(layout);
   if (!stamp)
-    return Error{Code::failed_precondition, "the table's write-ahead file is still in use"};
+    return Error{
+        Code::failed_precondition,
+        "table.db-wal is not empty; another program, such as sqlite3, may have table.db open"};
   // The file is smaller than the index in memory.
   const auto space = disk_space(layout.member);
   if (space && !space->has(state.store().index().memory_bytes())) {

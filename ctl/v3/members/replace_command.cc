@@ -143,8 +143,8 @@ Outcome<> Replacer::check_earlier_run(const std::vector<SeenMember>& members) {
                  fmt::format("no member has the name or the ID {}; nothing was changed. The "
                              "members are {}",
                              old, names_of(members)),
-                 fmt::format("If {} was removed before, and {} is still missing, start {} with "
-                             "--join, or use `quoratectl member add`.\n",
+                 fmt::format("Check the name. If {} was removed before, and {} is still missing, "
+                             "start {} with --join, or use `quoratectl member add`.\n",
                              old, fresh, fresh)};
 }
 

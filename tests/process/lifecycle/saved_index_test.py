@@ -7,6 +7,7 @@ import shutil
 from member import text, wait_for
 from member_case import MemberCase, lines_of, main, stop
 
+CHANGED = "table.db has another size or time than at the stop"
 EVERYTHING = {"key": text("k"), "range_end": text("l")}
 
 
@@ -56,11 +57,11 @@ class SavedIndex(MemberCase):
         self.assertIsNone(member.get("k/leased"))
 
         member.kill()
-        self.assertEqual(self.restart(member), "the last stop has left none")
+        self.assertEqual(self.restart(member), "there is no table.db-index")
 
         stop(member)
         shutil.copy2(self.path("earlier"), index)
-        self.assertEqual(self.restart(member), "the table has changed since it was saved")
+        self.assertEqual(self.restart(member), CHANGED)
 
         stop(member)
         with open(index, "r+b") as file:
@@ -73,7 +74,7 @@ class SavedIndex(MemberCase):
         stop(member)
         member.sqlite("UPDATE revisions SET key = CAST('k/renamed' AS BLOB)"
                       " WHERE key = CAST('k/changed' AS BLOB)")
-        self.assertEqual(self.restart(member), "the table has changed since it was saved")
+        self.assertEqual(self.restart(member), CHANGED)
         self.assertEqual(member.get("k/renamed"), "3")
 
 

@@ -128,9 +128,9 @@ TEST_CASE("the log keeps the entries behind a snapshot while its receiver is bri
   const MemberId third{3};
   const raft::Node& node = member.replica->node();
   // Member 3 responds to nothing by itself.
-  const auto pass = [&](int ticks, int puts_per_tick) {
-    for (; ticks > 0; --ticks) {
-      for (int i = 0; i < puts_per_tick; ++i) member.put("key", "value");
+  const auto pass = [&](int rounds, int puts_per_round) {
+    for (; rounds > 0; --rounds) {
+      for (int i = 0; i < puts_per_round; ++i) member.put("key", "value");
       member.tick();
       for (int i = 0; i < 5; ++i) {
         member.run();
@@ -150,8 +150,9 @@ TEST_CASE("the log keeps the entries behind a snapshot while its receiver is bri
   const Index snapshot = node.applied_index();
   pass(25, 100);
   member.replica->snapshot_reported(third, true);
-  pass(15, 1);
+  pass(1, 1);
+  REQUIRE(!node.progress().back().recently_active);
   CHECK(node.first_index() <= snapshot.next());
-  pass(15, 1);
+  pass(5, 1);
   CHECK(node.first_index() > snapshot.next());
 }

@@ -30,7 +30,7 @@ from servers import Contender, Failure
 
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: ten minutes
-  scripts/bench --etcd /opt/etcd/etcd --sizes   up to ten million keys: 15 minutes, 20 GB of memory
+  scripts/bench --etcd /opt/etcd/etcd --sizes   up to ten million keys: 30 minutes, 20 GB of memory
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --from build/bench/published.json --write   draw the pages again

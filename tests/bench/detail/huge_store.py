@@ -1,5 +1,5 @@
 """A store of 20 GB: its start, its rates, and the latency of puts during its maintenance.
-Only Quorate runs it. It needs 45 GB of disk, and root for the rows with a memory limit."""
+Only Quorate runs it. It needs 65 GB of disk, and root for the rows with a memory limit."""
 
 import contextlib
 import os

@@ -38,8 +38,10 @@ class Salvage {
       facts.other_urls.insert(facts.other_urls.end(), urls.begin(), urls.end());
     }
     facts.is_alone = has_all_members_ && facts.other_urls.empty();
-    // A restore leaves term 1, and every leader has a later one.
-    if (backend_term_ == Term{1} && log_term_ <= Term{1}) facts.is_restored = true;
+    // A restore leaves term 1, and every leader has a later one. The backend of a founding member
+    // begins with term 1 too, but it names its cluster.
+    const bool is_first_term = backend_term_ == Term{1} && log_term_ <= Term{1};
+    if (is_first_term && !backend_cluster_) facts.is_restored = true;
   }
 
  private:

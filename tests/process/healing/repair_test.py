@@ -159,6 +159,15 @@ class AtTheStart(RepairCase):
         self.assertEqual(int(report["member_id"], 16), int(self.ids["c"]))
         self.assertIn("is damaged at offset", report["finding"])
 
+    def test_a_member_that_ended_before_its_backend_had_an_entry_of_a_leader(self):
+        members = self.filled()
+        broken = members[2]
+        stop(broken)
+        broken.sqlite("UPDATE meta SET value = 1 WHERE key = 'term'")
+        damage_log(broken)
+        broken.spawn(REPAIR)
+        self.await_repaired(broken, members)
+
     def test_a_backend_and_a_log_apart_that_tell_nothing(self):
         members = [self.member(name, REPAIR, f"--wal-dir={self.path(name + '.wal')}")
                    for name in "abc"]

@@ -120,11 +120,15 @@ void Cluster::stop() {
   peers_.port().set_members({});
 }
 
-// During a compaction or an installation, the backend has other rows than the index. An exception
-// may have interrupted an entry.
-bool Cluster::has_index_to_save() const {
+// An exception may have interrupted an entry.
+bool Cluster::has_stopped_cleanly() const {
   return has_stopped_ && !halted() && std::uncaught_exceptions() == 0 &&
-         !replica_.is_dropping_rows() && !replica_.is_installing_snapshot() &&
+         !replica_.is_installing_snapshot();
+}
+
+// During a compaction, the backend has other rows than the index.
+bool Cluster::has_index_to_save() const {
+  return has_stopped_cleanly() && !replica_.is_dropping_rows() &&
          replica_.backend_size().used_bytes >= datadir::kSavedIndexFromBytes;
 }
 
@@ -138,7 +142,7 @@ void Cluster::save_index() const {
 }
 
 void Cluster::close() {
-  if (has_index_to_save()) replica_.when_written([] {});
+  if (has_stopped_cleanly()) replica_.when_written([] {});
   backups_.reset();
   disk_monitor_.stop();
 }

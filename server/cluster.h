@@ -59,6 +59,7 @@ class Cluster {
   void restore_state();
   [[nodiscard]] std::uint64_t heartbeats_at_rest() const;
   void removed();
+  [[nodiscard]] bool has_stopped_cleanly() const;
   [[nodiscard]] bool has_index_to_save() const;
 
   Runtime& runtime_;

@@ -34,10 +34,10 @@ void on_bus_error(int /*signal*/, siginfo_t* info, void* /*context*/) {
   const auto address = reinterpret_cast<std::uintptr_t>(info->si_addr);
   const auto page_bytes = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
   void* const page = reinterpret_cast<void*>(address / page_bytes * page_bytes);
-  if (is_guarded(address) && ::mmap(page, page_bytes, PROT_READ,
-                                    MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
-    ++pages_replaced;
-    return;
+  if (is_guarded(address)) {
+    ++pages_replaced;  // first, because another thread may read the zeros at once
+    constexpr int kZeros = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;
+    if (::mmap(page, page_bytes, PROT_READ, kZeros, -1, 0) != MAP_FAILED) return;
   }
   ::sigaction(SIGBUS, &previous_action,
               nullptr);  // the fault repeats and goes to the previous handler
@@ -64,8 +64,9 @@ void guard(const void* address, std::size_t size) {
   }
 }
 
+// Unlike a load, an addition cannot overtake the caller's earlier reads of the map.
 std::uint64_t failed_reads() {
-  return pages_replaced;
+  return pages_replaced.fetch_add(0);
 }
 
 void unguard(const void* address) {

@@ -11,6 +11,7 @@
 #include "server/backend/read/row_reader.h"
 #include "server/backend/snapshot/snapshot_spool.h"
 #include "server/backend/writer_thread.h"
+#include "server/mvcc/row_gaps.h"
 
 namespace quorate::backend {
 namespace {
@@ -19,9 +20,22 @@ struct Reader {
   Reader(const std::string& path, std::size_t number)
       : rows{std::in_place, path}, thread{"reader-" + std::to_string(number)} {}
   std::optional<RowReader> rows;  // empty only while the file is replaced
-  std::size_t under_way = 0;      // main thread: unfinished requests
-  WorkerThread thread;            // last: stops before the other members are destroyed
+  Residency residency;
+  std::size_t under_way = 0;  // main thread: unfinished requests
+  WorkerThread thread;        // last: stops before the other members are destroyed
 };
+
+// SQLite reads what the map lacks: the newest rows, and those that are only on the disk.
+std::vector<mvcc::RowPtr> read_rows(Reader& reader, MappedRows& mapped,
+                                    const std::vector<RowNumber>& numbers) {
+  // The writer waits for a read of the map before it makes a checkpoint.
+  constexpr std::size_t kMappedBytesMax = std::size_t{8} << 20;
+  std::vector<mvcc::RowPtr> rows(numbers.size());
+  mapped.read(reader.residency, numbers, rows, kMappedBytesMax).request();
+  const std::vector<RowNumber> missing = mvcc::missing_numbers(numbers, rows);
+  if (!missing.empty()) mvcc::fill_gaps(rows, reader.rows->read(missing));
+  return rows;
+}
 
 }  // namespace
 
@@ -35,7 +49,7 @@ struct Backend::State {
     }
   }
 
-  // Runs `ask` on the least busy reader. `ask` takes a RowReader and returns a Response.
+  // Runs `ask` on the least busy reader. `ask` takes a Reader and returns a Response.
   template <class Response, class Ask>
   void read(Ask ask, Callback<void(Result<Response>)> done) {
     ENSURE(!is_replacing);
@@ -44,7 +58,7 @@ struct Backend::State {
         [](const auto& a, const auto& b) { return a->under_way < b->under_way; });
     ++reader.under_way;
     reader.thread.post([this, &reader, ask = std::move(ask), done = std::move(done)]() mutable {
-      auto response = guarded_read<Response>([&] { return ask(*reader.rows); });
+      auto response = guarded_read<Response>([&] { return ask(reader); });
       executor.post([&reader, response = std::move(response), done = std::move(done)]() mutable {
         ENSURE(reader.under_way > 0);
         --reader.under_way;
@@ -75,6 +89,7 @@ struct Backend::State {
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
   std::function<void(const std::string&, FoundBy)> on_damage;
   MappedRows mapped;
+  Residency residency;  // the main thread's
   WriterThread writer;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
   Disposer disposer;  // snapshots close their connections before the writer's, too
@@ -93,7 +108,6 @@ void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   State& state = *state_;
   ENSURE(!state.is_replacing);
   state.is_replacing = true;
-  (void)state.mapped.take_missed();
   for (const auto& reader : state.readers) ENSURE(reader->under_way == 0);
   // The readers' threads have nothing to do until `done`.
   state.writer.post([&state] {
@@ -170,9 +184,8 @@ void Backend::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritte
 }
 
 void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
-  auto ask = [rows = std::move(rows), missed = state_->mapped.take_missed()](RowReader& reader) {
-    missed.request();
-    return reader.read(rows);
+  auto ask = [rows = std::move(rows), &mapped = state_->mapped](Reader& reader) {
+    return read_rows(reader, mapped, rows);
   };
   state_->read<std::vector<mvcc::RowPtr>>(std::move(ask), std::move(done));
 }
@@ -180,16 +193,16 @@ void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
 void Backend::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
                             std::size_t bytes_max) {
   ENSURE(!state_->is_replacing);
-  state_->mapped.read(numbers, rows, bytes_max);
+  state_->mapped.read(state_->residency, numbers, rows, bytes_max);
 }
 
 void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
-  state_->read<std::vector<mvcc::RowPtr>>([part](RowReader& reader) { return reader.scan(part); },
-                                          std::move(done));
+  state_->read<std::vector<mvcc::RowPtr>>(
+      [part](Reader& reader) { return reader.rows->scan(part); }, std::move(done));
 }
 
 void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
-  state_->read<RowNumber>([main](RowReader& reader) { return reader.locate(main); },
+  state_->read<RowNumber>([main](Reader& reader) { return reader.rows->locate(main); },
                           std::move(done));
 }
 

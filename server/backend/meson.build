@@ -5,6 +5,7 @@ mapped_lib = static_library(
   'mapped/mapped_rows.cc',
   'mapped/preload.cc',
   'mapped/record.cc',
+  'mapped/residency.cc',
   'mapped/row_finder.cc',
   include_directories : root_inc,
   cpp_args : hot_args,

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <limits>
 #include <map>
+#include <thread>
 #include <unistd.h>
 
 #include <doctest/doctest.h>
@@ -39,7 +40,7 @@ struct MappedFixture {
   std::vector<mvcc::RowPtr> read(const std::vector<RowNumber>& numbers,
                                  std::size_t bytes_max = kAnyBytes) {
     std::vector<mvcc::RowPtr> rows(numbers.size());
-    mapped.read(numbers, rows, bytes_max);
+    mapped.read(residency, numbers, rows, bytes_max);
     return rows;
   }
   std::size_t found(std::int64_t first, std::int64_t last) {
@@ -49,6 +50,7 @@ struct MappedFixture {
   TempDir dir;
   std::string path = dir.file("table.db");
   MappedRows mapped;
+  Residency residency;
   std::optional<BackendWriter> writer;
 };
 
@@ -153,9 +155,37 @@ TEST_CASE("the mapped file copies no more than it may, and leaves filled places 
   f.writer->checkpoint();
   CHECK(count_found(f.read(numbers_of(1, 100), 10'500)) == 10);
   std::vector<mvcc::RowPtr> rows{put_row(1, "other", ""), {}};
-  f.mapped.read(numbers_of(1, 2), rows, kAnyBytes);
+  f.mapped.read(f.residency, numbers_of(1, 2), rows, kAnyBytes);
   CHECK(rows[0]->key() == "other");
   CHECK(rows[1]->key() == "key/2");
+}
+
+TEST_CASE("the writer makes its checkpoints while several threads read without a break") {
+  MappedFixture f;
+  write_rows(f.open(), 1, 300, 1);
+  f.writer->checkpoint();
+  std::atomic<int> wrong = 0;
+  const auto read = [&](const std::stop_token& stop) {
+    Residency residency;
+    while (!stop.stop_requested()) {
+      std::vector<mvcc::RowPtr> rows(300);
+      f.mapped.read(residency, numbers_of(1, 300), rows, kAnyBytes);
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (rows[i] && rows[i]->key() != "key/" + std::to_string(i + 1)) ++wrong;
+      }
+    }
+  };
+  {
+    const std::array readers{std::jthread{read}, std::jthread{read}, std::jthread{read}};
+    for (std::int64_t round = 1; round <= 30; ++round) {
+      write_rows(*f.writer, round * 300 + 1, 300, 1);
+      f.writer->drop(numbers_of(round * 10 - 9, round * 10));
+      f.writer->vacuum_slice();
+      f.writer->checkpoint();
+    }
+  }
+  CHECK(wrong == 0);
+  CHECK(f.found(1, 9300) == 9000);
 }
 
 TEST_CASE("another connection's checkpoint cannot change the mapped file") {
@@ -228,18 +258,19 @@ TEST_CASE("a map knows its pages in memory, and survives a file that is cut off"
   const Descriptor file = Descriptor::open(dir.file("file"), O_RDWR | O_CREAT);
   constexpr std::size_t kFar = std::size_t{64} << 20;
   REQUIRE(write_all_at(file.get(), kFar, "x"));
-  FileMap map{file.get(), 2 * kFar};
-  const FileMap::Second now{};
-  CHECK(map.is_resident(kFar, 1, now));
-  CHECK(!map.is_resident(0, 1, now));  // nobody has read the hole
+  const FileMap map{file.get(), 2 * kFar};
+  Residency residency;
+  const Residency::Second now{};
+  CHECK(residency.has(map, kFar, 1, now));
+  CHECK(!residency.has(map, 0, 1, now));  // nobody has read the hole
   REQUIRE(write_all_at(file.get(), 0, "y"));
-  CHECK(map.is_resident(0, 1, now));
+  CHECK(residency.has(map, 0, 1, now));
   CHECK(map.bytes()[kFar] == 'x');
   REQUIRE(::ftruncate(file.get(), 0) == 0);
   CHECK(map.is_sound());
   CHECK(*static_cast<const volatile char*>(&map.bytes()[kFar]) == 0);
   CHECK(!map.is_sound());
-  CHECK(!map.is_resident(0, 1, now + std::chrono::seconds{1}));
+  CHECK(!residency.has(map, 0, 1, now + std::chrono::seconds{1}));
 }
 
 TEST_CASE("a page that is not in memory is not touched, and costs only its own rows") {

@@ -1,6 +1,7 @@
 #include "server/backend/mapped/mapped_rows.h"
 
 #include <fcntl.h>
+#include <mutex>
 
 namespace quorate::backend {
 
@@ -12,33 +13,37 @@ void MissedPages::request() const {
   }
 }
 
-void MappedRows::read(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
-                      std::size_t bytes_max) {
-  const std::unique_lock lock{mutex_, std::try_to_lock};
-  if (!lock || map_ == nullptr || !map_->is_sound()) return;
-  missed_ = {descriptor_, tree_.page_bytes};
+MissedPages MappedRows::read(Residency& residency, std::span<const RowNumber> numbers,
+                             std::span<mvcc::RowPtr> rows, std::size_t bytes_max) {
+  if (!is_lent_) return {};
+  const std::shared_lock lock{mutex_, std::try_to_lock};
+  if (!lock || map_ == nullptr || !map_->is_sound()) return {};
+  MissedPages missed{descriptor_, tree_.page_bytes};
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now());
   const auto is_resident = [&](std::size_t offset, std::size_t bytes) {
-    if (map_->is_resident(offset, bytes, now)) return true;
-    missed_.offsets.push_back(offset);
+    if (residency.has(*map_, offset, bytes, now)) return true;
+    missed.offsets.push_back(offset);
     return false;
   };
   find_rows(tree_, is_resident, numbers, rows, bytes_max);
-  if (map_->is_sound()) return;
+  if (map_->is_sound()) return missed;
   // Any of the rows that the file has may contain zeros instead of its bytes.
   for (mvcc::RowPtr& row : rows) {
     if (row && row->number() <= tree_.last) row = {};
   }
+  return {};
 }
 
-void MappedRows::lend(int descriptor, FileMap& map, const RowTree& tree) {
+void MappedRows::lend(int descriptor, const FileMap& map, const RowTree& tree) {
   const std::lock_guard lock{mutex_};
   descriptor_ = descriptor;
   map_ = &map;
   tree_ = tree;
+  is_lent_ = true;
 }
 
 void MappedRows::withdraw() {
+  is_lent_ = false;
   const std::lock_guard lock{mutex_};
   map_ = nullptr;
 }

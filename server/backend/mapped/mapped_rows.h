@@ -1,13 +1,14 @@
-// Lets the main thread read rows straight from the kernel's page cache, through a map of the
-// backend's main file. The writer lends the file while it is frozen (frozen_file.h).
+// Reads rows straight from the kernel's page cache, through a map of the backend's main file.
+// The writer lends the file while it is frozen (frozen_file.h).
 #pragma once
 
-#include <mutex>
+#include <atomic>
+#include <shared_mutex>
 #include <span>
-#include <utility>
 #include <vector>
 
 #include "server/backend/mapped/file_map.h"
+#include "server/backend/mapped/residency.h"
 #include "server/backend/mapped/row_finder.h"
 
 namespace quorate::backend {
@@ -25,25 +26,23 @@ struct MissedPages {
 
 class MappedRows {
  public:
-  // See BackendPort::read_resident(). Thread: main. It never waits for the writer, and for the disk
-  // only if the kernel has just evicted a page (file_map.h).
-  void read(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
-            std::size_t bytes_max);
-  // Those of the last read(). Thread: main.
-  [[nodiscard]] MissedPages take_missed() { return std::exchange(missed_, {}); }
+  // See BackendPort::read_resident(). Thread: any, with its own `residency`. It never waits for the
+  // writer, and for the disk only if the kernel has just evicted a page.
+  MissedPages read(Residency& residency, std::span<const RowNumber> numbers,
+                   std::span<mvcc::RowPtr> rows, std::size_t bytes_max);
 
   // Thread, for these two: the writer. Until withdraw() has returned, the file must not change, and
   // the writer must not change the map. Requires: `tree` lies in `map`.
-  void lend(int descriptor, FileMap& map, const RowTree& tree);
+  void lend(int descriptor, const FileMap& map, const RowTree& tree);
   void withdraw();
 
  private:
-  std::mutex mutex_;  // guards the loan, and is held during a read
+  std::shared_mutex mutex_;  // guards the loan, and is held during a read
+  // Keeps new reads away from the mutex. Reads that overlap would keep the writer out for ever.
+  std::atomic<bool> is_lent_ = false;
   int descriptor_ = -1;
-  FileMap* map_ = nullptr;
+  const FileMap* map_ = nullptr;
   RowTree tree_;
-
-  MissedPages missed_;
 };
 
 }  // namespace quorate::backend

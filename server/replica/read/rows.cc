@@ -2,13 +2,15 @@
 
 #include <utility>
 
+#include "server/mvcc/row_gaps.h"
+
 namespace quorate::replica {
 namespace {
 
-// One fetch copies at most this much on the main thread, which takes a few milliseconds if the rows
-// are short. The reader threads read the rest.
+// One fetch copies at most this much on the main thread. The reader threads read the rest.
 constexpr std::size_t kCopiedBytesMax = std::size_t{2} << 20;
-constexpr std::size_t kCopiedRowsMax = 2000;
+// More rows are worth the trip to a reader thread: finding them is most of the work of a list.
+constexpr std::size_t kCopiedRowsMax = 128;
 
 }  // namespace
 
@@ -46,10 +48,7 @@ std::optional<std::vector<mvcc::RowPtr>> Rows::find_in_memory(const std::vector<
 
 void Rows::fetch(const std::vector<RowNumber>& numbers, Done done) const {
   std::vector<mvcc::RowPtr> rows = find(numbers, kCopiedBytesMax);
-  std::vector<RowNumber> missing;
-  for (std::size_t i = 0; i < numbers.size(); ++i) {
-    if (!rows[i]) missing.push_back(numbers[i]);
-  }
+  std::vector<RowNumber> missing = mvcc::missing_numbers(numbers, rows);
   if (missing.empty()) return done(std::move(rows));
   // This object may be destroyed before the callback runs, but the cache is not.
   backend_.read(std::move(missing),
@@ -57,10 +56,7 @@ void Rows::fetch(const std::vector<RowNumber>& numbers, Done done) const {
                  done = std::move(done)](Result<std::vector<mvcc::RowPtr>> read) mutable {
                   if (!read) return done(read.error());
                   for (const mvcc::RowPtr& row : *read) cache.was_read(row);
-                  auto next = read->begin();
-                  for (mvcc::RowPtr& row : rows) {
-                    if (!row) row = std::move(*next++);
-                  }
+                  mvcc::fill_gaps(rows, std::move(*read));
                   done(std::move(rows));
                 });
 }

@@ -1,0 +1,40 @@
+// Knows which pages of a mapped file the kernel has in memory. Reading any other page would block
+// the thread until the disk has delivered it.
+#pragma once
+
+#include <bitset>
+#include <chrono>
+#include <cstddef>
+#include <vector>
+
+#include "server/backend/mapped/file_map.h"
+
+namespace quorate::backend {
+
+// Thread: each thread that reads the map has its own.
+class Residency {
+ public:
+  Residency();
+
+  // Asking the kernel takes longer than reading a row. So this call trusts what the kernel has said
+  // about a region within the same second, unless the region had lost pages since the time before.
+  // Requires: the range is not empty, and lies within the map.
+  using Second = std::chrono::time_point<std::chrono::steady_clock, std::chrono::seconds>;
+  [[nodiscard]] bool has(const FileMap& map, std::size_t offset, std::size_t bytes, Second now);
+
+ private:
+  static constexpr std::size_t kRegionPages = 512;
+  struct Region {
+    Second checked = Second::min();
+    bool is_shrinking = false;
+    std::bitset<kRegionPages> resident;
+  };
+
+  [[nodiscard]] bool has_page(const FileMap& map, std::size_t page, Second now);
+  void check_region(const FileMap& map, std::size_t number, Second now);
+
+  int page_shift_;
+  std::vector<Region> regions_;
+};
+
+}  // namespace quorate::backend

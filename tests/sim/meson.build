@@ -59,7 +59,13 @@ test(
   env : import('fs').is_dir('/dev/shm') ? {'TMPDIR': '/dev/shm'} : {},
   timeout : 120,
 )
-test('sim_parts', executable('sim_parts_test', 'parts_test.cc', dependencies : [test_dep, sim_dep]))
+test(
+  'sim_parts',
+  executable(
+    'sim_parts_test', 'parts_test.cc', 'joining/joiner_test.cc',
+    dependencies : [test_dep, sim_dep, joiner_dep],
+  ),
+)
 
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
 test(

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/common/emulated.h"
+
 using namespace quorate::metrics;
 
 TEST_CASE("the kernel's line about a process is read, whatever the program's name") {
@@ -46,8 +48,10 @@ TEST_CASE("the page tells of this process, with believable values") {
     REQUIRE_MESSAGE(at != std::string::npos, name);
     return std::stod(page.substr(at + name.size() + 2));
   };
-  CHECK(value("process_resident_memory_bytes") > 100'000);
-  CHECK(value("process_virtual_memory_bytes") > value("process_resident_memory_bytes"));
+  if (!quorate::is_emulated()) {  // qemu's /proc/self/stat has no sizes
+    CHECK(value("process_resident_memory_bytes") > 100'000);
+    CHECK(value("process_virtual_memory_bytes") > value("process_resident_memory_bytes"));
+  }
   CHECK(value("process_open_fds") >= 3);
   CHECK(value("process_max_fds") > value("process_open_fds"));
   CHECK(value("process_start_time_seconds") > 1.6e9);

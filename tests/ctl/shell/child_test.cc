@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/common/emulated.h"
 #include "tests/common/temp_dir.h"
 
 using namespace quorate;
@@ -31,7 +32,8 @@ TEST_CASE("a program's end is told in Go's words") {
   CHECK(run({"sh", "-c", "kill -9 $$"}).status == 255);
 }
 
-TEST_CASE("a program that cannot be started has ended") {
+// qemu turns vfork into fork, so posix_spawn cannot report why a program did not start.
+TEST_CASE("a program that cannot be started has ended" * doctest::skip(is_emulated())) {
   CHECK(run({"nosuchprogram"}).error ==
         "exec: \"nosuchprogram\": executable file not found in $PATH");
   CHECK(run({"/nosuch/program"}).error == "fork/exec /nosuch/program: no such file or directory");
@@ -39,7 +41,8 @@ TEST_CASE("a program that cannot be started has ended") {
   CHECK(run({"nosuchprogram"}).status == 1);
 }
 
-TEST_CASE("a script saved in a form that the system does not run is explained") {
+TEST_CASE("a script saved in a form that the system does not run is explained" *
+          doctest::skip(is_emulated())) {
   const quorate::TempDir dir;
   const std::string path = dir.file("script.sh");
   const auto end_of_script = [&](const std::string& text) {

@@ -20,6 +20,7 @@ link_programs() {
   local output=$1 program word words name object renamed ours libraries=() flags
   # Takes the objects and libraries from the commands that would link the usual programs.
   local -A program_of
+  build build.ninja  # an earlier checkout may have had other libraries
   for program in server/quorate ctl/quoratectl server/wal/quorate-wal-dump; do
     read -ra words < <(ninja -t commands -s "$program")
     for word in "${words[@]}"; do

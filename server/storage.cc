@@ -22,13 +22,13 @@ datadir::DataDir open_data(Runtime& runtime, const std::optional<datadir::FirstC
                                                  runtime.loop, runtime.clock, runtime.log);
   const Status removed = discovery::Ticket{data_layout(runtime.config.member).member}.remove();
   if (!removed) throw std::runtime_error{removed.error().message};
-  check_restored_member(runtime.config, data);
   if (is_just_restored(data)) {
     const Status marked = repair::mark_restored(data_layout(runtime.config.member));
     if (!marked && runtime.config.checks.auto_repair) {
       throw std::runtime_error{marked.error().message};
     }
   }
+  check_restored_member(runtime.config, data);
   return data;
 }
 

@@ -21,6 +21,7 @@
 #include "server/peer/clients/member_lists.h"
 #include "server/peers.h"
 #include "server/repair/repair.h"
+#include "server/repair/survey.h"
 #include "server/replica/errors.h"
 #include "server/start/founding.h"
 
@@ -129,6 +130,29 @@ datadir::FirstCluster enter_existing(const config::Config& config, const Initial
   return datadir::FirstCluster{wal::Identity{lists[0].id, me->id}};
 }
 
+// True if the flags lead to a cluster that has a majority without this machine, and that has a
+// member at this machine's peer URL.
+bool is_expected_elsewhere(const config::Config& config, ClusterId own) {
+  const auto own_urls = url_texts(config.cluster.advertise_peer_urls);
+  const auto has_own_url = [&](const std::vector<std::string>& urls) {
+    return std::ranges::find_first_of(urls, own_urls) != urls.end();
+  };
+  if (config.join.is_given()) {
+    const auto entrance = repair::ask_entrance(config, config.join.urls);
+    return entrance && entrance->cluster != own && has_own_url(entrance->peer_urls);
+  }
+  const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
+  if (!cluster) return false;
+  const auto lists = peer::ask_for_members({others_of(*cluster, config.member.name),
+                                            peer_client_options(config), std::chrono::seconds{1}});
+  return std::ranges::any_of(lists, [&](const peer::MemberList& list) {
+    const auto voters = std::ranges::count(list.members, false, &membership::Member::is_learner);
+    return list.id != own &&
+           2 * std::ranges::count(lists, list.id, &peer::MemberList::id) > voters &&
+           std::ranges::any_of(list.members, has_own_url, &membership::Member::peer_urls);
+  });
+}
+
 }  // namespace
 
 datadir::FirstCluster first_cluster(const config::Config& config, const Log& log) {
@@ -155,9 +179,16 @@ bool is_just_restored(const datadir::DataDir& data) {
 
 void check_restored_member(const config::Config& config, const datadir::DataDir& data) {
   if (!is_just_restored(data) || config.cluster.force_new_cluster) return;
-  const auto lists = peer::ask_for_members(
-      {other_peer_urls(data), peer_client_options(config), std::chrono::seconds{1}});
-  if (!peer::has_run_before(data.identity.member, lists)) return;
+  const std::vector<Url> others = other_peer_urls(data);
+  const auto is_known_to_others = [&] {
+    return peer::has_run_before(
+        data.identity.member,
+        peer::ask_for_members({others, peer_client_options(config), std::chrono::seconds{1}}));
+  };
+  // Restored without --initial-cluster, the member would serve as a second cluster.
+  const bool do_others_run =
+      others.empty() ? is_expected_elsewhere(config, data.identity.cluster) : is_known_to_others();
+  if (!do_others_run) return;
   throw std::runtime_error{
       "this member was restored from a snapshot, but other members still run the cluster from "
       "before. To go back to the snapshot: stop all members, and restore all from the same "

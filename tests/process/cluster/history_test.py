@@ -114,6 +114,21 @@ class HistoryTest(MemberCase):
         self.restore(self.path("backup.db"), members[2], members)
         self.assertIn("other members still run the cluster from before", self.refusal(members[2]))
 
+    def test_a_member_that_is_restored_as_a_cluster_of_one_beside_two_that_run_stops(self):
+        members = self.cluster("abc")
+        restored = members[2]
+        ctl(f"--endpoints={members[0].url}", "snapshot", "save", self.path("backup.db"))
+        restored.kill()
+        shutil.rmtree(restored.directory)
+        ctl("snapshot", "restore", self.path("backup.db"), f"--data-dir={restored.directory}")
+        self.assertIn("other members still run the cluster from before", self.refusal(restored))
+        leader_of(members[:2]).get("any")
+        joiner = self.member("c", f"--join={members[0].url},{members[1].url}")
+        joiner.peer_url = restored.peer_url
+        self.assertIn("other members still run the cluster from before", self.refusal(joiner))
+        members[1].kill()  # the old cluster has lost its majority
+        restored.start()
+
     def test_old_data_does_not_overwrite_two_members_that_were_restored(self):
         for restarts in (0, 2):  # each restart raises the old member's term
             with self.subTest(restarts=restarts):

@@ -141,8 +141,11 @@ void Cluster::save_index() const {
                     {{"error", saved.error().message}});
 }
 
+void Cluster::flush_backend() {
+  if (has_stopped_cleanly() && replica_.state().has_changes()) replica_.when_written([] {});
+}
+
 void Cluster::close() {
-  if (has_stopped_cleanly()) replica_.when_written([] {});
   backups_.reset();
   disk_monitor_.stop();
 }

@@ -40,6 +40,8 @@ class Cluster {
   [[nodiscard]] bool step_down() { return step_down_.before_stop(); }
   // Fails the requests that wait, and leaves the peers.
   void stop();
+  // After a clean stop, hands the last applied changes to the backend. Call before close().
+  void flush_backend();
   // Ends the threads of the tasks. Call before the storage closes. Requires: the loop is stopped.
   void close();
   // Makes the next start fast. Requires: the storage is closed, and its backend is not damaged.

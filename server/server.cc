@@ -85,6 +85,7 @@ Server::Parts::~Parts() {
   credentials.stop();
   damage.close();
   frontend.close();
+  if (!damage.found()) cluster.flush_backend();
   cluster.close();
   storage.close();
   if (!damage.found()) cluster.save_index();

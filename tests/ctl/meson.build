@@ -76,6 +76,7 @@ test(
     'v3/permission_range_test.cc',
     'v3/printer_golden_test.cc',
     'v3/printer_test.cc',
+    'v3/replace_plan_test.cc',
     'v3/request_test.cc',
     'v3/watch_words_test.cc',
     'v3/watcher_test.cc',

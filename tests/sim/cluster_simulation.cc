@@ -239,10 +239,7 @@ bool ClusterSimulation::is_served() const {
 // ---- Faults specific to this simulation
 
 void ClusterSimulation::move_leader(MemberId to) {
-  Member* leads = leader();
-  if (leads == nullptr) return;
-  ReplicaMember& member = replica_member(*leads);
-  member.turn([&] { member.replica().leader_transfer().move_to(to, [](const Status&) {}); });
+  if (Member* leads = leader()) leads->transfer_to(to);
 }
 
 bool ClusterSimulation::add_learner(Member& leader) {

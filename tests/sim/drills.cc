@@ -12,6 +12,8 @@ namespace {
 constexpr Time kEvidenceSpread = millis(20);
 // A request, the request that it provokes, and a grant that waits for the disk.
 constexpr Time kAgreementTime = millis(50);
+// The last entries, the order to stand, and the votes: three round trips, each with a sync.
+constexpr Time kTransferTime = millis(70);
 
 }  // namespace
 
@@ -24,6 +26,8 @@ class Simulation::Drills {
   Member& await_calm();  // returns the leader
   void pass(Time time);
   void break_one_link();
+  void pause_follower();
+  void stop_leader();
   void lose_leader(Loss loss);
   void promote_learner();
 
@@ -43,6 +47,8 @@ void Simulation::drill() {
   drills.await_calm();
   drills.pass(20 * kTick);  // whole members now serve
   drills.break_one_link();
+  drills.pause_follower();
+  drills.stop_leader();
   drills.lose_leader(Drills::Loss::ended);
   drills.lose_leader(Drills::Loss::silent);
   if (world_.rng.chance(1, 2)) drills.promote_learner();
@@ -93,6 +99,38 @@ void Simulation::Drills::break_one_link() {
       claim(place.member->node()->term() == term, "one bad link causes no election");
     }
   }
+}
+
+// One follower stands still for longer than any election timeout.
+void Simulation::Drills::pause_follower() {
+  const Member& leads = await_calm();
+  const Term term = leads.node()->term();
+  const Time pause = world_.rng.between(20, 30) * kTick;
+  sim_.places_.at(other_than(leads.id())).paused_until = world_.scheduler.now() + pause;
+  pass(pause + 5 * kTick);
+  for (const auto& [id, place] : sim_.places_) {
+    claim(place.member->node()->term() == term, "one slow follower causes no election");
+  }
+}
+
+// The leader transfers its leadership while requests are under way, and then its process ends.
+void Simulation::Drills::stop_leader() {
+  Member& leads = await_calm();
+  const Term term = leads.node()->term();
+  const MemberId heir = other_than(leads.id());
+  for (const auto& [id, place] : sim_.places_) sim_.ask(*place.member);
+  pass(Time{world_.rng.between(0, 5'000)});
+  leads.transfer_to(heir);
+  await([&] { return sim_.leader() != nullptr && sim_.leader()->id() == heir; }, kTransferTime,
+        "a transfer waits for no heartbeat and no timeout");
+  pass(3 * kTick);
+  leads.crash();
+  for (const auto& [id, place] : sim_.places_) sim_.report_gone(leads.id(), id, kEvidenceSpread);
+  pass(3 * kTick);
+  claim(sim_.leader() != nullptr && sim_.leader()->node()->term() == term.next(),
+        "a planned stop costs one election");
+  sim_.start(leads.id());
+  pass(20 * kTick);
 }
 
 void Simulation::Drills::lose_leader(Loss loss) {

@@ -31,8 +31,9 @@ class Member {
   virtual void start() = 0;
   virtual void crash() = 0;
   [[nodiscard]] bool is_up() const { return node() != nullptr; }
-  virtual void tick() = 0;                    // requires: is_up()
-  virtual void hear_gone(MemberId peer) = 0;  // likewise; see raft::PeerGone
+  virtual void tick() = 0;                      // requires: is_up()
+  virtual void hear_gone(MemberId peer) = 0;    // likewise; see raft::PeerGone
+  virtual void transfer_to(MemberId heir) = 0;  // likewise
   virtual void set_disk_speed(const DiskSpeed& speed) = 0;
 
   // For the checkers.

@@ -136,6 +136,10 @@ void ReplicaMember::tick() {
   turn([this] { replica().tick(); });
 }
 
+void ReplicaMember::transfer_to(MemberId heir) {
+  turn([this, heir] { replica().leader_transfer().move_to(heir, [](const Status&) {}); });
+}
+
 void ReplicaMember::hear_gone(MemberId peer) {
   turn([this, peer] { replica().gone(peer); });
 }

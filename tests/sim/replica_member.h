@@ -60,6 +60,7 @@ class ReplicaMember final : public Member,
   void crash() override;
   void tick() override;
   void hear_gone(MemberId peer) override;
+  void transfer_to(MemberId heir) override;
   void set_disk_speed(const DiskSpeed& speed) override;
   [[nodiscard]] const raft::Node* node() const override;
   [[nodiscard]] Index applied_index() const override;

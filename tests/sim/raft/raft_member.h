@@ -59,6 +59,7 @@ class RaftMember final : public Member {
   void crash() override;
   void tick() override { step(raft::Tick{}); }
   void hear_gone(MemberId peer) override { step(raft::PeerGone{peer}); }
+  void transfer_to(MemberId heir) override { step(raft::TransferAsked{heir}); }
   void set_disk_speed(const DiskSpeed& speed) override;
 
   // Requires for all of these: is_up().

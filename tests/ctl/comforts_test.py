@@ -28,6 +28,12 @@ class OneMember(ClusterCase):
         node = json.loads(self.ctl("--v2", self.at, "-o", "json", "set", "/k", "v", "--ttl", "1h"))
         self.assertIn(node["node"]["ttl"], (3599, 3600))
 
+    def test_a_stream_is_sorted_without_an_order(self):
+        for key, value in (("a", "2"), ("b", "3"), ("c", "1")):
+            self.server.put(key, value)
+        words = (self.at, "get", "a", "d", "--sort-by=VALUE", "--print-value-only")
+        self.assertEqual(self.ctl(*words, "--stream"), "1\n2\n3\n")
+
     def test_count_only(self):
         for key in ("app/a", "app/b"):
             self.server.put(key, "v")

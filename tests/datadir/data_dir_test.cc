@@ -35,6 +35,19 @@ TEST_CASE("a power cut takes no directory of a new member") {
   }
 }
 
+TEST_CASE("a joiner's log begins in the term that it was given") {
+  const TempDir dir;
+  const Settings settings{.layout = {dir.path() / "data", {}},
+                          .wal_segment_bytes = 1 << 20,
+                          .syncs = false,
+                          .first_cluster = [] {
+                            return FirstCluster{wal::Identity{ClusterId{1}, MemberId{2}}, Term{7}};
+                          }};
+  EventLoop loop;
+  const SystemClock clock;
+  CHECK((open_data_dir(settings, loop, clock, Log{}).raft.hard_state.term == Term{7}));
+}
+
 TEST_CASE("killed at any step, a joiner that has stored nothing takes the id that it gets next") {
   const wal::Identity removed{ClusterId{1}, MemberId{2}};
   const wal::Identity next{ClusterId{3}, MemberId{4}};

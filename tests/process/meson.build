@@ -111,7 +111,7 @@ process_tests = {
   'healing/auto_promote' : {'timeout' : 180},
   'healing/join' : {'timeout' : 300},
   'healing/join_access' : {'timeout' : 300},
-  'healing/join_network' : {'timeout' : 300},
+  'healing/join_network' : {'args' : with_ctl, 'timeout' : 300},
   'healing/containers' : {'timeout' : 600},
   'healing/founding' : {'timeout' : 600},
   'inspect/inspect_keys' : {},

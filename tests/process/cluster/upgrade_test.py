@@ -18,7 +18,7 @@ from cluster_clients import Crowd
 from cluster_faults_test import stored_keys
 from cluster_member import (await_same_hash, change_members, kept_in_sight, leader_of,
                             make_members, start_all)
-from member import WAIT_SECONDS, Wrong
+from member import WAIT_SECONDS, Wrong, wait_for
 
 RELEASE = "dadbfc6"
 RAISE_VERSION = 1000  # the action of `migrate finish`
@@ -59,6 +59,13 @@ def add_and_remove_learner(member):
     change_members(member, "remove", {"ID": next(m["ID"] for m in listed if m.get("isLearner"))})
 
 
+def kill_as_leader(member, members, crowd):
+    lead(member, members)
+    member.kill()
+    crowd.await_writes()
+    member.start()
+
+
 def catch_up_by_snapshot(member, program, leader, members, crowd):
     lead(leader, members)
     before = member.log().count("applied snapshot")
@@ -73,6 +80,8 @@ def catch_up_by_snapshot(member, program, leader, members, crowd):
 
 def run(members, old, new, seed):
     start_all(members)
+    wait_for("the cluster has its version",
+             lambda: all('"cluster-version":"3.5' in member.log() for member in members))
     crowd = Crowd(members, seed)
     crowd.await_writes()
     first, second, third = members
@@ -81,7 +90,10 @@ def run(members, old, new, seed):
     catch_up_by_snapshot(first, new, second, members, crowd)
     for member in (first, second):
         add_and_remove_learner(member)
-    restart(second, new, crowd)  # the leader
+        kill_as_leader(member, members, crowd)
+    lead(second, members)
+    restart(second, new, crowd)
+    kill_as_leader(third, members, crowd)
     lead(third, members)
     restart(third, new, crowd)
     lead(first, members)

@@ -64,7 +64,7 @@ class Hosts:
 class Container:
     def __init__(self, case, name, arguments, names):
         self.name = name
-        self.address = None
+        self.address = self.cable = None
         self._process = None
         self._hosts = case.hosts
         self._names = names
@@ -91,7 +91,7 @@ class Container:
                        text=True, input=f"address add {address}/24 dev eth0\n"
                                         "link set eth0 up\nlink set lo up\n")
         self._process.stdin.close()
-        self.address = address
+        self.address, self.cable = address, cable
         self._hosts.set(address, self._names)
 
     def _server_pid(self):
@@ -200,8 +200,14 @@ class Containers(MemberCase):
         wait_for("it is alive", lambda: third.request(live) is not None)
         self.assertIsNone(third.request(ready))
         self.assertEqual(third.stop(), 0)
-        for container in (third, first, second):
+        # One founder is cut off. It may hold a cluster's data, so the others wait.
+        third.start()
+        ip("link", "set", third.cable, "down")
+        for container in (first, second):
             container.start()
+            wait_for("it waits", lambda: lines_of(container, "waiting for the other machines"))
+            self.assertIsNone(container.request(ready))
+        ip("link", "set", third.cable, "up")
         cluster, before = await_voters(containers[:3])
         load.await_more()
 

@@ -1,8 +1,9 @@
 #!/usr/bin/python3 -B
 """Machines with networks of their own join by a DNS name while clients write, read and watch. One
 loses its disk. Another claims the name of a member that it cannot reach, and must leave it alone.
+Then the leader is stopped, and a member is replaced.
 
-    join_network_test.py --server PROGRAM
+    join_network_test.py --server PROGRAM --ctl PROGRAM
 """
 
 import argparse
@@ -14,7 +15,7 @@ import sys
 import tempfile
 
 from cluster_clients import PREFIX, Crowd
-from cluster_member import await_same_hash, kept_in_sight
+from cluster_member import await_same_hash, kept_in_sight, leader_of
 from cluster_network import Machine, ip, make_networks, run_inside
 from joining import await_serving, await_voters, ids_at, reasons_of, wipe
 from member import WAIT_SECONDS, Wrong, text
@@ -63,23 +64,43 @@ def claim_name(a, twin):
         raise Wrong("the twin has changed the members")
 
 
+def stop_and_replace(ctl, members, new, crowd):
+    a, b, c = members
+    leader = leader_of(members)
+    leader.process.terminate()
+    leader.process.wait(WAIT_SECONDS)
+    crowd.await_writes()
+    leader.start()
+    command = [ctl, f"--endpoints={a.url},{c.url}", "member", "replace", b.name, new.name]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as interrupted:
+        interrupted.stdout.readline()
+        interrupted.kill()
+    new.spawn()
+    subprocess.run(command, check=True, timeout=3 * WAIT_SECONDS)
+    await_voters(a, [a.name, c.name, new.name])
+    await_serving(a, c, new)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--server", required=True)
+    parser.add_argument("--ctl", required=True)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 30))
     options = parser.parse_args()
-    print(f"replay: join_network_test.py --server {options.server} --seed {options.seed}")
+    print(f"replay: join_network_test.py --server {options.server} --ctl {options.ctl} "
+          f"--seed {options.seed}")
     make_networks()
     with tempfile.TemporaryDirectory(prefix="quorate-join-") as directory:
         use_hosts(directory)
         a = Machine(options.server, directory, "a", *QUICK)
         a.forms([a])
-        b, c = (Machine(options.server, directory, name, *QUICK, "--join=db.test") for name in "bc")
+        b, c, e = (Machine(options.server, directory, name, *QUICK, "--join=db.test")
+                   for name in "bce")
         twin = Machine(options.server, directory, "d", *QUICK, "--join=db.test", "--name=b")
-        with kept_in_sight([a, b, c, twin]):
+        with kept_in_sight([a, b, c, twin, e]):
             a.start()
             advertise_localhost(a, twin)
-            crowd = Crowd([a, b, c], options.seed, pause=0.02)
+            crowd = Crowd([a, c], options.seed, pause=0.02)
             crowd.await_writes()
             b.spawn()
             c.spawn()
@@ -93,9 +114,12 @@ def main():
 
             crowd.await_writes()
             await_serving(a, b, c)
-            print(f"{crowd.finish(lambda: stored_keys(c))} keys")
-            await_same_hash([a, b, c])
             claim_name(a, twin)
+            stop_and_replace(options.ctl, [a, b, c], e, crowd)
+
+            crowd.await_writes()
+            print(f"{crowd.finish(lambda: stored_keys(e))} keys")
+            await_same_hash([a, c, e])
     return 0
 
 

@@ -115,7 +115,9 @@ class Member:
     def bytes_of(self, *path):
         """Returns the disk usage of a file or a directory below member/."""
         path = os.path.join(self.directory, "member", *path)
-        return int(subprocess.check_output(["du", "-s", "-B1", path]).split()[0])
+        # du fails if a file vanishes meanwhile, but still prints the total.
+        usage = subprocess.run(["du", "-s", "-B1", path], capture_output=True, check=False)
+        return int(usage.stdout.split()[0])
 
     def memory(self, name="RssAnon"):
         """Returns resident bytes without mapped files, or with "VmHWM" the peak of all so far."""
@@ -131,7 +133,7 @@ class Member:
         """Starts a sqlite3 shell, waits until it has run `sql`, and leaves it open."""
         shell = subprocess.Popen(["sqlite3", self.backend], stdin=subprocess.PIPE,
                                  stdout=subprocess.PIPE, text=True)
-        shell.stdin.write(f"{sql}\n.print open\n")
+        shell.stdin.write(f".bail on\n.timeout {WAIT_SECONDS * 1000}\n{sql}\n.print open\n")
         shell.stdin.flush()
         while shell.stdout.readline().strip() != "open":
             if shell.poll() is not None:

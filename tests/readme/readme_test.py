@@ -73,10 +73,13 @@ PORT = re.compile(r"\b2[3-6](?:79|80)\b")
 STARTS_SERVER = re.compile(r"^(quorate|etcd) [^&]*&( server=\$!)?\s*$", re.MULTILINE)
 LISTENS = re.compile(r"listen-client-urls\W+https?://\S*?:(\d+)")
 
+# For commands that name their endpoints. A cluster may take longer than the default to start.
+TIMEOUT = f"--command-timeout={WAIT_SECONDS // 2}s"
 # Adds the addresses, and more, to command lines that rely on the default ones.
 SHIM = """#!/bin/sh
 case " $* " in
-  *" {flag}"* | *" --config-file"*) exec {program} "$@" ;;
+  *" --config-file"* | *" --v2 "*"{flag}"* | *" {flag}"*" --v2 "*) exec {program} "$@" ;;
+  *" {flag}"*) exec {program} {timeout} "$@" ;;
   *" --v2 "*) exec {program} {first_default} "$@" ;;
   *) exec {program} {defaults} "$@" ;;
 esac
@@ -185,7 +188,8 @@ class PageRun:
             flag, flags = defaults[name]
             with open(path, "w", encoding="utf-8") as file:
                 file.write(SHIM.format(flag=flag, program=os.path.abspath(program),
-                                       defaults=flags, first_default=flags.split()[0]))
+                                       defaults=flags, first_default=flags.split()[0],
+                                       timeout=TIMEOUT if name.endswith("ctl") else ""))
             os.chmod(path, 0o755)
 
     def with_ports(self, text):

@@ -82,7 +82,13 @@ def run(members):
     old_id = other.id()
     with load([first, second], WORKS, "other") as clients, frozen(other):
         await_successor([first, second], old_id)
-    other.get("any")
+
+    def serves():  # etcd fails a read during which it learns of the new leader
+        with contextlib.suppress(Wrong):
+            other.get("any")
+            return True
+        return False
+    wait_for("the old leader serves again", serves)
     check_applied_once(first, clients)
 
     lead(first, members)

@@ -27,8 +27,8 @@ def a_look_with_sqlite3_leaves_the_files_alone(member):
     before = os.stat(write_ahead).st_ino
     for number in range(3):
         member.put("look", str(number))
-        if int(member.sqlite("SELECT count(*) FROM revisions")) < 100:
-            raise Wrong("the shell sees only some of the rows")
+        wait_for("the shell sees the rows",
+                 lambda: int(member.sqlite("SELECT count(*) FROM revisions")) >= 100)
         if not os.path.exists(write_ahead) or os.stat(write_ahead).st_ino != before:
             raise Wrong("the shell deleted the write-ahead file")
         member.put_megabytes(10)

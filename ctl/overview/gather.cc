@@ -227,7 +227,7 @@ const Visit* visit_of(const pb::Member& member, const Visits& visits) {
 MemberState listed_state(const pb::Member& listed, const Visit* visit, const Visit& best) {
   MemberState member = visit != nullptr ? state_of(*visit) : MemberState{};
   if (member.responds && member.id != listed.id()) {
-    member = {.endpoint = member.endpoint, .error = "another member responds there"};
+    member = {.endpoint = member.endpoint, .error = "another member or cluster responds there"};
   }
   member.id = listed.id();
   member.name = listed.name().empty() ? fmt::format("{:x}", listed.id()) : listed.name();

@@ -232,7 +232,8 @@ void Judge::check_silent(const MemberState& member) {
   const bool is_last = has_quorum_ && !member.is_learner && 2 * (missing_.size() + 1) >= voters_;
   std::string advice = is_last ? "The cluster stops if one more member fails. " : "";
   advice += member.has_started ? "Start it, or look at its log and its network."
-                               : "Start it with the settings that `member add` has printed.";
+                               : "Start it with --join, or with the settings that `member add` has "
+                                 "printed. If it runs, look at its log and its peer certificate.";
   if (has_quorum_) advice += advice_on_loss(member);
   if (member.has_started) return add(Health::warning, "unreachable", problem, advice);
   add(Health::warning, "not-started", name + " was added, but has not started.", advice);
@@ -318,7 +319,7 @@ void Judge::check_backup(const MemberState& member) {
   if (!member.backup) return;
   const Backup& backup = *member.backup;
   const std::string name = shown(member.name);
-  // A member that was down makes up for it after its start.
+  // A member takes an overdue backup right after its start, so allow it some time.
   const std::int64_t age = backup.age_seconds.value_or(member.uptime_seconds);
   const bool is_late =
       backup.interval_seconds > 0 && member.uptime_seconds > kBackupGraceSeconds &&

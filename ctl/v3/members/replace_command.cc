@@ -108,8 +108,8 @@ Outcome<bool> Replacer::look_and_step() {
   if (is_first && std::ranges::none_of(members, is_old)) {
     if (const auto known = check_earlier_run(members); !known) return known.error();
   }
-  // A long-standing voter as NEW looks like an interrupted replacement. But that leaves one voter
-  // more than the cluster's size, which is rarely even.
+  // OLD and NEW may both vote. An interrupted replacement leaves an even number of voters, such as
+  // 3 + 1. With an odd number, NEW is probably an existing member that was named by mistake.
   const auto is_old_voter = [&](const SeenMember& each) {
     return is_old(each) && each.responds && !each.is_learner;
   };
@@ -215,6 +215,13 @@ void Replacer::explain(const ReplaceStep& step) {
     case Kind::add:
       return say(fmt::format("Adding {} as a learner. It has no vote until it runs.", fresh));
     case Kind::await_join:
+      for (const pb::Member& other : list_.members()) {
+        if (!other.islearner() || !other.name().empty()) continue;
+        say(fmt::format(
+            "The learner {:x} at {} has not started. If it is not {}, it may keep {} out: "
+            "`quoratectl member remove {:x}`.",
+            other.id(), fmt::join(other.peerurls(), ","), fresh, fresh, other.id()));
+      }
       return say(fmt::format(
           "Waiting for {} to join. Start it with its own addresses, an empty data directory and\n"
           "  quorate --name {} --join {} \\\n"

@@ -58,7 +58,7 @@ std::string minor_text(std::string_view version) {
 }
 
 void add_obstacles(const MemberFacts& member, std::vector<std::string>& out) {
-  // A learner refuses logins, so with authentication only its pages respond.
+  // A learner refuses logins, so with authentication only its HTTP endpoints respond.
   if (!member.error.empty() && !(member.is_learner && member.kind != Kind::unknown)) {
     out.push_back(fmt::format(
         "{} gives no status: {}. Start it, or remove it with `quoratectl member remove {:x}`.",

@@ -27,10 +27,10 @@ Kind kind_in(const std::string& metrics) {
   return has("\netcd_server_version{") ? Kind::etcd : Kind::unknown;
 }
 
-// Null if the page is not a JSON object with this member.
-nlohmann::json member_of(const Result<std::string>& page, const char* name) {
-  if (!page) return {};
-  const auto json = nlohmann::json::parse(*page, nullptr, false);
+// Null if the body is not a JSON object with this member.
+nlohmann::json member_of(const Result<std::string>& body, const char* name) {
+  if (!body) return {};
+  const auto json = nlohmann::json::parse(*body, nullptr, false);
   return json.is_object() ? json.value(name, nlohmann::json{}) : nlohmann::json{};
 }
 
@@ -49,7 +49,7 @@ class Surveyor {
 
   Asked meet(const pb::Member& member);
   [[nodiscard]] bool may_log_in_at(const std::string& url) const;
-  void read_pages(MemberFacts& facts);
+  void read_endpoints(MemberFacts& facts);
   Result<pb::StatusResponse> status_of(v3::Client& client) const;
   void take_status(const pb::StatusResponse& status, MemberFacts& facts);
   void compare(Asked& member);
@@ -84,7 +84,7 @@ Surveyor::Asked Surveyor::meet(const pb::Member& member) {
   std::ranges::stable_partition(urls, [&](const std::string& url) { return may_log_in_at(url); });
   for (const std::string& url : urls) {
     facts.endpoint = url;
-    read_pages(facts);
+    read_endpoints(facts);
     v3::ClientConfig config = config_;
     config.endpoints = {url};
     const bool withholds_login =
@@ -117,8 +117,8 @@ bool Surveyor::may_log_in_at(const std::string& url) const {
          std::ranges::count(config_.endpoints, url) > 0;
 }
 
-// These pages need no login.
-void Surveyor::read_pages(MemberFacts& facts) {
+// These HTTP endpoints need no login.
+void Surveyor::read_endpoints(MemberFacts& facts) {
   const auto get = [&](const char* target) {
     return v3::http_get(context_.loop(), facts.endpoint, target, config_.tls, config_.wants_tls,
                         context_.deadline());

@@ -5,7 +5,9 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/hex.h"
+#include "server/config/initial_cluster.h"
 #include "server/discovery/service.h"
 #include "server/discovery/ticket.h"
 #include "server/membership/ids.h"
@@ -151,6 +153,7 @@ class Search {
 }  // namespace
 
 Discovered discover(const config::Config& config, const Place& place, const Log& log) {
+  ENSURE(config::uses_discovery_service(config));
   const config::DiscoveryConfig settings = usable(config.discovery);
   const bool is_v2 = !settings.url.empty();
   const std::string& token = is_v2 ? settings.url : settings.token;

@@ -57,7 +57,7 @@ Result<Step> next_step(const Registry& registry, const Registration& self, Past 
                        go_quoted(own->value) +
                        ". Check --name and --initial-advertise-peer-urls, or use a new token");
   }
-  // No member runs before the list is complete, so until then this one has nothing to forget.
+  // No member starts before the list is complete, so this member cannot have voted yet.
   if (members.size() < registry.size) return Step::wait;
   if (past == Past::never_ran) return Step::form;
   return final_error("found duplicate id. Member " + self.id +

@@ -101,7 +101,8 @@ std::optional<Actions> silence(const Survey& survey) {
                       "start that machine, or take it out of --join and restart the others");
 }
 
-// The other machines' views count as this machine's own.
+// Waits unless every other machine has heard all addresses of its --join, and this survey has heard
+// those machines too.
 std::optional<Actions> gap_in_hearsay(const Survey& survey) {
   for (const Waiting& other : survey.waiting) {
     if (!other.has_heard_all) {
@@ -213,7 +214,8 @@ Actions Founder::consider(const Survey& survey) {
   for (const Waiting& other : survey.waiting) {
     if (!other.promise) continue;
     seen = &*other.promise;
-    // The founders wait to hear that this incarnation will never start their cluster.
+    // If a cancelled founding names this machine, take a new incarnation. The other founders then
+    // see that the old one will never start.
     const bool is_named = std::ranges::count(seen->founders, self_.machine) > 0;
     if (is_named && seen->stage == Stage::given_up) reincarnate();
   }
@@ -238,6 +240,7 @@ Actions Founder::propose(const Survey& survey) {
 }
 
 Actions Founder::promise(const Founders& founders) {
+  ENSURE(!self_.promise);  // a machine keeps one promise at a time
   self_.promise = Promise{founders};
   return wait_because(names_of(founders) + " are founding the cluster");
 }
@@ -245,6 +248,7 @@ Actions Founder::promise(const Founders& founders) {
 // ---- With a promise
 
 Actions Founder::hold(const Survey& survey) {
+  ENSURE(self_.promise.has_value());
   note_losses(survey);
   Promise& own = *self_.promise;
   const bool is_in_the_way = has_rival(own.founders, survey) || !survey.running.empty();

@@ -147,7 +147,7 @@ struct Surveyor::State {
     if (!is_new) return;
     Reading& reading = entry->second;
     if (options.needs_peer_tls && !peer_url.is_tls()) {
-      reading.trouble = "it has no TLS, and this machine's peer URLs have";
+      reading.trouble = "it uses http, but this machine's peer URLs use https";
       return;
     }
     get(peer_url, options.as_peer, kReportPath, [&reading](const auto& response) {

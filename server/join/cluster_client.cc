@@ -89,8 +89,8 @@ Result<MemberList> list_in(const Result<std::string>& bytes) {
   return list;
 }
 
-// The overview tells by how many entries a member lags. A member that has stored nothing lags by
-// all committed entries, and those are at least as many as the earlier `status` names.
+// A member with an empty log lags by at least the Raft index in `status`, which was read before the
+// overview. A smaller lag proves that the member has acknowledged entries.
 Result<Report> report_of(const quoratepb::OverviewResponse& overview,
                          const Result<etcdserverpb::StatusResponse>& status) {
   const MemberId from{overview.header().member_id()};
@@ -159,7 +159,8 @@ bool ClusterClient::is_own(const std::string& url) const {
   return std::ranges::count(config_.listen.client_urls, url, &Url::text) > 0;
 }
 
-// A remote member's "localhost" is this machine. A password that was meant for TLS stays in TLS.
+// False for this machine's own URLs, for localhost unless --join is local too, and for a plain URL
+// if all of --join uses TLS.
 bool ClusterClient::may_follow(const Url& advertised) const {
   if (std::ranges::count(config_.cluster.advertise_client_urls, advertised) > 0) return false;
   if (membership::is_local(advertised) && std::ranges::none_of(urls_, membership::is_local)) {

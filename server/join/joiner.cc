@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/comma_list.h"
 #include "common/text/hex.h"
 #include "server/membership/reach.h"
@@ -13,7 +14,7 @@ namespace {
 using membership::Member;
 using Kind = Step::Kind;
 
-// A process that was stopped between two rounds has not watched the time in between.
+// Elapsed time alone proves no silence, because this process may have been paused.
 constexpr unsigned kRoundsMin = 3;
 // A connection stays open for some seconds after the other machine has lost power.
 constexpr std::chrono::seconds kLinger{15};
@@ -142,10 +143,13 @@ Step Joiner::asked(std::vector<Report> reports) {
   if (!list_) return without_majority(reports);
   std::erase_if(reports, [&](const Report& each) { return each.list.cluster != list_->cluster; });
   if (const Member* const old = namesake()) return judge_namesake(*old, reports);
-  return judge_unstarted(*holder_of_urls(*list_), reports);
+  const Member* const holder = holder_of_urls(*list_);
+  ENSURE(holder != nullptr);
+  return judge_unstarted(*holder, reports);
 }
 
 Step Joiner::added(const Result<MemberList>& list) {
+  ENSURE(list_.has_value());  // only a list leads to the step `add`
   if (!list && says(list.error(), "too many learner")) {
     learners_at_refusal_ = learners_of(*list_);
     refused_at_ = clock_.now();
@@ -210,9 +214,9 @@ Step Joiner::judge_namesake(const Member& old, const std::vector<Report>& report
   if (std::ranges::count(reports, old.id, &Report::from) > 0) return refuse_name(old);
   const Report* const leader = leader_of(reports);
   if (leader == nullptr || !leader->contacts) {
-    const std::string lack = leader == nullptr
-                                 ? "the leader does not respond at its client URL"
-                                 : "the leader, an etcd or an earlier release, cannot tell that";
+    const std::string lack =
+        leader == nullptr ? "the leader does not respond at its client URL"
+                          : "the leader is etcd or an earlier release, which does not report that";
     return wait("member " + described(old) + " has this machine's name, and is removed only if " +
                 "it is silent, but " + lack + ". If that member is gone for good, run " +
                 remove_command(old));
@@ -264,8 +268,8 @@ Step Joiner::judge_unstarted(const Member& own, const std::vector<Report>& repor
   }
   const bool may_have_voted = machine_.may_have_founded && !own.is_learner;
   if (!may_have_voted && !leader->contacts->acknowledged.contains(own.id)) {
-    // A deposed leader may still count entries that an earlier process has acknowledged to it. In
-    // this leader's term, the member ignores that one.
+    // A deposed leader may still count the acknowledgements of an earlier process with this id.
+    // Begin in the present leader's term, so that the member ignores the deposed leader.
     return enter(list_->cluster, own.id, leader->list.term);
   }
   return remove(own.id, "member " + described(own) + " has run on this machine, and lost its data");

@@ -5,9 +5,9 @@
 // round, and asks for pre-votes with the context kCampaignFailover. It keeps its term, its role and
 // its leader, so false evidence changes nothing, and the leader's next message ends the round.
 //
-// Only a member that has lost the leader too responds. The members have an order: the newer log
-// comes first, and of equal logs the lower id. A member yields to a request from before it, and
-// responds to a request from behind it with a request of its own. Suppose A comes before B:
+// Only a member that has lost the leader too responds. The members have ranks: the newer log ranks
+// higher, and of equal logs the lower id. A member grants the request of a higher member, and
+// responds to a lower one with a request of its own. Suppose A ranks above B:
 //
 //   A loses the leader first                      B loses the leader first
 //   A asks; B ignores the request                 B asks; A ignores the request

@@ -63,8 +63,8 @@ bool Node::State::accept_newer_term(const Message& message) {
     // §4.2.3).
     const bool has_lease = config.check_quorum && leader != MemberId{} &&
                            election_elapsed < config.election_ticks && !is_leader_silent();
-    // A leader that is gone frees only the votes of a failover. Any other winner, such as a member
-    // of etcd, counts on the election timeout when it extends the clients' leases.
+    // If the leader's process has ended, only a failover's candidate gets an early vote. Other
+    // candidates, such as etcd, extend leases as if a whole election timeout had passed.
     const bool is_freed = failover.is_leader_gone && message.context.view() == kCampaignFailover;
     if (has_lease && !is_freed && message.context.view() != kCampaignTransfer) return false;
   }

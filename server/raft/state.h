@@ -126,7 +126,7 @@ struct Node::State {
   void apply_conf(const ConfState& conf);
   void transfer_to(MemberId to);
   void send_timeout_now(MemberId to);
-  void hand_over();
+  void transfer_after_removal();
   void ask_read(const SharedBytes& context);
   void queue_read(MemberId from, const SharedBytes& context);
   void start_early_reads();

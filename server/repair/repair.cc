@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "common/ensure.h"
 #include "common/text/hex.h"
 #include "server/join/join.h"
 #include "server/membership/initial_cluster.h"
@@ -85,8 +86,8 @@ std::vector<std::string> urls_by_flags(const config::Config& config) {
   return urls;
 }
 
-// The advertised URLs that may get the login. None lacks TLS if the operator's own URLs, or some of
-// these, have it. Another machine's localhost is not this one's.
+// The advertised URLs that may receive the login. Plain URLs are left out if any URL of --join uses
+// TLS, or without --join any advertised one. So is localhost, unless this member is local too.
 std::vector<Url> safe_urls(const config::Config& config,
                            const std::vector<std::string>& advertised) {
   std::vector<Url> urls;
@@ -222,6 +223,7 @@ void give_up_data(const Context& context, const datadir::Damage& damage) {
     throw std::runtime_error{damage.what() +
                              (". --auto-repair leaves this member alone: " + verdict.reason)};
   }
+  ENSURE(!context.config.cluster.force_new_cluster);
   wal::PosixDisk disk;
   const Status begun = begin_repair(disk, context.place,
                                     {verdict.cluster, verdict.member, verdict.peer_urls,
@@ -239,7 +241,8 @@ void give_up_data(const Context& context, const datadir::Damage& damage) {
 bool has_note(const datadir::Layout& place) {
   wal::PosixDisk disk;
   const Result<bool> is_there = is_under_way(disk, place);
-  // A disk that fails must not hide the note. Any other error also keeps the member from starting.
+  // If the check fails although member/ is accessible, assume that a repair is under way. If
+  // member/ is not accessible, the start fails anyway.
   return is_there ? *is_there : ::access((place.member / ".").c_str(), R_OK | X_OK) == 0;
 }
 

@@ -163,8 +163,8 @@ void ApplyLoop::stop(const Error& error) {
   std::exchange(in_progress_->pending.done, nullptr)(in_progress_->pending.command, error);
 }
 
-// Each of these amounts shrinks without new entries, so a member that refuses entries cannot wait
-// for ever.
+// While this is true, the member refuses new entries. Applying and flushing reduce each backlog
+// without new entries, so the member cannot deadlock.
 bool ApplyLoop::is_backend_behind() const {
   const raft::Node& node = core_.consensus.node();
   const std::size_t most = core_.config.unflushed_bytes_max;

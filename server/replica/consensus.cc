@@ -23,9 +23,10 @@ raft::Restored with_founding(raft::Restored log) {
   return log;
 }
 
-// No other member can lead before the only voter has added a second one. Ids derive from the flags,
-// so a founder that lost its disk has its old ids again. Its new log may then match the leader's in
-// index and term, and Raft would join two histories.
+// True if another leader writes to a member that is the only voter of its cluster. That happens
+// when a founder has lost its disk and bootstrapped again: ids derive from the flags, so it has its
+// old ids. Its new log may match the leader's in index and term, and Raft would merge two
+// histories.
 bool is_from_other_cluster(const raft::Message& message, const raft::Node& node) {
   using raft::MessageType;
   const auto& voters = node.conf_state().voters;

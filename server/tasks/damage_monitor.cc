@@ -15,7 +15,7 @@
 namespace quorate {
 namespace {
 
-// A comparison makes every voter read its whole history, so the pauses between them double.
+// A check makes every voter read its whole history, so the pauses between them double.
 constexpr std::chrono::seconds kComparePauseFirst{2};
 constexpr std::chrono::seconds kComparePauseMax{600};
 constexpr std::chrono::seconds kAssessPause{2};
@@ -142,24 +142,24 @@ void DamageMonitor::look_at_alarm() {
 }
 
 void DamageMonitor::compare(Revision at) {
-  const auto comparison = std::make_shared<Comparison>();  // shared by the responses
+  const auto hashes = std::make_shared<RevisionHashes>();  // shared by the responses
   const std::vector<MemberId> all = replica_->node().conf_state().voters;
-  const auto judge = [this, comparison, count = all.size()] {
-    const auto& own = comparison->own;
-    if (!own || !repair::is_contradicted(*own, comparison->others, count)) return;
+  const auto judge = [this, hashes, count = all.size()] {
+    const auto& own = hashes->own;
+    if (!own || !repair::is_contradicted(*own, hashes->others, count)) return;
     found_bearable("the hash of its history up to revision " + std::to_string(own->at.value()) +
                    " differs from that of a majority of the voters");
   };
   ++hashes_pending_;
-  replica_->hash_kv(at, [this, comparison, judge](const Result<replica::KvHash>& hash) {
+  replica_->hash_kv(at, [this, hashes, judge](const Result<replica::KvHash>& hash) {
     --hashes_pending_;
-    if (hash) comparison->own = {hash->at, hash->compacted, hash->value};
+    if (hash) hashes->own = {hash->at, hash->compacted, hash->value};
     judge();
   });
   for (const MemberId voter : all) {
     if (voter == replica_->config().id) continue;
-    peers_->ask_hash(voter, at, [comparison, judge](const Result<replica::KvHash>& hash) {
-      if (hash) comparison->others.push_back({hash->at, hash->compacted, hash->value});
+    peers_->ask_hash(voter, at, [hashes, judge](const Result<replica::KvHash>& hash) {
+      if (hash) hashes->others.push_back({hash->at, hash->compacted, hash->value});
       judge();
     });
   }

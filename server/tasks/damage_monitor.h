@@ -34,8 +34,7 @@ class DamageMonitor {
   [[nodiscard]] const std::optional<datadir::Damage>& found() const { return found_; }
 
  private:
-  // The hashes of one revision.
-  struct Comparison {
+  struct RevisionHashes {
     std::optional<repair::HistoryHash> own{};
     std::vector<repair::HistoryHash> others{};
   };

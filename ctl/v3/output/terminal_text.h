@@ -1,5 +1,5 @@
-// Keeps the escape sequences in keys and values from a terminal. etcdctl prints them raw, so only
-// the flags that it lacks lead here.
+// Escapes the control characters of keys and values for a terminal. Only flags that etcdctl lacks
+// use it; all other output stays raw, as in etcdctl.
 #pragma once
 
 #include <string>

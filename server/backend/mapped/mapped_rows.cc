@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <mutex>
 
+#include "common/ensure.h"
+
 namespace quorate::backend {
 
 void MissedPages::request() const {
@@ -15,6 +17,7 @@ void MissedPages::request() const {
 
 MissedPages MappedRows::read(Residency& residency, std::span<const RowNumber> numbers,
                              std::span<mvcc::RowPtr> rows, std::size_t bytes_max) {
+  ENSURE(numbers.size() == rows.size());
   if (!is_lent_) return {};
   const std::shared_lock lock{mutex_, std::try_to_lock};
   if (!lock || map_ == nullptr || !map_->is_sound()) return {};
@@ -27,7 +30,7 @@ MissedPages MappedRows::read(Residency& residency, std::span<const RowNumber> nu
   };
   find_rows(tree_, is_resident, numbers, rows, bytes_max);
   if (map_->is_sound()) return missed;
-  // Any of the rows that the file has may contain zeros instead of its bytes.
+  // The map failed during the read, so the rows from it may hold zeros. SQLite reads them again.
   for (mvcc::RowPtr& row : rows) {
     if (row && row->number() <= tree_.last) row = {};
   }
@@ -35,6 +38,7 @@ MissedPages MappedRows::read(Residency& residency, std::span<const RowNumber> nu
 }
 
 void MappedRows::lend(int descriptor, const FileMap& map, const RowTree& tree) {
+  ENSURE(tree.file.data() == map.bytes().data() && tree.file.size() <= map.bytes().size());
   const std::lock_guard lock{mutex_};
   descriptor_ = descriptor;
   map_ = &map;

@@ -19,8 +19,8 @@ struct MissedPages {
   std::size_t page_bytes = 0;
   std::vector<std::size_t> offsets{};
 
-  // Has the disk deliver all at once; SQLite would wait for one after the other. Thread: any that
-  // may block. Requires: the file was not replaced since the pages were missed.
+  // Asks the kernel to read all these pages at once; SQLite would read them one by one. Thread: any
+  // that may block. Requires: the file was not replaced since the pages were missed.
   void request() const;
 };
 

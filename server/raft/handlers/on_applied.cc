@@ -33,7 +33,7 @@ void Node::State::on_conf_applied(const ConfApplied& event) {
 void Node::State::apply_conf(const ConfState& conf) {
   tracker.switch_to(conf, log.last_index());
   if (role != Role::leader) return;
-  if (!tracker.is_voter(config.id)) hand_over();
+  if (!tracker.is_voter(config.id)) transfer_after_removal();
   // With fewer voters, more entries may now have a quorum. Otherwise probe new members at once.
   if (advance_commit()) {
     after_commit();

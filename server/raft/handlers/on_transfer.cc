@@ -32,7 +32,7 @@ void Node::State::transfer_to(MemberId to) {
 // learn that the change is committed, and the most up-to-date voter can take over without waiting
 // for a timeout. If the transfer fails, the leader steps down after one election timeout and the
 // others hold an election.
-void Node::State::hand_over() {
+void Node::State::transfer_after_removal() {
   const Tracker::Peer* best = nullptr;
   for (const Tracker::Peer& peer : tracker.peers()) {
     if (peer.is_learner) continue;

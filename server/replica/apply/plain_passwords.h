@@ -1,10 +1,9 @@
 // etcd 3.4 writes a password into the log as it was typed, and every member hashes it. auth::Store
 // does the same, except for two passwords:
 //
-//   the empty one    etcd 3.4 hashes it, so it logs in. From 3.5 on, it means that no password
-//   does. one with a NUL   Our bcrypt cannot hash it. The entry must still succeed, or this
-//   member's auth
-//                    revision would lag, and etcd would refuse this member's writes.
+// - The empty password. etcd 3.4 hashes it, so it logs in. From 3.5 on, no password logs in then.
+// - A password with a NUL, which our bcrypt cannot hash. The entry must still succeed, or this
+//   member's auth revision would lag, and etcd would refuse this member's writes.
 #pragma once
 
 #include <optional>

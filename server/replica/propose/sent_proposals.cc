@@ -8,7 +8,8 @@ namespace quorate::replica {
 namespace {
 
 // A late batch is more often slow than lost, and copies would slow its link down further. So a
-// batch waits one more tick for each of these amounts, and one tick resends about one such amount.
+// batch waits one more tick for each kResentBytesPerTick of its size, and a tick resends about
+// that.
 constexpr std::size_t kResentBytesPerTick = std::size_t{128} << 10;
 constexpr std::uint32_t kResendsMax = 8;
 
@@ -27,7 +28,8 @@ std::size_t bytes_in(const SentProposals::Batch& batch) {
 std::uint64_t SentProposals::add(Term term, Route route, std::vector<OwnProposal> proposals,
                                  std::uint64_t tick) {
   ENSURE(batches_.empty() || batches_.back().term <= term);
-  // No term ends the life of an unpinned proposal. Its caller waits for the timeout.
+  // An unpinned proposal may still commit in a later term, so it never counts as lost. Keep only
+  // those that are harmless to repeat.
   if (route == Route::unpinned) std::erase_if(proposals, std::not_fn(is_harmless_twice));
   std::erase_if(proposals, [](const OwnProposal& each) { return each.repeat == Repeat::once; });
   ++last_number_;
@@ -103,7 +105,7 @@ std::vector<SentProposals::Batch> SentProposals::resend(Term term, Deadline now)
   return due;
 }
 
-// Runs in each turn, and so looks at no more than it can remove.
+// Runs in every turn, so it stops at the first proposal whose caller still waits.
 void SentProposals::forget_oldest() {
   for (; !batches_.empty(); batches_.pop_front()) {
     std::vector<OwnProposal>& proposals = batches_.front().proposals;

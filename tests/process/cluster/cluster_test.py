@@ -25,7 +25,7 @@ def write_by_turns(members, pairs, tag):
             raise Wrong(f"{reader.name} has not heard what {writer.name} has acknowledged")
 
 
-def check_hand_over(members):
+def check_transfer(members):
     """A stopping leader first transfers leadership, so the others need no election timeout."""
     leader = leader_of(members)
     number = leader.status()["header"]["member_id"]
@@ -54,7 +54,7 @@ def run(members):
     check_everywhere(members, pairs)
     write_by_turns(members, pairs, "again")
 
-    check_hand_over(members)
+    check_transfer(members)
     check_everywhere(members, pairs)
 
     follower = next(member for member in members if member is not leader_of(members))

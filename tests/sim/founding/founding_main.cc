@@ -9,6 +9,23 @@
 
 #include "tests/sim/founding/world.h"
 
+namespace {
+
+// Random runs hardly reach this: a machine falls silent after the promise, and may have given a
+// rival one.
+bool waits_for_silence_after_promise() {
+  using namespace quorate;
+  found::Founder founder{
+      {.machine = {{}, "b", {Url::parse("http://b:2380").value()}}, .expected = 1}, Rng{1}};
+  found::Survey survey;
+  if (!founder.step(survey).must_save) return false;
+  survey.has_heard_all = false;
+  survey.silent.push_back({"http://a:2380", "silent"});
+  return founder.step(survey).verdict == found::Verdict::wait;
+}
+
+}  // namespace
+
 int main(int argc, char** argv) {
   namespace founding = quorate::sim::founding;
   const std::vector<std::string> words{argv + 1, argv + argc};
@@ -25,6 +42,10 @@ int main(int argc, char** argv) {
       std::printf("usage: %s [--seed FIRST] [--seeds COUNT] [--trace]\n", argv[0]);
       return 2;
     }
+  }
+  if (!waits_for_silence_after_promise()) {
+    std::printf("a case failed: a machine starts although a possible rival is silent\n");
+    return 1;
   }
   std::printf("seeds %" PRIu64 " to %" PRIu64 "\n", first, first + seeds - 1);
   founding::Counts counts;

@@ -12,6 +12,8 @@ from size_rows import LISTS, READS
 CHART = figures_pages.ROOT / "docs/sizes.svg"
 HEIGHT, PLOT_TOP, PLOT_BOTTOM = 340, 100, 280
 PANEL_WIDTH, INSET = 400, 50
+# etcd keeps and replays the large transactions that fill the store, so a ratio would flatter us.
+WITHOUT_RATIO = ("start after a clean stop", "memory")
 LINES = """
 polyline { fill: none; stroke-width: 2.5 }
 polyline.better { fill: none; stroke: #1f7ae0 }
@@ -37,7 +39,7 @@ def table_of(results: Results) -> str:
     def cell(row: Row) -> str:
         verdict = verdict_of(row, results.contenders)
         mark = " †" if row.has_note(new, SATURATED) else ""
-        ratio = f" ({verdict.ratio:.1f}×)" if verdict else ""
+        ratio = f" ({verdict.ratio:.1f}×)" if verdict and row.name not in WITHOUT_RATIO else ""
         return f"{number(median(row, old))}; {number(median(row, new))}{mark}{ratio}"
 
     sections = list(results.sections())

@@ -8,8 +8,8 @@ namespace quorate::replica {
 namespace {
 
 // A late batch is more often slow than lost, and copies would slow its link down further. So a
-// batch waits one more tick for each kResentBytesPerTick of its size, and a tick resends about
-// that.
+// batch waits one more tick for each kResentBytesPerTick of its size. One tick resends about that
+// many bytes.
 constexpr std::size_t kResentBytesPerTick = std::size_t{128} << 10;
 constexpr std::uint32_t kResendsMax = 8;
 

@@ -198,7 +198,7 @@ class Founding(MemberCase):
         machines = a, b = self.machines("ab", expected=2)
         a.spawn(*self.with_peer_tls(a, "ca"))
         b.spawn()
-        await_reason(a, WAITING, b.peer_url, "it has no TLS")
+        await_reason(a, WAITING, b.peer_url, "it uses http")
         b.kill()
         b.spawn(*self.with_peer_tls(b, "other"))
         await_reason(a, WAITING, b.url, "TLS handshake")

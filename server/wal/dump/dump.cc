@@ -1,4 +1,5 @@
 // quorate-wal-dump: prints the log in a directory.
+#include <filesystem>
 #include <iostream>
 #include <string_view>
 
@@ -10,11 +11,18 @@ namespace {
 constexpr std::string_view kUsage =
     "usage: quorate-wal-dump [--entries] DIR\n"
     "Prints the log in DIR, one line a record; with --entries the bytes of each entry too.\n"
+    "DIR is a data directory, or the directory of the log itself.\n"
     "Ends with 1 when the log is damaged, after everything up to the damage. While a server\n"
     "writes the log, what it just wrote may look like damage.\n";
 
 constexpr int kDamaged = 1;
 constexpr int kTrouble = 2;
+
+std::filesystem::path log_directory(const std::filesystem::path& given) {
+  const std::filesystem::path within = given / "member" / "wal";
+  std::error_code ignored;
+  return std::filesystem::is_directory(within, ignored) ? within : given;
+}
 
 }  // namespace
 
@@ -41,7 +49,7 @@ int main(int argc, char** argv) {
     return kTrouble;
   }
   quorate::wal::PosixDisk disk;
-  const auto printed = quorate::wal::dump_log(disk, dir, payload, std::cout);
+  const auto printed = quorate::wal::dump_log(disk, log_directory(dir), payload, std::cout);
   std::cout.flush();
   if (printed) return 0;
   std::cerr << printed.error().message << "\n";

@@ -97,7 +97,9 @@ class JsonEvents {
 Status read_json(TextSource& source, EntryBuilder& builder) {
   std::istream in{&source};
   JsonEvents events{source, builder};
-  while (Json::sax_parse(in, &events, Json::input_format_t::json, /*strict=*/false,
+  // Since version 3.11.3, the library has an error of its own for empty input.
+  while (in.peek() != std::istream::traits_type::eof() &&
+         Json::sax_parse(in, &events, Json::input_format_t::json, /*strict=*/false,
                          /*ignore_comments=*/true)) {
   }
   return source.status() ? events.status() : source.status();

@@ -84,7 +84,7 @@ Command make_v2_command(const StateMachine& state, MemberId self, v2store::Comma
   etcdserverpb::InternalRaftRequest read;
   read.mutable_range();
   read.mutable_header()->set_id(request.id.value());
-  read.AppendToString(&data);
+  data += read.SerializeAsString();
   const CommandHeader header{request.id, {}};
   return {header, std::make_shared<const v2store::Command>(std::move(request)), SharedBytes{data}};
 }

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <numeric>
 #include <string>
+#include <utility>
 
 #include "common/wire.h"
 #include "proto/inspect.pb.h"
@@ -74,7 +75,7 @@ std::string client_name(const Services& services, const Call& call) {
 }
 
 void add_requests(const RequestCounts& counts, quoratepb::MethodActivity& out) {
-  out.mutable_latency_counts()->Resize(kLatencyBounds + 1, 0);
+  while (std::cmp_less_equal(out.latency_counts_size(), kLatencyBounds)) out.add_latency_counts(0);
   for (const bool is_success : {false, true}) {
     const auto& times = counts.times[is_success ? 1 : 0].counts;
     const auto sum = std::accumulate(times.begin(), times.end(), std::uint64_t{});

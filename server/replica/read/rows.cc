@@ -114,10 +114,10 @@ void Rows::fetch(const std::vector<RowNumber>& numbers, Expected expected, Done 
   backend_.read(std::move(missing), std::move(arrived));
 }
 
-void Rows::encode(const std::vector<RowNumber>& numbers, Expected expected, Encode encode,
+void Rows::encode(const std::vector<RowNumber>& numbers, Expected expected, Encode encoder,
                   Callback<void(Result<Encoded>)> done) const {
   auto job = std::make_unique<EncodingJob>(
-      EncodingJob{find(numbers, expected, 0), std::move(expected), encode});
+      EncodingJob{find(numbers, expected, 0), std::move(expected), encoder});
   std::vector<RowNumber> missing = mvcc::missing_numbers(numbers, job->cached);
   auto run = [&job = *job](std::vector<mvcc::RowPtr> read) { job.run(std::move(read)); };
   backend_.read_and_use(

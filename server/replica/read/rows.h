@@ -49,7 +49,7 @@ class Rows {
   };
   // As fetch(), but a reader thread finds, checks and encodes the rows. So the main thread's work
   // does not depend on their size. Requires: `expected` is not empty.
-  void encode(const std::vector<RowNumber>& numbers, Expected expected, Encode encode,
+  void encode(const std::vector<RowNumber>& numbers, Expected expected, Encode encoder,
               Callback<void(Result<Encoded>)> done) const;
 
   // Checks a row that a HistoryRead has delivered.

@@ -80,6 +80,11 @@ class PosixFile final : public DiskFile {
     return {};
   }
 
+  Status allocate(std::uint64_t bytes) override {
+    if (::fallocate(fd_.get(), 0, 0, static_cast<off_t>(bytes)) == 0) return {};
+    return errno == EOPNOTSUPP ? DiskFile::allocate(bytes) : failure("allocating", path_, errno);
+  }
+
  private:
   Descriptor fd_;
   Descriptor direct_;  // the same file

@@ -7,6 +7,7 @@
 #include "common/ensure.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/mapped/preload.h"
+#include "server/backend/sqlite/gathered_writes.h"
 #include "server/backend/tables/moment.h"
 #include "server/backend/tables/time_table.h"
 
@@ -228,11 +229,13 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
   const auto begun = std::chrono::steady_clock::now();
   V2StorePages new_pages = v2_store_pages();
   Transaction transaction{database_, Transaction::Kind::write};
+  GatheredWrites gathered{database_, DatabaseFile::write_ahead, page_bytes_};
   rows_->begin();
   std::uint32_t checksum = checksum_ ? *checksum_ : checksum_of_buckets(database_);
   for (const auto& batch : batches) write_batch(batch, new_pages, checksum);
   save_applied(batches.back().applied, batches.back().term, checksum);
   rows_->commit(transaction);
+  ENSURE(gathered.is_empty());
   checksum_ = checksum;
   v2_store_pages_ = new_pages;
   applied_ = batches.back().applied;

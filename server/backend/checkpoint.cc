@@ -6,7 +6,6 @@
 #include <exception>
 #include <fcntl.h>
 #include <functional>
-#include <memory>
 #include <set>
 #include <string>
 #include <thread>
@@ -15,78 +14,45 @@
 #include <sqlite3.h>
 
 #include "common/byte_order.h"
-#include "server/backend/sqlite/sqlite.h"
+#include "common/ensure.h"
+#include "server/backend/sqlite/gathered_writes.h"
 
 namespace quorate::backend {
 namespace {
-
-enum class DatabaseFile : std::uint8_t { main, write_ahead };
 
 // Lets the writer act just before SQLite syncs one of its files, and measures those syncs.
 // Replaces the file's xSync method while this object lives. Thread: the connection's thread.
 class SyncHook {
  public:
   // `before` runs inside SQLite: it must not use `database`, and an exception from it fails the
-  // sync. Requires: the file stays open, and has no other hook.
-  SyncHook(Database& database, DatabaseFile which, std::function<void()> before = {});
-  ~SyncHook();
-  SyncHook(const SyncHook&) = delete;
-  SyncHook& operator=(const SyncHook&) = delete;
+  // sync.
+  SyncHook(Database& database, DatabaseFile which, std::function<void()> before = {})
+      : hook_{database, which, *this}, before_{std::move(before)} {
+    hook_.methods().xSync = sync;
+  }
 
   [[nodiscard]] bool has_synced() const { return has_synced_; }
   // Without the time of `before`.
   [[nodiscard]] std::chrono::nanoseconds sync_time() const { return sync_time_; }
 
  private:
-  struct Methods;
   static int sync(sqlite3_file* file, int flags);
 
-  sqlite3_file* file_;
+  FileHook<SyncHook> hook_;
   std::function<void()> before_;
-  std::unique_ptr<Methods> methods_;
   bool has_synced_ = false;
   std::chrono::nanoseconds sync_time_{};
 };
 
-// SQLite's handle of the file (https://sqlite.org/c3ref/file.html). Null if the file is not open.
-sqlite3_file* file_of(Database& database, DatabaseFile which) {
-  const int pointer =
-      which == DatabaseFile::main ? SQLITE_FCNTL_FILE_POINTER : SQLITE_FCNTL_JOURNAL_POINTER;
-  sqlite3_file* file = nullptr;
-  if (sqlite3_file_control(database.handle(), "main", pointer, &file) != SQLITE_OK) {
-    database.refuse();
-  }
-  return file != nullptr && file->pMethods != nullptr ? file : nullptr;
-}
-
-struct SyncHook::Methods {
-  sqlite3_io_methods hooked;  // must be first: sync() casts a pointer to it
-  const sqlite3_io_methods* original;
-  SyncHook* hook;
-};
-
-SyncHook::SyncHook(Database& database, DatabaseFile which, std::function<void()> before)
-    : file_{file_of(database, which)}, before_{std::move(before)} {
-  if (file_ == nullptr) return;
-  methods_ = std::make_unique<Methods>(Methods{*file_->pMethods, file_->pMethods, this});
-  methods_->hooked.xSync = sync;
-  file_->pMethods = &methods_->hooked;
-}
-
-SyncHook::~SyncHook() {
-  if (file_ != nullptr) file_->pMethods = methods_->original;
-}
-
 int SyncHook::sync(sqlite3_file* file, int flags) {
-  const Methods& methods = *reinterpret_cast<const Methods*>(file->pMethods);
-  SyncHook& hook = *methods.hook;
+  SyncHook& hook = FileHook<SyncHook>::owner_of(file);
   try {
     if (hook.before_) hook.before_();
   } catch (const std::exception&) {  // an exception must not pass through SQLite
     return SQLITE_IOERR_FSYNC;
   }
   const auto begun = std::chrono::steady_clock::now();
-  const int code = methods.original->xSync(file, flags);
+  const int code = hook.hook_.call_original<&sqlite3_io_methods::xSync>(flags);
   hook.sync_time_ += std::chrono::steady_clock::now() - begun;
   hook.has_synced_ = code == SQLITE_OK;
   return code;
@@ -188,7 +154,9 @@ bool GentleCheckpoint::copy(FunctionRef<void()> copied) {
   };
   const SyncHook write_ahead{database_, DatabaseFile::write_ahead};
   const SyncHook main_file{database_, DatabaseFile::main, before_sync};
+  GatheredWrites gathered{database_, DatabaseFile::main, pages_.page_bytes};
   const bool is_complete = database_.checkpoint();
+  ENSURE(gathered.is_empty());
   sync_time_ = write_ahead.sync_time() + main_file.sync_time();
   is_durable_ = main_file.has_synced();
   return is_complete;

@@ -17,6 +17,7 @@ backend_lib = static_library(
   'sqlite/bulk_file.cc',
   'checkpoint.cc',
   'snapshot/etcd_snapshot.cc',
+  'sqlite/gathered_writes.cc',
   'sqlite/kept_file.cc',
   'mapped/frozen_file.cc',
   'snapshot/v2_source.cc',

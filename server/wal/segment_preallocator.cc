@@ -10,6 +10,7 @@ namespace {
 
 // A slice takes about half a millisecond to write and sync. An append may have to wait that long.
 constexpr std::uint64_t kSliceBytes = std::uint64_t{256} << 10;
+constexpr std::uint64_t kLongWriteBytes = std::uint64_t{32} << 10;
 
 }  // namespace
 
@@ -63,6 +64,10 @@ Status SegmentPreallocator::begin_growing() {
 
 Status SegmentPreallocator::grow(std::uint64_t bytes) {
   auto& spare = growing_->spare;
+  if (write_bytes_ >= kLongWriteBytes && growing_->file->allocate(bytes)) {
+    spare.bytes = bytes;
+    return growing_->file->sync();
+  }
   const auto count = std::min(bytes - spare.bytes, kSliceBytes);
   const auto slice = std::string_view{growing_->zeros}.substr(0, count);
   if (auto written = growing_->file->write(spare.bytes, slice); !written) return written;

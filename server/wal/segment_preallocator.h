@@ -1,6 +1,7 @@
 // Writes spare files before they are needed as segments, so that an append changes no metadata.
 // A 4 KB write and fdatasync took 115 us in such a file, 218 us in a file that was only allocated
-// (fallocate), and 202 us in a file that had to grow.
+// (fallocate), and 202 us in a file that had to grow. A long write hides that difference, and
+// the zeros would double its bytes. So while writes are long, spare files are only allocated.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +30,9 @@ class SegmentPreallocator {
   // Gives the caller a spare of at least `bytes`, and writes one now if there is none. The spare's
   // content may still have to be synced.
   Result<Taken> take(std::uint64_t bytes);
+
+  // Call for each write to the log.
+  void note_write(std::uint64_t bytes) { write_bytes_ = (15 * write_bytes_ + bytes) / 16; }
 
   [[nodiscard]] bool has(std::uint64_t bytes) const;
   // Writes and syncs one slice of a spare of `bytes`, so that no append waits long. Returns
@@ -64,6 +68,7 @@ class SegmentPreallocator {
   std::filesystem::path dir_;
   std::vector<SpareFile> ready_;
   std::optional<Growing> growing_;
+  std::uint64_t write_bytes_ = 0;  // the mean of the recent writes
 };
 
 }  // namespace quorate::wal

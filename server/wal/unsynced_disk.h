@@ -42,6 +42,7 @@ class UnsyncedDisk final : public Disk {
       return file_->write(offset, bytes);
     }
     Status sync() override { return {}; }
+    Status allocate(std::uint64_t bytes) override { return file_->allocate(bytes); }
 
    private:
     std::unique_ptr<DiskFile> file_;

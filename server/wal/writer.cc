@@ -134,6 +134,7 @@ Result<WriteStats> Writer::write(Batches batches) {
   const auto synced_at = clock_.now();
 
   offset_ += bytes;
+  preallocator_.note_write(bytes);
   page_ = builder_.last_page();
   return WriteStats{.appends = static_cast<std::uint32_t>(batches.size()),
                     .bytes = bytes,

@@ -8,6 +8,7 @@ test(
     'etcd_snapshot_test.cc',
     'v2_tables_test.cc',
     'chunk_outlet_test.cc',
+    'gathered_writes_test.cc',
     'mapped_rows_test.cc',
     'refusal_test.cc',
     'row_loader_test.cc',

@@ -116,6 +116,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(browse::make_key_tree());
   root->add(browse::make_edit());
   root->add(browse::make_history());
+  root->add(browse::make_log());
   root->add(browse::make_diff());
   root->add(browse::make_undo());
   root->add(overview::make_status());

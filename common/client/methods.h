@@ -15,6 +15,10 @@ class ListRequest;
 class ListResponse;
 class OverviewRequest;
 class OverviewResponse;
+class RevisionAtRequest;
+class RevisionAtResponse;
+class TimesRequest;
+class TimesResponse;
 class UsageRequest;
 class UsageResponse;
 }  // namespace quoratepb
@@ -129,6 +133,10 @@ inline constexpr Method<quoratepb::UsageRequest, quoratepb::UsageResponse> kUsag
     "/quoratepb.Inspect/Usage"};
 inline constexpr Method<quoratepb::HistoryRequest, quoratepb::HistoryResponse> kHistory{
     "/quoratepb.Inspect/History", Repeat::yes};
+inline constexpr Method<quoratepb::TimesRequest, quoratepb::TimesResponse> kTimes{
+    "/quoratepb.Inspect/Times", Repeat::yes};
+inline constexpr Method<quoratepb::RevisionAtRequest, quoratepb::RevisionAtResponse> kRevisionAt{
+    "/quoratepb.Inspect/RevisionAt", Repeat::yes};
 inline constexpr Method<quoratepb::OverviewRequest, quoratepb::OverviewResponse> kOverview{
     "/quoratepb.Inspect/Overview"};
 inline constexpr Method<quoratepb::ActivityRequest, quoratepb::ActivityResponse> kActivity{

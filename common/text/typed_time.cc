@@ -157,4 +157,12 @@ Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
                    : " occurred twice in this time zone: add the offset from UTC, such as +0100");
 }
 
+std::string local_time(Clock::Wall time) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+  std::tm parts{};
+  ::localtime_r(&seconds, &parts);
+  char text[40];
+  return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S %z", &parts)};
+}
+
 }  // namespace quorate

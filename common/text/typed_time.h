@@ -1,8 +1,9 @@
-// Parses times and durations as people type them.
+// Times and durations as people type and read them.
 #pragma once
 
 #include <chrono>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "common/clock.h"
@@ -20,5 +21,8 @@ namespace quorate {
 // The forms of HTTP's Last-Modified and of Go's time.Time work too.
 // "10 minutes ago", "1h" and "now" count back from `now`.
 [[nodiscard]] Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now);
+
+// "2026-12-24 14:05:07 +0100", which parse_typed_time() takes.
+[[nodiscard]] std::string local_time(Clock::Wall time);
 
 }  // namespace quorate

@@ -20,6 +20,12 @@ std::string Run::command(const std::string& words) const {
   return program + ' ' + words;
 }
 
+Result<std::int64_t> Run::readable_revision(const v3::TimeFlag& flag, std::int64_t otherwise,
+                                            const std::string& prefix) const {
+  const auto named = revision(flag, otherwise);
+  return named ? store.readable_revision(*named, prefix) : named;
+}
+
 std::ostream& Run::progress_stream() const {
   return style.is_json && is_terminal(STDOUT_FILENO) ? nowhere : context.err();
 }

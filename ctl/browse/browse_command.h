@@ -3,6 +3,7 @@
 
 #include "ctl/browse/read/store.h"
 #include "ctl/browse/text/shown.h"
+#include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -20,6 +21,13 @@ struct Run {
   void hint(const std::string& text) const;
   // A command line of this program for a message: "quoratectl WORDS".
   [[nodiscard]] std::string command(const std::string& words) const;
+  // The revision that the flag names, or `otherwise` without the flag.
+  Result<std::int64_t> revision(const v3::TimeFlag& flag, std::int64_t otherwise) const {
+    return flag.revision(store.client(), store.deadline(), otherwise);
+  }
+  // The same, checked as by Store::readable_revision().
+  Result<std::int64_t> readable_revision(const v3::TimeFlag& flag, std::int64_t otherwise,
+                                         const std::string& prefix) const;
   // For a ProgressLine. It prints nothing if it would erase a line of JSON on the terminal.
   [[nodiscard]] std::ostream& progress_stream() const;
 };

@@ -11,6 +11,7 @@ namespace quorate::ctl::browse {
 [[nodiscard]] std::unique_ptr<Command> make_key_tree();  // `tree`
 [[nodiscard]] std::unique_ptr<Command> make_edit();
 [[nodiscard]] std::unique_ptr<Command> make_history();
+[[nodiscard]] std::unique_ptr<Command> make_log();
 [[nodiscard]] std::unique_ptr<Command> make_diff();
 [[nodiscard]] std::unique_ptr<Command> make_undo();
 

@@ -101,12 +101,13 @@ class Diff final : public BrowseCommand {
   Diff()
       : BrowseCommand{
             {.use = "diff [options] [prefix]",
-             .summary = "Show what has changed since a revision or a snapshot",
+             .summary = "Show what has changed since a revision, a time or a snapshot",
              .description = "Compares the keys that begin with [prefix] at two revisions, or in a "
                             "snapshot file and on the\nserver. Shows the keys that were created, "
                             "changed or deleted, and the lines that differ.",
              .examples = "  quoratectl diff --from-revision 120 app/\n"
                          "  quoratectl diff --from-revision 120 --to-revision 130 --keys-only\n"
+                         "  quoratectl diff --from-time '10 minutes ago' app/\n"
                          "  quoratectl diff --from-file backup.db app/",
              .group = Group::key_value}} {
     flags().add("from-revision", from_, "the revision with the old keys");
@@ -121,7 +122,11 @@ class Diff final : public BrowseCommand {
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
     if (args.size() > 1) return "diff takes one prefix. Revisions go after --from-revision";
     if (from_ < 0 || to_ < 0) return "a revision must not be negative";
-    if ((from_ == 0) == file_.empty()) return "diff needs either --from-revision or --from-file";
+    if (std::string wrong = from_time_.mistake(); !wrong.empty()) return wrong;
+    if (std::string wrong = to_time_.mistake(); !wrong.empty()) return wrong;
+    if ((from_ == 0 && !from_time_.was_given()) == file_.empty()) {
+      return "diff needs one of --from-revision, --from-time and --from-file";
+    }
     if (file_.empty() && (source_.skips_hash_check || !source_.wal_dir.empty())) {
       return "--skip-hash-check and --source-wal-dir need --from-file";
     }
@@ -131,7 +136,7 @@ class Diff final : public BrowseCommand {
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     const Scope scope{args.empty() ? "" : args[0], is_exact_};
     if (file_.empty()) {
-      const auto from = run.store.readable_revision(from_, scope.prefix);
+      const auto from = run.readable_revision(from_time_, from_, scope.prefix);
       if (!from) return from.error();
       View view{run.store, *from};
       Cursor before{view, scope};
@@ -147,7 +152,7 @@ class Diff final : public BrowseCommand {
 
   Status print_changes(const Run& run, const Scope& scope, Entries& before,
                        std::int64_t from) const {
-    const auto to = run.store.readable_revision(to_, scope.prefix);
+    const auto to = run.readable_revision(to_time_, to_, scope.prefix);
     if (!to) return to.error();
     View view{run.store, *to};
     Cursor after{view, scope};
@@ -169,6 +174,9 @@ class Diff final : public BrowseCommand {
 
   std::int64_t from_ = 0;
   std::int64_t to_ = 0;
+  v3::TimeFlag from_time_{flags(), "from-time", "from-revision",
+                          "the time with the old keys, such as 1h or '2026-12-24 14:05'"};
+  v3::TimeFlag to_time_{flags(), "to-time", "to-revision", "the time with the new keys"};
   std::string file_;
   bool is_exact_ = false;
   bool is_keys_only_ = false;

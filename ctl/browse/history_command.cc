@@ -6,29 +6,27 @@
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/read/history.h"
+#include "ctl/browse/read/past_watch.h"
 
 namespace quorate::ctl::browse {
 namespace {
 
-const char* change_name(const mvccpb::Event& event) {
-  if (event.type() == mvccpb::Event::DELETE) return "deleted";
-  return event.kv().version() == 1 ? "created" : "changed";
-}
-
-json::Object event_json(const mvccpb::Event& event) {
+json::Object event_json(const mvccpb::Event& event, std::int64_t time) {
   const mvccpb::KeyValue& kv = event.kv();
   json::Object out = shown_object();
-  out.add_unless_empty("revision", kv.mod_revision()).add("change", change_name(event));
+  out.add_unless_empty("revision", kv.mod_revision())
+      .add("time", time_json(time))
+      .add("change", name_of(kind_of(event)));
   if (event.type() != mvccpb::Event::PUT) return out;
   out.add_unless_empty("version", kv.version());
   add_lease(kv.lease(), out);
   return out.add_bytes("value", kv.value());
 }
 
-void print_event(const mvccpb::Event& event, Style style, std::ostream& out) {
-  out << "revision " << event.kv().mod_revision() << ": " << change_name(event);
+void print_event(const mvccpb::Event& event, std::int64_t time, Style style, std::ostream& out) {
+  out << "revision " << event.kv().mod_revision() << ": " << name_of(kind_of(event));
   if (event.kv().lease() != 0) out << fmt::format(", lease {:016x}", event.kv().lease());
-  out << '\n';
+  out << (time == 0 ? ", time " : ", ") << time_text(time) << '\n';
   if (event.type() == mvccpb::Event::PUT) style.print_value(event.kv().value(), "  ", out);
 }
 
@@ -37,8 +35,9 @@ class History final : public BrowseCommand {
   History()
       : BrowseCommand{{.use = "history [options] <key>",
                        .summary = "Show the old values of a key",
-                       .description = "Shows each put and each deletion of a key, the newest "
-                                      "first, back to the last compaction.",
+                       .description =
+                           "Shows each put and each deletion of a key with its time, the newest "
+                           "first, back to the last\ncompaction.",
                        .examples = "  quoratectl history app/port\n"
                                    "  quoratectl history --limit 3 app/port -w json",
                        .group = Group::key_value}} {
@@ -55,14 +54,15 @@ class History final : public BrowseCommand {
     std::ostream& out = run.context.out();
     JsonList list{"changes", out};
     bool is_empty = true;
-    const auto end = visit_history(run.store, args[0], limit_, [&](const mvccpb::Event& event) {
-      is_empty = false;
-      if (run.style.is_json) {
-        list.add(event_json(event));
-      } else {
-        print_event(event, run.style, out);
-      }
-    });
+    const auto end = visit_history(run.store, args[0], limit_,
+                                   [&](const mvccpb::Event& event, std::int64_t time) {
+                                     is_empty = false;
+                                     if (run.style.is_json) {
+                                       list.add(event_json(event, time));
+                                     } else {
+                                       print_event(event, time, run.style, out);
+                                     }
+                                   });
     if (!end) return end.error();
     if (run.style.is_json) {
       list.end(json::Object{}

@@ -55,22 +55,24 @@ class EntryPrinter {
 
   [[nodiscard]] std::int64_t folders() const { return folders_; }
   [[nodiscard]] std::int64_t keys() const { return keys_; }
+  [[nodiscard]] bool is_long() const { return is_long_; }
   [[nodiscard]] bool is_empty() const { return folders_ + keys_ == 0; }
 
  private:
   void print_columns(const Entry& entry, std::int64_t seconds, const std::string& line) {
     const auto row = [&](std::string_view size, std::string_view revision, std::string_view ttl,
-                         std::string_view key) {
-      run_.context.out() << fmt::format("{:>12} {:>10} {:>10}  {}\n", size, revision, ttl, key);
+                         std::string_view time, std::string_view key) {
+      run_.context.out() << fmt::format("{:>12} {:>10} {:>10}  {:<25}  {}\n", size, revision, ttl,
+                                        time, key);
     };
-    if (is_empty()) row("SIZE", "REVISION", "TTL", "KEY");
+    if (is_empty()) row("SIZE", "REVISION", "TTL", "CHANGED", "KEY");
     if (entry.is_folder) {
-      row(entry.keys == 0 ? "-" : counted(entry.keys, "key"), "-", "-", line);
+      row(entry.keys == 0 ? "-" : counted(entry.keys, "key"), "-", "-", "-", line);
       return;
     }
     const std::string left = seconds < 0 ? "expired" : go_duration(std::chrono::seconds{seconds});
     row(size_text(static_cast<std::uint64_t>(entry.size)), std::to_string(entry.mod_revision),
-        entry.lease == 0 ? "-" : left, line);
+        entry.lease == 0 ? "-" : left, time_text(entry.mod_time), line);
   }
 
   void print_json(const Entry& entry, std::int64_t seconds) {
@@ -80,6 +82,7 @@ class EntryPrinter {
       out.add_unless_empty("keys", entry.keys);
     } else if (is_long_) {
       out.add("size", entry.size).add_unless_empty("mod_revision", entry.mod_revision);
+      out.add("mod_time", time_json(entry.mod_time));
       add_lease(entry.lease, out);
       if (entry.lease != 0) out.add("ttl", seconds);
     }
@@ -114,7 +117,14 @@ Result<bool> names_folder(View view, const std::string& typed) {
 Status print_namesake(View& view, const std::string& key, EntryPrinter& printer) {
   const auto found = view.store.get(key, view.revision);
   if (!found && found.error().code != Code::permission_denied) return found.error();
-  return found && !found->kvs().empty() ? printer.print(entry_of(found->kvs(0))) : Status{};
+  if (!found || found->kvs().empty()) return {};
+  Entry entry = entry_of(found->kvs(0));
+  if (printer.is_long()) {
+    const auto times = view.store.times({entry.mod_revision});
+    if (!times) return times.error();
+    entry.mod_time = times->front();
+  }
+  return printer.print(entry);
 }
 
 Status print_walk(View& view, const Selection& selection, Content content, EntryPrinter& printer) {
@@ -130,7 +140,8 @@ Status print_walk(View& view, const Selection& selection, Content content, Entry
 class ListCommand : public BrowseCommand {
  public:
   explicit ListCommand(About about) : BrowseCommand{std::move(about)} {
-    flags().add("long,l", is_long_, "also show each key's size, revision and time left");
+    flags().add("long,l", is_long_,
+                "also show each key's size, revision, time left and time of change");
     flags().add("rev", revision_, "list the keys as they were at this revision");
   }
 
@@ -140,7 +151,7 @@ class ListCommand : public BrowseCommand {
       return name() + " takes one prefix or pattern. Put a pattern in quotes, so that the shell " +
              "does not expand it";
     }
-    return revision_ < 0 ? "--rev must not be negative" : "";
+    return revision_ < 0 ? "--rev must not be negative" : time_.mistake();
   }
   [[nodiscard]] Content content() const { return is_long_ ? Content::details : Content::names; }
 
@@ -150,7 +161,9 @@ class ListCommand : public BrowseCommand {
 
   Status browse(const Run& run, const std::vector<std::string>& args) final {
     const std::string typed = args.empty() ? "" : args[0];
-    View view{run.store, revision_};
+    const auto revision = run.revision(time_, revision_);
+    if (!revision) return revision.error();
+    View view{run.store, *revision};
     EntryPrinter printer{run, content()};
     const auto is_folder = names_folder(view, typed);
     if (!is_folder) return is_folder.error();
@@ -186,6 +199,7 @@ class ListCommand : public BrowseCommand {
 
   bool is_long_ = false;
   std::int64_t revision_ = 0;
+  v3::TimeFlag time_{flags(), "time", "rev", "list the keys as they were at this time"};
 };
 
 class Ls final : public ListCommand {

@@ -207,15 +207,15 @@ class Undo final : public BrowseCommand {
  public:
   Undo()
       : BrowseCommand{
-            {.use = "undo --to-revision <revision> [options] <prefix>",
-             .summary = "Put keys back as they were at a revision",
+            {.use = "undo (--to-revision <revision> | --to-time <time>) [options] <prefix>",
+             .summary = "Put keys back as they were at a revision or a time",
              .description =
                  "Gives the keys that begin with <prefix> the values that they had at a revision, "
                  "and deletes\nthose that did not exist then. Shows the plan and asks first. A key "
                  "that somebody else changes\nin the meantime is named and left as it is. The "
                  "command can be run again.",
              .examples = "  quoratectl undo --to-revision 120 app/ --dry-run\n"
-                         "  quoratectl undo --to-revision 120 app/\n"
+                         "  quoratectl undo --to-time '10 minutes ago' app/\n"
                          "  quoratectl undo --to-revision 120 --exact app/port --yes",
              .group = Group::key_value}} {
     flags().add("to-revision", options_.revision, "the revision to go back to");
@@ -230,8 +230,9 @@ class Undo final : public BrowseCommand {
 
  private:
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
-    if (options_.revision <= 0) {
-      return "undo needs --to-revision. The command history shows the revisions of a key";
+    if (std::string wrong = time_.mistake(); !wrong.empty()) return wrong;
+    if (options_.revision <= 0 && !time_.was_given()) {
+      return "undo needs --to-revision or --to-time. The command log shows revisions and times";
     }
     if (is_all_ && (is_exact_ || !args.empty())) return "--all takes no prefix and no --exact";
     if (!is_all_ && (args.size() != 1 || args[0].empty())) {
@@ -245,8 +246,9 @@ class Undo final : public BrowseCommand {
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     const Scope scope{is_all_ ? "" : args[0], is_exact_};
-    const auto old = run.store.readable_revision(options_.revision, scope.prefix);
+    const auto old = run.readable_revision(time_, options_.revision, scope.prefix);
     if (!old) return old.error();
+    options_.revision = *old;
     const auto newest = run.store.readable_revision(0, scope.prefix);
     if (!newest) return newest.error();
     return Undoing{run, options_, *newest}.undo(scope);
@@ -255,6 +257,8 @@ class Undo final : public BrowseCommand {
   UndoOptions options_;
   bool is_exact_ = false;
   bool is_all_ = false;
+  v3::TimeFlag time_{flags(), "to-time", "to-revision",
+                     "the time to go back to, such as 10m or '2026-12-24 14:05'"};
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "common/json/writer.h"
 #include "common/text/hex.h"
 #include "common/text/rfc3339.h"
+#include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "server/backup/catalog.h"
 
@@ -24,11 +25,11 @@ void print_span(const Span& span, std::ostream& out) {
   const Clock::Wall first = std::chrono::ceil<std::chrono::seconds>(span.first.time);
   const auto revision = span.last.revision.value();
   if (span.last.time < first && span.first.revision == span.last.revision) {
-    out << fmt::format("  {}  revision {}\n", backup::local_time(span.last.time), revision);
+    out << fmt::format("  {}  revision {}\n", local_time(span.last.time), revision);
   } else {
     out << fmt::format("  {} to {}  revisions {} to {}\n",
-                       backup::local_time(std::min(first, span.last.time)),
-                       backup::local_time(span.last.time), span.first.revision.value(), revision);
+                       local_time(std::min(first, span.last.time)), local_time(span.last.time),
+                       span.first.revision.value(), revision);
   }
   if (span.gap) out << "  gap: " << span.gap->why << '\n';
 }

@@ -7,6 +7,7 @@
 
 #include "common/crc32c.h"
 #include "common/fs/posix_disk.h"
+#include "common/text/typed_time.h"
 #include "ctl/offline/bucket_download.h"
 #include "server/backup/bucket/bucket_folder.h"
 
@@ -21,7 +22,7 @@ backup::Origin origin_of(const backup::HistoryFolder& folder) {
 }
 
 std::string describe_state(const backup::Point& point) {
-  return fmt::format("revision {} of {}", point.revision.value(), backup::local_time(point.time));
+  return fmt::format("revision {} of {}", point.revision.value(), local_time(point.time));
 }
 
 std::filesystem::path file_of(const std::filesystem::path& scratch, const Stored& object) {
@@ -194,9 +195,8 @@ Result<BucketBackups::History*> BucketBackups::choose(const std::string& id) {
   std::string text = url + " holds backups of different histories. Choose one with --history:";
   for (const History& each : histories_) {
     const auto all = backup::spans_of(each.listing);
-    text +=
-        fmt::format("\n  {}: from {} to {}", backup::describe(origin_of(each.folder)),
-                    backup::local_time(all.front().first.time), describe_state(all.back().last));
+    text += fmt::format("\n  {}: from {} to {}", backup::describe(origin_of(each.folder)),
+                        local_time(all.front().first.time), describe_state(all.back().last));
   }
   return Error{Code::failed_precondition, text};
 }

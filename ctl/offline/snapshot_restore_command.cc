@@ -228,7 +228,7 @@ Outcome<> SnapshotRestore::restore_catalog(const backup::Catalog& catalog,
       {{"history", plan->base.origin.history},
        {"member", plan->base.origin.name},
        {"revision", plan->end.revision.value()},
-       {"as-of", backup::local_time(plan->end.time)}});
+       {"as-of", local_time(plan->end.time)}});
   return {};
 }
 

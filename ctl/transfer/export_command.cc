@@ -18,6 +18,7 @@
 #include "ctl/transfer/export_file.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -212,6 +213,8 @@ class Export final : public v3::ClientCommand {
 
   std::string format_;
   ExportPlan plan_;
+  v3::TimeFlag time_{flags(), "time", "rev",
+                     "export the keys as of this time, such as 1h or '2026-12-24 14:05'"};
 };
 
 Outcome<std::unique_ptr<v3::Client>> Export::connect(v3::Context& context) {
@@ -235,6 +238,7 @@ Outcome<std::unique_ptr<v3::Client>> Export::connect(v3::Context& context) {
 Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args) {
   if (args.size() > 2) return bad_args("export takes a prefix and the name of a file");
   if (plan_.revision < 0) return bad_args("--rev must not be negative");
+  if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
   if (!args.empty()) plan_.prefix = args[0];
   const std::string path = args.size() > 1 ? settle_path(args[1], context.invocation()) : "-";
   if (path.empty()) return bad_args("the name of the file is empty");
@@ -246,6 +250,9 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (!by_flag) return by_flag.error();
   const auto client = connect(context);
   if (!client) return client.error();
+  const auto revision = time_.revision(**client, context.deadline(), plan_.revision);
+  if (!revision) return Failure{kExitError, revision.error().message};
+  plan_.revision = *revision;
   const bool is_json = context.printer().format() == v3::OutputFormat::json;
   const bool is_piped = PartFile::is_standard_output(path);
   const Format usual = is_piped && is_json ? Format::json : Format::ndjson;

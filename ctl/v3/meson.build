@@ -12,6 +12,7 @@ ctl_v3_lib = static_library(
   'client/put_load.cc',
   'client/range_reader.cc',
   'client/session.cc',
+  'client/time_flag.cc',
   'client/watcher.cc',
   'client/write_leases.cc',
   'commands/alarm.cc',

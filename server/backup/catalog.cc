@@ -174,14 +174,6 @@ Result<std::vector<Span>> spans_of(const History& history) {
   return spans;
 }
 
-std::string local_time(Clock::Wall time) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
-  std::tm parts{};
-  ::localtime_r(&seconds, &parts);
-  char text[40];
-  return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S %z", &parts)};
-}
-
 std::string describe(const Origin& origin) {
   if (origin.member == MemberId{}) {
     return "history " + origin.history + " of cluster " + to_hex(origin.cluster);

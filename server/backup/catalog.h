@@ -49,8 +49,6 @@ struct Span {
 // Reads and checks the whole archive of the history.
 [[nodiscard]] Result<std::vector<Span>> spans_of(const History& history);
 
-// "2026-12-24 14:05:00 +0100": in the local time zone, in whole seconds.
-[[nodiscard]] std::string local_time(Clock::Wall time);
 // history 3f9a0c12e4b1 of member "default" in cluster cdf818194e3a8c32
 // An origin without a member stands for the whole cluster.
 [[nodiscard]] std::string describe(const Origin& origin);

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "common/fs/posix_disk.h"
+#include "common/text/typed_time.h"
 
 namespace quorate::backup {
 namespace {

@@ -16,7 +16,7 @@ foreach name : [
   )
 endforeach
 
-foreach name : ['edit', 'list', 'past']
+foreach name : ['edit', 'list', 'past', 'when']
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
       'ctl_browse_' + name + suffix,

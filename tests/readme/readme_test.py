@@ -66,6 +66,7 @@ MASKS = [
     (r"\b[0-9]+ [kM]B\b", "SIZE"),
     (r"\b[0-9]+, [0-9]+, [0-9]+, , , , false$", "TERM AND INDICES"),
     (r"\b20[0-9]{2}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z", "WHEN"),
+    (r"\b20[0-9]{2}-[0-9]{2}-[0-9]{2} [0-9:]{8} [-+][0-9]{4}", "WHEN"),
 ]
 # These commands only read, and may see stale data for a moment: the backend is written after the
 # log, and a mirror follows its source.

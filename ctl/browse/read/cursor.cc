@@ -118,7 +118,7 @@ Result<bool> Cursor::fetch_by_list() {
   const quoratepb::ListResponse& list = **response;
   for (const quoratepb::ListEntry& each : list.entries()) {
     page_.push_back({each.key(), each.folder(), each.keys(), each.mod_revision(), each.value_size(),
-                     each.lease(), ""});
+                     each.lease(), "", each.mod_time()});
   }
   if (view_.revision == 0) view_.revision = list.revision();
   fetched_ = list.entries_size();

@@ -20,6 +20,7 @@ struct Entry {
   std::int64_t size = 0;  // of the value
   std::int64_t lease = 0;
   std::string value;
+  std::int64_t mod_time = 0;  // Unix time; 0 = unknown
 };
 
 [[nodiscard]] Entry entry_of(mvccpb::KeyValue kv);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/client/errors.h"
-#include "ctl/browse/read/deletions.h"
+#include "ctl/browse/read/past_watch.h"
 #include "proto/inspect.pb.h"
 
 namespace quorate::ctl::browse {
@@ -16,9 +16,7 @@ class HistoryReader {
   HistoryReader(Store& store, const std::string& key, std::int64_t limit)
       : store_{store}, key_{key}, left_{limit == 0 ? INT64_MAX : limit} {}
 
-  using Visit = FunctionRef<void(const mvccpb::Event&)>;
-
-  Result<HistoryEnd> read(Visit visit) {
+  Result<HistoryEnd> read(VisitEvent visit) {
     for (std::int64_t page = kEventsPerCall;;) {
       quoratepb::HistoryRequest request;
       request.set_key(key_);
@@ -31,7 +29,10 @@ class HistoryReader {
       }
       if (!response) return response.error();
       if (!*response) return read_by_range(visit);
-      for (const mvccpb::Event& event : (*response)->events()) take(event, visit);
+      const auto& times = (*response)->times();  // an earlier release sends none
+      for (int i = 0; i < (*response)->events_size(); ++i) {
+        take((*response)->events(i), i < times.size() ? times[i] : 0, visit);
+      }
       if (!(*response)->more()) {
         return (*response)->compact_revision() > 1 ? HistoryEnd::compacted : HistoryEnd::complete;
       }
@@ -40,16 +41,16 @@ class HistoryReader {
   }
 
  private:
-  void take(const mvccpb::Event& event, Visit visit) {
-    visit(event);
+  void take(const mvccpb::Event& event, std::int64_t time, VisitEvent visit) {
+    visit(event, time);
     before_ = event.kv().mod_revision();
     --left_;
   }
 
   // The key at the revision before a change shows the put before that change. If the key is
   // missing there, only a watch can tell when it was deleted.
-  Result<HistoryEnd> read_by_range(Visit visit) {
-    std::optional<Deletions> deletions;
+  Result<HistoryEnd> read_by_range(VisitEvent visit) {
+    std::optional<Past> deletions;
     for (;;) {
       auto found = store_.get(key_, std::max<std::int64_t>(before_ - 1, 0));
       if (!found && is(found.error(), client::kCompacted)) return HistoryEnd::compacted;
@@ -60,23 +61,25 @@ class HistoryReader {
       } else {
         const std::int64_t last = before_ == 0 ? found->header().revision() : before_;
         if (!deletions) {
-          auto watched = find_deletions(store_, key_, last);
+          auto watched = watch_past(store_, {key_, true}, 1, last);
           if (!watched) return watched.error();
           deletions = std::move(*watched);
+          std::erase_if(deletions->changes,
+                        [](const Change& each) { return each.kind != ChangeKind::deleted; });
         }
-        auto& revisions = deletions->revisions;
-        while (before_ != 0 && !revisions.empty() && revisions.back() >= before_) {
-          revisions.pop_back();
+        auto& changes = deletions->changes;
+        while (before_ != 0 && !changes.empty() && changes.back().revision >= before_) {
+          changes.pop_back();
         }
-        if (revisions.empty()) {
+        if (changes.empty()) {
           return deletions->is_compacted ? HistoryEnd::compacted : HistoryEnd::complete;
         }
         event.set_type(mvccpb::Event::DELETE);
         event.mutable_kv()->set_key(key_);
-        event.mutable_kv()->set_mod_revision(revisions.back());
+        event.mutable_kv()->set_mod_revision(changes.back().revision);
       }
       if (left_ <= 0) return HistoryEnd::more;
-      take(event, visit);
+      take(event, 0, visit);
     }
   }
 
@@ -89,7 +92,7 @@ class HistoryReader {
 }  // namespace
 
 Result<HistoryEnd> visit_history(Store& store, const std::string& key, std::int64_t limit,
-                                 FunctionRef<void(const mvccpb::Event&)> visit) {
+                                 VisitEvent visit) {
   return HistoryReader{store, key, limit}.read(visit);
 }
 

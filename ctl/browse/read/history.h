@@ -16,8 +16,11 @@ enum class HistoryEnd : std::uint8_t {
   more,       // older changes are beyond the limit
 };
 
+// `time` is a Unix time, or 0 if it is unknown.
+using VisitEvent = FunctionRef<void(const mvccpb::Event& event, std::int64_t time)>;
+
 // `limit` 0 visits all changes.
 Result<HistoryEnd> visit_history(Store& store, const std::string& key, std::int64_t limit,
-                                 FunctionRef<void(const mvccpb::Event&)> visit);
+                                 VisitEvent visit);
 
 }  // namespace quorate::ctl::browse

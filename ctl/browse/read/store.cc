@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "proto/inspect.pb.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -67,6 +68,18 @@ Result<std::int64_t> Store::readable_revision(std::int64_t revision, const std::
                fmt::format("revision {} has been compacted: the oldest revision is {}. Only a "
                            "backup has older values",
                            revision, oldest)};
+}
+
+// Not through inspect(): an earlier release lacks this call, but has the others.
+Result<std::vector<std::int64_t>> Store::times(const std::vector<std::int64_t>& revisions) {
+  quoratepb::TimesRequest request;
+  request.mutable_revisions()->Add(revisions.begin(), revisions.end());
+  const auto response = call(rpc::kTimes, request);
+  if (!response && response.error().code != Code::unimplemented) return response.error();
+  std::vector<std::int64_t> found;
+  if (response) found.assign(response->times().begin(), response->times().end());
+  found.resize(revisions.size());
+  return found;
 }
 
 Result<std::int64_t> Store::seconds_left(std::int64_t lease) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "ctl/v3/client/client.h"
 #include "ctl/v3/client/error_text.h"
@@ -50,6 +51,10 @@ class Store {
   // Returns `revision`, or the newest one for 0. If the revision cannot be read, the error says
   // which ones can. Requires: the user may read the key first_key(prefix).
   Result<std::int64_t> readable_revision(std::int64_t revision, const std::string& prefix);
+
+  // The Unix time of each revision, or 0 if it is unknown.
+  static constexpr std::size_t kTimesMax = 10'000;
+  Result<std::vector<std::int64_t>> times(const std::vector<std::int64_t>& revisions);
 
   // The seconds that a lease has left; negative if it is gone. Recent results are remembered.
   Result<std::int64_t> seconds_left(std::int64_t lease);

@@ -25,7 +25,8 @@ Result<std::optional<Entry>> Walk::next() {
                found.mod_revision,
                found.size,
                verdict.is_folder ? 0 : found.lease,
-               ""};
+               "",
+               found.mod_time};
     }
     if (verdict.resume.empty()) {
       cursor_.pop();

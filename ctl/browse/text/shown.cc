@@ -8,6 +8,8 @@
 
 #include "common/text/go_text.h"
 #include "common/text/printable.h"
+#include "common/text/rfc3339.h"
+#include "common/text/typed_time.h"
 #include "common/text/utf8.h"
 #include "ctl/shell/text/text.h"
 
@@ -42,6 +44,14 @@ std::string shown_line(std::string_view line) {
 
 std::string counted(std::int64_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string time_text(std::int64_t time) {
+  return time == 0 ? "unknown" : local_time(Clock::Wall{std::chrono::seconds{time}});
+}
+
+json::Raw time_json(std::int64_t time) {
+  return {time == 0 ? "null" : json::text_of(rfc3339(Clock::Wall{std::chrono::seconds{time}}))};
 }
 
 std::string Style::key(std::string_view bytes) const {

@@ -20,6 +20,12 @@ namespace quorate::ctl::browse {
 // "1 key", "2 keys"
 [[nodiscard]] std::string counted(std::int64_t count, std::string_view noun);
 
+// These two take a Unix time, or 0 if the time is unknown.
+// "2026-12-24 14:05:07 +0100" or "unknown"
+[[nodiscard]] std::string time_text(std::int64_t time);
+// "2026-12-24T13:05:07Z" or null
+[[nodiscard]] json::Raw time_json(std::int64_t time);
+
 struct Style {
   bool is_json = false;
   bool is_hex = false;

@@ -7,6 +7,7 @@
 #include "ctl/shell/text/table.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
@@ -27,6 +28,7 @@ class Get final : public ClientCommand {
                          "  quoratectl get --prefix app/          # all keys below app/\n"
                          "  quoratectl get a m                    # a <= key < m\n"
                          "  quoratectl get foo --rev=17           # as it was at revision 17\n"
+                         "  quoratectl get foo --time=1h          # as it was an hour ago\n"
                          "  quoratectl get foo --print-value-only # the value and nothing else\n"
                          "  quoratectl get '' --prefix --keys-only --limit=10",
              .group = Group::key_value}} {
@@ -34,10 +36,14 @@ class Get final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto request = get_.request(args);
+    auto request = get_.request(args);
     if (!request) return request.error();
+    if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
     const auto client = context.connect();
     if (!client) return client.error();
+    const auto revision = time_.revision(**client, context.deadline(), request->revision());
+    if (!revision) return Failure{kExitError, revision.error().message};
+    request->set_revision(*revision);
     const auto response = get_.stream ? stream(**client, *request, context.deadline())
                                       : (*client)->call(rpc::kRange, *request, context.deadline());
     if (!response) return Failure{kExitError, error_text(response.error())};
@@ -63,6 +69,8 @@ class Get final : public ClientCommand {
   void hint_at_prefix(Context& context, Client& client, pb::RangeRequest request);
 
   GetFlags get_;
+  TimeFlag time_{flags(), "time", "rev",
+                 "read the keys as of this time, such as 1h or '2026-12-24 14:05'"};
 };
 
 Outcome<> Get::print_count(Context& context, const pb::RangeResponse& response) {

@@ -75,7 +75,9 @@ class Listing(BrowseCase):
         plain = self.put("d/plain", "x" * 2500)
         lease = self.grant(7200)
         leased = self.put("d/leased", "", lease)
-        rows = [line.split() for line in self.lines("ls", "-l", "d")]
+        lines = self.lines("ls", "-l", "d")
+        begin, end = lines[0].index("CHANGED"), lines[0].index("KEY")  # when_test.py checks times
+        rows = [(line[:begin] + line[end:]).split() for line in lines]
         self.assertRegex(rows[1].pop(3), r"^(2h0m0s|1h5\dm\d+s)$")
         self.assertEqual(rows, [["SIZE", "REVISION", "TTL", "KEY"],
                                 ["0", "B", str(leased), "d/leased"],
@@ -83,8 +85,11 @@ class Listing(BrowseCase):
                                 ["2", "keys", "-", "-", "d/sub/"]])
         found = self.json("tree", "-l", "-L", 2)
         self.assertGreater(found["entries"][0].pop("ttl"), 6600)
+        for key in found["entries"][:2]:
+            del key["mod_time"]
         self.assertEqual(found, {"revision": leased, "entries": [
-            {"key": "d/leased", "size": 0, "mod_revision": leased, "lease": lease},
+            {"key": "d/leased", "size": 0, "mod_revision": leased, "lease": lease,
+             "lease_hex": f"{lease:016x}"},
             {"key": "d/plain", "size": 2500, "mod_revision": plain},
             {"key": "d/sub/", "folder": True, "keys": 2}]})
 

@@ -11,6 +11,9 @@ class History(BrowseCase):
         found = self.json("history", *words)
         return [(each["revision"], each["change"]) for each in found["changes"]], found["more"]
 
+    def without_times(self, key):
+        return [line.rsplit(", ", 1)[0] for line in self.lines("history", key)]
+
     def test_history_continues_across_deletions(self):
         first = self.put("lives", "one")
         self.put("lives", "two\nlines")
@@ -22,10 +25,10 @@ class History(BrowseCase):
                     f"revision {first + 2}: deleted",
                     f"revision {first + 1}: changed", "  two", "  lines",
                     f"revision {first}: created", "  one"]
-        self.assertEqual(self.lines("history", "lives"), expected)
+        self.assertEqual(self.without_times("lives"), expected)
         self.revoke(lease)
         self.put("later")
-        self.assertEqual(self.lines("history", "lives"),
+        self.assertEqual(self.without_times("lives"),
                          [f"revision {first + 5}: deleted", *expected])
 
     def test_json_has_the_id_of_a_lease_as_the_commands_take_it(self):

@@ -1,8 +1,10 @@
-#include "ctl/browse/read/deletions.h"
+#include "ctl/browse/read/past_watch.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 
+#include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/lasting_stream.h"
 
 namespace quorate::ctl::browse {
@@ -21,10 +23,11 @@ constexpr std::chrono::milliseconds kQuietTime{300};
 //   4. Get a progress notification.
 class PastWatch {
  public:
-  PastWatch(Store& store, const std::string& key, std::int64_t last)
+  PastWatch(Store& store, const Scope& scope, std::int64_t first, std::int64_t last)
       : store_{store},
-        key_{key},
+        scope_{scope},
         last_{last},
+        next_{first},
         stream_{store.client(),
                 rpc::kWatch,
                 v3::Client::NeedsLeader::yes,
@@ -32,7 +35,7 @@ class PastWatch {
                  .message = [this](const std::string& bytes) { on_message(bytes); },
                  .ended = [this](const Error& error) { error_ = error; }}} {}
 
-  Result<Deletions> run() {
+  Result<Past> run() {
     while (await_creations() && !has_caught_up()) {
     }
     if (error_) return Error{error_->code, v3::error_text(*error_)};
@@ -85,6 +88,7 @@ class PastWatch {
   }
 
   void watch_past() {
+    fragments_.clear();
     past_id_ = create(next_);
     ++changes_;
   }
@@ -93,7 +97,8 @@ class PastWatch {
   std::int64_t create(std::int64_t start_revision) {
     pb::WatchRequest request;
     pb::WatchCreateRequest& watch = *request.mutable_create_request();
-    watch.set_key(key_);
+    watch.set_key(first_key(scope_.prefix));
+    if (!scope_.is_exact) watch.set_range_end(v3::prefix_end(scope_.prefix));
     watch.set_start_revision(start_revision);
     watch.set_watch_id(++last_id_);
     watch.set_fragment(true);
@@ -140,19 +145,21 @@ class PastWatch {
     ++changes_;
     for (const mvccpb::Event& event : response.events()) {
       const std::int64_t revision = event.kv().mod_revision();
-      if (event.type() == mvccpb::Event::DELETE && revision <= last_) {
-        found_.revisions.push_back(revision);
-      }
-      next_ = revision + 1;
+      if (revision <= last_) fragments_.push_back({revision, kind_of(event), event.kv().key()});
     }
+    if (response.fragment()) return;
+    std::ranges::move(fragments_, std::back_inserter(found_.changes));
+    fragments_.clear();
+    next_ = response.events().rbegin()->kv().mod_revision() + 1;
   }
 
   Store& store_;
-  const std::string& key_;
+  const Scope& scope_;
   const std::int64_t last_;
-  Deletions found_;
+  Past found_;
+  std::vector<Change> fragments_;  // of a response that may end within a revision
   std::optional<Error> error_;
-  std::int64_t next_ = 1;      // the first revision that the watch has not covered
+  std::int64_t next_;          // the first revision that the watch has not covered
   std::int64_t progress_ = 0;  // the revision of the last progress notification
   std::uint64_t changes_ = 0;  // counts what makes the proof begin again
   bool is_open_ = false;
@@ -164,8 +171,18 @@ class PastWatch {
 
 }  // namespace
 
-Result<Deletions> find_deletions(Store& store, const std::string& key, std::int64_t last) {
-  return PastWatch{store, key, last}.run();
+ChangeKind kind_of(const mvccpb::Event& event) {
+  if (event.type() == mvccpb::Event::DELETE) return ChangeKind::deleted;
+  return event.kv().version() == 1 ? ChangeKind::created : ChangeKind::changed;
+}
+
+const char* name_of(ChangeKind kind) {
+  if (kind == ChangeKind::deleted) return "deleted";
+  return kind == ChangeKind::created ? "created" : "changed";
+}
+
+Result<Past> watch_past(Store& store, const Scope& scope, std::int64_t first, std::int64_t last) {
+  return PastWatch{store, scope, first, last}.run();
 }
 
 }  // namespace quorate::ctl::browse

@@ -1,0 +1,208 @@
+#include <algorithm>
+#include <limits>
+#include <ostream>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "ctl/browse/browse_command.h"
+#include "ctl/browse/commands.h"
+#include "ctl/browse/read/past_watch.h"
+#include "ctl/v3/client/time_flag.h"
+
+namespace quorate::ctl::browse {
+namespace {
+
+// A watch goes forward, and the log backward. So the log watches one window of revisions after the
+// other, and holds the keys of one window in memory.
+constexpr std::int64_t kFirstLogWindow = 4096;
+constexpr std::int64_t kLogWindowMax = std::int64_t{1} << 20;
+
+// The changes to list. A change whose time is unknown passes the test of the times.
+struct LogQuery {
+  Scope scope;
+  std::int64_t first = 1;  // revisions
+  std::int64_t last = 0;
+  std::int64_t since = 0;  // Unix times
+  std::int64_t until = std::numeric_limits<std::int64_t>::max();
+  std::int64_t limit = 0;
+};
+
+class LogListing {
+ public:
+  LogListing(const Run& run, LogQuery query)
+      : run_{run}, query_{std::move(query)}, json_{"changes", run.context.out()} {}
+
+  Status list() {
+    std::int64_t window = kFirstLogWindow;
+    for (std::int64_t last = query_.last; last >= query_.first && goes_on() && !is_compacted_;) {
+      const std::int64_t first = std::max(query_.first, last - window + 1);
+      auto past = watch_past(run_.store, query_.scope, first, last);
+      if (!past) return past.error();
+      std::ranges::stable_sort(past->changes, std::greater{}, &Change::revision);
+      if (Status printed = print(past->changes); !printed) return printed;
+      is_compacted_ = past->is_compacted;
+      last = first - 1;
+      window = std::min(window * 4, kLogWindowMax);
+    }
+    end();
+    return {};
+  }
+
+  [[nodiscard]] bool has_unknown_times() const { return has_unknown_times_; }
+
+ private:
+  // The output fails if the reader of a pipe has had enough.
+  [[nodiscard]] bool goes_on() const { return !has_more_ && run_.context.out().good(); }
+
+  Status print(std::span<const Change> changes) {
+    while (!changes.empty() && goes_on()) {
+      const auto part = changes.first(std::min(changes.size(), Store::kTimesMax));
+      std::vector<std::int64_t> revisions(part.size());
+      std::ranges::transform(part, revisions.begin(), &Change::revision);
+      const auto times = run_.store.times(revisions);
+      if (!times) return times.error();
+      for (std::size_t i = 0; i < part.size(); ++i) print(part[i], (*times)[i]);
+      changes = changes.subspan(part.size());
+    }
+    return {};
+  }
+
+  void print(const Change& change, std::int64_t time) {
+    if (time != 0 && (time < query_.since || time > query_.until)) return;
+    if (query_.limit != 0 && printed_ == query_.limit) {
+      has_more_ = true;
+      return;
+    }
+    if (run_.style.is_json) {
+      json_.add(shown_object()
+                    .add("revision", change.revision)
+                    .add("time", time_json(time))
+                    .add("change", name_of(change.kind))
+                    .add_bytes("key", change.key));
+    } else {
+      if (printed_ == 0) print_row("REVISION", "TIME", "CHANGE", "KEY");
+      print_row(std::to_string(change.revision), time_text(time), name_of(change.kind),
+                run_.style.key(change.key));
+    }
+    ++printed_;
+    if (time == 0) has_unknown_times_ = true;
+  }
+
+  void print_row(std::string_view revision, std::string_view time, std::string_view change,
+                 std::string_view key) const {
+    run_.context.out() << fmt::format("{:>10}  {:<25}  {:<7}  {}\n", revision, time, change, key);
+  }
+
+  void end() {
+    if (run_.style.is_json) {
+      json_.end(json::Object{}
+                    .add("more", has_more_)
+                    .add_unless_empty("compacted", is_compacted_ && !has_more_));
+      return;
+    }
+    if (printed_ == 0) run_.hint("There are no such changes.");
+    if (has_more_) {
+      run_.hint("There are older changes. Raise --limit to see them.");
+    } else if (is_compacted_) {
+      run_.hint("A compaction has removed any older changes.");
+    }
+  }
+
+  const Run& run_;
+  const LogQuery query_;
+  JsonList json_;
+  std::int64_t printed_ = 0;
+  bool has_more_ = false;
+  bool is_compacted_ = false;
+  bool has_unknown_times_ = false;
+};
+
+class LogCommand final : public BrowseCommand {
+ public:
+  LogCommand()
+      : BrowseCommand{
+            {.use = "log [options] [prefix]",
+             .summary = "List what has changed and when, the newest first",
+             .description = "Lists each put and each deletion of the keys that begin with "
+                            "[prefix], with its revision and its\ntime, back to the last "
+                            "compaction.",
+             .examples = "  quoratectl log --since 1h\n"
+                         "  quoratectl log app/ --limit 20\n"
+                         "  quoratectl log --since '2026-12-24 14:00' --until '2026-12-24 15:00'",
+             .group = Group::key_value}} {
+    flags().add("from-revision", from_, "list only the changes after this revision");
+    flags().add("to-revision", to_, "list only the changes up to this revision (0: the newest)");
+    flags().add("limit", limit_, "list at most this many changes (0: all)");
+    flags().add("exact", is_exact_, "list only the changes of the key that equals [prefix]");
+  }
+
+ private:
+  [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
+    if (args.size() > 1) return "log takes one prefix. Put a time with blanks in quotes";
+    if (from_ < 0 || to_ < 0) return "a revision must not be negative";
+    if (limit_ < 0) return "--limit must not be negative";
+    if (is_exact_ && (args.empty() || args[0].empty())) return "--exact needs a key";
+    if (std::string wrong = since_.mistake(); !wrong.empty()) return wrong;
+    if (std::string wrong = until_.mistake(); !wrong.empty()) return wrong;
+    return until_.was_given() && since_.time() > until_.time() ? "--since lies after --until" : "";
+  }
+
+  Status browse(const Run& run, const std::vector<std::string>& args) override {
+    const auto asked = query(run, {args.empty() ? "" : args[0], is_exact_});
+    if (!asked) return with_advice(asked.error());
+    LogListing listing{run, *asked};
+    if (const Status listed = listing.list(); !listed) return with_advice(listed.error());
+    if (listing.has_unknown_times() && (since_.was_given() || until_.was_given())) {
+      run.context.err() << "Warning: the changes whose time is unknown may lie outside the times "
+                           "that you asked for\n";
+    }
+    return {};
+  }
+
+  // A watch that is refused has no code, only a text.
+  [[nodiscard]] static Error with_advice(const Error& error) {
+    if (error.message.find("permission denied") == std::string::npos) return error;
+    return {error.code, "etcdserver: permission denied. Name a prefix whose keys you may all read"};
+  }
+
+  Result<LogQuery> query(const Run& run, const Scope& scope) const {
+    const auto newest = run.store.readable_revision(0, scope.prefix);
+    if (!newest) return newest.error();
+    LogQuery out{.scope = scope,
+                 .first = std::min(from_, *newest) + 1,
+                 .last = to_ == 0 ? *newest : std::min(to_, *newest),
+                 .limit = limit_};
+    v3::Client& client = run.store.client();
+    if (const auto since = since_.time()) {
+      const auto before = *since - std::chrono::seconds{1};
+      const auto bounds = v3::revision_bounds(client, before, run.store.deadline());
+      if (!bounds) return bounds.error();
+      if (*bounds) out.first = (*bounds)->earliest + 1;
+      out.since = since->time_since_epoch().count();
+    }
+    if (const auto until = until_.time()) {
+      const auto bounds = v3::revision_bounds(client, *until, run.store.deadline());
+      if (!bounds) return bounds.error();
+      if (*bounds) out.last = std::min(out.last, (*bounds)->latest);
+      out.until = until->time_since_epoch().count();
+    }
+    return out;
+  }
+
+  std::int64_t from_ = 0;
+  std::int64_t to_ = 0;
+  std::int64_t limit_ = 0;
+  bool is_exact_ = false;
+  v3::TimeFlag since_{flags(), "since", "from-revision",
+                      "list only the changes from this time on, such as 1h or '2026-12-24 14:05'"};
+  v3::TimeFlag until_{flags(), "until", "to-revision", "list only the changes up to this time"};
+};
+
+}  // namespace
+
+std::unique_ptr<Command> make_log() {
+  return std::make_unique<LogCommand>();
+}
+
+}  // namespace quorate::ctl::browse

@@ -1,0 +1,79 @@
+#include "ctl/v3/client/time_flag.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/text/typed_time.h"
+#include "ctl/v3/client/error_text.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::ctl::v3 {
+
+Result<std::optional<RevisionBounds>> revision_bounds(Client& client, std::chrono::sys_seconds time,
+                                                      Deadline deadline) {
+  quoratepb::RevisionAtRequest request;
+  request.set_time(std::max<std::int64_t>(time.time_since_epoch().count(), 0));
+  const auto found = client.call(rpc::kRevisionAt, request, deadline);
+  if (found) {
+    return std::optional{
+        RevisionBounds{found->earliest(), found->latest(), found->compact_revision()}};
+  }
+  if (found.error().code == Code::unimplemented) return std::optional<RevisionBounds>{};
+  return Error{found.error().code, error_text(found.error())};
+}
+
+TimeFlag::TimeFlag(FlagSet& flags, const char* name, const char* revision_flag, std::string help)
+    : flags_{flags}, name_{name}, revision_flag_{revision_flag} {
+  flags.add(name, text_, std::move(help));
+}
+
+bool TimeFlag::was_given() const {
+  return flags_.find(name_)->was_given;
+}
+
+std::string TimeFlag::mistake() const {
+  if (!was_given()) return "";
+  if (flags_.find(revision_flag_)->was_given) {
+    return fmt::format("give --{} or --{}, not both", revision_flag_, name_);
+  }
+  const auto parsed = parse_typed_time(text_, now_);
+  if (!parsed) return fmt::format("--{}: {}", name_, parsed.error().message);
+  // A time that was copied from a member may be ahead of this machine's clock.
+  if (*parsed <= now_ + std::chrono::minutes{1}) return "";
+  return fmt::format("--{}: {} lies in the future; it is now {}", name_, local_time(*parsed),
+                     local_time(now_));
+}
+
+std::optional<std::chrono::sys_seconds> TimeFlag::time() const {
+  if (!was_given()) return std::nullopt;
+  return std::chrono::floor<std::chrono::seconds>(*parse_typed_time(text_, now_));
+}
+
+Result<std::int64_t> TimeFlag::revision(Client& client, Deadline deadline,
+                                        std::int64_t otherwise) const {
+  const auto wanted = time();
+  if (!wanted) return otherwise;
+  const auto bounds = revision_bounds(client, *wanted, deadline);
+  if (!bounds) return bounds.error();
+  const auto unknown = [&](const std::string& why) {
+    return Error{Code::failed_precondition,
+                 fmt::format("the revision at {} is unknown: {}. Find the revision with the "
+                             "command log, and give it to --{}",
+                             local_time(*wanted), why, revision_flag_)};
+  };
+  if (!*bounds) return unknown("the server is etcd or an earlier release, and keeps no times");
+  const auto [earliest, latest, compacted] = **bounds;
+  if (latest < compacted) {
+    return Error{Code::out_of_range,
+                 fmt::format("the state at {} has been compacted: the oldest revision is {}. Only "
+                             "a backup has older values",
+                             local_time(*wanted), compacted)};
+  }
+  if (earliest == latest) return latest;
+  return unknown(earliest == 0 ? fmt::format("it may be {} or any before", latest)
+                               : fmt::format("it may be any from {} to {}", earliest, latest));
+}
+
+}  // namespace quorate::ctl::v3

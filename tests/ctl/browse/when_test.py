@@ -1,0 +1,117 @@
+#!/usr/bin/python3 -B
+"""log lists the changes with their times, and the commands take a time for a revision."""
+
+import datetime
+import time
+
+from browse_case import BrowseCase, main
+from support.waiting import wait_for
+
+
+def next_second():
+    """Returns the second that has just ended."""
+    second = int(time.time())
+    wait_for("the next second has begun", lambda: time.time() >= second + 1)
+    return second
+
+
+def typed(second):
+    return datetime.datetime.fromtimestamp(second, datetime.timezone.utc).isoformat()
+
+
+class WhenCase(BrowseCase):
+    def log(self, *words):
+        return [(each["revision"], each["change"], each["key"])
+                for each in self.json("log", *words)["changes"]]
+
+
+class Log(WhenCase):
+    def test_the_changes_of_a_prefix_come_newest_first(self):
+        first = self.put_all(["l/a", "l/b", "other"])
+        self.put("l/a")
+        self.run_ctl("del", "--prefix", "l/")
+        self.put("other")
+        expected = [(first + 2, "deleted", "l/a"), (first + 2, "deleted", "l/b"),
+                    (first + 1, "changed", "l/a"),
+                    (first, "created", "l/a"), (first, "created", "l/b")]
+        self.assertEqual(self.log("l/"), expected)
+        self.assertEqual(self.log("--from-revision", first, "--to-revision", first + 2),
+                         expected[:3])
+        self.assertEqual(self.log("--exact", "l/", "--to-revision", first), [])
+        for limit, more in ((4, True), (5, False)):
+            found = self.json("log", "l/", "--limit", limit, "--to-revision", first + 2)
+            self.assertEqual((len(found["changes"]), found["more"]), (limit, more))
+
+    def test_a_revision_that_comes_in_fragments_is_complete(self):
+        keys = [f"f/{number}" + "k" * 400_000 for number in range(8)]
+        self.put_all(keys, batch=2)
+        before = self.revision()
+        self.run_ctl("del", "--prefix", "f/")
+        self.assertTrue(self.log("--from-revision", before) ==
+                        [(before + 1, "deleted", key) for key in keys])
+
+    def test_wrong_times_are_refused(self):
+        for words, sentence in ((["get", "k", "--time", ""], "--time: "),
+                                (["ls", "--time", "2099-01-01"], "lies in the future"),
+                                (["export", "--time", "1h", "--rev", 2], "not both"),
+                                (["undo", "--to-time", "12", "k", "--yes"], "--to-time: "),
+                                (["diff", "--from-time", "1h", "--from-file", "f"], "one of"),
+                                (["log", "--since", "1h", "--until", "2h"], "lies after")):
+            self.assertIn(sentence, self.refusal(*words, status=128))
+
+
+class Times(WhenCase):
+    def test_a_time_stands_for_a_revision_or_is_said_to_be_unknown(self):
+        self.environment["TZ"] = "EAST-5:30"
+        begun = int(time.time())
+        old = self.put("t/key", "old")
+        then = next_second()
+        new = self.put("t/key", "new")
+        if not self.options.server:
+            return self.check_unknown(old, new, typed(then))
+
+        (line,) = self.lines("log", "t/", "--until", typed(then))[1:]
+        revision, date, clock, zone, *rest = line.split()
+        self.assertEqual((revision, zone, rest), (str(old), "+0530", ["created", "t/key"]))
+        shown = f"{date} {clock} {zone}"
+        second = datetime.datetime.strptime(shown, "%Y-%m-%d %H:%M:%S %z").timestamp()
+        self.assertTrue(begun <= second <= then, shown)
+        self.assertIn(f"revision {old}: created, {shown}", self.lines("history", "t/key"))
+        self.assertIn(shown, self.lines("ls", "-l", "t/", "--time", shown)[1])
+        self.assertEqual(self.json("history", "t/key")["changes"][1]["time"],
+                         typed(second).replace("+00:00", "Z"))
+        self.assertEqual(self.log("--since", typed(then + 1)), [(new, "changed", "t/key")])
+
+        self.assertEqual(self.lines("get", "t/key", "--time", shown), ["t/key", "old"])
+        self.assertEqual(self.lines("get", "t/key", "--time", "now"), ["t/key", "new"])
+        self.assertEqual(self.lines("get", "t/key", "--time", "1 day ago"), [])
+        self.assertEqual(self.lines("export", "--time", shown), ['{"key":"t/key","value":"old"}'])
+        self.assertEqual(self.lines("diff", "--from-time", shown),
+                         ["changed t/key", "- old", "+ new"])
+        self.assertEqual(self.lines("diff", "--from-revision", new, "--to-time", shown),
+                         ["changed t/key", "- new", "+ old"])
+        self.run_ctl("undo", "--to-time", shown, "t/", "--yes")
+        self.assertEqual(self.stored(), {b"t/key": (b"old", 0)})
+
+        self.compact(new + 1)
+        self.assertIn(f"has been compacted: the oldest revision is {new + 1}.",
+                      self.refusal("undo", "--to-time", shown, "t/", "--yes"))
+        found = self.json("log", "--since", "1h")
+        self.assertEqual((len(found["changes"]), found["compacted"]), (1, True))
+        return None
+
+    def check_unknown(self, old, new, then):
+        self.assertIn(f"revision {old}: created, time unknown", self.lines("history", "t/key"))
+        self.assertIsNone(self.json("ls", "-l", "t/")["entries"][0]["mod_time"])
+        done = self.run_ctl("log", "--since", "1h")
+        self.assertEqual([line.split() for line in done.stdout.splitlines()[1:]],
+                         [[str(new), "unknown", "changed", "t/key"],
+                          [str(old), "unknown", "created", "t/key"]])
+        self.assertIn("whose time is unknown", done.stderr)
+        for words in (["get", "t/key", "--time"], ["export", "--time"], ["diff", "--from-time"],
+                      ["undo", "t/", "--yes", "--to-time"]):
+            self.assertIn("keeps no times", self.refusal(*words, then))
+
+
+if __name__ == "__main__":
+    main()

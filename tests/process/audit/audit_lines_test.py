@@ -13,12 +13,13 @@ import signal
 
 from access_client import V2_ROOT, V3_ROOT, basic, enable_v2, enable_v3, must, send, token
 from audit_case import AuditCase, lines_in
+from cluster_member import change_members
 from grpc_calls import Client, failure_of, learn_messages
 from member import WAIT_SECONDS, free_port, text, wait_for
 from member_case import main
 from plain_client import curl, metric, path_of, put, request
 from support.certificates import issue, make_authority
-from support.cluster import leader_of
+from support.cluster import lead, leader_of
 from support.program import skip
 from v2_client import ask, begin
 
@@ -333,6 +334,24 @@ class ClusterTest(LinesCase):
         for member in members:
             keys = [line["key"] for line in member.audit.take() if "key" in line]
             self.assertEqual(keys, [member.name])
+
+    def test_the_leader_has_the_lines_of_promotions_and_automatic_compactions(self):
+        first = self.single("--auto-compaction-retention=1s")
+        first.put("a", "1")
+        joined, added = self.member("b", f"--join={first.url}"), self.member("c")
+        joined.advertises(joined.peer_url)
+        joined.start()
+        first.audit.wait_for(via="server", operation="member_promote", member_id=f"{joined.id():x}")
+        first.audit.wait_for(via="server", operation="compact", asked_revision=2)
+        change_members(first, "add", {"peerURLs": [added.peer_url], "isLearner": True})
+        added.forms([first, joined, added], "--initial-cluster-state=existing")
+        added.spawn()
+        learner = first.audit.wait_for(peer_urls=[added.peer_url], result="ok")["member_id"]
+        lead(first, [first, joined])
+        change_members(joined, "promote", {"ID": int(learner, 16)})
+        promoted = {"operation": "member_promote", "member_id": learner, "result": "ok"}
+        joined.audit.wait_for(via="gateway", **promoted)
+        first.audit.wait_for(via="peer", **promoted)
 
     def test_a_write_that_timed_out_has_an_unknown_result(self):
         members = self.cluster("ab")

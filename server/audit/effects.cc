@@ -25,9 +25,7 @@ Fields range_of(const Request& request) {
 
 bool Effects::applied(const replica::Request& request, const replica::Applied& result) {
   const replica::Outcome& outcome = result.outcome;
-  if (const auto* view = std::get_if<replica::PutView>(&request)) {
-    put(view->key, view->lease, result.revision);
-  } else if (const auto* txn = std::get_if<replica::TxnPtr>(&request)) {
+  if (const auto* txn = std::get_if<replica::TxnPtr>(&request)) {
     return carried_out(**txn, std::get<mvcc::TxnOutcome>(outcome));
   } else if (const auto* removal = std::get_if<etcdserverpb::DeleteRangeRequest>(&request)) {
     removed(*removal, std::get<mvcc::DeleteOutcome>(outcome));

@@ -18,8 +18,8 @@ class Effects {
   Effects(AuditLog& log, const Actor& actor, std::string_view operation)
       : log_{log}, actor_{actor}, operation_{operation} {}
 
-  // Writes the lines of an applied request. Returns false if the request is of another kind, or is
-  // a transaction that has carried out no write.
+  // Writes the lines of an applied request. Returns false for a put, for a request that is not
+  // about keys or leases, and for a transaction that has carried out no write.
   bool applied(const replica::Request& request, const replica::Applied& result);
   // The same for a transaction. Its reads get lines only if the log has reads.
   bool carried_out(const etcdserverpb::TxnRequest& txn, const mvcc::TxnOutcome& outcome);

@@ -2,6 +2,7 @@
 
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "server/audit/effects.h"
 #include "server/v3/rpc/caller.h"
@@ -94,6 +95,13 @@ class AuditedCall final : public CallAudit {
   [[nodiscard]] audit::Effects effects() { return {log_, actor(), operation_}; }
 
   void applied(const replica::Request& request, const replica::Applied& result) {
+    // A put has its fields already, and is too frequent to format them twice.
+    if (std::holds_alternative<replica::PutView>(request)) {
+      is_logged_ = true;
+      return log_.write(
+          actor(),
+          {.operation = operation_, .fields = fields_.json(), .revision = result.revision});
+    }
     is_logged_ = effects().applied(request, result);
     if (!is_logged_ && txn_ != nullptr) {
       is_logged_ = effects().attempted(*txn_, Verdict::failed, kOtherBranch);

@@ -42,6 +42,7 @@ struct MemberState {
   std::string endpoint{};
   bool is_learner = false;
   bool will_be_promoted = false;  // by the leader itself
+  bool is_read_replica = false;   // a learner that serves clients
   bool has_started = true;
   std::optional<bool> is_connected{};  // to the leader, or else to any member that responds
   std::optional<std::int64_t> lag{};   // in entries
@@ -56,7 +57,7 @@ struct MemberState {
   bool has_leader = false;
   bool is_starting = false;
   bool is_damaged = false;
-  std::optional<bool> serves{};  // a linearizable read; not tried on learners or without a leader
+  std::optional<bool> serves{};  // a linearizable read, if it has a leader and takes reads
   std::int64_t size = 0;
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known

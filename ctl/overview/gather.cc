@@ -326,6 +326,7 @@ MemberState listed_state(const pb::Member& listed, const Visit* visit, const Vis
   for (const quoratepb::MemberView& view : best.overview->members()) {
     if (view.id() != member.id) continue;
     member.is_connected = view.connected();
+    member.is_read_replica = view.read_replica();
     // A leader of etcd or of an earlier release promotes nobody, whatever a follower has noted.
     member.will_be_promoted = view.auto_promote() && best.overview->leader() == best.member_id();
     if (view.lag_known() && view.connected()) member.lag = view.lag_entries();

@@ -47,7 +47,8 @@ std::string members_table(const ClusterState& state, const Style& style) {
   std::string out;
   for (const MemberRow& row : rows) {
     const bool is_head = &row == &rows.front();
-    const bool is_usual = is_head || row[1] == "follower" || row[1] == "learner";
+    const bool is_usual =
+        is_head || row[1] == "follower" || row[1] == "learner" || row[1] == "read replica";
     const Ink ink = is_usual ? Ink::plain : row[1] == "leader" ? Ink::bold : Ink::red;
     const std::string line = fmt::format(
         "  {}  {}  {:>{}}  {:>{}}  {}  {}", padded(row[0], widths[0]),

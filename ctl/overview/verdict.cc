@@ -147,18 +147,26 @@ void Judge::check_others() {
 }
 
 void Judge::check_quorum() {
-  // A learner goes on naming a leader that is dead.
+  // A learner may go on naming a leader that is dead. But a majority has confirmed any read.
   const auto any_voter = [&](auto test) {
     return std::ranges::any_of(state_.members, [&](const MemberState& member) {
       return !member.is_learner && std::invoke(test, member);
     });
   };
-  has_quorum_ = any_voter(takes_part);
+  has_quorum_ = any_voter(takes_part) || std::ranges::any_of(state_.members, [](const auto& each) {
+                  return each.is_read_replica && each.serves == true;
+                });
   if (has_quorum_) return;
   if (!any_voter(&MemberState::responds)) {
+    std::string advice = "Check that the voting members run, and name them in --endpoints.";
+    if (std::ranges::any_of(state_.members, &MemberState::is_read_replica)) {
+      advice +=
+          " If they are lost for good, start one read replica with --force-new-cluster, once. It "
+          "may lack the newest writes.";
+    }
     return fail("The quorum is unknown: no voting member responds.", "unknown-quorum",
                 "Only learners respond, and a learner cannot tell whether there is a quorum.",
-                "Check that the voting members run, and name them in --endpoints.");
+                advice);
   }
   const char* headline = "The cluster does not work: it has no quorum.";
   const bool is_led = any_voter(&MemberState::has_leader);
@@ -217,7 +225,8 @@ bool Judge::takes_joiners() const {
 
 std::string Judge::advice_on_loss(const MemberState& member) const {
   const std::string remove = fmt::format("`quoratectl member remove {:x}`", member.id);
-  if (!member.has_started) return " If it is gone for good, run " + remove + '.';
+  if (!member.has_started || member.is_read_replica)
+    return " If it is gone for good, run " + remove + '.';
   return fmt::format(
       "{} If it is gone for good, run `quoratectl member replace {:x} NEW-NAME{}`, or {} to go on "
       "without it.",
@@ -260,8 +269,10 @@ void Judge::check_member(const MemberState& member) {
   if (!member.responds) return check_silent(member);
   if (member.is_damaged) {
     add(Health::warning, "damaged", name + " has found damage in its data.",
-        "Its log says what it has found. Replace it with `quoratectl member replace`, or restore a "
-        "snapshot if it is the only member.");
+        member.is_read_replica
+            ? "Its log says what it has found. Start it with --join and an empty data directory."
+            : "Its log says what it has found. Replace it with `quoratectl member replace`, or "
+              "restore a snapshot if it is the only member.");
   }
   if (!has_quorum_) return;
   if (member.is_starting) {
@@ -278,7 +289,7 @@ void Judge::check_member(const MemberState& member) {
   } else if (member.is_learner && member.will_be_promoted) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote yet.",
         "The leader promotes it once it has kept up for a few seconds.");
-  } else if (member.is_learner && state_.has_member_list) {
+  } else if (member.is_learner && !member.is_read_replica && state_.has_member_list) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote.",
         fmt::format("To give it a vote, run `quoratectl member promote {:x}`.", member.id));
   }
@@ -408,7 +419,7 @@ std::string role_of(const MemberState& member) {
   if (!member.responds) return "unreachable";
   if (member.is_starting) return "starting";
   if (!member.has_leader) return "no leader";
-  if (member.is_learner) return "learner";
+  if (member.is_learner) return member.is_read_replica ? "read replica" : "learner";
   return member.is_leader ? "leader" : "follower";
 }
 

@@ -29,7 +29,8 @@ struct Verdict {
 // Warns of certificates that end within `certificate_days`.
 [[nodiscard]] Verdict judge(const ClusterState& state, std::int64_t certificate_days);
 
-// "leader", "follower", "learner", "starting", "no leader", "unreachable" or "not started".
+// "leader", "follower", "learner", "read replica", "starting", "no leader", "unreachable" or
+// "not started".
 [[nodiscard]] std::string role_of(const MemberState& member);
 // 0 to 1, or more; 0 without a quota.
 [[nodiscard]] double quota_share(const MemberState& member);

@@ -1,5 +1,6 @@
 #include "ctl/overview/visit.h"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -22,6 +23,12 @@ dial::TlsHooks noting(std::optional<Certificate>& noted) {
   }};
 }
 
+bool is_of_read_replica(const quoratepb::OverviewResponse& overview) {
+  return std::ranges::any_of(overview.members(), [&](const quoratepb::MemberView& view) {
+    return view.id() == overview.header().member_id() && view.read_replica();
+  });
+}
+
 }  // namespace
 
 // The requests are empty.
@@ -30,7 +37,7 @@ void Visit::ask(rpc::Method<Request, Response> method, std::optional<Response>& 
   const auto take = [this, &response](Result<Response> result) {
     if (result) {
       response = std::move(*result);
-      if (std::is_same_v<Response, etcdserverpb::StatusResponse>) read_if_led();
+      read_if_led();
     } else if (!std::is_same_v<Response, quoratepb::OverviewResponse>) {
       error_ = result.error();
     }
@@ -51,7 +58,9 @@ Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeou
 
 // A member names its leader for a while after the quorum is gone. Only a read shows the truth.
 void Visit::read_if_led() {
-  if (status->leader() == 0 || status->islearner()) return;
+  if (!status || status->leader() == 0) return;
+  if (status->islearner() && !(overview && is_of_read_replica(*overview))) return;
+  if (std::exchange(has_read_, true)) return;
   etcdserverpb::RangeRequest request;
   request.set_key("health");
   request.set_count_only(true);

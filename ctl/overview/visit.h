@@ -46,6 +46,7 @@ class Visit {
   client::Round round_;
   std::optional<Error> error_;
   http::Response page_;
+  bool has_read_ = false;
 };
 
 }  // namespace quorate::ctl::overview

@@ -251,6 +251,12 @@ Beginning Start::begin() {
     presence.leave();
     return joined;
   }
+  const bool founds = config::uses_discovery_service(config_) ||
+                      config_.cluster.state != config::ClusterState::existing;
+  if (founds && config_.cluster.is_read_replica) {
+    throw std::runtime_error{"--read-replica cannot found a cluster, and " + self_.data_dir +
+                             " holds no data. Name the cluster with --join, or check --data-dir"};
+  }
   if (config::uses_discovery_service(config_)) {
     const discovery::Place place{place_.member,
                                  [&] { return datadir::make_with_parents(place_.member); },

@@ -19,7 +19,7 @@ struct MemberConfig {
 enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a C++ keyword
 
 // How the cluster is formed at the first start. A member that already has a log ignores these
-// settings, except the advertised client URLs and the limits.
+// settings, except the advertised client URLs, the limits and --read-replica.
 struct ClusterConfig {
   std::vector<Url> advertise_peer_urls;    // --initial-advertise-peer-urls
   std::vector<Url> advertise_client_urls;  // check() refuses an empty list
@@ -29,6 +29,7 @@ struct ClusterConfig {
   std::string initial_cluster_token = "etcd-cluster";
   bool strict_reconfig_check = true;
   std::int64_t max_learners = 1;
+  bool is_read_replica = false;  // --read-replica
   bool force_new_cluster = false;
 };
 

@@ -20,6 +20,7 @@ std::string to_json(const MemberChange& change) {
       .add_unless_empty("clientURLs", member.client_urls)
       .add_unless_empty("commandLevel", member.command_level)
       .add_unless_empty("autoPromote", member.auto_promote)
+      .add_unless_empty("readReplica", member.is_read_replica)
       .add_unless_empty("isPromote", change.is_promotion)
       .add_unless_empty("maxLearners", change.learners_max)
       .text();
@@ -40,6 +41,7 @@ Result<MemberChange> read_member(const json::Value& object) {
   member.client_urls = object["clientURLs"].texts();
   member.is_learner = object["isLearner"].get<bool>();
   member.auto_promote = object["autoPromote"].get<bool>();
+  member.is_read_replica = object["readReplica"].get<bool>();
   member.command_level = object["commandLevel"].get<unsigned>();
   return MemberChange{member, object["isPromote"].get<bool>(),
                       object["maxLearners"].as<std::size_t>()};

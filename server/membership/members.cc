@@ -22,7 +22,15 @@ Error not_a_learner() {
   return {Code::failed_precondition, "etcdserver: can only promote a learner member"};
 }
 
+bool has_started_without_level(const Member& member) {
+  return member.command_level == 0 && !member.client_urls.empty();
+}
+
 }  // namespace
+
+bool is_exempt_from_limit(const Member& member, const std::vector<Member>& all) {
+  return member.is_read_replica && std::ranges::none_of(all, has_started_without_level);
+}
 
 const Member* Members::find(MemberId id) const {
   const auto found = members_.find(id);
@@ -66,6 +74,7 @@ Status Members::promote(MemberId id) {
   if (!member.is_learner) return not_a_learner();
   member.is_learner = false;
   member.auto_promote = false;
+  member.is_read_replica = false;
   return {};
 }
 
@@ -85,12 +94,15 @@ Status Members::remove(MemberId id) {
 }
 
 bool Members::set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls,
-                             unsigned command_level) {
+                             ExtraAttributes extra) {
   const auto found = members_.find(id);
   if (found == members_.end()) return false;
-  found->second.name = std::move(name);
-  found->second.client_urls = std::move(client_urls);
-  found->second.command_level = command_level;
+  Member& member = found->second;
+  member.name = std::move(name);
+  member.client_urls = std::move(client_urls);
+  member.command_level = extra.command_level;
+  member.is_read_replica = extra.is_read_replica && member.is_learner;
+  if (member.is_read_replica) member.auto_promote = false;
   return true;
 }
 
@@ -102,7 +114,7 @@ bool Members::all_know(unsigned level) const {
 std::vector<MemberId> Members::without_level() const {
   std::vector<MemberId> ids;
   for (const auto& [id, member] : members_) {
-    if (member.command_level == 0 && !member.client_urls.empty()) ids.push_back(id);
+    if (has_started_without_level(member)) ids.push_back(id);
   }
   return ids;
 }

@@ -33,9 +33,22 @@ struct Member {
   // The leader promotes this learner once it keeps up. Like the level, the mark decides only what
   // is proposed: etcd and earlier releases drop it.
   bool auto_promote = false;
+  // This learner runs with --read-replica. It publishes the mark with its level, and the mark too
+  // decides only what is proposed.
+  bool is_read_replica = false;
 
   friend bool operator==(const Member&, const Member&) = default;
 };
+
+// The published attributes that etcd ignores.
+struct ExtraAttributes {
+  unsigned command_level = 0;
+  bool is_read_replica = false;
+};
+
+// True for a read replica that does not count for --max-learners. Beside etcd it counts, because
+// etcd applies its own limit to all learners.
+[[nodiscard]] bool is_exempt_from_limit(const Member& member, const std::vector<Member>& all);
 
 enum class MemberKind : std::uint8_t { voter, learner, auto_promoted_learner };
 
@@ -61,8 +74,9 @@ class Members {
   [[nodiscard]] Status update(MemberId id, std::vector<std::string> peer_urls, bool is_learner);
   [[nodiscard]] Status remove(MemberId id);
   // Sets the attributes that a member publishes once it runs. False if `id` is not a member.
+  // A read replica loses the mark auto_promote.
   bool set_attributes(MemberId id, std::string name, std::vector<std::string> client_urls,
-                      unsigned command_level = 0);
+                      ExtraAttributes extra = {});
 
   // For start-up: restores the members that the backend holds.
   void restore(Member member);

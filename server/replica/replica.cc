@@ -128,6 +128,12 @@ void Replica::tick() {
   state_.times().sweep_slice(store().index(), store().compacted());
 }
 
+RaftStatus Replica::raft_status() const {
+  RaftStatus status = consensus_.status();
+  status.leader = leader();
+  return status;
+}
+
 bool Replica::is_at_rest() const {
   return node().role() == raft::Role::leader && state_.members().size() == 1 &&
          proposer_.pending() == 0 && !state_.has_changes() &&

@@ -4,7 +4,6 @@
 //   request --> Proposer --> Consensus --> ApplyLoop --> StateMachine --> BackendFlusher
 //                             |     |          |                               |
 //                        LogPort  PeerPort  response, Watches             BackendPort
-//
 // The replica builds these parts and the smaller ones, and passes ticks and turns on to them.
 #pragma once
 
@@ -99,7 +98,8 @@ class Replica final {
   [[nodiscard]] const Config& config() const { return config_; }
   [[nodiscard]] Index applied() const { return apply_loop_.applied(); }
   [[nodiscard]] const raft::Node& node() const { return consensus_.node(); }
-  [[nodiscard]] RaftStatus raft_status() const { return consensus_.status(); }
+  [[nodiscard]] MemberId leader() const { return members_.contacts().leader(); }
+  [[nodiscard]] RaftStatus raft_status() const;  // with leader()
   [[nodiscard]] Position position() const { return consensus_.position(); }
   [[nodiscard]] bool is_installing_snapshot() const { return installer_.is_busy(); }
   [[nodiscard]] bool is_backend_large() const {

@@ -78,6 +78,7 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;
   out.expects_promotion = config.join.is_given() || repair::has_note(data_layout(config.member));
+  out.is_read_replica = config.cluster.is_read_replica;
   out.learners_max = learners_max(config.cluster);
   const auto ticks_of = [&](std::chrono::nanoseconds time) {
     return static_cast<std::uint32_t>(time / config.raft.heartbeat_interval);

@@ -72,6 +72,32 @@ TEST_CASE("only a learner is promoted") {
   CHECK(refusal(members.promote(MemberId{2})) == "etcdserver: member not found");
 }
 
+TEST_CASE("a read replica awaits no promotion, and only a learner is one") {
+  Members members;
+  Member marked = learner(2, "http://b:1");
+  marked.auto_promote = true;
+  REQUIRE(is_done(add(members, marked)));
+  const ExtraAttributes replica{.command_level = kCommandLevel, .is_read_replica = true};
+  members.set_attributes(marked.id, "two", {"http://b:2"}, replica);
+  CHECK(members.find(marked.id)->is_read_replica);
+  CHECK_FALSE(members.find(marked.id)->auto_promote);
+  REQUIRE(is_done(members.promote(marked.id)));
+  CHECK_FALSE(members.find(marked.id)->is_read_replica);
+  members.set_attributes(marked.id, "two", {"http://b:2"}, replica);
+  CHECK_FALSE(members.find(marked.id)->is_read_replica);
+}
+
+TEST_CASE("a read replica counts for the limit of learners only beside etcd") {
+  Members members;
+  REQUIRE(is_done(add(members, voter(1, "http://a:1"))));
+  REQUIRE(is_done(add(members, learner(2, "http://b:1"))));
+  members.set_attributes(MemberId{2}, "two", {"http://b:2"}, {kCommandLevel, true});
+  members.set_attributes(MemberId{1}, "one", {"http://a:2"}, {kCommandLevel, false});
+  CHECK(is_exempt_from_limit(*members.find(MemberId{2}), members.list()));
+  members.set_attributes(MemberId{1}, "one", {"http://a:2"});
+  CHECK_FALSE(is_exempt_from_limit(*members.find(MemberId{2}), members.list()));
+}
+
 TEST_CASE("an update replaces all of a member's Raft attributes") {
   Members members;
   REQUIRE(is_done(add(members, voter(1, "http://a:1"))));

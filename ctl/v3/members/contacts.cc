@@ -33,6 +33,7 @@ bool shows_disconnected(const std::string& metrics, std::uint64_t leader, std::u
 Outcome<pb::MemberListResponse> Contacts::look() {
   troubles_.clear();
   for (const std::string& endpoint : endpoints_) ask_status(endpoint);
+  if (best() == nullptr) ask_through_read_replica();
   const Contact* const voter = best();
   if (voter == nullptr) {
     if (std::ranges::any_of(troubles_, lacks_login)) {
@@ -47,16 +48,31 @@ Outcome<pb::MemberListResponse> Contacts::look() {
   auto list = voter->client->call(rpc::kMemberList, request, context_.deadline());
   if (!list) return Failure{kExitError, reason_of(list.error())};
   for (const pb::Member& member : list->members()) {
-    for (const std::string& url : member.clienturls()) {
-      if (find(member.id()) != nullptr || std::ranges::count(endpoints_, url) > 0) continue;
-      if (config_.login.is_withheld_from(url)) continue;
-      endpoints_.push_back(url);
-      ask_status(url);
-    }
+    ask_advertised(member);
     if (find(member.id()) != nullptr) continue;
     if (const auto checked = check_withheld(member); !checked) return checked.error();
   }
   return std::move(*list);
+}
+
+void Contacts::ask_advertised(const pb::Member& member) {
+  for (const std::string& url : member.clienturls()) {
+    if (find(member.id()) != nullptr || std::ranges::count(endpoints_, url) > 0) continue;
+    if (config_.login.is_withheld_from(url)) continue;
+    endpoints_.push_back(url);
+    ask_status(url);
+  }
+}
+
+// A read replica tells where the voters are. Other learners refuse the call.
+void Contacts::ask_through_read_replica() {
+  for (const auto& [endpoint, contact] : contacts_) {
+    if (!contact.status.islearner()) continue;
+    const auto list = contact.client->call(rpc::kMemberList, {}, soon());
+    if (!list) continue;
+    for (const pb::Member& member : list->members()) ask_advertised(member);
+    return;
+  }
 }
 
 // A member that runs must not count as silent only because its URL may not get the login.
@@ -98,6 +114,13 @@ std::chrono::seconds Contacts::uptime_of(std::uint64_t member) const {
   if (contact == nullptr) return {};
   const auto overview = contact->client->call(rpc::kOverview, {}, soon());
   return std::chrono::seconds{overview ? overview->uptime_seconds() : 0};
+}
+
+bool Contacts::is_read_replica(std::uint64_t member) const {
+  const auto overview = best()->client->call(rpc::kOverview, {}, soon());
+  return overview && std::ranges::any_of(overview->members(), [&](const auto& view) {
+           return view.id() == member && view.read_replica();
+         });
 }
 
 Deadline Contacts::soon() const {

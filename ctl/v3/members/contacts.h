@@ -38,8 +38,12 @@ class Contacts {
   [[nodiscard]] bool is_silent(std::uint64_t member) const;
   // Zero if the member does not tell, as etcd does not.
   [[nodiscard]] std::chrono::seconds uptime_of(std::uint64_t member) const;
+  // False if the member that best() names cannot tell. Requires: the last look has succeeded.
+  [[nodiscard]] bool is_read_replica(std::uint64_t member) const;
 
  private:
+  void ask_advertised(const pb::Member& member);
+  void ask_through_read_replica();
   void ask_status(const std::string& endpoint);
   Outcome<> check_withheld(const pb::Member& member);
   [[nodiscard]] Deadline soon() const;

@@ -115,6 +115,15 @@ Outcome<bool> Replacer::look_and_step() {
   const auto old = std::ranges::find_if(members, is_old);
   const bool has_old = old != members.end();
   if (has_old && is_in_doubt(*old)) return false;
+  if (has_old && is_first && old->is_learner && contacts_.is_read_replica(old->id)) {
+    return Failure{kExitError,
+                   fmt::format("{} is a read replica, and this command would put a voter in its "
+                               "place; nothing was changed",
+                               label_of(*old)),
+                   fmt::format("Start the new machine with --join and --read-replica, and run "
+                               "`quoratectl member remove {:x}`.\n",
+                               old->id)};
+  }
   if (!std::exchange(are_names_checked_, true)) {
     if (const auto checked = check_names(members, has_old); !checked) return checked.error();
   }

@@ -188,8 +188,9 @@ Result<MemberList> ClusterClient::add_learner() {
   etcdserverpb::MemberAddRequest message;
   for (const Url& url : config_.cluster.advertise_peer_urls) message.add_peerurls(url.text());
   message.set_islearner(true);
-  return list_in(
-      call_chosen(rpc::kMemberAdd, message, timeout_, {{"quorate-auto-promote", "true"}}));
+  grpc::Metadata mark{{"quorate-auto-promote", "true"}};
+  if (config_.cluster.is_read_replica) mark.clear();
+  return list_in(call_chosen(rpc::kMemberAdd, message, timeout_, std::move(mark)));
 }
 
 Status ClusterClient::remove(MemberId member) {

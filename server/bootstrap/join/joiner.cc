@@ -37,19 +37,11 @@ const Member* find_in(const MemberList& list, MemberId id) {
   return found == list.members.end() ? nullptr : &*found;
 }
 
-std::set<MemberId> learners_of(const MemberList& list) {
-  std::set<MemberId> ids;
-  for (const Member& member : list.members) {
-    if (member.is_learner) ids.insert(member.id);
-  }
-  return ids;
-}
-
-std::string why_full(const MemberList& list) {
+std::string why_full(const MemberList& list, const std::set<MemberId>& learners) {
   std::string why =
       "waiting for its turn: the cluster has as many learners as --max-learners allows";
   for (const Member& member : list.members) {
-    if (!member.is_learner) continue;
+    if (!learners.contains(member.id)) continue;
     why += ". If learner " + described(member) + " is gone for good, run " + remove_command(member);
   }
   return why;
@@ -164,9 +156,9 @@ Step Joiner::listed(Result<MemberList> list) {
 Step Joiner::added(const Result<MemberList>& list) {
   ENSURE(list_.has_value());  // only a list leads to the step `add`
   if (!list && mentions(list.error().message, client::kTooManyLearners)) {
-    learners_at_refusal_ = learners_of(*list_);
+    learners_at_refusal_ = counted_learners();
     refused_at_ = clock_.now();
-    return wait(learners_at_refusal_.empty() ? "" : why_full(*list_));
+    return wait(learners_at_refusal_.empty() ? "" : why_full(*list_, learners_at_refusal_));
   }
   // After a lost response, the next list shows whether the learner was added.
   if (!list) return failed("add a learner", list.error());
@@ -191,9 +183,9 @@ Step Joiner::removed(const Status& status) {
 
 Step Joiner::add() {
   const bool is_still_full = !learners_at_refusal_.empty() &&
-                             learners_at_refusal_ == learners_of(*list_) &&
+                             learners_at_refusal_ == counted_learners() &&
                              clock_.now() < refused_at_ + kRetryWhenFull;
-  return is_still_full ? wait(why_full(*list_)) : Step{.kind = Kind::add};
+  return is_still_full ? wait(why_full(*list_, learners_at_refusal_)) : Step{.kind = Kind::add};
 }
 
 // A member has no name until it runs. So two new machines of one name can both add a learner, and
@@ -257,12 +249,13 @@ std::optional<Step> Joiner::hindrance_after_removal(const Member& old) const {
     const membership::Contact* const contact = contact_with(each.id);
     const bool is_passing = each.auto_promote && contact != nullptr && contact->is_heard &&
                             contact->silent < machine_.silence_here();
-    return each.is_learner && each.id != old.id && !is_passing;
+    return each.is_learner && each.id != old.id && !is_passing &&
+           !is_exempt_from_limit(each, leader()->members);
   });
   const bool has_capacity = std::ranges::all_of(survey_.running, [&](const Running& each) {
     return each.detail != Running::Detail::all || std::cmp_less(staying, each.learners_max);
   });
-  return has_capacity ? std::nullopt : std::optional{wait(why_full(*list_))};
+  return has_capacity ? std::nullopt : std::optional{wait(why_full(*list_, counted_learners()))};
 }
 
 // A learner that never starts would keep the next machine from joining, so remove it first.
@@ -368,6 +361,17 @@ const membership::Contact* Joiner::contact_with(MemberId member) const {
   if (leader() == nullptr) return nullptr;
   const auto found = leader()->contacts.find(member);
   return found == leader()->contacts.end() ? nullptr : &found->second;
+}
+
+// The learners that count for --max-learners. Only a report tells which are read replicas.
+std::set<MemberId> Joiner::counted_learners() const {
+  std::set<MemberId> ids;
+  for (const Member& member : list_->members) {
+    const Member* const told = leader() == nullptr ? nullptr : leader()->find(member.id);
+    const bool is_exempt = told != nullptr && is_exempt_from_limit(*told, leader()->members);
+    if (member.is_learner && !is_exempt) ids.insert(member.id);
+  }
+  return ids;
 }
 
 // Of several members with this machine's name, the one at its address comes first.

@@ -97,6 +97,7 @@ class Joiner {
   [[nodiscard]] Step failed(const std::string& what, const Error& error) const;
   [[nodiscard]] const bootstrap::Running* leader() const;
   [[nodiscard]] const membership::Contact* contact_with(MemberId member) const;
+  [[nodiscard]] std::set<MemberId> counted_learners() const;
   [[nodiscard]] const Member* namesake() const;
   [[nodiscard]] const Member* holder_of_urls(const std::vector<Member>& members) const;
   [[nodiscard]] bool is_unstarted_self(const Member& member) const;

@@ -143,6 +143,7 @@ Facts outer_facts(const config::Config& config, const datadir::Layout& place) {
               .is_restored = std::filesystem::exists(restored_mark(place), ignored),
               .is_forced = config.cluster.force_new_cluster,
               .is_to_vote = config.join.is_given() || (is_joining && *is_joining),
+              .is_read_replica = config.cluster.is_read_replica,
               .has_space = has_space_for_copy(place),
               .learners_max = static_cast<std::size_t>(config.cluster.max_learners)};
   std::ranges::sort(facts.peer_urls);

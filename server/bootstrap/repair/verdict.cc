@@ -96,7 +96,7 @@ std::optional<Verdict> hindrance_to_join(const Facts& facts, const Member& self,
   for (const Member& other : members) {
     if (other.id == self.id) continue;
     if (other.name == facts.name) return refusal("another member has its name. Set --name");
-    if (other.is_learner) ++learners;
+    if (other.is_learner && !is_exempt_from_limit(other, members)) ++learners;
   }
   if (learners < facts.learners_max) return {};
   return waiting(
@@ -148,7 +148,10 @@ Verdict decide(const Facts& facts, const std::vector<Running>& others) {
     return refusal("its files are those of member " + to_hex(self->id) + " (" + self->name +
                    "). Check --name, --data-dir and --wal-dir");
   }
-  if (self->is_learner && !facts.is_to_vote) {
+  if (!self->is_learner && facts.is_read_replica) {
+    return refusal("it votes, and would come back as a read replica. Remove --read-replica");
+  }
+  if (self->is_learner && !facts.is_to_vote && !facts.is_read_replica) {
     return refusal("it is a learner, and would come back as a voter. Remove it and add it again");
   }
   if (auto hindrance = hindrance_to_join(facts, *self, leader->members))

@@ -31,6 +31,7 @@ struct Facts {
   bool is_restored = false;               // from a snapshot, and it has not served since
   bool is_forced = false;                 // --force-new-cluster
   bool is_to_vote = false;                // if it is a learner, then only on its way to a voter
+  bool is_read_replica = false;           // --read-replica
   bool has_space = true;                  // for a copy beside the kept files
   std::size_t kept = 0;                   // the earlier repairs whose files are still there
   std::size_t learners_max = SIZE_MAX;    // --max-learners

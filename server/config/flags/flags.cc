@@ -79,6 +79,8 @@ Flags cluster_flags(Config& c) {
       {"strict-reconfig-check", &c.cluster.strict_reconfig_check,
        "Refuse membership changes that would cause a loss of quorum.", g},
       {"max-learners", &c.cluster.max_learners, "Maximum number of learners in the cluster.", g},
+      {"read-replica", &c.cluster.is_read_replica,
+       "Stay a learner without a vote, and serve clients all the same.", g},
   };
 }
 

@@ -168,6 +168,11 @@ void check_bootstrap_expect(const Config& c) {
         "--bootstrap-expect may found a cluster, and --initial-cluster-state=existing forbids "
         "that: remove one");
   }
+  if (c.cluster.is_read_replica) {
+    refuse(
+        "--bootstrap-expect may make this machine a voter, and --read-replica forbids that: remove "
+        "one");
+  }
   if (!is_utf8(c.member.name) || !is_utf8(c.cluster.initial_cluster_token)) {
     refuse("--bootstrap-expect needs --name and --initial-cluster-token in UTF-8");
   }

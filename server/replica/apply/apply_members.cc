@@ -46,12 +46,12 @@ void StateMachine::say_capabilities() const {
 
 Result<Applied> StateMachine::run(const Work& /*work*/,
                                   const membershippb::ClusterMemberAttrSetRequest& request,
-                                  unsigned command_level) {
+                                  membership::ExtraAttributes extra) {
   const MemberId id{request.member_id()};
   const auto& attributes = request.member_attributes();
   const bool is_member = members_.set_attributes(
       id, attributes.name(), {attributes.client_urls().begin(), attributes.client_urls().end()},
-      command_level);
+      extra);
   if (is_member) {
     save_member(id);
     align_v2_index();

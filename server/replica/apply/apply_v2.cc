@@ -13,7 +13,7 @@ Result<Applied> StateMachine::run(const Work& work, const V2CommandPtr& request)
   const auto published = published_by(*request);
   if (!published) return applied(v2_store_.apply(*request));
   if (const auto* const member = std::get_if<PublishedMember>(&*published)) {
-    return run(work, member->request, member->command_level);
+    return run(work, member->request, member->extra);
   }
   return run(work, std::get<membershippb::ClusterVersionSetRequest>(*published));
 }

@@ -50,7 +50,9 @@ std::optional<Published> published_member(std::string_view hex_id, std::string_v
   auto& attributes = *request.mutable_member_attributes();
   attributes.set_name(object["name"].text());
   for (const std::string& url : object["clientURLs"].texts()) attributes.add_client_urls(url);
-  return PublishedMember{std::move(request), object["commandLevel"].get<unsigned>()};
+  return PublishedMember{
+      std::move(request),
+      {object["commandLevel"].get<unsigned>(), object["readReplica"].get<bool>()}};
 }
 
 }  // namespace
@@ -68,7 +70,10 @@ v2store::Command published_key(const membership::Member& member) {
 }
 
 v2store::Command publication(const membership::Member& member) {
-  const std::string json = attributes(member).add("commandLevel", member.command_level).text();
+  const std::string json = attributes(member)
+                               .add("commandLevel", member.command_level)
+                               .add_unless_empty("readReplica", member.is_read_replica)
+                               .text();
   return write(Operation::set, member_key(member.id, kAttributes), json);
 }
 

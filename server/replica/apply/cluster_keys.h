@@ -21,7 +21,7 @@ namespace quorate::replica {
 [[nodiscard]] v2store::Command added_key(const membership::Member& member);
 [[nodiscard]] v2store::Command changed_key(const membership::Member& member);
 [[nodiscard]] v2store::Command published_key(const membership::Member& member);
-// What a member proposes about itself: published_key() with its command level, which etcd ignores.
+// What a member proposes about itself: published_key() with its membership::ExtraAttributes.
 [[nodiscard]] v2store::Command publication(const membership::Member& member);
 [[nodiscard]] std::vector<v2store::Command> keys_of_removal(MemberId id);
 [[nodiscard]] v2store::Command version_key(std::string_view version);
@@ -30,7 +30,7 @@ namespace quorate::replica {
 // Translates such a write into the equivalent request. Returns nothing for any other command.
 struct PublishedMember {
   membershippb::ClusterMemberAttrSetRequest request;
-  unsigned command_level = 0;
+  membership::ExtraAttributes extra;
 };
 using Published = std::variant<PublishedMember, membershippb::ClusterVersionSetRequest>;
 [[nodiscard]] std::optional<Published> published_by(const v2store::Command& command);

@@ -108,7 +108,7 @@ class StateMachine {
   }
   Result<Applied> run(const Work& work, const membershippb::ClusterVersionSetRequest& request);
   Result<Applied> run(const Work& work, const membershippb::ClusterMemberAttrSetRequest& request,
-                      unsigned command_level = 0);
+                      membership::ExtraAttributes extra = {});
   Result<Applied> run(const Work& work, const membershippb::DowngradeInfoSetRequest& request);
   Result<Applied> run(const Work& work, const V2CommandPtr& request);
   Result<Applied> run(const Work& /*work*/, const LoggedRead& /*request*/) { return applied(); }

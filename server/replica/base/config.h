@@ -24,6 +24,7 @@ struct Config {
   bool strict_reconfig_check = true;         // no change of members that could cost the quorum
   std::size_t learners_max = 1;              // applies to the learners that this member adds
   bool expects_promotion = false;            // this member asked for it when it joined
+  bool is_read_replica = false;              // --read-replica; it has no effect on a voter
   std::uint32_t request_timeout_ticks = 70;  // 5 s and two elections
   std::uint32_t read_retry_ticks = 5;        // 500 ms
   std::size_t request_bytes_max = 1'572'864;

@@ -103,7 +103,7 @@ void AutoPromotion::refused(MemberId id, const Error& error) {
 void AutoPromotion::warn_if_forgotten() {
   const MemberId leader = core_.consensus.node().leader();
   const membership::Member* const self = core_.state.members().find(core_.config.id);
-  if (self == nullptr || !self->is_learner) return;
+  if (self == nullptr || !self->is_learner || core_.config.is_read_replica) return;
   if (leader == MemberId{} || !core_.lifecycle.is_serving()) return;
   if (++ticks_as_learner_ != kRoundsToWarn * core_.config.raft.election_ticks) return;
   const std::string command = "quoratectl member promote " + to_hex(self->id);

@@ -1,5 +1,6 @@
 #include "server/replica/members/contacts.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "server/replica/core/consensus.h"
@@ -8,6 +9,9 @@ namespace quorate::replica {
 
 void Contacts::tick() {
   const raft::Node& node = core_.consensus.node();
+  const bool suspects =
+      node.suspects_leader() && std::ranges::count(node.conf_state().learners, node.id()) > 0;
+  suspecting_ticks_ = suspects ? suspecting_ticks_ + 1 : 0;
   if (std::exchange(term_, node.term()) != node.term()) members_.clear();
   if (node.role() != raft::Role::leader) return members_.clear();
   std::erase_if(members_, [&](auto& each) { return core_.state.members().is_removed(each.first); });
@@ -16,6 +20,13 @@ void Contacts::tick() {
       if (id != core_.config.id) members_.try_emplace(id, Heard{core_.ticks.now()});
     }
   }
+}
+
+// The voters get one election timeout to elect a successor, so that clients notice no failover.
+MemberId Contacts::leader() const {
+  const raft::Node& node = core_.consensus.node();
+  const bool is_lost = suspecting_ticks_ >= core_.config.raft.election_ticks;
+  return is_lost && node.suspects_leader() ? MemberId{} : node.leader();
 }
 
 membership::Contacts Contacts::list() const {

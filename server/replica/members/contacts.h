@@ -1,4 +1,5 @@
-// Notes when the leader has last heard of each member (server/membership/contacts.h).
+// Notes when the leader has last heard of each member (server/membership/contacts.h), and how long
+// a learner has missed its leader.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +25,9 @@ class Contacts {
   }
   // Empty unless this member leads. The leader itself is left out.
   [[nodiscard]] membership::Contacts list() const;
+  // The leader that this member names to others; nobody while unknown. A learner holds no election,
+  // so its Raft node keeps a dead leader for ever. This function gives that leader up.
+  [[nodiscard]] MemberId leader() const;
 
  private:
   struct Heard {
@@ -34,6 +38,7 @@ class Contacts {
   Core core_;
   Term term_;
   std::map<MemberId, Heard> members_;
+  std::uint64_t suspecting_ticks_ = 0;  // for so long, this learner has suspected its leader
 };
 
 }  // namespace quorate::replica

@@ -48,6 +48,7 @@ class MemberChanges final : public MemberRequests {
   void respond(RequestId id, const Status& status) override;
   [[nodiscard]] bool is_busy() const { return pending_.size() > 0; }
   [[nodiscard]] Contacts& contacts() { return contacts_; }
+  [[nodiscard]] const Contacts& contacts() const { return contacts_; }
   void tick();
   void stop(const Error& error) { pending_.fail_all(error); }
 

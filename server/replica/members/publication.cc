@@ -25,6 +25,7 @@ void Publication::end_turn() {
   member.name = config.name;
   member.client_urls = config.client_urls;
   member.command_level = membership::kCommandLevel;
+  member.is_read_replica = config.is_read_replica;
   core_.proposer.publish(
       publication(member),
       [this](const Command&, const Result<Applied>& result) { published(result); }, Repeat::freely);
@@ -35,6 +36,19 @@ void Publication::look_at_members() {
   if (!std::ranges::includes(without_level_, before)) is_due_ = true;
   // A snapshot has dropped this member's own level.
   if (std::ranges::binary_search(without_level_, core_.config.id)) is_due_ = true;
+  if (core_.config.is_read_replica && !is_under_way()) look_at_own_mark();
+}
+
+void Publication::look_at_own_mark() {
+  const auto* const self = core_.state.members().find(core_.config.id);
+  if (self == nullptr || self->is_read_replica) return;
+  if (self->is_learner) {
+    is_due_ = true;  // a snapshot has dropped the mark
+  } else if (!std::exchange(has_warned_of_vote_, true)) {
+    core_.log.warn(
+        "this member votes, although it has --read-replica; remove the flag, or it comes back "
+        "without a vote after the loss of its disk");
+  }
 }
 
 void Publication::published(const Result<Applied>& result) {

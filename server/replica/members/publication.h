@@ -3,7 +3,8 @@
 //
 // It also publishes its command level. etcd and earlier releases drop the levels from their state,
 // so a member that took its state from one of them lacks the levels of the others. Therefore all
-// members publish again when a member without a level has been replaced or removed.
+// members publish again when a member without a level has been replaced or removed. The same
+// holds for the mark of a read replica.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +30,7 @@ class Publication {
 
  private:
   void look_at_members();
+  void look_at_own_mark();
   void published(const Result<Applied>& result);
   void set_version();
   void become_ready();
@@ -38,6 +40,7 @@ class Publication {
   bool is_started_ = false;
   bool is_due_ = true;
   bool is_asked_ = false;  // the proposal is under way
+  bool has_warned_of_vote_ = false;
   std::uint64_t looked_at_tick_ = 0;
   std::vector<MemberId> without_level_;  // as of that tick
 };

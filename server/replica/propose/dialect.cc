@@ -124,7 +124,10 @@ bool needs_plain_passwords(const StateMachine& state) {
 std::size_t learner_limit(const StateMachine& state, std::size_t configured) {
   const int minor = minor_of(state.cluster_version());
   const bool is_limited = minor == 4 || (minor < 6 && !state.members().without_level().empty());
-  return is_limited ? std::min<std::size_t>(configured, 1) : configured;
+  if (is_limited) return std::min<std::size_t>(configured, 1);
+  const auto all = state.members().list();
+  const auto is_exempt = [&](const auto& each) { return is_exempt_from_limit(each, all); };
+  return configured + static_cast<std::size_t>(std::ranges::count_if(all, is_exempt));
 }
 
 bool may_drop_ranges(const StateMachine& state) {

@@ -34,7 +34,9 @@ namespace quorate::replica {
 // entry must hold the password beside its hash.
 [[nodiscard]] bool needs_plain_passwords(const StateMachine& state);
 
-// The limit for a new learner. Before 3.6, etcd refuses a second learner whatever the entry says.
+// The limit for a new learner. It is raised by the read replicas that do not count, so that a
+// release without read replicas applies the entry alike.
+// Before 3.6, etcd refuses a second learner whatever the entry says.
 // Earlier releases made clusters of version 3.5, so there the flag counts once all are upgraded.
 [[nodiscard]] std::size_t learner_limit(const StateMachine& state, std::size_t configured);
 

@@ -147,9 +147,8 @@ class ProbeHandler final : public CheckHandler {
       return "alarm activated: CORRUPT";
     }
     if (check == "data_corruption" && services_.is_damaged) return std::string{kDamaged};
-    const auto* self = services_.replica.state().members().find(services_.replica.config().id);
-    const bool is_learner = self != nullptr && self->is_learner;
-    return check == "non_learner" && is_learner ? "not supported for learner" : "";
+    const bool refuses = check == "non_learner" && services_.refuses_as_learner();
+    return refuses ? "not supported for learner" : "";
   }
 
   void note(const std::string& check, const std::string& error) {

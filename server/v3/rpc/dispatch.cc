@@ -36,12 +36,13 @@ bool is_for_learners(const Method& method, std::string_view message) {
          has_flag(message, etcdserverpb::RangeRequest::kSerializableFieldNumber);
 }
 
-// A learner refuses nearly all calls, because its data may be stale. Clients then try another
-// member. `message` is the request, or empty for a bidirectional stream.
+// A learner refuses nearly all calls, because it may be far behind. Clients then try another
+// member. A read replica serves them as a follower does: a leader, also one of etcd, takes
+// proposals and ReadIndex from any member, and only the voters confirm them. `message` is the
+// request, or empty for a bidirectional stream.
 Status check_learner(const Services& services, const Method& method, const CallContext& context,
                      std::string_view message) {
-  const auto* const self = services.replica.state().members().find(services.replica.config().id);
-  if (self == nullptr || !self->is_learner || is_for_learners(method, message)) return {};
+  if (!services.refuses_as_learner() || is_for_learners(method, message)) return {};
   // etcd's client tries another member only if it gets the code that its own version expects. Its
   // watches and keep-alives try another member after Unavailable in every version.
   const bool expects_new_code =

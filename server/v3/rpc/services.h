@@ -96,7 +96,12 @@ struct Services {
   }
   [[nodiscard]] replica::Counters& counters() const { return replica.state().counters(); }
   [[nodiscard]] bool is_leader() const { return replica.node().role() == raft::Role::leader; }
-  [[nodiscard]] bool has_leader() const { return replica.node().leader() != MemberId{}; }
+  [[nodiscard]] bool has_leader() const { return replica.leader() != MemberId{}; }
+  // True for a learner that is no read replica.
+  [[nodiscard]] bool refuses_as_learner() const {
+    const auto* const self = replica.state().members().find(replica.config().id);
+    return self != nullptr && self->is_learner && !replica.config().is_read_replica;
+  }
   [[nodiscard]] Header header() const { return header_at(replica.store().revision()); }
   [[nodiscard]] Header header_at(Revision revision) const {
     return {replica.config().cluster, replica.config().id, revision, replica.raft_status().term};

@@ -36,10 +36,9 @@ ClusterWatch::ClusterWatch(Runtime& runtime, bootstrap::Self self,
 
 bootstrap::Self ClusterWatch::self() const {
   bootstrap::Self self = self_;
-  const raft::Node& node = replica_.node();
   self.report.members = replica_.state().members().list();
   self.report.removed = replica_.state().members().removed();
-  self.report.leader = node.leader();
+  self.report.leader = replica_.leader();
   self.report.leads = replica_.position().leads;
   self.report.contacts = replica_.members().contacts().list();
   return self;

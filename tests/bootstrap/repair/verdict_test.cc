@@ -157,6 +157,14 @@ TEST_CASE("a learner is repaired only if it is on its way to a voter") {
   CHECK(scene.kind() == Kind::repair);
 }
 
+TEST_CASE("--read-replica allows the repair of a learner, but not that of a voter") {
+  Scene scene{3};
+  scene.facts.is_read_replica = true;
+  CHECK(scene.kind() == Kind::refuse);
+  scene.listed()[0].is_learner = true;
+  CHECK(scene.kind() == Kind::repair);
+}
+
 TEST_CASE("a quorum is not enough if the operator has to decide") {
   const auto kind_after = [](auto change) {
     Scene scene{3};

@@ -26,6 +26,7 @@ const memberOf = (member) => ({
   name: String(member.name ?? hexId(member.id)),
   clientUrls: list(member.client_urls).map(String),
   isLearner: Boolean(member.learner),
+  isReadReplica: Boolean(member.read_replica),
   isConnected: Boolean(member.connected),
   lag: member.lag_known ? number(member.lag_entries) : null,
   isLagging: Boolean(member.lagging),

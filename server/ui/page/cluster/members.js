@@ -27,6 +27,7 @@ export function members({members: all, leader, self}) {
   const role = (member) => {
     if (!member.isConnected) return badge('Unreachable', 'bad');
     if (member === leader) return badge('Leader', 'accent');
+    if (member.isReadReplica) return badge('Read replica');
     return badge(member.isLearner ? 'Learner' : leader ? 'Follower' : 'No leader');
   };
   return table(['Name', 'State', 'Address', 'ID', 'Lag>'], all.map((member) => [

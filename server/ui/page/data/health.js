@@ -27,9 +27,10 @@ export function outOfService({leader, members, self, isStarting}) {
 
 /** @param {Overview} overview */
 function* ofMembers({members, self}) {
-  for (const {name, isConnected, lag, isLagging, isDamaged} of members) {
+  for (const {name, isConnected, lag, isLagging, isDamaged, isReadReplica} of members) {
     if (isDamaged) {
-      yield warning(`${name} has found damage in its data`,
+      yield warning(`${name} has found damage in its data`, isReadReplica ?
+        'Its log says what it has found. Start it with --join and an empty data directory.' :
         'Its log says what it has found. Replace it with “quoratectl member replace”, or restore ' +
         'a snapshot if it is the only member.');
     }

@@ -38,7 +38,7 @@ quoratepb::OverviewResponse condition_of(const Services& services) {
   const Index commit = replica.node().commit_index();
   quoratepb::OverviewResponse condition;
   fill_header(services.header(), *condition.mutable_header());
-  condition.set_leader(replica.node().leader().value());
+  condition.set_leader(replica.leader().value());
   for (const auto& member : replica.state().members().list()) {
     quoratepb::MemberView& out = *condition.add_members();
     out.set_id(member.id.value());

@@ -23,6 +23,7 @@ void describe_members(const Services& services, quoratepb::OverviewResponse& res
     for (const auto& url : member.peer_urls) out.add_peer_urls(url);
     out.set_learner(member.is_learner);
     out.set_auto_promote(member.is_learner && member.auto_promote);
+    out.set_read_replica(member.is_read_replica);
     out.set_connected(member.id == services.replica.config().id);
   }
 }

@@ -93,8 +93,10 @@ void HistoryCheck::pass(const Tally& tally) {
         "initial corruption checking passed; no corruption",
         {{"local-member-id", to_hex(core_.config.id)}, {"compared", has_read ? "hashes" : "sums"}});
   } else {
-    core_.log.info("skipped the initial corruption check: other members run another version",
-                   {{"members", names_at(Step::incomparable)}});
+    core_.log.info(
+        "skipped the initial corruption check: other members run another version, or do not "
+        "respond at their peer URLs",
+        {{"members", names_at(Step::incomparable)}});
   }
   voters_.clear();
   std::exchange(passed_, nullptr)();
@@ -137,8 +139,20 @@ void HistoryCheck::probe(MemberId id, Voter& voter) {
   enter(voter, Step::probing, core_.config.request_timeout_ticks);
   voter.attempt = core_.ids.next();
   peers_.probe(id, [this, id, attempt = voter.attempt](const auto& position) {
-    if (Voter* const asked = find(id, attempt)) probed(*asked, position);
+    Voter* const asked = find(id, attempt);
+    if (asked == nullptr) return;
+    !position&& has_moved(id) ? enter(*asked, Step::incomparable) : probed(*asked, position);
   });
+}
+
+// True if a voter that has not responded at its peer URL for some time takes part in Raft. This
+// member must serve then, or nobody could run `member update` here.
+bool HistoryCheck::has_moved(MemberId id) const {
+  if (core_.ticks.now() <= start_tick_ + core_.config.request_timeout_ticks) return false;
+  const raft::Node& node = core_.consensus.node();
+  return node.leader() == id || std::ranges::any_of(node.progress(), [&](const auto& peer) {
+           return peer.id == id && peer.recently_active;
+         });
 }
 
 void HistoryCheck::probed(Voter& voter, const Result<std::optional<Position>>& position) {

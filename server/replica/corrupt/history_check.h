@@ -40,7 +40,7 @@ class HistoryCheck {
     // The verdicts.
     same,
     different,
-    incomparable,  // its version has no comparable hash
+    incomparable,  // its version has no comparable hash, or it has moved
   };
   struct Voter {
     Step step = Step::pausing;
@@ -71,6 +71,7 @@ class HistoryCheck {
   void advance(MemberId id, Voter& voter);
   void probe(MemberId id, Voter& voter);
   void probed(Voter& voter, const Result<std::optional<Position>>& position);
+  [[nodiscard]] bool has_moved(MemberId id) const;
   void hash(MemberId id, Voter& voter);
   void hashed(Voter& voter, const Result<KvHash>& kv_hash);
   void enter(Voter& voter, Step step, std::uint64_t ticks = 0) const;

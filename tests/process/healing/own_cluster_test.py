@@ -277,6 +277,21 @@ class Clones(Case):
         await_voters(a, "abd")
         self.assertEqual(ids_at(a)["d"], old_id)
 
+    def test_the_member_that_stays_serves_when_the_others_have_moved(self):
+        members = a, b, c = self.cluster("abc")
+        for member in members:
+            member.stop()
+        moved = [self.member(member.name) for member in (a, b)]
+        for member in moved:
+            member.advertises(member.peer_url)
+            member.flags.append(f"--initial-cluster={member.name}={member.peer_url}")
+            member.spawn()
+        c.start()
+        for member in moved:
+            change_members(c, "update", {"ID": ids_at(c)[member.name],
+                                         "peerURLs": [member.peer_url]})
+        await_serving(*moved)
+
 
 class Quorum(Case):
     def test_a_learner_gets_no_vote_beside_a_dead_voter(self):

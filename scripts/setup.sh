@@ -209,21 +209,32 @@ npm_clients() {
     >"$root/build/npm.log" 2>&1 || echo "npm gave none; build/npm.log says why" >&2
 }
 
+# from_conda_forge PACKAGE PREFIX PROGRAM: installs the package unless PREFIX has the program.
+# Without micromamba or its registry, the tests that need the program are skipped.
+from_conda_forge() {
+  [ -x "$2/bin/$3" ] && return 0
+  command -v micromamba >/dev/null || return 0
+  echo "downloading $1 from conda-forge" >&2
+  rm -rf "$2"
+  timeout 180 micromamba create --yes --quiet --prefix "$2" --override-channels \
+    --channel conda-forge "$1" >"$root/build/$1.log" 2>&1 ||
+    echo "conda-forge gave none; build/$1.log says why" >&2
+}
+
 # object_store: a store that speaks S3, from conda-forge, under build/stores; sets QUORATE_STORES.
-# QUORATE_STORE=seaweedfs chooses that one instead of MinIO. Without micromamba or its registry the
-# tests of buckets are skipped.
+# QUORATE_STORE=seaweedfs chooses that one instead of MinIO.
 object_store() {
   local package=minio-server program=minio
   [ "${QUORATE_STORE:-}" != seaweedfs ] || package=seaweedfs program=weed
   local dir=$root/build/stores/$package
   export QUORATE_STORES=$dir/bin
-  [ -x "$QUORATE_STORES/$program" ] && return 0
-  command -v micromamba >/dev/null || return 0
-  echo "downloading $package from conda-forge" >&2
-  rm -rf "$dir"
-  timeout 180 micromamba create --yes --quiet --prefix "$dir" --override-channels \
-    --channel conda-forge "$package" >"$root/build/stores.log" 2>&1 ||
-    echo "conda-forge gave none; build/stores.log says why" >&2
+  from_conda_forge "$package" "$dir" "$program"
+}
+
+# need_helm: for the tests of the chart, under build/helm; sets QUORATE_HELM.
+need_helm() {
+  export QUORATE_HELM=$root/build/helm/bin/helm
+  from_conda_forge kubernetes-helm "$root/build/helm" helm
 }
 
 mkdir -p "$root/build"

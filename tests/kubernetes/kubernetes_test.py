@@ -31,6 +31,7 @@ from api import Api, Load  # noqa: E402
 from member import Wrong, wait_for  # noqa: E402
 from node import WAIT_SECONDS, Image, Node, make_bridge  # noqa: E402
 from page import Page  # noqa: E402
+from support.program import skip  # noqa: E402
 
 SKIPPED = 77
 PACKAGES = ("kubernetes-server=1.34", "kubernetes-client=1.34")
@@ -53,9 +54,9 @@ def version_of(*command):
 class Manual:
     """The blocks of the page. It knows which of them the test has not used."""
 
-    def __init__(self, source):
+    def __init__(self, source, page):
         self._blocks = ["\n".join(lines) + "\n"
-                        for _, _, lines in Page(source, "docs/kubernetes.md").blocks()]
+                        for _, _, lines in Page(source, page).blocks()]
         self.unused = set(self._blocks)
 
     def block(self, begin):
@@ -66,7 +67,7 @@ class Manual:
 
 class ControlPlane:
     def __init__(self, args, folder):
-        self.manual = Manual(args.source)
+        self.manual = Manual(args.source, "docs/kubernetes.md")
         image = Image(args.source, folder / "image")
         programs = folder / "bin"
         programs.mkdir()
@@ -376,6 +377,17 @@ def run_test(args):
     return 0
 
 
+def installed_programs(source):
+    """Returns the folder with Kubernetes' programs, and installs them at the first call."""
+    prefix = source / "build/kubernetes"
+    if not (prefix / "bin/kubeadm").exists():
+        if not shutil.which("micromamba"):
+            skip("no micromamba, and no --kubernetes")
+        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", prefix,
+                        "--override-channels", "--channel", "conda-forge", *PACKAGES], check=True)
+    return prefix / "bin"
+
+
 def main():
     def absolute(path):
         return Path(path).absolute()
@@ -388,22 +400,16 @@ def main():
                         help="has kubeadm, kubectl and the programs of the control plane")
     parser.add_argument("--logs", metavar="DIR", type=absolute, help="keeps the programs' logs")
     args = parser.parse_args()
-    installed = args.source / "build/kubernetes"
-    must_install = not args.kubernetes and not (installed / "bin/kubeadm").exists()
     for reason, holds in {
         "not root": os.geteuid() != 0,
         "no image; scripts/package tar makes its files":
             not (args.source / "build/container/root.tar").exists(),
         f"no {args.etcd}": not args.etcd.exists(),
-        "no micromamba, and no --kubernetes": must_install and not shutil.which("micromamba"),
     }.items():
         if holds:
             print("skipped:", reason)
             return SKIPPED
-    if must_install:
-        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", installed,
-                        "--override-channels", "--channel", "conda-forge", *PACKAGES], check=True)
-    args.kubernetes = args.kubernetes or installed / "bin"
+    args.kubernetes = args.kubernetes or installed_programs(args.source)
     # With process ids of its own, the test leaves no server behind however it ends.
     return own_names.run_inside(lambda: run_test(args), ["--pid", "--kill-child", "--mount-proc"])
 

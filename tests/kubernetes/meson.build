@@ -6,3 +6,15 @@ test(
   suite : 'on-demand',
   timeout : 1800,
 )
+
+# The recipes of the Helm chart, with real members as its pods.
+test(
+  'helm',
+  find_program('/usr/bin/python3'),
+  args : [
+    '-B', files('helm_test.py'), '--source', meson.project_source_root(),
+    '--server', quorate, '--ctl', quoratectl,
+  ],
+  suite : 'on-demand',
+  timeout : 1800,
+)

@@ -10,6 +10,13 @@ test(
   suite : 'release',
 )
 
+test(
+  'chart',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('chart_test.py'), '--server', quorate],
+  timeout : 120,
+)
+
 # Installs the package in a separate Debian system.
 test(
   'debian',

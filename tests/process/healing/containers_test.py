@@ -26,6 +26,7 @@ import yaml
 
 import cluster_network
 from cluster_network import ip
+from container_hosts import Hosts
 from member import WAIT_SECONDS, text, wait_for
 from member_case import MemberCase, main
 from support.program import take_program
@@ -41,25 +42,6 @@ ENTRY = f'echo; read -r _; hostname "$1" && mount --bind "$2" {VOLUME} && shift 
 def packaged(name):
     with open(os.path.join(PACKAGING, name), encoding="utf-8") as file:
         return file.read()
-
-
-class Hosts:
-    """The file keeps its size and changes with one write, so that a lookup never finds it empty."""
-
-    def __init__(self, folder):
-        self._names = {}
-        self._file = os.open(os.path.join(folder, "hosts"), os.O_CREAT | os.O_WRONLY)
-        self.set("127.0.0.1", ["localhost"])
-        for name, content in (("nsswitch.conf", "hosts: files\n"), ("hosts", "")):
-            with open(os.path.join(folder, name), "a", encoding="ascii") as file:
-                file.write(content)
-            subprocess.run(["mount", "--bind", file.name, os.path.realpath(f"/etc/{name}")],
-                           check=True)
-
-    def set(self, address, names):
-        self._names[address] = names
-        lines = (f"{each} {name}\n" for each, its in self._names.items() for name in its)
-        os.pwrite(self._file, "".join(lines).ljust(4000, "\n").encode(), 0)
 
 
 class Container:
@@ -130,11 +112,11 @@ class Container:
         with open(self._log, errors="replace") as log:
             return log.read()
 
-    def request(self, path, body=None):
+    def request(self, path, body=None, port=2379):
         """Returns the response's body, or None unless its status is 200."""
         if self.address is None:
             return None
-        connection = http.client.HTTPConnection(self.address, 2379, timeout=3)
+        connection = http.client.HTTPConnection(self.address, port, timeout=3)
         failures = OSError, http.client.HTTPException
         with contextlib.closing(connection), contextlib.suppress(*failures):
             connection.request("GET" if body is None else "POST", path,
@@ -142,6 +124,15 @@ class Container:
             response = connection.getresponse()
             return response.read() if response.status == 200 else None
         return None
+
+    def passes(self, probe):
+        port, path = probe
+        return self.request(path, port=port) is not None
+
+    def run_beside(self, command):
+        """Returns the exit status of a command in the container's network."""
+        return subprocess.run(["nsenter", f"--net=/proc/{self._process.pid}/ns/net", *command],
+                              check=False).returncode
 
     def ask(self, path, body):
         responses = []
@@ -194,7 +185,7 @@ class Containers(MemberCase):
     hosts = None
     ctl = ""
 
-    def follow_life(self, containers, live="/livez", ready="/readyz"):
+    def follow_life(self, containers, live=(2379, "/livez"), ready=(2379, "/readyz")):
         """The last container is the one that scales the cluster up."""
         first, second, third, _ = containers
         load = Load(containers)
@@ -204,8 +195,8 @@ class Containers(MemberCase):
         third.start()
         wait_for("it says for whom it waits",
                  lambda: "waiting for the other machines" in third.log())
-        wait_for("it is alive", lambda: third.request(live) is not None)
-        self.assertIsNone(third.request(ready))
+        wait_for("it is alive", lambda: third.passes(live))
+        self.assertFalse(third.passes(ready))
         self.assertEqual(third.stop(), 0)
         # One founder is cut off. It may hold a cluster's data, so the others wait.
         third.start()
@@ -213,7 +204,7 @@ class Containers(MemberCase):
         for container in (first, second):
             container.start()
             wait_for("it waits", lambda: "waiting for the other machines" in container.log())
-            self.assertIsNone(container.request(ready))
+            self.assertFalse(container.passes(ready))
         ip("link", "set", third.cable, "up")
         cluster, before = await_voters(containers[:3])
         load.await_more()
@@ -221,8 +212,7 @@ class Containers(MemberCase):
         first.wipe()
         first.start()
         containers[3].start()
-        wait_for("the wiped one is ready", lambda: first.request(ready) is not None,
-                 3 * WAIT_SECONDS)
+        wait_for("the wiped one is ready", lambda: first.passes(ready), 3 * WAIT_SECONDS)
         await_voters(containers)
         load.await_more()
 
@@ -234,7 +224,7 @@ class Containers(MemberCase):
         self.assertEqual(same_cluster, cluster)
         self.assertEqual([name for name in before if before[name] != after[name]], [first.name])
         for container in containers:
-            wait_for("it is ready", lambda: container.request(ready) is not None)
+            wait_for("it is ready", lambda: container.passes(ready))
             found = container.ask("kv/range", {"key": text("load/"), "range_end": text("load0")})
             self.assertLessEqual(set(load.acknowledged), {each["key"] for each in found["kvs"]})
 
@@ -272,13 +262,14 @@ class Containers(MemberCase):
         def pod(name):
             fields = {"metadata.name": name, "metadata.namespace": NAMESPACE}
             values = {each["name"]: fields[each["valueFrom"]["fieldRef"]["fieldPath"]]
-                      for each in spec["env"]}
+                      for each in spec["env"] if "valueFrom" in each}
             arguments = [re.sub(r"\$\((\w+)\)", lambda found: values[found[1]], argument)
                          for argument in spec["args"]]
             return Container(self, name, arguments, [f"{name}.{domain}", domain])
         containers = [pod(f"quorate-{number}") for number in range(4)]
-        self.follow_life(containers, spec["livenessProbe"]["httpGet"]["path"],
-                         spec["readinessProbe"]["httpGet"]["path"])
+        ports = {each["name"]: each["containerPort"] for each in spec["ports"]}
+        probes = (spec[kind]["httpGet"] for kind in ("livenessProbe", "readinessProbe"))
+        self.follow_life(containers, *((ports[each["port"]], each["path"]) for each in probes))
         self.restore_first_pod(containers)
 
     def test_the_compose_file(self):
@@ -289,8 +280,15 @@ class Containers(MemberCase):
 
         def arguments(service):
             return [re.sub(r"\$\{\w+:-(\w+)\}", r"\1", each) for each in service["command"]]
-        self.follow_life([Container(self, service["hostname"], arguments(service), [name])
-                          for name, service in services.items()])
+        containers = [Container(self, service["hostname"], arguments(service), [name])
+                      for name, service in services.items()]
+        self.follow_life(containers)
+        for words in ("user add root:secret", "user grant-role root root", "auth enable"):
+            self.assertEqual(containers[0].run_beside([self.ctl, *words.split()]), 0)
+        _, program, *check = services["quorate1"]["healthcheck"]["test"]
+        self.assertEqual(program, "quoratectl")
+        wait_for("the health check passes with authentication on",
+                 lambda: containers[0].run_beside([self.ctl, *check]) == 0)
 
 
 def inside():

@@ -1,0 +1,9 @@
+{{- with .Values.auth.rbac.rootPassword -}}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "quorate.fullname" $ }}
+  labels: {{- include "quorate.labels" $ | nindent 4 }}
+data:
+  {{ include "quorate.rootSecretKey" $ | quote }}: {{ b64enc . | quote }}
+{{- end }}

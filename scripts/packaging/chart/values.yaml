@@ -1,0 +1,140 @@
+# docs/helm.md in Quorate's sources has the recipes. values.schema.json refuses other names.
+
+# Three members outlive the loss of one, and five the loss of two. Remove a member from the cluster
+# before you lower this number. 0 stops all members, and keeps their volumes.
+replicaCount: 3
+
+image:
+  registry: ""
+  repository: localhost/quorate
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []  # names of secrets; global.imagePullSecrets counts too
+
+# ---- Names. Do not change them in an installed release.
+
+nameOverride: ""
+fullnameOverride: ""  # of the StatefulSet and the clients' service; the default is RELEASE-quorate
+selectorLabels: {}  # replaces the labels app.kubernetes.io/name and app.kubernetes.io/instance
+clusterDomain: cluster.local  # empty: the members' names end with .svc
+
+service:
+  type: ClusterIP
+  port: 2379  # the pods listen on these three ports too
+  peerPort: 2380
+  metricsPort: 2381  # probes and metrics, without TLS and without a login
+  headlessName: ""  # the default is FULLNAME-headless
+  annotations: {}
+  nodePorts:
+    clientPort: ""  # counts with the types NodePort and LoadBalancer
+
+# ---- Data
+
+# Kubernetes refuses a change of these values in an installed release.
+persistence:
+  enabled: true  # false: the data ends with the pod
+  storageClass: ""  # empty: the default class; "-": no class
+  accessModes: [ReadWriteOnce]
+  size: 8Gi
+  annotations: {}
+
+autoCompactionMode: periodic  # or revision
+autoCompactionRetention: 1h  # a time, or a number of revisions; 0 keeps all history
+
+backup:
+  url: ""  # s3://bucket/prefix
+  existingSecret: ""  # has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and perhaps AWS_ENDPOINT_URL
+  continuous: true
+  interval: 24h
+  keep: 7
+  recipients: []  # public keys of age
+
+# With replicaCount=0, a job restores a backup into the first member's volume.
+restore:
+  from: ""  # s3://bucket/prefix, or one snapshot there; the keys are in backup.existingSecret
+  identitySecret: ""  # has the secret key of age as key.txt
+  extraArgs: []  # for `quoratectl snapshot restore`, such as --time=... or --history=...
+
+# ---- Security
+
+auth:
+  rbac:
+    create: false  # closes a store that has no users, before it serves a client
+    rootPassword: ""  # the chart keeps it in the secret FULLNAME, as etcd-root-password
+    existingSecret: ""  # or name a secret of your own
+    existingSecretPasswordKey: ""  # the default is etcd-root-password
+  tls:  # for clients
+    enabled: false
+    existingSecret: ""
+    certFilename: ""  # the default is tls.crt
+    certKeyFilename: ""  # the default is tls.key
+    caFilename: ca.crt  # empty: a public authority has signed the certificate
+    clientCertAuth: false  # clients need a certificate from the same authority
+  peerTls:  # among the members. Do not switch it in an installed release.
+    enabled: false
+    existingSecret: ""
+    certFilename: ""
+    certKeyFilename: ""
+    caFilename: ca.crt
+
+auditLog:
+  enabled: false  # goes to standard output; the server's log goes to standard error
+  reads: false
+
+podSecurityContext:
+  enabled: true  # false leaves it to the platform, as OpenShift wants
+  runAsNonRoot: true
+  runAsUser: 100
+  runAsGroup: 101
+  fsGroup: 101
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+containerSecurityContext:
+  enabled: true
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# ---- Monitoring. Both objects need the Prometheus operator.
+
+metrics:
+  serviceMonitor:
+    enabled: false
+    interval: 30s
+    labels: {}
+  prometheusRule:
+    enabled: false
+    labels: {}
+
+# ---- Pods
+
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+pdb:
+  create: true  # a drain takes one member at a time
+podAntiAffinityPreset: soft  # hard: never two members on a node; empty: no rule
+affinity: {}  # replaces the preset
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+
+startupProbe:  # a member with much data needs time to open it
+  enabled: true
+  periodSeconds: 2
+  failureThreshold: 300
+livenessProbe:
+  enabled: true
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  enabled: true
+  periodSeconds: 2
+  timeoutSeconds: 5
+
+extraArgs: []  # flags of the server
+extraEnvVars: []  # such as {name: ETCD_QUOTA_BACKEND_BYTES, value: "4294967296"}
+extraVolumes: []
+extraVolumeMounts: []

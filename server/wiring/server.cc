@@ -81,7 +81,8 @@ struct Server::Parts {
   Cluster cluster{runtime, storage, beginning};
   CredentialMonitor credentials{runtime, listeners};
   Frontend frontend{runtime, listeners, methods, storage, cluster, auditing};
-  RootSetup root_setup{runtime, cluster.replica(), frontend.passwords(), std::move(root_password)};
+  RootSetup root_setup{runtime, cluster.replica(), frontend.passwords(), auditing.log(),
+                       std::move(root_password)};
 
   const bool has_loaded_long = runtime.clock.now() - load_begun >= kLongLoad;
   int stop_signal = 0;

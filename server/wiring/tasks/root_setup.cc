@@ -6,6 +6,7 @@
 
 #include "common/version.h"
 #include "proto/rpc.pb.h"
+#include "server/audit/fields.h"
 #include "server/auth/password/bcrypt.h"
 #include "server/config/password_file.h"
 #include "server/replica/propose/dialect.h"
@@ -53,10 +54,11 @@ std::string read_root_password(const config::AuthConfig& config) {
 }
 
 RootSetup::RootSetup(Runtime& runtime, replica::Replica& replica, auth::PasswordChecker& passwords,
-                     std::string password)
+                     audit::AuditLog* audit, std::string password)
     : runtime_{runtime},
       replica_{replica},
       passwords_{passwords},
+      audit_{audit},
       password_{std::move(password)},
       timer_{runtime.loop.event_loop()} {}
 
@@ -132,13 +134,39 @@ void RootSetup::propose(Step step, Request request) {
   replica_.proposer().propose_own(
       replica_.access().root(), std::move(request),
       [this, step](const replica::Command&, const Result<replica::Applied>& applied) {
+        if (applied) record(step);
         if (!serve_) return;
         // An error is harmless if another member has taken the step.
         if (!applied && next_step() == step) return retry_later(applied.error());
-        if (applied && step == Step::enable) runtime_.log.info("enabled authentication");
         // The replica is in the middle of its work.
         runtime_.loop.post([this] { advance(); });
       });
+}
+
+void RootSetup::record(Step step) {
+  const auto write = [this](const char* operation, const char* user, const char* role) {
+    if (audit_ == nullptr) return;
+    audit_->write({.via = "server"},
+                  {.operation = operation,
+                   .fields = audit::Fields{}.text("target_user", user).text("role", role).json()});
+  };
+  switch (step) {
+    case Step::none:
+      return;
+    case Step::mark:
+      return write("role_add", "", kMarkerRole);
+    case Step::add_user:
+      return write("user_add", auth::kRoot, "");
+    case Step::add_role:
+      return write("role_add", "", auth::kRoot);
+    case Step::grant:
+      return write("user_grant_role", auth::kRoot, auth::kRoot);
+    case Step::enable:
+      runtime_.log.info("enabled authentication");
+      return write("auth_enable", "", "");
+    case Step::unmark:
+      return write("role_delete", "", kMarkerRole);
+  }
 }
 
 void RootSetup::retry_later(const Error& error) {

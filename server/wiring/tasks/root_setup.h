@@ -18,6 +18,7 @@
 #include <string>
 
 #include "common/sys/event_loop.h"
+#include "server/audit/audit_log.h"
 #include "server/auth/password/password_checker.h"
 #include "server/replica/replica.h"
 #include "server/runtime/runtime.h"
@@ -30,9 +31,10 @@ namespace quorate {
 // Thread: main.
 class RootSetup {
  public:
-  // With an empty `password` it changes nothing. The references must outlive this object.
+  // With an empty `password` it changes nothing. `audit` may be null. The other arguments must
+  // outlive this object.
   RootSetup(Runtime& runtime, replica::Replica& replica, auth::PasswordChecker& passwords,
-            std::string password);
+            audit::AuditLog* audit, std::string password);
 
   // Calls `serve` once no step is left. Requires: the member has published itself, so that its
   // state is no older than its start.
@@ -48,12 +50,14 @@ class RootSetup {
   void add_user();
   template <class Request>
   void propose(Step step, Request request);
+  void record(Step step);
   void retry_later(const Error& error);
   void finish();
 
   Runtime& runtime_;
   replica::Replica& replica_;
   auth::PasswordChecker& passwords_;
+  audit::AuditLog* audit_;
   std::string password_;
   std::function<void()> serve_;  // from start() until the end
   Clock::Steady started_{};

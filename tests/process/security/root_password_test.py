@@ -145,6 +145,16 @@ class RootPassword(MemberCase):
         self.assertIn("--root-password-file", self.refusal(joiner))
         joiner.start("--join-user=root:own")
 
+    def test_the_audit_log_has_each_step(self):
+        self.single(self.flag(), f"--audit-log={self.path('audit')}").stop()
+        lines = map(json.loads, Path(self.path("audit")).read_text(encoding="utf-8").splitlines())
+        self.assertEqual(
+            [(each["via"], each["operation"], each.get("target_user"), each.get("role"))
+             for each in lines],
+            [("server", "role_add", None, MARKER), ("server", "user_add", "root", None),
+             ("server", "role_add", None, "root"), ("server", "user_grant_role", "root", "root"),
+             ("server", "auth_enable", None, None), ("server", "role_delete", None, MARKER)])
+
     def test_authentication_stays_off_after_auth_disable(self):
         member = self.single(self.flag())
         self.ctl(member, ROOT, "auth", "disable")

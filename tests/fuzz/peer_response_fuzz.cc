@@ -88,7 +88,7 @@ void ask_as_running_member(const std::string& url) {
   leader.renew(LeaseId{7}, count);
   leader.look_up(LeaseId{7}, count);
   leader.promote(MemberId{3}, count);
-  hasher.ask(Revision{8}, count);
+  hasher.ask(replica::HashKind::etcd, Revision{8}, count);
   hasher.probe(count);
   loop.run_until([&] { return awaited == 0; });
   // The prober reports nothing if the response is malformed, so the wait has a limit.

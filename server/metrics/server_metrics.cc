@@ -27,6 +27,8 @@ Server::Server(Registry& r)
                 "Whether or not this member is a leader. 1 if is, 0 otherwise."},
       is_learner{r, "etcd_server_is_learner",
                  "Whether or not this member is a learner. 1 if is, 0 otherwise."},
+      is_damaged{r, "quorate_server_is_damaged",
+                 "Whether this member has found damage in its files. 1 if it has, 0 otherwise."},
       leader_changes_seen{r, "etcd_server_leader_changes_seen_total",
                           "The number of leader changes seen."},
       heartbeat_send_failures{r, "etcd_server_heartbeat_send_failures_total",

@@ -1,5 +1,7 @@
 #include "server/metrics/storage_metrics.h"
 
+#include <limits>
+
 namespace quorate::metrics {
 namespace {
 constexpr Buckets kFromTenMs = Buckets::exponential(0.01, 15);
@@ -31,7 +33,13 @@ Disk::Disk(Registry& r)
                                 Buckets::exponential(0.01, 17)},
       defrag_inflight{r, "etcd_disk_defrag_inflight",
                       "Whether or not defrag is active on the member. 1 means active, 0 means "
-                      "not."} {}
+                      "not."},
+      wal_wait{r, "quorate_disk_wal_wait_seconds",
+               "How long the disk of the log has had pending writes without finishing one."},
+      available_bytes{r, "quorate_disk_available_bytes",
+                      "Free space for data on the fullest disk of the data directory."} {
+  available_bytes.set(std::numeric_limits<double>::quiet_NaN());  // until it is measured
+}
 
 Snap::Snap(Registry& r)
     : fsync_duration{r, "etcd_snap_fsync_duration_seconds",
@@ -49,7 +57,9 @@ Snap::Snap(Registry& r)
                           kFromOneMs} {}
 
 Backup::Backup(Registry& r)
-    : last_success{r, "quorate_backup_last_success_timestamp_seconds",
+    : interval{r, "quorate_backup_interval_seconds",
+               "Time from one backup of --backup-dir to the next. 0 without --backup-dir."},
+      last_success{r, "quorate_backup_last_success_timestamp_seconds",
                    "When the newest backup of --backup-dir was made, in Unix seconds."},
       failures{r, "quorate_backup_failures_total",
                "Total number of backups for --backup-dir or --backup-url that failed."},
@@ -59,6 +69,9 @@ Backup::Backup(Registry& r)
                    "Total number of gaps in the archive of --backup-continuous."},
       bucket_age{r, "quorate_backup_bucket_age_seconds",
                  "Age of the newest state that can be restored from --backup-url."},
+      bucket_interval{r, "quorate_backup_bucket_interval_seconds",
+                      "Time from one snapshot for --backup-url to the next. 0 if changes are "
+                      "uploaded continuously, or not at all."},
       spool_bytes{r, "quorate_backup_spool_bytes",
                   "Size of the changes that this member keeps for --backup-url."} {}
 

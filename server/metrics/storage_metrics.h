@@ -22,6 +22,10 @@ struct Disk {
   Histogram backend_defrag_duration;
   Histogram backend_snapshot_duration;  // of a backup stream
   Gauge defrag_inflight;                // 0 or 1
+
+  // ---- Updated about once a second. Names: quorate_disk_<field>.
+  Gauge wal_wait;  // .._seconds
+  Gauge available_bytes;
 };
 
 // Snapshots of the raft log and those that arrive as files. Names: etcd_snap_<field>_seconds.
@@ -41,11 +45,13 @@ struct Snap {
 struct Backup {
   explicit Backup(Registry& registry);
 
+  Gauge interval;        // .._seconds; 0 = no --backup-dir
   Gauge last_success;    // .._timestamp_seconds; 0 = there is none
   Counter failures;      // .._total
   Gauge archive_age;     // .._seconds
   Counter archive_gaps;  // .._total
   Gauge bucket_age;      // .._seconds
+  Gauge bucket_interval; // .._seconds
   Gauge spool_bytes;
 };
 

@@ -89,6 +89,7 @@ void DamageMonitor::backend_damaged(const std::string& sentence, backend::Backen
 void DamageMonitor::found_bearable(const std::string& finding) {
   if (found_) return;
   found_.emplace(finding, "", datadir::Damage::Effect::bearable);
+  runtime_.metrics.server.is_damaged.set(1);
   const bool repairs = runtime_.config.checks.auto_repair;
   runtime_.log.error("this member is damaged",
                      {{"finding", finding + std::string{repairs ? "" : repair::kFlagAdvice}}});

@@ -25,3 +25,19 @@ test(
   suite : 'on-demand',
   timeout : 1800,
 )
+
+test(
+  'alerts',
+  process_python,
+  args : ['-B', files('alerts_test.py'), '--server', quorate],
+  env : process_env,
+  timeout : 120,
+)
+test(
+  'alerts_fire',
+  process_python,
+  args : ['-B', files('alerts_fire_test.py'), '--server', quorate] + with_ctl,
+  env : process_env,
+  suite : 'on-demand',
+  timeout : 1800,
+)

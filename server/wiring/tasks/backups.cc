@@ -73,13 +73,16 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
     log_.warn("this start could not be noted for the backups", {{"error", noted.error().message}});
   }
   const std::filesystem::path spool = data_layout(config.member).backup_spool;
+  const double interval_seconds = std::chrono::duration<double>(config_.interval).count();
   if (!config_.url.empty()) {
+    if (!config_.is_continuous) metrics_.bucket_interval.set(interval_seconds);
     uploader_.emplace(config_, upload_settings(config_, spool, backend_path_, history_.origin),
                       history_.last_index, backend_, peers, metrics_, executor_, clock_, log_);
   } else if (const Status noted = backup::note_spool_start(spool, history_.start()); !noted) {
     log_.warn("this start could not be noted for the backups", {{"error", noted.error().message}});
   }
   if (config_.dir.empty()) return;
+  metrics_.interval.set(interval_seconds);
   if (config_.is_continuous) {
     archiver_.emplace(behind_archiver(), history_.origin.start, metrics_, executor_, clock_, log_);
   }

@@ -1,6 +1,7 @@
 #include "server/wiring/tasks/disk_monitor.h"
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 #include <utility>
 
@@ -25,6 +26,7 @@ std::uint64_t least_free_bytes(const config::MemberConfig& member) {
 }  // namespace
 
 void DiskMonitor::tick() {
+  runtime_.metrics.disk.wal_wait.set(std::chrono::duration<double>(wal_.waits()).count());
   step_down_.look_at_disk(wal_.waits(), is_full_);
   if (std::exchange(is_measuring_, true)) return;
   worker_.post([this] {
@@ -35,6 +37,7 @@ void DiskMonitor::tick() {
 
 void DiskMonitor::measured(std::uint64_t free_bytes) {
   is_measuring_ = false;
+  runtime_.metrics.disk.available_bytes.set(static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
   quota_.set_disk_space(is_full ? 0 : free_bytes);
   wal_.set_free_bytes(free_bytes);

@@ -3,15 +3,10 @@
 leadership and writes go on. Once its disk works again, it catches up with the others.
 A disk that is only slow shows in the histograms of etcd's alerts.
 
-strace holds back the calls that sync the files.
-
     stalled_disk_test.py --server PROGRAM
 """
 
 import contextlib
-import os
-import shutil
-import subprocess
 import sys
 import tempfile
 import urllib.request
@@ -19,39 +14,8 @@ import urllib.request
 from cluster_member import (await_same_hash, check_everywhere, kept_in_sight, leader_of,
                             make_members, start_all)
 from member import Wrong, wait_for
+from slow_disk import delayed_syncs, is_strace_allowed
 from support.program import arguments, skip
-
-
-def strace(delay):
-    return ["strace", "-f", "-qq", "-e", "trace=fsync,fdatasync", "-e", "signal=none",
-            "-e", f"inject=fsync,fdatasync:delay_enter={delay}"]
-
-
-def is_strace_allowed():
-    if shutil.which("strace") is None:
-        return False
-    probe = subprocess.run([*strace("60s"), "true"], check=False, capture_output=True)
-    return probe.returncode == 0
-
-
-def is_held(process):
-    for thread in os.listdir(f"/proc/{process}/task"):
-        with open(f"/proc/{process}/task/{thread}/status", encoding="ascii") as status:
-            if "TracerPid:\t0\n" in status:
-                return False
-    return True
-
-
-@contextlib.contextmanager
-def delayed_syncs(member, directory, delay):
-    with open(f"{directory}/strace", "wb") as calls:
-        tracer = subprocess.Popen([*strace(delay), "-p", str(member.process.pid)], stderr=calls)
-        try:
-            wait_for("strace holds every thread", lambda: is_held(member.process.pid))
-            yield
-        finally:
-            tracer.terminate()
-            tracer.wait()
 
 
 def run(members, directory):

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace quorate::ctl::overview {
@@ -75,6 +76,18 @@ struct OtherCluster {
   std::vector<std::string> members;  // names; empty if they are not known
 };
 
+// How much the members are asked for.
+enum class Detail : bool { status, report };
+
+// All that one endpoint has told, for a report. The settings may hold secrets.
+struct EndpointFacts {
+  std::string endpoint;
+  std::vector<std::string> settings{};      // "--name=value"; only Quorate tells them
+  std::vector<std::string> command_line{};  // without the program
+  std::vector<std::pair<std::string, std::string>> responses{};  // the method, and JSON
+  std::string metrics{};
+};
+
 struct ClusterState {
   std::vector<MemberState> members;   // by name
   bool has_member_list = false;       // if not, `members` are the endpoints
@@ -89,6 +102,7 @@ struct ClusterState {
   std::optional<std::int64_t> leases{};
   std::optional<std::int64_t> watchers{};  // of all members that respond
   std::int64_t now = 0;                    // Unix time
+  std::vector<EndpointFacts> facts{};      // only with Detail::report
 };
 
 }  // namespace quorate::ctl::overview

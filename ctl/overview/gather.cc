@@ -90,7 +90,8 @@ std::vector<std::string> urls_to_visit(const Visit& from, const Visits& visits) 
   return urls;
 }
 
-Outcome<> visit_all(v3::Context& context, const v3::ClientConfig& named, Visits& visits) {
+Outcome<> visit_all(v3::Context& context, const v3::ClientConfig& named, Detail detail,
+                    Visits& visits) {
   const std::chrono::nanoseconds timeout =
       context.has_deadline_flag() ? context.flags().command_timeout : kVisitTimeout;
   std::set<const Visit*> followed;
@@ -107,7 +108,7 @@ Outcome<> visit_all(v3::Context& context, const v3::ClientConfig& named, Visits&
       if (std::ranges::any_of(visits, is_there)) continue;
       auto client = v3::Client::make_quiet(context.loop(), named.for_member(url));
       if (!client) return client.error();
-      visits.emplace_back(std::move(*client), timeout);
+      visits.emplace_back(std::move(*client), timeout, detail);
     }
     context.loop().run_until([&] {
       return std::ranges::any_of(visits, has_news) || std::ranges::all_of(visits, &Visit::is_over);
@@ -389,16 +390,19 @@ ClusterState put_together(Visits& visits, const std::vector<std::string>& endpoi
 
 }  // namespace
 
-Outcome<ClusterState> gather(v3::Context& context) {
+Outcome<ClusterState> gather(v3::Context& context, Detail detail) {
   ProgressLine progress{context.err()};
   progress.show("asking the members");
   std::string login_error;
   const auto config = logged_in(context, login_error);
   if (!config) return config.error();
   Visits visits;
-  if (const auto done = visit_all(context, *config, visits); !done) return done.error();
+  if (const auto done = visit_all(context, *config, detail, visits); !done) return done.error();
   ClusterState state = put_together(visits, config->endpoints);
   state.login_error = std::move(login_error);
+  if (detail == Detail::report) {
+    for (const Visit& visit : visits) state.facts.push_back(visit.facts());
+  }
   return state;
 }
 

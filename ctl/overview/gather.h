@@ -11,6 +11,6 @@ class Context;
 namespace quorate::ctl::overview {
 
 // Needs no quorum. Fails only for wrong flags and for a login that the server refuses. Blocking.
-Outcome<ClusterState> gather(v3::Context& context);
+Outcome<ClusterState> gather(v3::Context& context, Detail detail);
 
 }  // namespace quorate::ctl::overview

@@ -7,6 +7,7 @@ ctl_overview_lib = static_library(
   'load.cc',
   'metrics_page.cc',
   'output.cc',
+  'report.cc',
   'screen.cc',
   'space.cc',
   'status_command.cc',

@@ -1,10 +1,13 @@
 #include <ostream>
+#include <string>
 
 #include "ctl/overview/commands.h"
 #include "ctl/overview/gather.h"
 #include "ctl/overview/json.h"
 #include "ctl/overview/output.h"
+#include "ctl/overview/report.h"
 #include "ctl/overview/status_text.h"
+#include "ctl/shell/io/part_file.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -15,6 +18,13 @@ namespace {
 Failure without_verdict(Failure failure) {
   if (failure.status == kExitError) failure.status = static_cast<int>(Health::failing);
   return failure;
+}
+
+Status save_report(const std::string& path, const std::string& text) {
+  auto file = PartFile::create(path);
+  if (!file) return file.error();
+  if (const Status appended = file->append(text); !appended) return appended.error();
+  return file->finish();
 }
 
 class StatusCommand final : public v3::ClientCommand {
@@ -30,10 +40,14 @@ class StatusCommand final : public v3::ClientCommand {
                  "2 if it does not work, does not respond, or cannot be asked.",
              .examples = "  quoratectl status\n"
                          "  quoratectl status -w json\n"
-                         "  quoratectl status >report.txt || mail -s cluster admin <report.txt",
+                         "  quoratectl status --report report.txt\n"
+                         "  quoratectl status >status.txt || mail -s cluster admin <status.txt",
              .group = Group::maintenance}} {
     flags().add("certificate-days", certificate_days_,
                 "warn of certificates that end within this many days");
+    flags().add("report", report_,
+                "also write settings and metrics to this file, to ask for help with; it holds no "
+                "keys, values or passwords");
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
@@ -41,17 +55,25 @@ class StatusCommand final : public v3::ClientCommand {
     if (certificate_days_ < 0) return bad_args("--certificate-days must not be negative");
     const auto output = output_of(context);
     if (!output) return without_verdict(output.error());
-    const auto state = gather(context);
+    const auto state = gather(context, report_.empty() ? Detail::status : Detail::report);
     if (!state) return without_verdict(state.error());
     const Verdict verdict = judge(*state, certificate_days_);
-    context.out() << (output->is_json ? status_json(*state, verdict)
-                                      : status_text(*state, verdict, output->style));
+    if (report_.empty() || !PartFile::is_standard_output(report_)) {
+      context.out() << (output->is_json ? status_json(*state, verdict)
+                                        : status_text(*state, verdict, output->style));
+    }
+    if (!report_.empty()) {
+      if (const Status saved = save_report(report_, report_text(*state, verdict)); !saved) {
+        return without_verdict({kExitError, saved.error().message});
+      }
+    }
     if (verdict.health == Health::healthy) return {};
     return Failure{static_cast<int>(verdict.health), {}};
   }
 
  private:
   std::int64_t certificate_days_ = 30;
+  std::string report_;
 };
 
 }  // namespace

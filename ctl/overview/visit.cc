@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "common/client/errors.h"
+#include "common/json/message_json.h"
+#include "common/json/reader.h"
 #include "common/tls/verify.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/shell/text/go_number.h"
@@ -31,9 +33,9 @@ bool is_of_read_replica(const quoratepb::OverviewResponse& overview) {
 
 }  // namespace
 
-// The requests are empty.
 template <class Request, class Response>
-void Visit::ask(rpc::Method<Request, Response> method, std::optional<Response>& response) {
+void Visit::ask(rpc::Method<Request, Response> method, const Request& request,
+                std::optional<Response>& response) {
   const auto take = [this, &response](Result<Response> result) {
     if (result) {
       response = std::move(*result);
@@ -42,18 +44,25 @@ void Visit::ask(rpc::Method<Request, Response> method, std::optional<Response>& 
       error_ = result.error();
     }
   };
-  round_.call(client_->core(), method, {}, take, kFailingFast);
+  round_.call(client_->core(), method, request, take, kFailingFast);
 }
 
-Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout)
+Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout, Detail detail)
     : client_{std::move(client)}, round_{client_->loop(), timeout} {
   const auto take_page = [this](Result<http::Response> page) {
     if (page) page_ = std::move(*page);
   };
   v3::ask_page(round_, client_->config(), endpoint(), "/metrics", take_page, noting(certificate));
-  ask(rpc::kOverview, overview);
-  ask(rpc::kStatus, status);
-  ask(rpc::kMemberList, list);
+  quoratepb::OverviewRequest request;
+  request.set_settings(detail == Detail::report);
+  ask(rpc::kOverview, request, overview);
+  ask(rpc::kStatus, {}, status);
+  ask(rpc::kMemberList, {}, list);
+  if (detail != Detail::report) return;
+  const auto take_variables = [this](Result<http::Response> page) {
+    if (page) variables_ = std::move(page->body);
+  };
+  v3::ask_page(round_, client_->config(), endpoint(), "/debug/vars", take_variables);
 }
 
 // A member names its leader for a while after the quorum is gone. Only a read shows the truth.
@@ -87,6 +96,24 @@ std::uint64_t Visit::member_id() const {
 
 bool Visit::is_waiting() const {
   return page_.body.starts_with(client::kNoMemberYet.words);
+}
+
+EndpointFacts Visit::facts() const {
+  EndpointFacts told{.endpoint = endpoint(), .metrics = std::string{metrics()}};
+  told.command_line = json::Value::parse(variables_)["cmdline"].texts();
+  if (!told.command_line.empty()) told.command_line.erase(told.command_line.begin());
+  const auto add = [&told](const char* method, const auto& response) {
+    append_json(response, told.responses.emplace_back(method, "").second);
+  };
+  if (status) add("Status", *status);
+  if (list) add("MemberList", *list);
+  if (overview) {
+    told.settings.assign(overview->settings().begin(), overview->settings().end());
+    quoratepb::OverviewResponse rest = *overview;
+    rest.clear_settings();  // the report hides more of them than the server has
+    add("Overview", rest);
+  }
+  return told;
 }
 
 std::string Visit::error() const {

@@ -17,7 +17,7 @@ namespace quorate::ctl::overview {
 class Visit {
  public:
   // Requires: the client has one endpoint. `timeout` limits the questions, and again the read.
-  Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout);
+  Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout, Detail detail);
   Visit(const Visit&) = delete;
   Visit& operator=(const Visit&) = delete;
 
@@ -29,6 +29,7 @@ class Visit {
   [[nodiscard]] bool is_waiting() const;
   // Why the status, or else the list of members, has not come.
   [[nodiscard]] std::string error() const;
+  [[nodiscard]] EndpointFacts facts() const;
 
   std::optional<etcdserverpb::StatusResponse> status;
   std::optional<etcdserverpb::MemberListResponse> list;
@@ -39,7 +40,8 @@ class Visit {
 
  private:
   template <class Request, class Response>
-  void ask(rpc::Method<Request, Response> method, std::optional<Response>& response);
+  void ask(rpc::Method<Request, Response> method, const Request& request,
+           std::optional<Response>& response);
   void read_if_led();
 
   std::unique_ptr<v3::Client> client_;
@@ -47,6 +49,7 @@ class Visit {
   std::optional<Error> error_;
   http::Response page_;
   bool has_read_ = false;
+  std::string variables_;  // /debug/vars
 };
 
 }  // namespace quorate::ctl::overview

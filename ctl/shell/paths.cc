@@ -13,7 +13,7 @@ bool takes_path(std::string_view flag_name) {
   if (flag_name.starts_with("dest-")) flag_name.remove_prefix(5);
   return flag_name.ends_with("-dir") || flag_name.ends_with("-file") || flag_name == "cert" ||
          flag_name == "key" || flag_name == "cacert" || flag_name == "file" ||
-         flag_name == "resume";
+         flag_name == "resume" || flag_name == "report";
 }
 
 std::string settle_path(const std::string& typed, const Invocation& invocation) {

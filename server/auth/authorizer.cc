@@ -27,6 +27,7 @@ Needs needs_of(Action action) {
     case Action::change_members:
     case Action::change_auth:
     case Action::show_busiest:
+    case Action::show_settings:
     case Action::compact:
     case Action::defragment:
     case Action::downgrade:

@@ -7,6 +7,7 @@ config_lib = static_library(
   'load/check_start.cc',
   'flags/derive.cc',
   'load/doubts.cc',
+  'flags/changed_settings.cc',
   'flags/environment.cc',
   'feature_gates.cc',
   'flags/file.cc',

@@ -45,13 +45,13 @@ struct Snap {
 struct Backup {
   explicit Backup(Registry& registry);
 
-  Gauge interval;        // .._seconds; 0 = no --backup-dir
-  Gauge last_success;    // .._timestamp_seconds; 0 = there is none
-  Counter failures;      // .._total
-  Gauge archive_age;     // .._seconds
-  Counter archive_gaps;  // .._total
-  Gauge bucket_age;      // .._seconds
-  Gauge bucket_interval; // .._seconds
+  Gauge interval;         // .._seconds; 0 = no --backup-dir
+  Gauge last_success;     // .._timestamp_seconds; 0 = there is none
+  Counter failures;       // .._total
+  Gauge archive_age;      // .._seconds
+  Counter archive_gaps;   // .._total
+  Gauge bucket_age;       // .._seconds
+  Gauge bucket_interval;  // .._seconds
   Gauge spool_bytes;
 };
 

@@ -7,6 +7,7 @@
 #include "common/text/utf8.h"
 #include "proto/inspect.pb.h"
 #include "server/backend/read/value_sizes.h"
+#include "server/config/flags/changed_settings.h"
 #include "server/runtime/part_settings.h"
 
 namespace quorate {
@@ -97,6 +98,12 @@ void Inspector::read_certificates() {
           if (!refreshing_.empty()) read_certificates();
         });
       });
+}
+
+void Inspector::add_settings(quoratepb::OverviewResponse& response) const {
+  for (const std::string& setting : config::changed_settings(runtime_.config)) {
+    response.add_settings(mend_utf8(setting));
+  }
 }
 
 void Inspector::describe(quoratepb::OverviewResponse& response) const {

@@ -33,6 +33,7 @@ class Inspector final : public v3::Inspection {
   void refresh(Callback<void()> done) override;
   void ask_members(Polled done) override { poll_.ask(std::move(done)); }
   void describe(quoratepb::OverviewResponse& response) const override;
+  void add_settings(quoratepb::OverviewResponse& response) const override;
 
  private:
   void read_certificates();

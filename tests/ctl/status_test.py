@@ -12,6 +12,7 @@ import signal
 import socket
 import socketserver
 import threading
+from pathlib import Path
 
 from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, needs_etcd, wait_for
 from support.certificates import issue
@@ -133,6 +134,25 @@ class OfBothServers:
         self.report(endpoints(*members), kinds=["stray-endpoint"], status=2)
         self.assertIn("the same cluster id, but other members. It lists m2.", self.text)
 
+    def test_a_report_has_settings_and_metrics_but_no_data_and_no_token(self):
+        first, second = self.cluster(["m1", "m2"], "--initial-cluster-token", "-hush",
+                                     "--snapshot-count", "4321")
+        first.put("hush-key", "hush-value")
+        self.report(endpoints(first))
+        self.assertIn("is healthy", self.ctl(endpoints(first), "status", "--report=~/report.txt",
+                                             HOME=self.directory))
+        text = Path(self.path("report.txt")).read_text()
+        for part in ("\n--snapshot-count=4321\n", "\n--initial-cluster-token=***\n",
+                     "\netcd_server_has_leader 1\n", "\nMemberList {"):
+            self.assertEqual(text.count(part), 2, part)
+        self.assertNotIn("hush", text)
+
+        second.kill()
+        text = self.ctl(endpoints(first, second), "status", "--report", "-", status=2)
+        self.assertRegex(text, r"\AReport of quoratectl .*\n\nThe cluster does not work")
+        self.assertEqual(text.count("\n--snapshot-count=4321\n"), 1)
+        self.assertIn(f"== {second.url}: metrics\n(no response)\n", text)
+
     def test_the_quota(self):
         member = self.single("--quota-backend-bytes=2000000")
         at = endpoints(member)
@@ -182,6 +202,24 @@ class OfQuorate(OfBothServers, StatusCase):
         self.ctl(endpoints(member), "get", "key", status=1)
         self.assertIn("damaged", self.stderr)
         self.report(endpoints(member), kinds=["damaged"], status=1)
+
+    def test_only_root_gets_the_settings_from_variables_in_a_report(self):
+        member = self.member("a", "--bcrypt-cost=4", "--auto-repair")
+        member.environment = {"ETCD_MAX_TXN_OPS": "777", "ETCD_JOIN_USER": "root",
+                              "ETCD_JOIN_PASSWORD": "hush"}
+        member.forms([member])
+        member.start()
+        self.assertNotIn("hush", str(member.ask("inspect/overview", {"settings": True})))
+        self.enable_auth(member)
+        for user, is_told in (("root", True), ("ann", False)):
+            text = self.ctl(endpoints(member), f"--user={user}:pw", "status", "--report=-")
+            self.assertIn("\n--bcrypt-cost=4\n", text)
+            self.assertEqual("\n--max-txn-ops=777\n" in text, is_told)
+            self.assertNotRegex(text, "hush|--max-request-bytes")
+
+    def test_a_report_that_cannot_be_written_is_a_failure(self):
+        self.ctl(endpoints(self.single()), "status", f"--report={self.path('no', 'x')}", status=2)
+        self.assertIn("no such file or directory", self.stderr)
 
     def test_no_quota(self):
         report = self.report(endpoints(self.single("--quota-backend-bytes=-1")))

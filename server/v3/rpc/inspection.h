@@ -43,6 +43,7 @@ class Inspection {
   // Adds the connections, the backups, the certificates and the times to a response that has its
   // members.
   virtual void describe(quoratepb::OverviewResponse& response) const = 0;
+  virtual void add_settings(quoratepb::OverviewResponse& response) const = 0;
 
   // Each Usage that has entered holds a chunk of some tens of megabytes.
   replica::ReadGate usage_gate{2};

@@ -54,3 +54,10 @@ def revisions_at(server):
     for time, is_reached in ((1, False), (2 ** 40, True)):
         latest = server.call("Inspect/RevisionAt", time=time)["latest"]
         expect(f"time {time}", latest >= revision, is_reached)
+
+
+@shows("OverviewRequest. settings")
+def overviews(server):
+    for is_asked in (False, True):
+        settings = server.call("Inspect/Overview", settings=is_asked).get("settings", [])
+        expect("settings", any(each.startswith("--data-dir=") for each in settings), is_asked)

@@ -58,6 +58,12 @@ quoratepb::OverviewResponse overview_of(const Services& services,
   return response;
 }
 
+Status may_see_settings(const Services& services, const Call& call) {
+  return check_caller(services, call, [](const auto& authorizer, const auto& who) {
+    return authorizer.may(who, auth::Action::show_settings);
+  });
+}
+
 }  // namespace
 
 void inspect_overview(Services& services, const CallPtr& call, std::string_view message) {
@@ -65,11 +71,16 @@ void inspect_overview(Services& services, const CallPtr& call, std::string_view 
   if (!parse_or_fail(message, *call, request)) return;
   if (services.inspection == nullptr) return call->fail(no_inspection());
   if (!permit(services, *call, auth::Action::show_status)) return;
-  services.inspection->refresh([&services, call, asks_members = request.ask_members()] {
-    auto respond = [&services, call](std::span<const std::string> conditions) {
-      if (call->is_open()) call->send(Reply{overview_of(services, conditions)});
+  services.inspection->refresh([&services, call, request] {
+    auto respond = [&services, call, request](std::span<const std::string> conditions) {
+      if (!call->is_open()) return;
+      quoratepb::OverviewResponse response = overview_of(services, conditions);
+      if (request.settings() && !response.starting() && may_see_settings(services, *call)) {
+        services.inspection->add_settings(response);
+      }
+      call->send(Reply{response});
     };
-    if (!asks_members) return respond({});
+    if (!request.ask_members()) return respond({});
     services.inspection->ask_members(std::move(respond));
   });
 }

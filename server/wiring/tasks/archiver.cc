@@ -216,8 +216,8 @@ void Archiver::sent(const Status& status, std::size_t count, bool is_synced,
 void Archiver::failed(const Error& error) {
   written_ = 0;
   failure_ = "the archive cannot be written: " + error.message;
+  metrics_.failures.add();
   if (!std::exchange(is_failing_, true)) {
-    metrics_.failures.add();
     log_.error("the archive cannot be written; its changes wait in memory",
                {{"error", error.message}, {"limit-bytes", kUnsyncedBytesMax}});
   }

@@ -459,8 +459,8 @@ void Uploader::tidy(const std::vector<backup::Stored>& snapshots) {
 }
 
 void Uploader::failed(Attempts& attempts, const Error& error) {
+  metrics_.failures.add();  // each attempt, so that an alert can tell a lasting failure from a slip
   if (attempts.error != error.message) {
-    metrics_.failures.add();
     log_.error("the backup to the bucket failed; it is tried again",
                {{"backup-url", config_.url}, {"error", error.message}});
   }

@@ -1,15 +1,15 @@
 #!/usr/bin/python3 -B
-"""Runs the static programs in a root directory that holds nothing else, and the container's files
-as its recipe says. The test has a network and a name server of its own.
+"""Runs the static programs in a root directory that holds nothing else, and the image under a
+container runtime. The test has a network and a name server of its own.
 
     static_test.py --source DIR
 
-Needs root, and what `scripts/package tar` makes.
+Needs root, skopeo, umoci, crun, and what `scripts/package tar` makes.
 """
 
 import argparse
+import json
 import os
-import re
 import shutil
 import signal
 import subprocess
@@ -31,20 +31,23 @@ CLIENT_TLS = ("--cacert=ca.crt", "--cert=member.crt", "--key=member.key")
 IMAGE_BYTES_MAX = 20_000_000
 
 
+def await_ready(case, server, log):
+    def is_ready():
+        case.assertIsNone(server.poll(), log.read_text())
+        return "ready to serve client requests" in log.read_text()
+    wait_for("the server is ready", is_ready)
+
+
 class InRoot(unittest.TestCase):
     source = None
-    user = "0:0"
-    environment = {}
 
     def setUp(self):
         self.root = Path(tempfile.mkdtemp(dir=own_names.folder()))
         self.root.chmod(0o755)
 
     def command(self, words, variables=()):
-        settings = [f"{name}={value}" for name, value in {**self.environment,
-                                                          **dict(variables)}.items()]
-        return ["env", "-i", *settings, shutil.which("chroot"), f"--userspec={self.user}",
-                self.root, *words]
+        settings = [f"{name}={value}" for name, value in dict(variables).items()]
+        return ["env", "-i", *settings, shutil.which("chroot"), self.root, *words]
 
     def attempt(self, *words, variables=(), given=b""):
         return subprocess.run(self.command(words, variables), input=given, timeout=WAIT_SECONDS,
@@ -63,11 +66,7 @@ class InRoot(unittest.TestCase):
         # After a clean shutdown the server ends by the signal, as etcd does.
         self.addCleanup(lambda: self.assertEqual(server.wait(WAIT_SECONDS), -signal.SIGTERM))
         self.addCleanup(server.terminate)
-
-        def is_ready():
-            self.assertIsNone(server.poll(), log.read_text())
-            return "ready to serve client requests" in log.read_text()
-        return lambda: wait_for("the server is ready", is_ready)
+        return lambda: await_ready(self, server, log)
 
 
 class TarFile(InRoot):
@@ -112,8 +111,8 @@ class TarFile(InRoot):
             *(f"--{side}{flag}" for side in ("", "peer-") for flag in (
                 "cert-file=member.crt", "key-file=member.key", "trusted-ca-file=ca.crt",
                 "client-cert-auth"))) for host, address in ADDRESSES.items()]
-        for await_ready in members:
-            await_ready()
+        for await_member in members:
+            await_member()
         self.output("/quoratectl", *CLIENT_TLS, f"--discovery-srv={DOMAIN}", "put", "key", "value")
         for host in ADDRESSES:
             self.assertEqual(self.output("/quoratectl", *CLIENT_TLS, "get", "key",
@@ -163,29 +162,84 @@ class TarFile(InRoot):
     def test_the_licenses_are_there(self):
         versions = (self.root / "licenses/versions").read_text().splitlines()
         names = {line.split()[0] for line in versions}
-        self.assertLessEqual({"glibc", "openssl", "protobuf", "jemalloc"}, names)
+        self.assertLessEqual({"glibc", "openssl", "protobuf", "jemalloc", "libzstd"}, names)
+        libraries, = self.source.glob("build/quorate-*.libraries.txt")
+        self.assertCountEqual(libraries.read_text().splitlines(), versions)
         for name in names:
             self.assertIn("opyright", (self.root / "licenses" / name).read_text())
 
 
-class Container(InRoot):
-    def test_the_image_is_small_and_serves_as_its_user(self):
-        recipe = (self.source / "scripts/packaging/Containerfile").read_text()
-        self.assertRegex(recipe, r"(?m)^FROM scratch\nADD root.tar /$")
-        self.user = re.search(r"(?m)^USER (.*)", recipe)[1]
-        self.environment = dict(re.findall(r"(?m)^(?:ENV| +) (\w+)=(\S+)", recipe))
-        tar = self.source / "build/container/root.tar"
-        print(f"the image has {tar.stat().st_size} bytes")
-        subprocess.run(["tar", "-xf", tar, "-C", self.root, "--numeric-owner"], check=True)
-        # The container's engine adds this file.
-        (self.root / "etc/hosts").write_text("127.0.0.1 localhost\n")
-        self.spawn(re.search(r'(?m)^ENTRYPOINT \["(.*)"\]', recipe)[1])()
-        self.output("etcdctl", "--endpoints=127.0.0.2:2379", "put", "key", "value")
-        self.assertEqual(self.output("quoratectl", "get", "key"), "key\nvalue\n")
-        self.assertEqual((self.root / "var/lib/quorate/member").stat().st_uid, 100)
-        authorities = (self.root / "etc/ssl/certs/ca-certificates.crt").read_text()
+class Image(unittest.TestCase):
+    """skopeo reads the archive, umoci turns its configuration into a runtime's, and crun runs it."""
+
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp(dir=own_names.folder()))
+        self.archive, = InRoot.source.glob("build/quorate-*.oci.tar")
+        self.crun = ["crun", f"--root={self.folder}/state", "--cgroup-manager=disabled"]
+
+    def output(self, *words):
+        return subprocess.check_output(words, cwd=self.folder, text=True, timeout=WAIT_SECONDS)
+
+    def unpack(self):
+        self.output("skopeo", "copy", f"oci-archive:{self.archive}", "oci:layout:image")
+        self.output("umoci", "unpack", "--image=layout:image", ".")
+        return self.folder / "rootfs"
+
+    def start(self, *command):
+        """Does the rest of an engine's work. The container shares the network of this test."""
+        root = self.unpack()
+        (root / "etc/hosts").write_text("127.0.0.1 localhost\n")
+        self.output("cp", "-a", root / "var/lib/quorate", "volume")
+        config = json.loads((self.folder / "config.json").read_text())
+        config["root"]["readonly"] = True
+        config["process"].update(terminal=False, capabilities={},
+                                 args=command or config["process"]["args"])
+        config["linux"].pop("resources", None)
+        config["linux"]["namespaces"].remove({"type": "network"})
+        mounts = {mount["destination"]: mount for mount in config["mounts"]}
+        mounts["/var/lib/quorate"].update(type="bind", source="volume", options=["bind"])
+        config["mounts"] = [mounts[path] for path in ("/proc", "/dev", "/var/lib/quorate")]
+        (self.folder / "config.json").write_text(json.dumps(config))
+        log = self.folder / "log"
+        with log.open("wb") as file:
+            server = subprocess.Popen([*self.crun, "run", "one"], cwd=self.folder, stderr=file)
+        self.addCleanup(lambda: self.assertEqual(server.wait(WAIT_SECONDS), 0, log.read_text()))
+        self.addCleanup(server.terminate)  # crun passes the signal on
+        await_ready(self, server, log)
+
+    def inside(self, *words):
+        return self.output(*self.crun, "exec", "one", *words)
+
+    def test_the_image_serves_as_its_user(self):
+        self.start()
+        self.inside("etcdctl", "--endpoints=127.0.0.2:2379", "put", "key", "value")
+        self.assertEqual(self.inside("quoratectl", "get", "key"), "key\nvalue\n")
+        self.assertEqual((self.folder / "volume/member").stat().st_uid, 100)
+
+    def test_the_programs_are_where_the_image_of_etcd_has_them(self):
+        self.start("/usr/local/bin/etcd")
+        self.inside("/usr/local/bin/etcdctl", "snapshot", "save", "/var/lib/quorate/saved.db")
+        self.inside("/usr/local/bin/etcdutl", "snapshot", "status", "/var/lib/quorate/saved.db")
+
+    def test_the_image_is_small_and_has_the_public_authorities(self):
+        root = self.unpack()
+        authorities = (root / "etc/ssl/certs/ca-certificates.crt").read_text()
         self.assertGreater(authorities.count("BEGIN CERTIFICATE"), 50)
-        self.assertLess(tar.stat().st_size, IMAGE_BYTES_MAX)
+        size = int(self.output("du", "-sb", root).split()[0])
+        print(f"the image has {size} bytes")
+        self.assertLess(size, IMAGE_BYTES_MAX)
+
+    def test_the_archive_has_the_format_of_docker_too(self):
+        self.output("skopeo", "copy", f"docker-archive:{self.archive}:localhost/quorate:latest",
+                    "dir:copy")
+
+
+class Checksums(unittest.TestCase):
+    def test_each_file_has_its_checksum(self):
+        checked = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], text=True,
+                                          cwd=InRoot.source / "build")
+        for ending in (".tar.gz", ".oci.tar", ".libraries.txt"):
+            self.assertIn(f"{ending}: OK", checked)
 
 
 def run_tests(arguments):

@@ -49,7 +49,8 @@ NOT_RUN = {
 }
 # They change the system, as root; tests/packaging runs them in a directory or system of its own.
 INSTALLS = ("apt ", "sudo apt ", "meson ", "sudo tar ", "systemctl ", "systemd-sysusers",
-            "update-alternatives ", "quoratectl migrate to-etcd --data-dir /var/lib/")
+            "update-alternatives ", "podman ", "helm ",
+            "quoratectl migrate to-etcd --data-dir /var/lib/")
 # All their commands change the system. tests/kubernetes runs them on nodes of its own.
 PAGES_NOT_RUN = ("docs/kubernetes.md",)
 # Commands that the test replaces.

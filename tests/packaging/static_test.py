@@ -170,7 +170,7 @@ class TarFile(InRoot):
 
 
 class Image(unittest.TestCase):
-    """skopeo reads the archive, umoci turns its configuration into a runtime's, and crun runs it."""
+    """skopeo reads the archive, umoci unpacks it with its configuration, and crun runs it."""
 
     def setUp(self):
         self.folder = Path(tempfile.mkdtemp(dir=own_names.folder()))

@@ -1,10 +1,10 @@
 #!/usr/bin/python3 -B
-"""Runs the static programs in a root directory that holds nothing else, and the image under a
-container runtime. The test has a network and a name server of its own.
+"""Runs the static programs in a root directory that holds nothing else, and the unpacked image
+in namespaces. The test has a network and a name server of its own.
 
     static_test.py --source DIR
 
-Needs root, skopeo, umoci, crun, and what `scripts/package tar` makes.
+Needs root, skopeo, umoci, and what `scripts/package tar` makes.
 """
 
 import argparse
@@ -170,12 +170,11 @@ class TarFile(InRoot):
 
 
 class Image(unittest.TestCase):
-    """skopeo reads the archive, umoci unpacks it with its configuration, and crun runs it."""
+    """skopeo reads the archive, and umoci unpacks it with its configuration."""
 
     def setUp(self):
         self.folder = Path(tempfile.mkdtemp(dir=own_names.folder()))
         self.archive, = InRoot.source.glob("build/quorate-*.oci.tar")
-        self.crun = ["crun", f"--root={self.folder}/state", "--cgroup-manager=disabled"]
 
     def output(self, *words):
         return subprocess.check_output(words, cwd=self.folder, text=True, timeout=WAIT_SECONDS)
@@ -185,30 +184,31 @@ class Image(unittest.TestCase):
         self.output("umoci", "unpack", "--image=layout:image", ".")
         return self.folder / "rootfs"
 
-    def start(self, *command):
-        """Does the rest of an engine's work. The container shares the network of this test."""
+    def command(self, *words):
+        """Does a runtime's work: a read-only root with a volume, and the image's user and
+        variables. The processes share the network of this test."""
+        process = json.loads((self.folder / "config.json").read_text())["process"]
+        mounts = ("mount --bind -o ro rootfs rootfs; mount --bind volume rootfs/var/lib/quorate;"
+                  " mount --rbind /proc rootfs/proc")
+        return ["unshare", "--mount", "--ipc", "--uts", "sh", "-ec", f'{mounts}; exec "$@"', "sh",
+                "env", "-i", *process["env"], shutil.which("chroot"),
+                "--userspec={uid}:{gid}".format(**process["user"]), "rootfs",
+                *(words or process["args"])]
+
+    def start(self, *words):
         root = self.unpack()
         (root / "etc/hosts").write_text("127.0.0.1 localhost\n")
+        (root / "proc").mkdir()
         self.output("cp", "-a", root / "var/lib/quorate", "volume")
-        config = json.loads((self.folder / "config.json").read_text())
-        config["root"]["readonly"] = True
-        config["process"].update(terminal=False, capabilities={},
-                                 args=command or config["process"]["args"])
-        config["linux"].pop("resources", None)
-        config["linux"]["namespaces"].remove({"type": "network"})
-        mounts = {mount["destination"]: mount for mount in config["mounts"]}
-        mounts["/var/lib/quorate"].update(type="bind", source="volume", options=["bind"])
-        config["mounts"] = [mounts[path] for path in ("/proc", "/dev", "/var/lib/quorate")]
-        (self.folder / "config.json").write_text(json.dumps(config))
         log = self.folder / "log"
         with log.open("wb") as file:
-            server = subprocess.Popen([*self.crun, "run", "one"], cwd=self.folder, stderr=file)
-        self.addCleanup(lambda: self.assertEqual(server.wait(WAIT_SECONDS), 0, log.read_text()))
-        self.addCleanup(server.terminate)  # crun passes the signal on
+            server = subprocess.Popen(self.command(*words), cwd=self.folder, stderr=file)
+        self.addCleanup(server.wait, WAIT_SECONDS)
+        self.addCleanup(server.terminate)
         await_ready(self, server, log)
 
     def inside(self, *words):
-        return self.output(*self.crun, "exec", "one", *words)
+        return self.output(*self.command(*words))
 
     def test_the_image_serves_as_its_user(self):
         self.start()

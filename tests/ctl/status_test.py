@@ -200,7 +200,7 @@ class OfQuorate(OfBothServers, StatusCase):
         member.open_shell("UPDATE revisions SET key = CAST('kez' AS BLOB);").communicate()
         member.ask("maintenance/defragment", {})  # brings the change into the mapped file
         self.ctl(endpoints(member), "get", "key", status=1)
-        self.assertIn("damaged", self.stderr)
+        self.assertIn("code = DataLoss", self.stderr)
         self.report(endpoints(member), kinds=["damaged"], status=1)
 
     def test_only_root_gets_the_settings_from_variables_in_a_report(self):
@@ -288,7 +288,8 @@ class OfQuorate(OfBothServers, StatusCase):
         self.assertIn(f"user name is empty ({plain.url} has no TLS", self.stderr)
         for command in ("endpoint status --cluster", "endpoint hashkv --cluster",
                         "endpoint health --cluster", "defrag --cluster", "member replace m1 m3"):
-            self.ctl(at, *login, *command.split(), status=1)
+            needs_login = "health" not in command
+            self.ctl(at, *login, *command.split(), status=1 if needs_login else 0)
             self.assertIn(f"{plain.url} has no TLS", self.stderr)
         self.ctl(endpoints(secure, plain), *login, "endpoint", "status")
 

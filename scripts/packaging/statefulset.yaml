@@ -62,6 +62,7 @@ spec:
       labels:
         app.kubernetes.io/name: quorate
     spec:
+      serviceAccountName: default
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

@@ -118,6 +118,7 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
+serviceAccountName: default  # the pods get no token of it
 podLabels: {}
 podAnnotations: {}
 

@@ -1,6 +1,11 @@
 {{- /* The parts that the members and the job of a restore have in common. */}}
 
+{{- /*
+The account is always named. Otherwise a StatefulSet that is taken over keeps the account of its
+former chart, which the upgrade deletes.
+*/}}
 {{- define "quorate.pod" -}}
+serviceAccountName: {{ .Values.serviceAccountName | default "default" }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 {{- if .Values.podSecurityContext.enabled }}

@@ -2,6 +2,10 @@
 {{- $domain := printf "%s-headless.%s.svc.cluster.local" $name .Release.Namespace }}
 {{- $labels := dict "app.kubernetes.io/name" "etcd" "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "etcd" | toJson }}
 apiVersion: v1
+kind: ServiceAccount
+metadata: {name: {{ $name }}}
+---
+apiVersion: v1
 kind: Service
 metadata: {name: {{ $name }}-headless}
 spec:
@@ -20,6 +24,8 @@ spec:
   template:
     metadata: {labels: {{ $labels }}}
     spec:
+      serviceAccountName: {{ $name }}
+      automountServiceAccountToken: false
       securityContext: {runAsNonRoot: true, runAsUser: 1001, runAsGroup: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd

@@ -11,7 +11,9 @@
 #include "common/fs/durable.h"
 #include "common/fs/posix_disk.h"
 #include "common/sys/resolved_url.h"
+#include "common/text/comma_list.h"
 #include "common/text/hex.h"
+#include "common/text/text_encoding.h"
 #include "common/version.h"
 #include "server/bootstrap/discovery/discover.h"
 #include "server/bootstrap/founding/founder.h"
@@ -226,7 +228,7 @@ void Start::store_cluster_name(const std::string& name) {
   make_member_dir(place_);
   insist(name.empty() ? remove_durably(disk, place_.cluster_name)
                       : write_durably(disk, place_.cluster_name, name + '\n'));
-  self_.report.cluster_name = name;
+  self_.report.cluster_name = trimmed(name);
 }
 
 // ---- Without data
@@ -346,11 +348,22 @@ Beginning Start::enter_as_listed(const InitialCluster& cluster) {
         "given URLs" +
         failures};
   }
-  const auto me = membership::find_joining(lists[0], cluster, config_.member.name, resolved);
-  if (!me) throw std::runtime_error{me.error().message};
-  const Survey survey = refuse_if_wiped(
-      me->id, self_.listed, Running{.cluster = lists[0].id, .members = lists[0].members});
+  const auto find_me = [&](const peer::MemberList& list) {
+    return membership::find_joining(list, cluster, config_.member.name, resolved);
+  };
   question.enough = question.urls.size();
+  peer::MemberList list = lists[0];
+  if (!find_me(list)) {
+    // The member that has responded first may not have applied `member add` yet.
+    runtime_.log.info("a member list does not fit --initial-cluster; asking all members");
+    for (peer::MemberList& each : peer::ask_for_members(question)) {
+      if (find_me(each)) list = std::move(each);
+    }
+  }
+  const auto me = find_me(list);
+  if (!me) throw std::runtime_error{me.error().message};
+  const Survey survey =
+      refuse_if_wiped(me->id, self_.listed, Running{.cluster = list.id, .members = list.members});
   question.timeout = std::chrono::seconds{1};
   auto versions = peer::ask_for_cluster_versions(question);
   for (int i = 1; i < kQuestionsMax && is_undecided(versions); ++i) {
@@ -359,8 +372,8 @@ Beginning Start::enter_as_listed(const InitialCluster& cluster) {
   }
   check_versions(versions);
   const Decision chosen =
-      decide({.report = {.cluster = lists[0].id}, .data = Self::Data::none}, survey);
-  return {datadir::FirstCluster{wal::Identity{lists[0].id, me->id}}, chosen.cluster_name};
+      decide({.report = {.cluster = list.id}, .data = Self::Data::none}, survey);
+  return {datadir::FirstCluster{wal::Identity{list.id, me->id}}, chosen.cluster_name};
 }
 
 // ---- With data
@@ -377,8 +390,8 @@ datadir::Admission Start::admit(const datadir::Stored& stored) {
   PosixDisk disk;
   const auto name = read_small_file(disk, place_.cluster_name);
   if (!name) throw std::runtime_error{name.error().message};
-  me.cluster_name = name->value_or("");
-  me.cluster_name.erase(me.cluster_name.find_last_not_of("\r\n") + 1);
+  const auto text = decode_text(name->value_or(""));  // an operator may have written the file
+  me.cluster_name = trimmed(text ? *text : name->value_or(""));
   self_.was_forced = stored.was_forced;
   self_.data = stored.is_unused ? Self::Data::unused : Self::Data::used;
   if (datadir::is_just_restored(raft)) {
@@ -402,9 +415,17 @@ Decision Start::await_decision() {
   Pauses pauses{runtime_.log, "this member cannot start"};
   // The addresses of a cluster of one or of a forced member may be all that keeps it from starting.
   const bool has_time = me.is_forced || me.members.size() == 1;
+  bool trusts_silence = !has_time;
   for (;;) {
-    const Decision decision = decide(
-        self_, survey_now(options_, whom_to_ask(self_), has_time ? kFullSurvey : kQuickSurvey));
+    const Survey survey =
+        survey_now(options_, whom_to_ask(self_), has_time ? kFullSurvey : kQuickSurvey);
+    Decision decision = decide(self_, survey);
+    // A rival is silent for a moment too, while Presence::leave() binds its ports anew.
+    if (decision.verdict == Verdict::start && !survey.has_heard_all && !trusts_silence) {
+      trusts_silence = true;
+      decision = {.verdict = Verdict::wait,
+                  .reason = "no response from " + described(survey.silent) + "; asking once more"};
+    }
     if (decision.verdict != Verdict::wait && decision.verdict != Verdict::yield) {
       presence.leave();
       return decision;

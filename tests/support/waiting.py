@@ -1,5 +1,8 @@
 """Expecting a value now, or a condition before a deadline."""
 
+import contextlib
+import os
+import signal
 import socket
 import time
 
@@ -33,3 +36,16 @@ def wait_for_listener(port, host="127.0.0.1"):
             return False
         return True
     wait_for(f"a server listens on {host}:{port}", connects)
+
+
+@contextlib.contextmanager
+def paused(*processes):
+    """Meanwhile these child processes keep their connections, and respond to nothing."""
+    for process in processes:
+        process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED)
+    try:
+        yield
+    finally:
+        for process in processes:
+            process.send_signal(signal.SIGCONT)

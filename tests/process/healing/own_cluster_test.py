@@ -13,6 +13,7 @@ from cluster_member import change_members, check_everywhere
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
 from member import WAIT_SECONDS, wait_for
 from member_case import main
+from relay import Relay
 from support.cluster import leader_of, start_all
 from support.program import take_program
 
@@ -155,6 +156,17 @@ class ForcedMembers(Case):
         loser.spawn()
         await_end(loser, "has been permanently removed")
 
+    def test_one_lost_response_does_not_let_a_second_forced_member_start(self):
+        a, b, _ = pods = self.running_pods("abc")
+        for pod in pods:
+            pod.kill()
+        a.start(FORCE)
+        relay = Relay(a)
+        b.flags.remove(join_flag(pods))
+        lost = relay.lose_response(lambda listed: True, lambda: None)
+        self.assertIn(f"{FORCE} is refused", self.refusal(b, FORCE, join_flag([relay])))
+        self.assertTrue(lost.is_set())
+
     def test_the_flag_is_refused_while_the_cluster_works_but_a_copy_elsewhere_may_have_it(self):
         pods = a, b, c = self.running_pods("abc")
         c.stop()
@@ -228,6 +240,17 @@ class Names(Case):
         a.start()
         self.joiner("b", "--initial-cluster-token=blue", at=[a]).spawn()
         await_voters(a, "ab")
+
+    def test_a_name_that_an_editor_has_saved_fits_a_token_from_a_file_with_crlf(self):
+        a = self.single()
+        a.stop()
+        with open(os.path.join(a.directory, "member", "cluster-name"), "wb") as name:
+            name.write("\ufeffblue \r\n".encode())
+        a.start()
+        b = self.joiner("b", "--initial-cluster-token=blue\r", at=[a])
+        b.spawn()
+        wait_for("b joins or objects", lambda: "joined the" in b.log() or "Correct the" in b.log())
+        self.assertIn("joined the cluster", b.log())
 
     def test_a_machine_that_sees_two_clusters_joins_neither(self):
         a, b = self.single(), self.single(name="b")

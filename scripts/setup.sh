@@ -79,7 +79,9 @@ need() {
 print_requirements() {
   echo "The build needs g++ 12 or later (or a current clang), meson 1.0 or later, ninja, pkg-config"
   echo "and protoc. It needs these libraries with their headers:"
-  sed -n "s/.*dependency('\([^']*\)', version : '>=\([^']*\)'.*/  \1 \2 or later/p" \
+  # pkg-config knows libyaml as yaml-0.1, but package managers do not.
+  sed -n -e "s/'yaml-0.1'/'libyaml'/" \
+    -e "s/.*dependency('\([^']*\)', version : '>=\([^']*\)'.*/  \1 \2 or later/p" \
     "$root/meson.build"
   echo "  libxcrypt"
   echo "Install them with the system's package manager, and run this script again."

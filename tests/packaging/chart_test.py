@@ -41,18 +41,25 @@ def helm(*words, values=None):
                           capture_output=True, check=False)
 
 
+def variables(**values):
+    return [{"name": name, "value": value} for name, value in values.items()]
+
+
 class Chart(unittest.TestCase):
     server = ""
 
-    def render(self, values, chart=CHART):
+    def render(self, values, chart=CHART, flags=()):
         """Returns the objects by "Kind/name"."""
-        done = helm("template", "shop", chart, "--namespace=prod", values=values)
+        done = helm("template", "shop", chart, "--namespace=prod", *flags, values=values)
         self.assertEqual(done.returncode, 0, done.stderr)
         return {f"{each['kind']}/{each['metadata']['name']}": each
                 for each in yaml.safe_load_all(done.stdout) if each}
 
+    def pod(self, objects, name="StatefulSet/shop-quorate"):
+        return objects[name]["spec"]["template"]["spec"]
+
     def member(self, objects, name="shop-quorate"):
-        return objects[f"StatefulSet/{name}"]["spec"]["template"]["spec"]["containers"][0]
+        return self.pod(objects, f"StatefulSet/{name}")["containers"][0]
 
     def assert_refused(self, values, *words):
         done = helm("template", "shop", CHART, values=values)
@@ -75,7 +82,7 @@ class Chart(unittest.TestCase):
 
     def test_the_server_knows_every_flag_and_every_file_is_mounted(self):
         objects = self.render(EVERYTHING)
-        pod = objects["StatefulSet/shop-quorate"]["spec"]["template"]["spec"]
+        pod = self.pod(objects)
         member = self.member(objects)
         folders = {each["name"]: each["mountPath"] for each in member["volumeMounts"]}
         files = [f"{folders[volume['name']]}/{item['path']}"
@@ -113,6 +120,35 @@ class Chart(unittest.TestCase):
                          template["spec"])
         self.assertNotIn("metadata", objects["Job/shop-quorate-restore-1"]["spec"]["template"])
 
+    def test_the_global_storage_classes_rank_as_in_the_charts_of_bitnami(self):
+        for shared, own, expected in (({"storageClass": "a", "defaultStorageClass": "c"}, "b", "a"),
+                                      ({"defaultStorageClass": "c"}, "b", "b"),
+                                      ({"defaultStorageClass": "c"}, "", "c"),
+                                      ({"storageClass": "-"}, "b", ""), ({}, "", None)):
+            objects = self.render({"global": shared, "persistence": {"storageClass": own}})
+            claim, = objects["StatefulSet/shop-quorate"]["spec"]["volumeClaimTemplates"]
+            self.assertEqual(claim["spec"].get("storageClassName"), expected)
+
+    def test_the_members_and_the_restore_pull_from_the_global_registry(self):
+        objects = self.render({
+            "replicaCount": 0, "restore": {"from": "s3://b/a"},
+            "global": {"imageRegistry": "mirror:5000", "imagePullSecrets": [{"name": "a"}, "b"]},
+            "image": {"registry": "own", "repository": "t/q", "tag": "v1", "pullSecrets": ["a"]}})
+        for pod in (self.pod(objects), self.pod(objects, "Job/shop-quorate-restore-1")):
+            self.assertEqual(pod["containers"][0]["image"], "mirror:5000/t/q:v1")
+            self.assertEqual(pod["imagePullSecrets"], [{"name": "a"}, {"name": "b"}])
+        self.assertEqual(self.member(self.render({"image": {"registry": "own"}}))["image"],
+                         "own/quorate")
+
+    def test_openshift_chooses_the_user_and_the_groups(self):
+        openshift, ids = ["--api-versions=security.openshift.io/v1"], {"runAsUser", "fsGroup"}
+        for mode, flags, expected in (("auto", [], ids), ("auto", openshift, set()),
+                                      ("force", [], set()), ("disabled", openshift, ids)):
+            values = {"global": {"compatibility": {"openshift": {"adaptSecurityContext": mode}}}}
+            context = self.pod(self.render(values, flags=flags))["securityContext"]
+            self.assertEqual(ids & set(context), expected)
+            self.assertTrue(context["runAsNonRoot"])
+
     def test_mistyped_values_are_refused(self):
         self.assert_refused(
             {"replicas": 5, "replicaCount": "three", "persistence": {"size": "8GB"},
@@ -129,6 +165,30 @@ class Chart(unittest.TestCase):
             "auth.rbac.create=true", "auth.tls.enabled=true", "auth.peerTls.existingSecret",
             "use auth.peerTls")
         self.assert_refused({"auth": {"rbac": {"enabled": True}}}, "needs auth.rbac.rootPassword")
+        for password in ("secret ", "two\nlines"):
+            self.assert_refused({"auth": {"rbac": {"create": True, "rootPassword": password}}},
+                                "one line without blanks")
+
+    def test_extra_settings_that_would_not_protect_the_store_are_refused(self):
+        given = variables(
+            ALLOW_NONE_AUTHENTICATION="no", ETCD_AUTO_TLS="true", ETCD_CERT_FILE="/a",
+            ETCD_PEER_CLIENT_CERT_AUTH="1", ETCD_CFG_CLIENT_CERT_AUTH="true", ETCD_CONF_FILE="/b",
+            ETCD_START_FROM_SNAPSHOT="yes", ETCD_DISASTER_RECOVERY="yes")
+        given.append({"name": "ETCD_ROOT_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "a"}}})
+        flags = ["--client-cert-auth", "--peer-auto-tls", "--trusted-ca-file", "--config-file"]
+        self.assert_refused({"extraEnvVars": given, "extraArgs": flags}, "Use auth.peerTls",
+                            *(f"has {each['name']}," for each in given),
+                            *(f"has {flag}," for flag in flags))
+        self.assert_refused(EVERYTHING | {"extraEnvVars": variables(ETCD_ROOT_PASSWORD="other")},
+                            "sets no password")
+
+    def test_extra_settings_that_promise_nothing_or_take_effect_are_accepted(self):
+        self.render({"extraArgs": ["--auto-tls=false"], "extraEnvVars": variables(
+            ALLOW_NONE_AUTHENTICATION="yes", ETCD_ROOT_PASSWORD="", ETCD_PEER_AUTO_TLS="false",
+            ETCD_START_FROM_SNAPSHOT="no")})
+        self.render(EVERYTHING | {
+            "extraArgs": ["--peer-cert-allowed-cn=a"],
+            "extraEnvVars": variables(ALLOW_NONE_AUTHENTICATION="no", ETCD_CLIENT_CRL_FILE="/a")})
 
     def test_values_that_would_stop_the_members_are_refused(self):
         self.assert_refused(
@@ -148,7 +208,8 @@ class Chart(unittest.TestCase):
         (parent / "templates/client.yaml").write_text(
             'kind: Client\nmetadata:\n name: {{ include "common.names.fullname" .Subcharts.etcd }}')
         # The kinds of values that APISIX, Milvus and OpenEBS set.
-        objects = self.render({"global": {"imagePullSecrets": ["pull"]}, "etcd": {
+        shared = {"imageRegistry": "mirror", "imagePullSecrets": ["pull"], "ofAnotherPart": 1}
+        objects = self.render({"global": shared, "etcd": {
             "enabled": True, "name": "etcd", "prefix": "/p", "timeout": 30, "debug": False,
             "auth": {"rbac": {"create": True, "enabled": False, "rootPassword": "secret"},
                      "tls": {"enabled": False, "certFilename": "", "verify": True, "sni": ""},
@@ -172,6 +233,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(member["readinessProbe"]["periodSeconds"], 20)
         self.assertEqual(member["env"][-1]["value"], "2500")
         self.assertNotIn("securityContext", member)
+        self.assertEqual(member["image"], "mirror/quorate")
 
 
 if __name__ == "__main__":

@@ -5,11 +5,21 @@
 replicaCount: 3
 
 image:
-  registry: ""
+  registry: ""  # goes in front of the repository, in the place of "localhost"
   repository: localhost/quorate
   tag: ""
   pullPolicy: IfNotPresent
-  pullSecrets: []  # names of secrets; global.imagePullSecrets counts too
+  pullSecrets: []  # names of secrets
+
+# A parent chart shares these values with all its parts. They mean the same as in Bitnami's charts.
+global:
+  imageRegistry: ""  # overrides image.registry
+  imagePullSecrets: []  # count beside image.pullSecrets
+  storageClass: ""  # overrides persistence.storageClass
+  defaultStorageClass: ""  # counts if persistence.storageClass is empty
+  compatibility:
+    openshift:
+      adaptSecurityContext: auto  # OpenShift chooses the user and the groups; or force, or disabled
 
 # ---- Names. Do not change them in an installed release.
 
@@ -82,7 +92,7 @@ auditLog:
   reads: false
 
 podSecurityContext:
-  enabled: true  # false leaves it to the platform, as OpenShift wants
+  enabled: true  # false leaves it to the platform
   runAsNonRoot: true
   runAsUser: 100
   runAsGroup: 101

@@ -35,6 +35,8 @@ auth.rbac.create needs auth.rbac.rootPassword or auth.rbac.existingSecret. The c
 Set only one of auth.rbac.rootPassword and auth.rbac.existingSecret.
 {{- else if gt ($rbac.rootPassword | default "" | len) 72 }}
 auth.rbac.rootPassword may have at most 72 bytes.
+{{- else if regexMatch "^\\s|\\s$|\\n" ($rbac.rootPassword | default "") }}
+auth.rbac.rootPassword must be one line without blanks around it. The members would drop them, but a client that reads the secret would not.
 {{- end }}
 {{- else if or $rbac.rootPassword $rbac.existingSecret (eq (toString $rbac.allowNoneAuthentication) "false") }}
 auth.rbac asks for a password, but the store would be open. Set auth.rbac.create=true.
@@ -63,16 +65,7 @@ metrics.prometheusRule needs metrics.serviceMonitor.enabled=true, which names th
 restore.from needs replicaCount=0 and a volume. After the restore, set restore.from="" and raise replicaCount.
 {{- end }}
 
-{{- /* The server refuses a variable beside its flag, and a configuration file replaces all flags. */}}
-{{- $taken := list "ETCD_CONFIG_FILE" "ETCD_INITIAL_CLUSTER" }}
-{{- range include "quorate.flags" . | splitList "\n" }}
-{{- $taken = append $taken (splitList "=" . | first | trimPrefix "--" | replace "-" "_" | upper | printf "ETCD_%s") }}
-{{- end }}
-{{- range $v.extraEnvVars }}
-{{- if has .name $taken }}
-extraEnvVars has {{ .name }}, which contradicts the chart's flags. Remove it, and use the chart's values.
-{{- end }}
-{{- end }}
+{{ include "quorate.extraMistakes" . }}
 
 {{- /* Other charts of etcd have these switches. They may be given as long as they are off. */}}
 {{- range $name, $given := dict "client" $v.client "auth.client" $v.auth.client "peer" $v.peer "auth.peer" $v.auth.peer }}

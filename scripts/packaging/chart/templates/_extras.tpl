@@ -1,0 +1,50 @@
+{{- /*
+The mistakes in extraEnvVars and extraArgs, one sentence on each line. The server only warns of a
+variable that it does not know, and of a certificate for a port without TLS. Nobody may take such a
+setting for a protection.
+*/}}
+{{- define "quorate.extraMistakes" -}}
+{{- $v := .Values }}
+
+{{- /* The server refuses a variable beside its flag. */}}
+{{- $taken := list }}
+{{- range include "quorate.flags" . | splitList "\n" }}
+{{- $taken = append $taken (include "quorate.variable" .) }}
+{{- end }}
+
+{{- $settings := list }}
+{{- range $v.extraEnvVars }}
+{{- $value := .valueFrom | empty | ternary (.value | default "") "unknown" }}
+{{- $settings = append $settings (dict "where" (print "extraEnvVars has " .name) "name" .name "value" $value "isTaken" (has .name $taken)) }}
+{{- end }}
+{{- range $v.extraArgs }}
+{{- $parts := splitn "=" 2 . }}
+{{- $value := contains "=" . | ternary $parts._1 "true" }}
+{{- $settings = append $settings (dict "where" (print "extraArgs has " $parts._0) "name" (include "quorate.variable" .) "value" $value) }}
+{{- end }}
+
+{{- range $settings }}
+{{- $isOn := has (lower .value) (list "" "0" "f" "false" "no") | not }}
+{{- $tls := hasPrefix "ETCD_PEER_" .name | ternary "peerTls" "tls" }}
+{{- if or .isTaken (has .name (list "ETCD_CONFIG_FILE" "ETCD_INITIAL_CLUSTER")) }}
+{{ .where }}, which contradicts the chart's flags. Remove it, and use the chart's values.
+{{- else if and $isOn (regexMatch "^ETCD_(PEER_)?(CLIENT_)?(CERT_.*|(KEY|TRUSTED_CA|CRL)_FILE|AUTO_TLS)$" .name) (not (get $v.auth $tls).enabled) }}
+{{ .where }}, but TLS would be off. Use auth.{{ $tls }}.
+
+{{- /* The scripts in Bitnami's image read the other variables. */}}
+{{- else if and .value (eq .name "ETCD_ROOT_PASSWORD") }}
+{{ .where }}, which sets no password here. Remove it, and use auth.rbac.create with auth.rbac.rootPassword or auth.rbac.existingSecret.
+{{- else if and (eq .name "ALLOW_NONE_AUTHENTICATION") (not (has (lower .value) (list "1" "true" "yes"))) (not (include "quorate.rootSecret" $)) }}
+{{ .where }}, but the store would be open. Set auth.rbac.create=true.
+{{- else if and $isOn (has .name (list "ETCD_START_FROM_SNAPSHOT" "ETCD_DISASTER_RECOVERY")) }}
+{{ .where }}, which restores nothing here. Remove it, and use backup.url and restore.from.
+{{- else if and .value (regexMatch "^ETCD_(CFG_.*|CONF_FILE)$" .name) }}
+{{ .where }}, which only another image reads. Use the chart's values, or the variable of etcd's flag.
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Turns --data-dir=x into ETCD_DATA_DIR. */}}
+{{- define "quorate.variable" -}}
+ETCD_{{ splitList "=" . | first | trimPrefix "--" | replace "-" "_" | upper }}
+{{- end }}

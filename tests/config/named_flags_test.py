@@ -56,7 +56,8 @@ def page_of(*command):
 def defined_in_ctl():
     """Returns all flags of quoratectl. Reading the sources is faster than a hundred help pages."""
     sources = "".join(path.read_text() for path in (ROOT / "ctl").rglob("*.cc"))
-    declared = r'\.add\(\s*"([\w-]+)[",]|\{\s*"([\w-]+)(?:, \w+)?",\s*(?:Flag::)?Kind::'
+    declared = (r'(?:\.add\(|TimeFlag \w+\{flags\(\),)\s*"([\w-]+)[",]'
+                r'|\{\s*"([\w-]+)(?:, \w+)?",\s*(?:Flag::)?Kind::')
     return {"v2", *(v3 or v2 for v3, v2 in re.findall(declared, sources))}
 
 

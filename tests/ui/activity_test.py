@@ -1,5 +1,8 @@
 """The console shows changes as they happen, their times, and the busiest prefixes and clients."""
 
+import json
+import threading
+
 from console_case import MARKUP, ConsoleCase, encoded, main
 from member_case import stop
 
@@ -55,13 +58,19 @@ class Activity(ConsoleCase):
 
         self.tab.click("Live")
         self.sees_watchers(0)
-        for _ in range(12):
-            self.put("gaps/flood", "x" * 1_000_000)
+        flood = [self.put("gaps/flood", "x" * 1_000_000) for _ in range(12)]
+        self.tab.wait("the page knows the newest revision", lambda: flood[-1] == self.tab.run(
+            "import('./api/pulse.js').then(({pulse}) => pulse.overview.revision)"))
         self.tab.click("Paused")
         self.tab.sees("li:first-child.gap", "left out")
         self.tab.wait("the feed goes on", lambda: self.put("gaps/later") and
                       "gaps/later" in self.tab.texts(".feed li a"))
-        self.assertLess(self.tab.received_bytes, 12_000_000)  # of 16 MB in base64
+        # The page has closed the watch in the middle of the flood, and has not asked for the rest.
+        self.assertIn(self.tab.texts(".feed li a").count("gaps/flood"), range(1, len(flood)))
+        self.sees_watchers(1)
+        starts = [json.loads(body)["create_request"]["start_revision"]
+                  for url, body in self.tab.requests if url.endswith("/watch")]
+        self.assertEqual([start for start in starts if start in flood], flood[:1])
 
     def test_times_are_local_or_unknown_and_a_folder_goes_back_to_one(self):
         unknown, first, second = (self.put("when/key", value) for value in ("0", "1", "2"))
@@ -96,16 +105,26 @@ class Activity(ConsoleCase):
         self.assertEqual(self.value("when/key"), b"1")
 
     def test_the_busiest_prefixes_and_clients(self):
+        is_over, client = threading.Event(), self.member.another_connection()
+
+        def load():  # the page shows only the last seconds
+            while not is_over.wait(0.05):
+                for _ in range(5):
+                    client.put("jobs/queue/1", "")
+                client.get(MARKUP)
+
+        thread = threading.Thread(target=load)
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(is_over.set)
         self.open("activity")
 
-        def load():
-            for _ in range(5):
-                self.put("jobs/queue/1")
-            self.stored(MARKUP)
-            return self.tab.texts(".prefixes td:first-child") == ["jobs/queue/", MARKUP]
-        self.tab.wait("the prefixes are in the order of their load", load)
-        rates = self.tab.texts(".prefixes td.number")
-        self.assertEqual([rate != "0" for rate in rates], [False, True, True, False])
+        def busy_rows():
+            rows = self.tab.each(".prefixes tbody tr",
+                                 "(row) => [...row.cells].map((cell) => cell.innerText)")
+            return [(name, reads != "0", writes != "0") for name, _, reads, writes in rows]
+        self.tab.wait("the prefixes are in the order of their load",
+                      lambda: busy_rows() == [("jobs/queue/", False, True), (MARKUP, True, False)])
         self.tab.sees(".clients", "127.0.0.1")
         self.tab.click("jobs/queue/")
         self.tab.sees_exactly(".heading h2", ["jobs/queue/"])

@@ -1,10 +1,9 @@
 """The console shows the members, the load, the space, leases and backups, and what goes wrong."""
 
-import signal
-
 from cluster_member import leader_of
 from console_case import ConsoleCase, main
 from member import Wrong, wait_for
+from support.waiting import paused
 
 
 class Cluster(ConsoleCase):
@@ -42,8 +41,7 @@ class Cluster(ConsoleCase):
         frozen, follower = (member for member in self.members if member is not self.member)
         self.open("cluster", follower)
         self.tab.sees_exactly(".members td:nth-child(5)", ["0", "0", "0"])
-        frozen.process.send_signal(signal.SIGSTOP)
-        self.addCleanup(frozen.process.send_signal, signal.SIGCONT)
+        self.enterContext(paused(frozen.process))
         for _ in range(3):
             self.put("behind")
 

@@ -67,7 +67,7 @@ class ConsoleCase(unittest.TestCase):
         self.tab.run("0")  # receives the last events
         self.assertEqual(self.tab.faults, [])
         own = tuple(f"{member.url}/{path}" for member in self.members for path in ("ui", "v3/"))
-        self.assertEqual([url for url in self.tab.requests if not url.startswith(own)], [])
+        self.assertEqual([url for url, _ in self.tab.requests if not url.startswith(own)], [])
 
     def open(self, view, member=None, **parameters):
         query = urllib.parse.urlencode(parameters, quote_via=urllib.parse.quote)

@@ -62,7 +62,7 @@ class ManyKeys(ConsoleCase):
         finally:
             is_over.set()
             thread.join()
-        watches = sum(url.endswith("/watch") for url in self.tab.requests)
+        watches = sum(url.endswith("/watch") for url, _ in self.tab.requests)
         self.assertLess(self.tab.received_bytes, 400_000 + watches * 200_000)
 
         self.tab.click("Live")

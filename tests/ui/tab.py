@@ -14,6 +14,31 @@ CONTROL = 2
 REACHABLE = """(selector) => [...([...document.querySelectorAll('dialog')].pop() ?? document)
   .querySelectorAll(selector)].filter((element) => element.checkVisibility())"""
 
+# A live page may move an element between the aiming and the click. This function returns the middle
+# of the element with these words, and swallows a click that hits anything else. `window.isAiming`
+# stays true until the element has got its click.
+AIM = """(words) => (element, at, all) => {
+  const fits = (each) => [each.innerText.trim(), each.ariaLabel].includes(words);
+  if (!fits(element) || all.find(fits) !== element) return;
+  window.isAiming = true;
+  window.isHit = ({target, x, y}) => {
+    const {left, right, top, bottom} = element.getBoundingClientRect();
+    return fits(element) && left <= x && x <= right && top <= y && y <= bottom &&
+      (element.contains(target) || target.contains(element));
+  };
+  window.guard ??= (event) => {
+    if (!window.isAiming || !event.isTrusted) return;
+    if (window.isHit(event)) return void (window.isAiming = event.type !== 'click');
+    window.isHit = () => false;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  };
+  for (const type of ['mousedown', 'click']) addEventListener(type, window.guard, true);
+  element.scrollIntoView({block: 'nearest'});
+  const {x, y, width, height} = element.getBoundingClientRect();
+  return {x: x + width / 2, y: y + height / 2};
+}"""
+
 
 class Tab:
     def __init__(self, browser):
@@ -22,7 +47,7 @@ class Tab:
         self._session = browser.send("Target.attachToTarget", targetId=self._target,
                                      flatten=True)["sessionId"]
         self.faults = []  # exceptions, breaches of the content security policy, alerts
-        self.requests = []  # their URLs
+        self.requests = []  # the URL and the body of each
         self.received_bytes = 0
         browser.listeners[self._session] = self._on_event
         for domain in ("Runtime", "Log", "Page", "Network"):
@@ -37,7 +62,7 @@ class Tab:
             if "/v3/" not in event["entry"].get("url", "") or event["entry"]["source"] != "network":
                 self.faults.append(event)
         elif name == "Network.requestWillBeSent":
-            self.requests.append(event["request"]["url"])
+            self.requests.append((event["request"]["url"], event["request"].get("postData")))
         elif name == "Network.dataReceived":
             self.received_bytes += event["dataLength"]
 
@@ -104,16 +129,16 @@ class Tab:
 
     def click(self, words, selector="a, button:enabled"):
         """Clicks on the first element that has this text or label."""
-        middle = f"""(element) => {{
-          if (![element.innerText.trim(), element.ariaLabel].includes({json.dumps(words)})) return;
-          element.scrollIntoView({{block: 'nearest'}});
-          const {{x, y, width, height}} = element.getBoundingClientRect();
-          return {{x: x + width / 2, y: y + height / 2}};
-        }}"""
-        place = self.wait(f"{selector} with {words!r} is there",
-                          lambda: next(filter(None, self.each(selector, middle)), None))
-        for kind in ("mousePressed", "mouseReleased"):
-            self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, **place)
+        def hits():
+            place = next(filter(None, self.each(selector, f"({AIM})({json.dumps(words)})")), None)
+            if place is None:
+                return False
+            for kind in ("mousePressed", "mouseReleased"):
+                self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1,
+                          **place)
+            # The click may have begun to load another page.
+            return self.wait("the page responds", lambda: [self.run("!window.isAiming")])[0]
+        self.wait(f"{selector} with {words!r} takes a click", hits)
 
     def press(self, *keys, modifiers=0):
         for key in keys:

@@ -9,7 +9,6 @@ import contextlib
 import datetime
 import json
 import pathlib
-import signal
 
 from access_client import V2_ROOT, V3_ROOT, basic, enable_v2, enable_v3, must, send, token
 from audit_case import AuditCase, lines_in
@@ -21,6 +20,7 @@ from plain_client import curl, metric, path_of, put, request
 from support.certificates import issue, make_authority
 from support.cluster import lead, leader_of
 from support.program import skip
+from support.waiting import paused
 from v2_client import ask, begin
 
 try:
@@ -358,7 +358,7 @@ class ClusterTest(LinesCase):
         leader = leader_of(members)
         client, frozen = self.grpc(leader), members[members[0] is leader].process
         client.call("KV/Put", {"key": b"connected"})
-        frozen.send_signal(signal.SIGSTOP)
+        self.enterContext(paused(frozen))
         with contextlib.closing(begin(leader, "PUT", "/v2/keys/old", "value=1")) as old:
             self.assertEqual(failure_of(lambda: client.call(
                 "KV/Txn", {"success": [{"request_put": {"key": b"late"}}]}, timeout=1))[0],
@@ -374,13 +374,12 @@ class ClusterTest(LinesCase):
         leader = leader_of(members)
         client, frozen = self.grpc(leader), members[members[0] is leader].process
         client.call("KV/Range", {"key": b"connected"})
-        frozen.send_signal(signal.SIGSTOP)
-        left = client.begin("KV/Put", {"key": b"left"})
-        wait_for("the put is in the log",
-                 lambda: metric(leader, "etcd_server_proposals_pending") == 1)
-        left.cancel()
-        leader.audit.wait_for(key="left", result="unknown")
-        frozen.send_signal(signal.SIGCONT)
+        with paused(frozen):
+            left = client.begin("KV/Put", {"key": b"left"})
+            wait_for("the put is in the log",
+                     lambda: metric(leader, "etcd_server_proposals_pending") == 1)
+            left.cancel()
+            leader.audit.wait_for(key="left", result="unknown")
         leader.audit.wait_for(key="left", result="ok", revision=2)
 
 

@@ -5,7 +5,6 @@
 """
 
 import email.utils
-import signal
 import sqlite3
 import time
 
@@ -14,6 +13,7 @@ from inspect_case import InspectCase
 from member import wait_for
 from member_case import main, stop
 from plain_client import request
+from support.waiting import paused
 
 
 def now():
@@ -123,10 +123,9 @@ class ClusterTest(TimesCase):
         down.start()
         self.check_all_known(down)
 
-        frozen.process.send_signal(signal.SIGSTOP)
-        self.put(leader_of([leader, down]), "waits in a socket")
-        await_second(now() + 3)
-        frozen.process.send_signal(signal.SIGCONT)
+        with paused(frozen.process):
+            self.put(leader_of([leader, down]), "waits in a socket")
+            await_second(now() + 3)
         self.check_all_known(frozen)
 
         stop(down)

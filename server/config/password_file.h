@@ -1,13 +1,17 @@
-// The password in a file that a flag names.
+// The passwords in the files that flags name. A password is its file's first line, without a
+// byte-order mark and the line end. Both functions wait for the disk, and throw std::runtime_error
+// with a sentence that names the flag.
 #pragma once
 
 #include <string>
-#include <string_view>
 
 namespace quorate::config {
 
-// Returns the file's first line, without a byte-order mark and the line end. Waits for the disk.
-// Throws std::runtime_error with a sentence that names `flag`.
-[[nodiscard]] std::string read_password_file(std::string_view flag, const std::string& path);
+// Drops the blanks around the password, as the prompt of quoratectl and etcdctl does. Otherwise
+// root would get a password that no prompt can take.
+[[nodiscard]] std::string read_root_password_file(const std::string& path);
+
+// Keeps the blanks: the user exists already, and its password may have them.
+[[nodiscard]] std::string read_join_password_file(const std::string& path);
 
 }  // namespace quorate::config

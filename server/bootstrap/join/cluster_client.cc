@@ -19,13 +19,13 @@ client::Credentials login_of(const config::Config& config) {
   const config::JoinConfig& join = config.join;
   if (const std::string& file = config.auth.root_password_file;
       join.user.empty() && !file.empty()) {
-    return {"root", config::read_password_file("--root-password-file", file)};
+    return {"root", config::read_root_password_file(file)};
   }
   if (const auto colon = join.user.find(':'); colon != std::string::npos) {
     return {join.user.substr(0, colon), join.user.substr(colon + 1)};
   }
   if (join.password_file.empty()) return {join.user, join.password};
-  return {join.user, config::read_password_file("--join-password-file", join.password_file)};
+  return {join.user, config::read_join_password_file(join.password_file)};
 }
 
 dial::TlsSettings tls_settings_of(const config::Config& config) {

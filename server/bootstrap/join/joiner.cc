@@ -50,7 +50,8 @@ std::string why_full(const MemberList& list, const std::set<MemberId>& learners)
 // Nothing if the same call may succeed later.
 std::optional<std::string> login_advice(const Error& error) {
   if (mentions(error.message, client::kAuthFailed)) {
-    return "Check --join-user and its password, or else --root-password-file";
+    return "Check --join-user and its password, or else --root-password-file. Blanks in the first "
+           "line of --join-password-file count";
   }
   const bool is_nobody =
       mentions(error.message, client::kUserEmpty) || mentions(error.message, client::kUserNotFound);

@@ -37,6 +37,12 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
   std::string bare = bare_name(variable);
   if (bare.starts_with("quorate")) bare.replace(0, std::string_view{"quorate"}.size(), "etcd");
   if (!bare.starts_with("etcd")) return;
+  // This is no reason to refuse the start: in Bitnami's image, a script enables authentication.
+  if (bare == "etcdrootpassword") {
+    log.warn("this variable does not enable authentication",
+             {{"environment-variable", variable}, {"advice", "Use --root-password-file."}});
+    return;
+  }
   const bool has_prefix = variable.starts_with(kPrefix);
   Nearest nearest;
   for (const auto& [name, flag] : flags.names()) {

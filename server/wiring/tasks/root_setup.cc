@@ -45,7 +45,7 @@ bool has_users(const auth::Store& store) {
 std::string read_root_password(const config::AuthConfig& config) {
   const std::string& path = config.root_password_file;
   if (path.empty()) return {};
-  std::string password = config::read_password_file("--root-password-file", path);
+  std::string password = config::read_root_password_file(path);
   if (password.size() > auth::kPasswordBytesMax || password.find('\0') != std::string::npos) {
     throw std::runtime_error{"--root-password-file " + path +
                              " needs a password of at most 72 bytes, without a zero byte"};

@@ -50,10 +50,10 @@ class RootPassword(MemberCase):
         Path(self.path("password")).write_bytes(content)
         return f"--root-password-file={self.path('password')}"
 
-    def run_ctl(self, member, *words):
+    def run_ctl(self, member, *words, stdin=None):
         return subprocess.run([self.ctl_program, f"--endpoints={member.url}", "--dial-timeout=30s",
                                "--command-timeout=30s", *words],
-                              capture_output=True, text=True, check=False)
+                              stdin=stdin, capture_output=True, text=True, check=False)
 
     def ctl(self, member, *words):
         done = self.run_ctl(member, *words)
@@ -188,14 +188,27 @@ class RootPassword(MemberCase):
                 member.ask("auth/authenticate", {"name": "root", "password": ""})
 
     def test_the_file_may_come_from_any_editor(self):
+        # Windows' `echo secret > file` leaves a blank before the line end.
         for number, content in enumerate((PASSWORD.encode(), f"{PASSWORD}\r\n".encode("utf-8-sig"),
-                                          f"{PASSWORD}\r\n\r\n".encode("utf-16"))):
+                                          f"{PASSWORD}\r\n\r\n".encode("utf-16"),
+                                          f"\t{PASSWORD} \r\n".encode())):
             with self.subTest(content=content):
-                self.assert_closed(self.single(self.flag(content), name=f"m{number}"))
+                member = self.single(self.flag(content), name=f"m{number}")
+                self.assert_closed(member)
+                with open(self.path("password"), "rb") as file:
+                    done = self.run_ctl(member, "--user=root", "user", "list", stdin=file)
+                self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_the_variable_of_other_images_gets_a_warning(self):
+        member, = form([self.member("a")])
+        member.environment = {"ETCD_ROOT_PASSWORD": "hidden"}
+        start_all([member])
+        member.await_line("this variable does not enable authentication")
+        self.assertNotIn("hidden", member.log())
 
     def test_a_useless_setting_is_refused_before_a_directory_is_made(self):
         member, = form([self.member("a")])
-        for content, words in ((b"", "has no password"), (b"\nsecond", "has no password"),
+        for content, words in ((b"", "has no password"), (b" \nsecond", "has no password"),
                                (b"x" * 73, "at most 72 bytes"), (b"a\0b", "zero byte")):
             with self.subTest(content=content):
                 self.assertIn(words, self.refusal(member, self.flag(content)))

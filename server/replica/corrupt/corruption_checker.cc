@@ -15,6 +15,7 @@ void CorruptionChecker::tick() {
     if (round_->deadline_tick <= now) finish();
     return;
   }
+  if (is_hashing_) return;
   if (core_.config.corrupt_check_ticks != 0 && now >= next_whole_tick_) {
     next_whole_tick_ = now + core_.config.corrupt_check_ticks;
     return check_whole_history(HashKind::etcd);
@@ -33,10 +34,12 @@ void CorruptionChecker::tick() {
 
 void CorruptionChecker::check_whole_history(HashKind kind) {
   if (core_.state.members().size() < 2) return;
+  is_hashing_ = true;
   hasher_.find(kind, Revision{}, [this, kind](const Result<KvHash>& own) {
+    is_hashing_ = false;
     if (!own && own.error().code == Code::unimplemented) hashes_.want();
     const bool leads = core_.consensus.node().role() == raft::Role::leader;
-    if (!own || !leads || round_) return;
+    if (!own || !leads) return;
     begin(kind, *own, core_.ticks.now() + core_.config.hash_timeout_ticks());
   });
 }
@@ -69,12 +72,19 @@ void CorruptionChecker::finish() {
   // make a member that has restarted read its whole history each time.
   if (round.kind == HashKind::etcd) compared_ = round.own.at;
   const auto holders = round.tally.holders(round.own);
+  std::size_t compared = 0;
+  for (const auto& [value, members] : holders) compared += members.size();
   if (round.kind == HashKind::sum) {
     // A sum costs little, so a member that was still compacting is asked again.
-    const bool is_complete = holders.begin()->second.size() == core_.state.members().size();
-    if (is_complete || holders.size() > 1) summed_ = round.own.compacted;
-    if (holders.size() > 1) check_whole_history(HashKind::etcd);
+    differing_sums_ = holders.size() > 1 ? compared : 0;
+    if (differing_sums_ > 0) return check_whole_history(HashKind::etcd);
+    if (compared == core_.state.members().size()) summed_ = round.own.compacted;
     return;
+  }
+  // If a member with a sum has sent no hash, the check begins again with the sums.
+  if (differing_sums_ > 0 && (holders.size() > 1 || compared >= differing_sums_)) {
+    summed_ = round.own.compacted;
+    differing_sums_ = 0;
   }
   if (holders.size() == 1) return;
   const auto majority = round.tally.majority(round.own, core_.state.members().size());

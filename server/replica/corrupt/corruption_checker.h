@@ -3,8 +3,8 @@
 //
 // As in etcd, the check uses the hashes that each member computes before it compacts. A large
 // backend has no such hash, so the members compare their sums after the compaction. If those
-// differ, or with
-// --corrupt-check-time, the check compares the whole history, which every member must then read.
+// differ, or with --corrupt-check-time, the check compares the whole history, which every member
+// must then read.
 #pragma once
 
 #include <cstdint>
@@ -51,7 +51,9 @@ class CorruptionChecker {
   std::uint64_t next_tick_ = 0;
   std::uint64_t next_whole_tick_ = 0;
   Revision compared_;    // the revision of the last finished round
-  Revision summed_{-1};  // the compaction after which the sums were last compared
+  Revision summed_{-1};  // the last compaction after which the check has come to a verdict
+  std::size_t differing_sums_ = 0;  // how many members must send a hash to explain the last sums
+  bool is_hashing_ = false;         // the leader's own hash is not ready
 };
 
 }  // namespace quorate::replica

@@ -141,7 +141,8 @@ void HistoryCheck::probe(MemberId id, Voter& voter) {
   peers_.probe(id, [this, id, attempt = voter.attempt](const auto& position) {
     Voter* const asked = find(id, attempt);
     if (asked == nullptr) return;
-    !position&& has_moved(id) ? enter(*asked, Step::incomparable) : probed(*asked, position);
+    if (!position && has_moved(id)) return enter(*asked, Step::incomparable);
+    probed(*asked, position);
   });
 }
 

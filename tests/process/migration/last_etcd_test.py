@@ -56,11 +56,11 @@ class LastEtcd(ClusterCase):
         refused = (f"--peer-client-cert-file={cert}", f"--peer-client-key-file={key}")
         stop(a)
         a.use(self.program)
-        a.spawn(*refused)
-        a.await_line("starting initial corruption check")  # which needs to dial
+        a.spawn(*refused, f"--listen-peer-urls=https://127.0.0.1:{free_port()}")
+        a.await_line("serving peer traffic")  # but no member reaches it
         self.assertIn("In the way: a runs, but gives no status",
                       self.ctl(endpoints(b), "--command-timeout=3s", "migrate", "check", status=1))
-        self.move(a, *refused, "--experimental-initial-corrupt-check=false")
+        self.move(a, *refused)
         write_again([a])  # the connections of etcd hide the fault
         said = self.check(b, status=1)
         self.assertIn("In the way: a cannot connect to the peer URL of b", said)

@@ -32,6 +32,7 @@ subdir('tcp_gateway')
 
 quorate = executable(
   'quorate',
+  'bootstrap/presence.cc',
   'bootstrap/start.cc',
   'bootstrap/takeover_check.cc',
   'main.cc',

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <stdexcept>
 #include <string_view>
 #include <thread>
@@ -19,7 +18,6 @@
 #include "server/bootstrap/founding/founder.h"
 #include "server/bootstrap/founding/promise_file.h"
 #include "server/bootstrap/repair/repair.h"
-#include "server/bootstrap/survey/routes.h"
 #include "server/bootstrap/survey/wait_log.h"
 #include "server/config/flags/join_settings.h"
 #include "server/config/initial_cluster.h"
@@ -137,74 +135,7 @@ class Pauses {
 
 }  // namespace
 
-// Serves the machine's report and its probes on a thread of its own, while the main thread asks the
-// others. It borrows the member's ports for that; call leave() to give them back.
-class Start::Presence {
- public:
-  Presence(Start& start, Report report) : start_{start}, report_{std::move(report)} {
-    start.listeners_.reset();
-    std::promise<net::Loop*> listening;
-    auto loop = listening.get_future();
-    thread_ =
-        std::jthread{[this, listening = std::move(listening)]() mutable { serve(listening); }};
-    loop_ = loop.get();
-  }
-  ~Presence() { stop(); }
-
-  // Every response from now on has this report.
-  void publish(std::variant<Waiting, Running> state) {
-    std::promise<void> published;
-    loop_->post([&] {
-      report_.state = std::move(state);
-      published.set_value();
-    });
-    published.get_future().wait();
-  }
-
-  void leave() {
-    stop();
-    start_.listeners_.emplace(start_.runtime_);
-  }
-
- private:
-  void serve(std::promise<net::Loop*>& listening) {
-    std::optional<Runtime> runtime;
-    NoMemberYet others;
-    Routes for_clients{Side::clients, [this] { return report_; }, others};
-    Routes for_peers{Side::peers, [this] { return report_; }, others};
-    std::optional<Listeners> listeners;
-    try {
-      listeners.emplace(
-          runtime.emplace(start_.config_, start_.runtime_.clock, start_.runtime_.log));
-    } catch (const std::exception&) {
-      return listening.set_exception(std::current_exception());
-    }
-    listeners->flush_at_turn_end();
-    listeners->clients.open(for_clients);
-    listeners->peers.open(for_peers);
-    listeners->monitors.open(others);
-    listening.set_value(&runtime->loop);
-    runtime->loop.run();
-    listeners->close();
-    runtime->loop.discard();
-    has_posted_.get_future().wait();
-  }
-
-  void stop() {
-    if (!thread_.joinable()) return;
-    loop_->post([this] { loop_->stop(); });
-    has_posted_.set_value();
-    thread_.join();
-  }
-
-  Start& start_;
-  Report report_;
-  std::promise<void> has_posted_;  // the loop must outlive the last call of post()
-  net::Loop* loop_ = nullptr;
-  std::jthread thread_;
-};
-
-Start::Start(Runtime& runtime, std::optional<Listeners>& listeners)
+Start::Start(Runtime& runtime, const Listeners& listeners)
     : runtime_{runtime},
       config_{runtime.config},
       listeners_{listeners},
@@ -221,6 +152,16 @@ datadir::DataDir Start::open() {
   settings.admit = [this](const datadir::Stored& stored) { return admit(stored); };
   is_locked_ = true;
   return datadir::open_data_dir(settings, runtime_.loop, runtime_.clock, runtime_.log);
+}
+
+void Start::publish(std::variant<Waiting, Running> state) {
+  Report report{self_.report.process, std::move(state)};
+  if (presence_) return presence_->publish(std::move(report));
+  presence_.emplace(runtime_, listeners_, std::move(report));
+}
+
+void Start::give_up_ports() {
+  if (presence_) presence_->leave();
 }
 
 void Start::store_cluster_name(const std::string& name) {
@@ -246,12 +187,10 @@ Beginning Start::begin() {
   const bool is_repair = repair::has_note(place_);
   if (self_.expected > 0 && !is_repair) return found_or_join();
   if (config_.join.is_given() || is_repair) {
-    Presence presence{*this, {self_.report.process, waiting_self(self_, place_)}};
+    publish(waiting_self(self_, place_));
     // Whatever the flags say, a member that has set its files aside belongs to its former cluster.
-    Beginning joined = is_repair ? repair::rejoin({config_, place_, options_.as_peer, log})
-                                 : join::join_cluster(config_, options_, {}, log).value();
-    presence.leave();
-    return joined;
+    return is_repair ? repair::rejoin({config_, place_, options_.as_peer, log})
+                     : join::join_cluster(config_, options_, {}, log).value();
   }
   const bool founds = config::uses_discovery_service(config_) ||
                       config_.cluster.state != config::ClusterState::existing;
@@ -289,13 +228,13 @@ Beginning Start::found_or_join() {
   SurveyOptions options = options_;
   options.needs_peer_tls = std::ranges::all_of(self_.report.peer_urls, &Url::is_tls);
   Founder founder{std::move(waiting), Rng{random_seed()}};
-  Presence presence{*this, {self_.report.process, founder.report()}};
+  publish(founder.report());
   Pauses pauses{runtime_.log, "cannot found or join a cluster"};
   std::optional<Beginning> outcome;
   while (!outcome) {
     const Actions actions = founder.step(survey_now(options, founder.also_ask()));
     if (PosixDisk disk; actions.must_save) save_promise(disk, place_.member, founder.report());
-    presence.publish(founder.report());
+    publish(founder.report());
     if (actions.verdict == Verdict::wait) {
       pauses.pause(actions.reason, actions.is_mistake);
     } else if (actions.verdict == Verdict::join) {
@@ -308,7 +247,6 @@ Beginning Start::found_or_join() {
                                                  founder.report().promise->founders))}});
     }
   }
-  presence.leave();
   return *std::move(outcome);
 }
 
@@ -411,7 +349,7 @@ datadir::Admission Start::admit(const datadir::Stored& stored) {
 Decision Start::await_decision() {
   if (!must_ask_first(self_)) return decide(self_, {});
   Running& me = self_.report;
-  Presence presence{*this, {me.process, me}};
+  publish(me);
   Pauses pauses{runtime_.log, "this member cannot start"};
   // The addresses of a cluster of one or of a forced member may be all that keeps it from starting.
   const bool has_time = me.is_forced || me.members.size() == 1;
@@ -420,19 +358,16 @@ Decision Start::await_decision() {
     const Survey survey =
         survey_now(options_, whom_to_ask(self_), has_time ? kFullSurvey : kQuickSurvey);
     Decision decision = decide(self_, survey);
-    // A rival is silent for a moment too, while Presence::leave() binds its ports anew.
+    // One lost response must not make a second cluster.
     if (decision.verdict == Verdict::start && !survey.has_heard_all && !trusts_silence) {
       trusts_silence = true;
       decision = {.verdict = Verdict::wait,
                   .reason = "no response from " + described(survey.silent) + "; asking once more"};
     }
-    if (decision.verdict != Verdict::wait && decision.verdict != Verdict::yield) {
-      presence.leave();
-      return decision;
-    }
+    if (decision.verdict != Verdict::wait && decision.verdict != Verdict::yield) return decision;
     me.phase =
         decision.verdict == Verdict::yield ? Running::Phase::yielding : Running::Phase::claiming;
-    presence.publish(me);
+    publish(me);
     pauses.pause(decision.reason, decision.is_mistake);
   }
 }

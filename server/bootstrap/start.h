@@ -2,9 +2,11 @@
 #pragma once
 
 #include <optional>
+#include <variant>
 
 #include "server/bootstrap/decision/decision.h"
 #include "server/bootstrap/join/join.h"
+#include "server/bootstrap/presence.h"
 #include "server/datadir/open/data_dir.h"
 #include "server/runtime/listening.h"
 #include "server/runtime/runtime.h"
@@ -18,19 +20,19 @@ struct Removed {};
 // They throw Removed, or std::runtime_error with a sentence. Thread: main.
 class Start {
  public:
-  // While the machine waits, it listens on the member's ports itself. So it empties `listeners` and
-  // fills it again. The arguments must outlive this object.
-  Start(Runtime& runtime, std::optional<Listeners>& listeners);
+  // A machine that has to ask others responds at the sockets of `listeners` until give_up_ports().
+  // The arguments must outlive this object.
+  Start(Runtime& runtime, const Listeners& listeners);
 
   // Founds or joins a cluster if there is no data, and opens the data directory.
   [[nodiscard]] datadir::DataDir open();
+  // Call this before the member opens its ports.
+  void give_up_ports();
   // This member as its flags and its data describe it. Requires: open() has returned.
   [[nodiscard]] const Self& self() const { return self_; }
   [[nodiscard]] const SurveyOptions& survey_options() const { return options_; }
 
  private:
-  class Presence;
-
   [[nodiscard]] datadir::FirstCluster first_cluster();
   [[nodiscard]] join::Beginning begin();
   [[nodiscard]] join::Beginning found_or_join();
@@ -41,14 +43,16 @@ class Start {
                                        std::optional<Running> heard_before = {}) const;
   [[nodiscard]] datadir::Admission admit(const datadir::Stored& stored);
   [[nodiscard]] Decision await_decision();
+  void publish(std::variant<Waiting, Running> state);
   void store_cluster_name(const std::string& name);
 
   Runtime& runtime_;
   const config::Config& config_;
-  std::optional<Listeners>& listeners_;
+  const Listeners& listeners_;
   const datadir::Layout place_;
   const SurveyOptions options_;
   Self self_;
+  std::optional<Presence> presence_;
   bool is_locked_ = false;  // the data directory is being opened
 };
 

@@ -93,13 +93,22 @@ net::TlsServerSettings tls_settings(const config::TlsConfig& tls, const config::
   return out;
 }
 
-Listeners::Listeners(Runtime& runtime)
-    : limits{connection_limits(runtime.config.limits)},
+Listeners::Listeners(Runtime& runtime, net::Limits shared_limits)
+    : limits{shared_limits},
       admission{limits.connections_max, runtime.timers, runtime.log},
       clients{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::clients},
       peers{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::members},
       monitors(runtime.loop, runtime.timers, limits, admission, runtime.log,
-               net::Audience::monitors) {
+               net::Audience::monitors) {}
+
+Listeners::Listeners(Runtime& runtime, const Listeners& bound) : Listeners{runtime, bound.limits} {
+  clients.share(bound.clients);
+  peers.share(bound.peers);
+  monitors.share(bound.monitors);
+}
+
+Listeners::Listeners(Runtime& runtime)
+    : Listeners{runtime, connection_limits(runtime.config.limits)} {
   const config::Config& config = runtime.config;
   const auto& urls = config.listen;
   peer_tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer", peer_certificate);
@@ -123,8 +132,8 @@ void Listeners::flush_at_turn_end() {
   for (net::Port* const port : {&clients, &peers, &monitors}) port->flush_at_turn_end();
 }
 
-void Listeners::drain() {
-  for (net::Port* const port : {&clients, &peers, &monitors}) port->drain();
+void Listeners::drain(std::chrono::milliseconds grace) {
+  for (net::Port* const port : {&clients, &peers, &monitors}) port->drain(grace);
 }
 
 void Listeners::close() {

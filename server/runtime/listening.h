@@ -1,6 +1,7 @@
 // Where the server listens, and with which certificates.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -20,10 +21,12 @@ struct Runtime;
 struct Listeners {
   // Binds all URLs. Throws std::runtime_error with a sentence if one cannot be bound.
   explicit Listeners(Runtime& runtime);
+  // Shares the sockets of `bound`: see net::Port::share().
+  Listeners(Runtime& runtime, const Listeners& bound);
 
   // These do to all three ports what net::Port describes.
   void flush_at_turn_end();
-  void drain();
+  void drain(std::chrono::milliseconds grace = {});
   void close();
   [[nodiscard]] std::size_t connections() const;
 
@@ -38,6 +41,9 @@ struct Listeners {
   // Shared with the ports. Null without TLS.
   std::shared_ptr<boost::asio::ssl::context> client_tls;
   std::shared_ptr<boost::asio::ssl::context> peer_tls;
+
+ private:
+  Listeners(Runtime& runtime, net::Limits shared_limits);
 };
 
 }  // namespace quorate

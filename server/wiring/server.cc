@@ -73,10 +73,9 @@ struct Server::Parts {
   v3::MethodTable methods{runtime.metrics.grpc};  // outlives the calls that the replica holds
   // Before the storage: a bad file or a port in use must leave no data directory.
   std::string root_password = read_root_password(runtime.config.auth);
-  std::optional<Listeners> ports{std::in_place, runtime};
-  bootstrap::Start beginning{runtime, ports};
+  Listeners listeners{runtime};
+  bootstrap::Start beginning{runtime, listeners};
   Storage storage{runtime, beginning};
-  Listeners& listeners = ports.value();
   DamageMonitor damage{runtime, storage};
   Cluster cluster{runtime, storage, beginning};
   CredentialMonitor credentials{runtime, listeners};
@@ -148,6 +147,7 @@ void Server::Parts::start() {
   signal_watch.emplace(loop.event_loop(), signals, [this, notices](int signal) {
     std::ranges::count(notices, signal) > 0 ? take_notice(signal) : stop(signal);
   });
+  beginning.give_up_ports();
   frontend.open();  // probes get a response before there is a quorum
 }
 

@@ -1,5 +1,7 @@
 #include "server/net/connections/port.h"
 
+#include <cerrno>
+#include <fcntl.h>
 #include <list>
 #include <optional>
 #include <system_error>
@@ -203,6 +205,17 @@ std::uint16_t Port::bind(const Address& address, Accepts accepts) {
   error_code ignored;
   listener.acceptor.non_blocking(true, ignored);
   return port;
+}
+
+void Port::share(const Port& other) {
+  for (Listener& bound : other.state_->listeners) {
+    const int copy = ::fcntl(bound.acceptor.native_handle(), F_DUPFD_CLOEXEC, 0);
+    if (copy < 0) throw std::system_error{errno, std::generic_category(), "listen"};
+    Listener& listener =
+        state_->listeners.emplace_back(state_->context.loop.context(), bound.accepts);
+    listener.acceptor.assign(bound.acceptor.local_endpoint().protocol(), copy);
+    listener.acceptor.non_blocking(true);
+  }
 }
 
 void Port::open(Application& application, std::size_t threads_max) {

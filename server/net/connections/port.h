@@ -22,6 +22,9 @@ class Port {
 
   // Binds, so that a port in use shows at once: see listen_on(). Nothing is accepted before open().
   std::uint16_t bind(const Address& address, Accepts accepts);
+  // Listens on the sockets of `other` too, which stay bound when this port closes. Only one of the
+  // two ports may be open at a time. Throws std::runtime_error if the process has no descriptor.
+  void share(const Port& other);
   // Starts to accept connections for `application`, which must outlive the port. The connections
   // run on the application's thread and on up to `threads_max` further threads.
   void open(Application& application, std::size_t threads_max = 0);

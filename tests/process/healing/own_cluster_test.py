@@ -5,9 +5,11 @@
 """
 
 import os
+import re
 import shutil
 import signal
 import subprocess
+import urllib.request
 
 from cluster_member import change_members, check_everywhere
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
@@ -155,6 +157,21 @@ class ForcedMembers(Case):
         self.assertEqual(survivors[0].await_ready().get("colour"), "green")
         loser.spawn()
         await_end(loser, "has been permanently removed")
+
+    def test_a_forced_member_is_never_silent_between_its_decision_and_its_start(self):
+        a, *_ = pods = self.running_pods("abc")
+        a.put_megabytes(20)
+        for pod in pods:
+            pod.kill()
+
+        def phase():
+            with urllib.request.urlopen(f"{a.peer_url}/founding", timeout=WAIT_SECONDS) as response:
+                return re.search(r'"phase":"(\w+)"', response.read().decode())[1]
+
+        a.spawn(FORCE)
+        wait_for("the member listens", lambda: a.responds("/livez"))
+        while phase() != "serving":  # a refused or lost connection raises an error
+            a.check_alive()
 
     def test_one_lost_response_does_not_let_a_second_forced_member_start(self):
         a, b, _ = pods = self.running_pods("abc")

@@ -204,6 +204,12 @@ void Backend::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::
   state_->mapped.read(state_->residency, numbers, rows, bytes_max);
 }
 
+mvcc::ReadResident Backend::resident_reader() {
+  return [&mapped = state_->mapped, residency = Residency{}](
+             std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
+             std::size_t bytes_max) mutable { mapped.read(residency, numbers, rows, bytes_max); };
+}
+
 void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
   state_->read<std::vector<mvcc::RowPtr>>(
       [part](Reader& reader) { return reader.rows->scan(part); }, std::move(done));

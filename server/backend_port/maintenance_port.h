@@ -1,4 +1,4 @@
-// Maintenance operations on the backend: snapshots and defragmentation. An edge implements them.
+// Operations on the backend that the services ask for without the replica. An edge implements them.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 
 #include "common/callback.h"
 #include "common/result.h"
+#include "server/mvcc/short_read.h"
 
 namespace quorate::replica {
 
@@ -32,6 +33,10 @@ class MaintenancePort {
   // Returns the free pages to the file system, in slices between other work. Calls back on the main
   // thread once the pages that are free now are returned, and the replica knows the new size.
   virtual void defragment(Callback<void(Status)> done) = 0;
+  // Like BackendPort::read_resident(), for use by one other thread while this backend exists.
+  [[nodiscard]] virtual mvcc::ReadResident resident_reader() {
+    return [](auto /*numbers*/, auto /*rows*/, auto /*bytes_max*/) {};
+  }
 };
 
 }  // namespace quorate::replica

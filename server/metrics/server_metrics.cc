@@ -29,6 +29,8 @@ Server::Server(Registry& r)
                  "Whether or not this member is a learner. 1 if is, 0 otherwise."},
       is_damaged{r, "quorate_server_is_damaged",
                  "Whether this member has found damage in its files. 1 if it has, 0 otherwise."},
+      direct_reads{r, "quorate_server_direct_reads_total",
+                   "The number of ranges that a connection thread has served itself."},
       leader_changes_seen{r, "etcd_server_leader_changes_seen_total",
                           "The number of leader changes seen."},
       heartbeat_send_failures{r, "etcd_server_heartbeat_send_failures_total",

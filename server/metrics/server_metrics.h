@@ -21,6 +21,7 @@ struct Server {
   Gauge is_leader;
   Gauge is_learner;
   Gauge is_damaged;                 // quorate_server_is_damaged: 0 or 1
+  Counter direct_reads;             // quorate_server_direct_reads_total
   Counter leader_changes_seen;      // .._total
   Counter heartbeat_send_failures;  // .._total
   Gauge proposals_committed;        // .._total: the log's commit index, hence a gauge

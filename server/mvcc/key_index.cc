@@ -104,7 +104,6 @@ RowNumber KeyIndex::last_row() const {
 }
 
 std::optional<KeyState> KeyIndex::find(std::string_view key) const {
-  state_->thread_checker.check();
   const Path path = state_->tree.seek(key);
   if (!path.is_exact() || !path.entry().is_live()) return std::nullopt;
   return newest_state(path.entry());

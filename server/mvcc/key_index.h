@@ -46,7 +46,8 @@ struct Found {
   RowKind kind = RowKind::put;  // only find_row() finds tombstones
 };
 
-// Thread: main.
+// Thread: main. While the index does not change, any thread may call find(), find_at(), count(),
+// visit() and visit_back().
 class KeyIndex {
  public:
   // How big nodes may grow before they are split. The default is right for production; tests make

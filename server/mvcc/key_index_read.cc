@@ -102,7 +102,6 @@ Path seek_behind(const keytree::Tree& tree, const KeyRange& range) {
 }  // namespace
 
 std::optional<Found> KeyIndex::find_at(std::string_view key, Revision at) const {
-  state_->thread_checker.check();
   const Path path = state_->tree.seek(key);
   if (!path.is_exact()) return std::nullopt;
   auto found = seen_at(path.entry(), state_->is_newest(at) ? state_->last_main : at);
@@ -126,7 +125,6 @@ std::optional<Found> KeyIndex::find_row(std::string_view key, RowNumber row) con
 }
 
 void KeyIndex::visit(const KeyRange& range, Revision at, Visitor visitor) const {
-  state_->thread_checker.check();
   if (state_->is_newest(at)) at = state_->last_main;
   Path path = state_->tree.seek(range.begin_key());
   if (path.levels() == 0) return;
@@ -147,7 +145,6 @@ void KeyIndex::visit(const KeyRange& range, Revision at, Visitor visitor) const 
 }
 
 void KeyIndex::visit_back(const KeyRange& range, Revision at, Visitor visitor) const {
-  state_->thread_checker.check();
   if (state_->is_newest(at)) at = state_->last_main;
   Path path = seek_behind(state_->tree, range);
   if (path.levels() == 0) return;
@@ -185,7 +182,6 @@ void KeyIndex::visit_changes(const KeyRange& range, ChangesVisitor visitor) cons
 }
 
 std::int64_t KeyIndex::count(const KeyRange& range) const {
-  state_->thread_checker.check();
   const keytree::Tree& tree = state_->tree;
   const std::uint64_t before = tree.live_before(range.begin_key());
   switch (range.shape()) {

@@ -20,6 +20,7 @@ mvcc_lib = static_library(
   'row.cc',
   'row_cache.cc',
   'row_set.cc',
+  'short_read.cc',
   'stored_form.cc',
   'store.cc',
   'times/revision_times.cc',

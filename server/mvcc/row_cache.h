@@ -24,7 +24,10 @@ class RowCache {
   void flushed(RowNumber number);
   // Call with each row that was read from the backend.
   void was_read(const RowPtr& row) {
-    if (row->footprint() >= kSharedFromBytes) share(row);
+    if (is_shared(*row)) share(row);
+  }
+  [[nodiscard]] static bool is_shared(const Row& row) {
+    return row.footprint() >= kSharedFromBytes;
   }
 
   // The number of the oldest of the consecutive newest rows; 0 if there are none.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <mutex>
 #include <string>
 
 #include "common/ensure.h"
@@ -27,7 +28,7 @@ Error lease_not_found_error() {
 class Store::Writer {
  public:
   Writer(Store& store, std::vector<const Row*>& rows)
-      : store_{store}, rows_{rows}, main_{store.revision_.next()} {}
+      : changing_{store.change_lock_}, store_{store}, rows_{rows}, main_{store.revision_.next()} {}
 
   // The revision a read inside the transaction sees, and that responses carry.
   [[nodiscard]] Revision revision() const { return sub_ == 0 ? store_.revision_ : main_; }
@@ -146,6 +147,7 @@ class Store::Writer {
     store_.cache_.add_newest(std::move(row));
   }
 
+  std::lock_guard<ChangeLock> changing_;
   Store& store_;
   std::vector<const Row*>& rows_;
   Revision main_;
@@ -156,6 +158,8 @@ Store::Store(std::size_t cache_bytes_max, LeaseLookup& leases)
     : cache_{cache_bytes_max}, leases_{leases} {}
 
 void Store::clear() {
+  const std::lock_guard changing{change_lock_};
+  is_restoring_ = true;
   index_ = KeyIndex{};
   cache_.clear();
   revision_ = Revision{1};
@@ -164,18 +168,22 @@ void Store::clear() {
 }
 
 void Store::restore(const Row& row) {
+  const std::lock_guard changing{change_lock_};
   index_.restore(row);
   last_row_ = std::max(last_row_, row.number());
   revision_ = std::max(revision_, row.mod_revision());
 }
 
 void Store::restore(KeyIndex index) {
+  const std::lock_guard changing{change_lock_};
   index_ = std::move(index);
   last_row_ = index_.last_row();
   revision_ = std::max(revision_, index_.last_revision());
 }
 
 void Store::restored(Revision newest, Revision compacted) {
+  const std::lock_guard changing{change_lock_};
+  is_restoring_ = false;
   revision_ = std::max(revision_, newest);
   compacted_ = compacted;
 }
@@ -249,8 +257,26 @@ Result<TxnOutcome> Store::txn(const TxnOp& op, std::vector<const Row*>& rows) {
 Status Store::compact(Revision at) {
   if (at <= compacted_) return compacted_error();
   if (at > revision_) return future_revision_error();
+  const std::lock_guard changing{change_lock_};
   compacted_ = at;
   return {};
+}
+
+std::optional<std::string> Store::compact_slice(std::string_view from, Revision at,
+                                                std::size_t work_max, RowSet& dropped) {
+  const std::lock_guard changing{change_lock_};
+  return index_.compact_slice(from, at, work_max, dropped);
+}
+
+void Store::flushed(RowNumber number) {
+  const std::lock_guard changing{change_lock_};
+  cache_.flushed(number);
+}
+
+void Store::was_read(const RowPtr& row) {
+  if (!RowCache::is_shared(*row)) return;
+  const std::lock_guard changing{change_lock_};
+  cache_.was_read(row);
 }
 
 std::vector<RowNumber> Store::needed_rows(const PutOp& op) const {

@@ -4,11 +4,14 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/result.h"
+#include "common/sys/change_lock.h"
 #include "server/mvcc/held_rows.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_lookup.h"
@@ -27,7 +30,7 @@ namespace quorate::mvcc {
 
 class Evaluator;
 
-// Thread: main.
+// Thread: main. Other threads may read the revisions, the index and the cache under change_lock().
 class Store {
  public:
   // `cache_bytes_max`: see RowCache. `leases` must outlive the store.
@@ -52,8 +55,10 @@ class Store {
   // A row without its value, built from the index. Null unless `found` is the key's newest change.
   [[nodiscard]] RowPtr row_without_value(const Found& found) const;
   [[nodiscard]] const KeyIndex& index() const { return index_; }
-  [[nodiscard]] KeyIndex& index() { return index_; }
-  [[nodiscard]] RowCache& cache() { return cache_; }
+  [[nodiscard]] const RowCache& cache() const { return cache_; }
+  [[nodiscard]] bool is_restoring() const { return is_restoring_; }
+  // Each change takes this lock. Taking it around many changes spares them that.
+  [[nodiscard]] ChangeLock& change_lock() const { return change_lock_; }
   [[nodiscard]] std::size_t unflushed_bytes() const { return cache_.unflushed_bytes(); }
 
   // ---- Writing, and transactions that only read. Rows made are appended to `rows`; on an error
@@ -65,9 +70,14 @@ class Store {
   // Deletes those of the keys that exist, in this order, in one revision: used when a lease is
   // revoked.
   void remove_keys(const std::vector<std::string>& keys, std::vector<const Row*>& rows);
-  // Makes revisions before `at` unreadable. The index keeps them until KeyIndex::compact_slice()
+  // Makes revisions before `at` unreadable. The index keeps them until compact_slice()
   // has visited it.
   [[nodiscard]] Status compact(Revision at);
+  // These do what the methods of the same names in KeyIndex and RowCache describe.
+  std::optional<std::string> compact_slice(std::string_view from, Revision at, std::size_t work_max,
+                                           RowSet& dropped);
+  void flushed(RowNumber number);
+  void was_read(const RowPtr& row);
 
   // The rows that the operation must read (values and leases that it compares or keeps), without
   // duplicates. Empty if all of them are in the cache or on loan. Otherwise the caller fetches
@@ -112,6 +122,8 @@ class Store {
   Revision revision_{1};
   Revision compacted_{-1};
   RowNumber last_row_;
+  bool is_restoring_ = false;  // from clear() until restored()
+  mutable ChangeLock change_lock_;
 };
 
 }  // namespace quorate::mvcc

@@ -123,11 +123,26 @@ struct Load {
   std::atomic<std::size_t> streams{0};       // of HTTP/2
 };
 
+class Application;
+class Loop;
+
+// Where a connection thread lets an application serve requests without the main thread.
+struct Shortcut {
+  Loop& main;
+  Loop& thread;        // not running yet; its hooks run before it sends the turn's output
+  Application& relay;  // passes a request on to the main thread
+};
+
 class Application {
  public:
   virtual ~Application() = default;
   // A request's head has arrived. `head` and its views end with the call.
   virtual ResponderPtr open(const RequestHead& head, ExchangePtr exchange) = 0;
+  // Called for each connection thread. The returned application gets all requests there; null
+  // leaves them to the relay.
+  [[nodiscard]] virtual std::unique_ptr<Application> make_shortcut(const Shortcut& /*place*/) {
+    return nullptr;
+  }
   // The sessions update these counts.
   [[nodiscard]] virtual Load& load() { return load_; }
 

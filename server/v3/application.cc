@@ -9,6 +9,7 @@
 #include "server/http/text_handler.h"
 #include "server/net/websocket/websocket.h"
 #include "server/ui/console.h"
+#include "server/v3/direct/direct_reads.h"
 #include "server/v3/gateway/gateway_call.h"
 #include "server/v3/gateway/gateway_reply.h"
 #include "server/v3/gateway/gateway_websocket.h"
@@ -64,6 +65,10 @@ net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view a
 net::ResponderPtr Application::open(const net::RequestHead& head, net::ExchangePtr exchange) {
   if (must_wait(head)) return early_.hold(head, std::move(exchange));
   return open_now(head, std::move(exchange));
+}
+
+std::unique_ptr<net::Application> Application::make_shortcut(const net::Shortcut& place) {
+  return std::make_unique<DirectReads>(context_, place);
 }
 
 bool Application::must_wait(const net::RequestHead& head) const {

@@ -1,6 +1,7 @@
 // Routes each request on the client port to gRPC, the JSON gateway, or a plain HTTP handler.
 #pragma once
 
+#include <memory>
 #include <utility>
 
 #include "server/http/policy.h"
@@ -22,6 +23,8 @@ class Application final : public net::Application {
   }
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
+  [[nodiscard]] std::unique_ptr<net::Application> make_shortcut(
+      const net::Shortcut& place) override;
   [[nodiscard]] const HandlerSources& handlers() const { return handlers_; }
   // Opens the waiting requests. Call when the member is ready, or stops before it became ready.
   void release_early_requests() { early_.release(); }

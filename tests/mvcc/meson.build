@@ -16,6 +16,7 @@ test(
     'revision_times_test.cc',
     'row_cache_test.cc',
     'row_set_test.cc',
+    'short_read_test.cc',
     'stored_form_test.cc',
     'store_test.cc',
     cpp_args : cold_args,  # the models are too slow without optimisation

@@ -349,7 +349,7 @@ TEST_CASE("operations name the rows that decide them and are not in memory") {
   CHECK(store.needed_rows(txn).empty());
   const RowPtr held_a = *store.cache().find(RowNumber{1});
   const RowPtr held_b = *store.cache().find(RowNumber{2});
-  store.cache().flushed(RowNumber{2});
+  store.flushed(RowNumber{2});
   CHECK(store.needed_rows(txn) == std::vector<RowNumber>{RowNumber{1}, RowNumber{2}});
   CHECK(store.needed_rows(put_op("a", "3")).empty());
   const HeldRows held{{RowNumber{1}, held_a}, {RowNumber{2}, held_b}};

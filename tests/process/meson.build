@@ -97,6 +97,7 @@ process_tests = {
   'cluster/cluster_faults' : {'timeout' : 300},
   'cluster/cluster_v2' : {'args' : with_ctl},
   'cluster/corrupt' : {},
+  'cluster/direct_reads' : {'timeout' : 180},
   'cluster/discovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/forced' : {'timeout' : 300},
   'cluster/history' : {'args' : with_ctl, 'timeout' : 180},

@@ -142,6 +142,16 @@ class Server:
             return connection.getresponse().status == 200
         return False
 
+    def metric(self, name, *labels):
+        """The sum of the series that have all these labels; None if there is none."""
+        with contextlib.closing(self.new_connection()) as connection:
+            connection.request("GET", "/metrics")
+            cells = [line.rsplit(" ", 1)
+                     for line in connection.getresponse().read().decode().splitlines()]
+        values = [float(value) for cell, value in cells
+                  if cell.partition("{")[0] == name and all(each in cell for each in labels)]
+        return sum(values) if values else None
+
     def another_connection(self):
         """Returns a copy with its own connection, for use by another thread."""
         other = copy.copy(self)

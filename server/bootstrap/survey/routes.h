@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 
 #include "server/bootstrap/survey/wire.h"
 #include "server/net/http.h"
@@ -19,6 +20,9 @@ class Routes final : public net::Application {
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
   [[nodiscard]] net::Load& load() override { return others_.load(); }
+  [[nodiscard]] std::unique_ptr<Application> make_shortcut(const net::Shortcut& place) override {
+    return others_.make_shortcut(place);
+  }
 
  private:
   Side side_;

@@ -94,7 +94,7 @@ Status EntryApplier::apply_change(const raft::Entry& entry) {
 void EntryApplier::write() {
   std::vector<replica::BackendBatch> batches;
   batches.push_back(machine_.take_batch());
-  machine_.store().cache().flushed(backend_.write(batches).last_row);
+  machine_.store().flushed(backend_.write(batches).last_row);
   if (backend_.wants_checkpoint()) (void)backend_.checkpoint();
 }
 

@@ -24,14 +24,16 @@ struct ConnectionThread::State {
         ended{std::move(e)},
         back{*port_context.application, port_context.timers, to_connections},
         front{port_context.application->load(), to_application},
-        connections{PortContext{loop, timers, port_context.limits, &front, port_context.log,
-                                port_context.side},
-                    [this] {
-                      port_context.loop.post([this] {
-                        --size;
-                        ended();
-                      });
-                    }} {
+        shortcut{port_context.application->make_shortcut({port_context.loop, loop, front})},
+        connections{
+            PortContext{loop, timers, port_context.limits, shortcut ? shortcut.get() : &front,
+                        port_context.log, port_context.side},
+            [this] {
+              port_context.loop.post([this] {
+                --size;
+                ended();
+              });
+            }} {
     if (port_context.is_starting) connections.delay_prefaces();
     loop.at_turn_end([this] {
       connections.flush();
@@ -54,6 +56,7 @@ struct ConnectionThread::State {
   Channel to_application{port_context.loop, [this](MessageBatch& batch) { back.take(batch); },
                          kAheadBytesMax};
   RelayFront front;
+  std::unique_ptr<Application> shortcut;
   Connections connections;
 
   std::thread thread;

@@ -1,5 +1,6 @@
 #include "server/replica/core/apply_loop.h"
 
+#include <mutex>
 #include <utility>
 
 #include "common/ensure.h"
@@ -35,13 +36,7 @@ void ApplyLoop::run() {
   is_running_ = true;
   const Index before = applied_;
   const Clock::Steady begun = to_apply_.empty() ? Clock::Steady{} : core_.clock.now();
-  while (!to_apply_.empty() && !is_stalled_ && !core_.lifecycle.is_halted()) {
-    const raft::Entry& entry = to_apply_.front();
-    ENSURE(entry.index == applied_.next());
-    if (!apply(entry)) break;
-    applied_ = entry.index;
-    to_apply_.pop_front();
-  }
+  if (!to_apply_.empty()) apply_all();
   is_running_ = false;
   if (applied_ != before) {
     ENSURE(applied_ <= core_.consensus.node().commit_index());
@@ -51,6 +46,17 @@ void ApplyLoop::run() {
     core_.consensus.step(raft::Applied{applied_});
   }
   core_.reads.index_queue().applied(applied_);
+}
+
+void ApplyLoop::apply_all() {
+  const std::lock_guard changing{core_.state.store().change_lock()};
+  while (!to_apply_.empty() && !is_stalled_ && !core_.lifecycle.is_halted()) {
+    const raft::Entry& entry = to_apply_.front();
+    ENSURE(entry.index == applied_.next());
+    if (!apply(entry)) break;
+    applied_ = entry.index;
+    to_apply_.pop_front();
+  }
 }
 
 bool ApplyLoop::apply(const raft::Entry& entry) {

@@ -58,6 +58,7 @@ class ApplyLoop {
     mvcc::HeldRows held;      // the rows that were fetched for it
   };
 
+  void apply_all();
   bool apply(const raft::Entry& entry);  // false: rows are being fetched, or the member halts
   [[nodiscard]] bool begin_command(const raft::Entry& entry);
   [[nodiscard]] bool fetch_needed_rows();

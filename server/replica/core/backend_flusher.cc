@@ -85,7 +85,7 @@ std::size_t BackendFlusher::unflushed_bytes() const {
 void BackendFlusher::advanced(const BackendWritten& written) {
   // The log is released up to here, so a larger index would lose entries.
   ENSURE(written.durable <= core_.state.batch().applied);
-  core_.state.store().cache().flushed(written.last_row);
+  core_.state.store().flushed(written.last_row);
   size_ = written.size;
   trim_log();
   // The entries in memory must survive a restart too.

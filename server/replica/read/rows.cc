@@ -72,7 +72,7 @@ std::vector<mvcc::RowPtr> Rows::find(std::span<const RowNumber> numbers, const E
     for (std::size_t i = 0; i < rows.size(); ++i) {
       // SQLite reads a wrong row again, and fetch() gives the verdict.
       if (rows[i] && !is_sound(*rows[i], expected, i)) rows[i] = {};
-      if (rows[i]) store_.cache().was_read(rows[i]);
+      if (rows[i]) store_.was_read(rows[i]);
     }
   }
   return rows;
@@ -107,7 +107,7 @@ void Rows::fetch(const std::vector<RowNumber>& numbers, Expected expected, Done 
       return done(is_certain ? report_damage(rows[i]->number()) : damaged_row(rows[i]->number()));
     }
     for (const mvcc::RowPtr& row : rows) {
-      if (!was_never_read(*row)) store_.cache().was_read(row);
+      if (!was_never_read(*row)) store_.was_read(row);
     }
     done(std::move(rows));
   };

@@ -63,7 +63,7 @@ void Compaction::wait_or_walk() {
 
 void Compaction::walk() {
   const Clock::Steady slice_begun = clock_.now();
-  auto rest = store_.index().compact_slice(from_, current_->at, kWorkPerSlice, dropped_);
+  auto rest = store_.compact_slice(from_, current_->at, kWorkPerSlice, dropped_);
   const Clock::Steady walked = clock_.now();
   counters_.index_compaction_slices.add(walked - slice_begun);
   if (rest) {

@@ -24,6 +24,7 @@ class CallAuditor final : public Auditor {
   // Requires: `method` is one of methods().
   [[nodiscard]] std::unique_ptr<CallAudit> begin(const Method& method, Call& call,
                                                  std::string_view message) override;
+  [[nodiscard]] bool has_reads() const override { return log_.has_reads(); }
   void refused(const CallContext& caller, const Refusal& refusal) override;
 
  private:

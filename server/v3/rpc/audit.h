@@ -44,6 +44,9 @@ class Auditor {
   [[nodiscard]] virtual std::unique_ptr<CallAudit> begin(const Method& method, Call& call,
                                                          std::string_view message) = 0;
 
+  // True if reads that succeed get lines too.
+  [[nodiscard]] virtual bool has_reads() const = 0;
+
   // A request that is refused before it becomes a call.
   struct Refusal {
     std::string_view operation;

@@ -5,10 +5,9 @@
 
 namespace quorate::v3 {
 
-Result<auth::Identity> caller_of(const Services& services, const Call& call) {
+Result<auth::Identity> caller_of(const Services& services, const CallContext& context) {
   const replica::Access& access = services.replica.access();
   if (!access.is_on()) return auth::Identity{};
-  const CallContext& context = call.context();
   if (!context.password_user.is_nobody()) return context.password_user;
   auth::Credentials credentials{context.token, {}, context.via};
   if (services.has_certificate_users) credentials.common_name = context.common_name;

@@ -23,7 +23,11 @@ namespace quorate::v3 {
 
 // The caller's identity. It is empty while authentication is off, or if the call has neither token
 // nor certificate. An error if the token is not valid.
-[[nodiscard]] Result<auth::Identity> caller_of(const Services& services, const Call& call);
+[[nodiscard]] Result<auth::Identity> caller_of(const Services& services,
+                                               const CallContext& context);
+[[nodiscard]] inline Result<auth::Identity> caller_of(const Services& services, const Call& call) {
+  return caller_of(services, call.context());
+}
 
 // `check` takes the authorizer and the identity.
 template <class Check>

@@ -79,9 +79,7 @@ void dispatch(const Method& method, Services& services, const CallPtr& call,
   if (method.kind == MethodKind::unary) {
     call->stats = std::make_unique<RequestStats>(services, method, message);
   }
-  if (services.inspection != nullptr && services.inspection->activity) {
-    count_activity(services, method, *call, message);
-  }
+  count_activity(services, method, call->context(), message);
   if (knows_caller(services, *call)) return method.handle(services, call, message);
   // Only a leader could tell this member of the token.
   if (is_overview(method) && !services.has_leader()) return call->fail(replica::no_leader());

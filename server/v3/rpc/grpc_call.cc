@@ -53,18 +53,6 @@ const net::HeaderLines& good_end() {
   return lines;
 }
 
-CallContext context_of(const net::RequestHead& head) {
-  CallContext context;
-  context.token = head.headers->find("token");
-  if (context.token.empty()) context.token = head.headers->find("authorization");
-  context.needs_leader = head.headers->find("hasleader") == "true";
-  context.auto_promote = head.headers->find("quorate-auto-promote") == "true";
-  context.version = client_version_of(head.headers->find("client-api-version"));
-  context.common_name = head.peer->common_name;
-  context.remote = head.peer->address;
-  return context;
-}
-
 class GrpcCall final : public Call {
  public:
   GrpcCall(const GrpcContext& grpc, const Route& route, net::ExchangePtr exchange,
@@ -73,7 +61,7 @@ class GrpcCall final : public Call {
         route_{route},
         exchange_{std::move(exchange)},
         subtype_{subtype_of(head.headers->find("content-type"))} {
-    context_ = context_of(head);
+    context_ = grpc_context_of(head);
     route_.counters.started->add();
     const bool is_unary = route_.method.kind == MethodKind::unary;
     if (!is_unary) grpc_.services.lasting.add_stream(*this, route_.method);
@@ -127,9 +115,7 @@ class GrpcCall final : public Call {
   // ---- For the responder
 
   void set_deadline(std::chrono::nanoseconds after) {
-    exchange_->timers().arm(deadline_, after, [this] {
-      end({Code::deadline_exceeded, "context deadline exceeded"});
-    });
+    exchange_->timers().arm(deadline_, after, [this] { end(deadline_exceeded()); });
   }
   // Limits the time for receiving the request. On expiry the stream is reset, so that the client
   // does not mistake the end for a response.
@@ -183,11 +169,8 @@ class GrpcCall final : public Call {
 
   void close(const Error& end) {
     if (std::exchange(is_closed_, true)) return;
-    route_.counters.handled(end.code);
+    count_end(route_, end.code, begun_at_);
     if (stats != nullptr) stats->is_success = end.code == Code::ok;
-    if (route_.counters.handling != nullptr) {
-      route_.counters.handling->observe(std::chrono::steady_clock::now() - begun_at_);
-    }
     deadline_.disarm();
     body_deadline_.disarm();
     close_down(end);
@@ -270,7 +253,7 @@ class GrpcResponder final : public net::Responder {
       exchange_->reset(net::ResetCode::protocol_error);
       call_->gone();
     } else if (*timeout < kTimeoutMin) {
-      call_->end({Code::deadline_exceeded, "context deadline exceeded"});
+      call_->end(deadline_exceeded());
     } else {
       call_->set_deadline(*timeout);
     }
@@ -356,6 +339,35 @@ class Ignore final : public net::Responder {
 };
 
 }  // namespace
+
+CallContext grpc_context_of(const net::RequestHead& head) {
+  CallContext context;
+  context.token = head.headers->find("token");
+  if (context.token.empty()) context.token = head.headers->find("authorization");
+  context.needs_leader = head.headers->find("hasleader") == "true";
+  context.auto_promote = head.headers->find("quorate-auto-promote") == "true";
+  context.version = client_version_of(head.headers->find("client-api-version"));
+  context.common_name = head.peer->common_name;
+  context.remote = head.peer->address;
+  return context;
+}
+
+void respond_unary(net::Exchange& exchange, Reply reply) {
+  exchange.begin(200, plain_head());
+  for (auto& chunk : reply.take_framed()) exchange.write(std::move(chunk));
+  exchange.finish(good_end());
+}
+
+void respond_unary(net::Exchange& exchange, const Error& error) {
+  refuse(exchange, 200, error);
+}
+
+void count_end(const Route& route, Code code, std::chrono::steady_clock::time_point begun) {
+  route.counters.handled(code);
+  if (route.counters.handling != nullptr) {
+    route.counters.handling->observe(std::chrono::steady_clock::now() - begun);
+  }
+}
 
 net::ResponderPtr open_grpc(const GrpcContext& context, const net::RequestHead& head,
                             net::ExchangePtr exchange) {

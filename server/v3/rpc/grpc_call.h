@@ -1,6 +1,7 @@
 // gRPC on the server's side (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 
 #include "server/net/http.h"
@@ -26,5 +27,15 @@ struct GrpcContext {
 // Responds with an error if the request is not valid gRPC.
 [[nodiscard]] net::ResponderPtr open_grpc(const GrpcContext& context, const net::RequestHead& head,
                                           net::ExchangePtr exchange);
+
+// ---- The parts of a call, for reads that need no Call. Thread: any, but main for count_end().
+
+[[nodiscard]] inline Error deadline_exceeded() {
+  return {Code::deadline_exceeded, "context deadline exceeded"};
+}
+[[nodiscard]] CallContext grpc_context_of(const net::RequestHead& head);
+void respond_unary(net::Exchange& exchange, Reply reply);
+void respond_unary(net::Exchange& exchange, const Error& error);
+void count_end(const Route& route, Code code, std::chrono::steady_clock::time_point begun);
 
 }  // namespace quorate::v3

@@ -58,17 +58,18 @@ Use count_txn_keys(Inspection::Activity& activity, std::string_view txn, Clock::
 }
 
 // "ann@10.0.0.7", or the address alone. A client's connections differ only in their ports.
-std::string client_name(const Services& services, const Call& call) {
-  const std::string& remote = call.context().remote;
+std::string client_name(const Services& services, const CallContext& caller) {
+  const std::string& remote = caller.remote;
   const std::string host = remote == "@" ? "unix" : remote.substr(0, remote.rfind(':'));
-  const auto who = caller_of(services, call);
+  const auto who = caller_of(services, caller);
   return who && !who->username.empty() ? who->username + '@' + host : host;
 }
 
 }  // namespace
 
-void count_activity(Services& services, const Method& method, const Call& call,
+void count_activity(Services& services, const Method& method, const CallContext& caller,
                     std::string_view message) {
+  if (services.inspection == nullptr || !services.inspection->activity) return;
   if (method.service != "etcdserverpb.KV" || method.name == "Compact") return;
   auto& activity = services.inspection->activity;
   ENSURE(activity.has_value());
@@ -80,7 +81,7 @@ void count_activity(Services& services, const Method& method, const Call& call,
   } else {
     count_key(*activity, key_field(message), use, now);
   }
-  activity->clients.add(client_name(services, call), use, now);
+  activity->clients.add(client_name(services, caller), use, now);
 }
 
 }  // namespace quorate::v3

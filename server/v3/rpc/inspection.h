@@ -57,8 +57,8 @@ class Inspection {
   std::optional<Activity> activity;  // nothing while nobody asks
 };
 
-// Counts a request among the busiest prefixes and clients. Requires: Inspection::activity is set.
-void count_activity(Services& services, const Method& method, const Call& call,
+// Counts a request among the busiest prefixes and clients, while somebody asks for them.
+void count_activity(Services& services, const Method& method, const CallContext& caller,
                     std::string_view message);
 
 // The response of a program that has no Inspection.

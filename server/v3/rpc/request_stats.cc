@@ -69,9 +69,11 @@ std::string request_content(const Method& method, std::string_view message,
   return (has_key ? "key: " + go_quoted(field->bytes) + " " : "") + "..";
 }
 
-RequestStats::RequestStats(const Services& services, const Method& method, std::string_view message)
+RequestStats::RequestStats(const Services& services, const Method& method, std::string_view message,
+                           std::chrono::steady_clock::time_point begun)
     : services_{services},
       method_{method},
+      begun_{begun},
       message_bytes_{message.size()},
       message_{message.substr(0, kKeptBytes)} {}
 

@@ -15,7 +15,8 @@ struct Services;
 class RequestStats {
  public:
   // Copies the beginning of the message. `services` and `method` must outlive this object.
-  RequestStats(const Services& services, const Method& method, std::string_view message);
+  RequestStats(const Services& services, const Method& method, std::string_view message,
+               std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now());
 
   std::size_t response_bytes = 0;
   std::int64_t response_count = 0;  // of keys that were found or deleted
@@ -30,7 +31,7 @@ class RequestStats {
 
   const Services& services_;
   const Method& method_;
-  const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
+  const std::chrono::steady_clock::time_point begun_;
   const std::size_t message_bytes_;
   const std::string message_;  // truncated
 };

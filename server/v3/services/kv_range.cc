@@ -18,14 +18,6 @@ namespace {
 
 using etcdserverpb::RangeRequest;
 
-replica::RangeQuery query_of(RangeRequest& request) {
-  replica::RangeQuery query;
-  query.op = replica::to_op(request);
-  query.key = std::move(*request.mutable_key());
-  query.range_end = std::move(*request.mutable_range_end());
-  return query;
-}
-
 ResponseBudget::Queue queue_of(const RangeRequest& request) {
   const bool is_short = request.range_end().empty() || request.count_only() || request.limit() == 1;
   return is_short ? ResponseBudget::Queue::one_row : ResponseBudget::Queue::many_rows;
@@ -284,6 +276,14 @@ void start_range(Services& services, const CallPtr& call, RangeRequest request) 
 }
 
 }  // namespace
+
+replica::RangeQuery query_of(RangeRequest& request) {
+  replica::RangeQuery query;
+  query.op = replica::to_op(request);
+  query.key = std::move(*request.mutable_key());
+  query.range_end = std::move(*request.mutable_range_end());
+  return query;
+}
 
 void kv_range(Services& services, const CallPtr& call, std::string_view message) {
   RangeRequest request;

@@ -41,12 +41,6 @@ def v2(member, method, key, body=None):
     return None
 
 
-def metric(member, name):
-    with urllib.request.urlopen(f"{member.url}/metrics") as response:
-        lines = response.read().decode().splitlines()
-    return float(next(line.split()[1] for line in lines if line.startswith(f"{name} ")))
-
-
 def hash_of(member, revision):
     response = member.ask("maintenance/hashkv", {"revision": revision})
     return response["hash"], response.get("compact_revision")
@@ -234,7 +228,7 @@ class PointInTimeTest(ArchiveCase):
         stop(live)
         live.start()
         live.await_line("made a backup", 2)
-        self.assertEqual(metric(live, "quorate_backup_archive_gaps_total"), 1)
+        self.assertEqual(live.metric("quorate_backup_archive_gaps_total"), 1)
         self.await_archived(live.put("colour", "red"))
         self.assertIn("lacks log entries", self.spans()[0]["gap"])
         self.assertIn("lacks log entries", self.refused(f"--revision={missed}"))
@@ -254,7 +248,7 @@ class PointInTimeTest(ArchiveCase):
         live.await_line("the archive cannot be written")
         revision = live.put("colour", "green")
         wait_for("the archive is old",
-                 lambda: metric(live, "quorate_backup_archive_age_seconds") > 1.5)
+                 lambda: live.metric("quorate_backup_archive_age_seconds") > 1.5)
         os.remove(self.path("disk", "filler"))
         self.await_archived(revision)
         self.assertEqual(len(self.spans()), 1)

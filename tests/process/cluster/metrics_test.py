@@ -19,12 +19,7 @@ ENTRIES = 2500  # more than the leader keeps for a member that is away
 
 
 def metric(member, name, *labels):
-    """The sum of the series that have all these labels; None if there is none."""
-    with urllib.request.urlopen(f"{member.url}/metrics") as response:
-        cells = [line.rsplit(" ", 1) for line in response.read().decode().splitlines()]
-    values = [float(value) for cell, value in cells
-              if cell.partition("{")[0] == f"etcd_{name}" and all(each in cell for each in labels)]
-    return sum(values) if values else None
+    return member.metric(f"etcd_{name}", *labels)
 
 
 def await_at_least(least, member, name, *labels):

@@ -49,11 +49,6 @@ def watch_over_websocket(member):
     return client.makefile("rb")
 
 
-def metric(member, name):
-    lines = fetch(member.port, "GET", "/metrics")[1].splitlines()
-    return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
-
-
 def check_streams_end(member, client, others, ctl):
     """Kills the other members. Returns a watch that does not need a leader."""
     plain = client.stream("Watch/Watch", WATCH)
@@ -64,7 +59,7 @@ def check_streams_end(member, client, others, ctl):
                           stderr=subprocess.PIPE) as command:
         try:
             wait_for("five watches",
-                     lambda: metric(member, "etcd_debugging_mvcc_watcher_total") == 5)
+                     lambda: member.metric("etcd_debugging_mvcc_watcher_total") == 5)
             for other in others:
                 other.kill()
             expect("a gRPC watch", failure_of(lambda: list(strict)), NO_LEADER)
@@ -93,7 +88,7 @@ def abandon_writes(member, client):
     """Each of these callers gives up while the member has no leader. All write below late/."""
     def pending_is(count):
         wait_for(f"{count} proposals wait",
-                 lambda: metric(member, "etcd_server_proposals_pending") == count)
+                 lambda: member.metric("etcd_server_proposals_pending") == count)
 
     put = json.dumps({"key": text("late/json")})
     expired = client.begin("KV/Put", {"key": b"late/deadline"}, timeout=0.2)

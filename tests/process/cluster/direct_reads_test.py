@@ -28,11 +28,13 @@ class DirectReads(MemberCase):
         learn_messages(directory.name)
 
     def client(self, member):
-        """The test's own connection keeps the main thread, so this one gets another."""
-        member.status()
-        client = Client(member)
-        self.addCleanup(client.close)
-        return client
+        """A client on a connection thread. The main thread takes a connection if it has none."""
+        def connect():
+            before, client = member.metric(DIRECT), Client(member)
+            self.addCleanup(client.close)
+            client.call("KV/Range", {"key": b"none"})
+            return member.metric(DIRECT) > before and client
+        return wait_for("a connection thread has the client", connect)
 
     def await_direct(self, member, read):
         """A request that arrives in two parts goes to the main thread, so this may read again."""
@@ -53,17 +55,20 @@ class DirectReads(MemberCase):
                    {"keys_only": True}, {"count_only": True}, {"sort_order": "DESCEND", "limit": 2})
         for keys, option in itertools.product(({"key": b"k3"}, {"key": b"k5"}, ALL), options):
             request = {**keys, **option}
-            with self.subTest(request):
-                txn = client.call("KV/Txn", {"success": [{"request_range": request}]})
-                expected = {**txn["responses"][0]["response_range"], "header": txn["header"]}
-                found = self.await_direct(member, lambda r=request: client.call("KV/Range", r))
-                self.assertEqual(found, expected)
+            txn = client.call("KV/Txn", {"success": [{"request_range": request}]})
+            expected = {**txn["responses"][0]["response_range"], "header": txn["header"]}
+            found = self.await_direct(member, lambda r=request: client.call("KV/Range", r))
+            self.assertEqual(found, expected, request)
 
     def test_the_main_thread_serves_long_sorted_and_wrong_ranges_and_each_counts_once(self):
         member = self.single(THREADS)
         member.put("k1", "v" * 300_000)
         member.ask("kv/compaction", {"revision": member.put("k2", "a")})
         client = self.client(member)
+        method = 'grpc_method="Range"'
+        counts = ([DIRECT], ["grpc_server_started_total", method],
+                  ["grpc_server_handled_total", method, '"OK"'])
+        direct, started, handled = (member.metric(*each) for each in counts)
         self.assertEqual(len(client.call("KV/Range", {"key": b"k1"})["kvs"][0]["value"]), 300_000)
         by_value = client.call("KV/Range", {**ALL, "sort_target": "VALUE", "limit": 1})
         self.assertEqual(by_value["kvs"][0]["key"], b"k2")
@@ -72,12 +77,10 @@ class DirectReads(MemberCase):
                                ({"key": b"k2", "revision": 4}, "is a future revision"),
                                ({}, "key is not provided")):
             self.assertIn(words, failure_of(lambda r=request: client.call("KV/Range", r))[1])
-        self.assertEqual(member.metric(DIRECT), 0)
+        self.assertEqual(member.metric(DIRECT), direct)
         for _ in range(10):
             client.call("KV/Range", {"key": b"k2"})
-        method = 'grpc_method="Range"'
-        self.assertEqual(member.metric("grpc_server_started_total", method), 16)
-        self.assertEqual(member.metric("grpc_server_handled_total", method, '"OK"'), 13)
+        self.assertEqual([member.metric(*each) for each in counts[1:]], [started + 16, handled + 13])
 
     def test_a_read_sees_each_earlier_write_and_one_revision_while_the_history_is_compacted(self):
         members = self.cluster("abc", THREADS, "--value-cache-bytes=1000")
@@ -107,8 +110,6 @@ class DirectReads(MemberCase):
             writing = pool.submit(write)
             list(pool.map(read, clients))
             writing.result()
-        for member in members:
-            self.assertGreater(member.metric(DIRECT), 0)
 
     def test_a_revoked_permission_counts_from_the_next_read(self):
         member = self.single(THREADS, CHEAP_HASHES)
@@ -134,7 +135,6 @@ class DirectReads(MemberCase):
         members = self.cluster("abc", THREADS)
         leader = leader_of(members)
         client = self.client(leader)
-        self.await_direct(leader, lambda: client.call("KV/Range", ALL))
         for member in members:
             if member is not leader:
                 member.kill()

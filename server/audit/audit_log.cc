@@ -29,6 +29,15 @@ void append_unless_empty(std::string_view name, std::string_view text, Appender&
   if (!text.empty()) append_text(name, text, out);
 }
 
+// `user passwd ann:secret` fails, because it takes only a name.
+std::string shown_target(const Line& line) {
+  const std::size_t colon = line.target_user.find(':');
+  if (line.verdict == Verdict::ok || colon == std::string_view::npos) {
+    return std::string{line.target_user};
+  }
+  return std::string{line.target_user.substr(0, colon)} + ":***";
+}
+
 }  // namespace
 
 AuditLog::Opening::Opening(const Clock& clock, std::string_view member_name)
@@ -76,15 +85,17 @@ void AuditLog::write(const Actor& actor, const Line& line) {
   {
     Appender out{line_};
     append_unless_empty("user", actor.user, out);
+    if (actor.is_unknown_user) out << R"(,"unknown_user":true)";
     append_unless_empty("certificate", actor.certificate, out);
     append_unless_empty("address", actor.address, out);
     out << R"(,"via":")" << actor.via << R"(","operation":")" << line.operation << '"';
     if (!line.within.empty()) out << R"(,"within":")" << line.within << '"';
+    if (!line.target_user.empty()) append_text("target_user", shown_target(line), out);
     out << line.fields;
     if (line.revision != Revision{}) out << R"(,"revision":)" << line.revision.value();
     if (line.at_revision != Revision{}) out << R"(,"at_revision":)" << line.at_revision.value();
     out << R"(,"result":")" << name_of(line.verdict) << '"';
-    append_unless_empty("error", line.error, out);
+    if (!line.error.empty()) append_text("error", without_url_secrets(line.error), out);
     out << "}\n";
   }
   queue_.append(line_);

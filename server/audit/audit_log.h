@@ -22,17 +22,20 @@ namespace quorate::audit {
 struct Actor {
   std::string_view via;  // "grpc", "gateway", "kv", "v2", "peer", or "server" for its own changes
   std::string_view address{};
+  // Requires: this user exists. Any other name that a client tries may be a misplaced password.
   std::string_view user{};
   std::string_view certificate{};  // its common name
+  bool is_unknown_user = false;    // the client has tried such a name
 };
 
 // Empty and zero fields are left out.
 struct Line {
   std::string_view operation;
-  std::string_view within{};  // the operation that this one is a part of
-  std::string_view fields{};  // Fields::json()
-  Revision revision{};        // the operation has made this revision
-  Revision at_revision{};     // the operation has made none, and found the store at this one
+  std::string_view within{};       // the operation that this one is a part of
+  std::string_view fields{};       // Fields::json()
+  std::string_view target_user{};  // as the request names it
+  Revision revision{};             // the operation has made this revision
+  Revision at_revision{};          // the operation has made none, and found the store at this one
   Verdict verdict = Verdict::ok;
   std::string_view error{};  // Requires: it quotes no value
 };

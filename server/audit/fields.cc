@@ -29,7 +29,26 @@ bool is_ascii(std::string_view bytes) {
   return std::ranges::all_of(bytes, [](char c) { return (c & 0x80) == 0; });
 }
 
+// A password may contain any character, so the login ends with the last @.
+std::string hidden_url(std::string_view url) {
+  const std::size_t at = url.rfind('@');
+  std::string shown{url};
+  if (at != std::string_view::npos) {
+    const std::size_t colon = url.find(':');
+    const std::size_t login = colon < at && url.substr(colon).starts_with("://") ? colon + 3 : 0;
+    shown.replace(login, at - login, "***");
+  }
+  const std::size_t query = shown.find_first_of("?#");
+  return query == std::string::npos ? shown : shown.substr(0, query + 1) + "***";
+}
+
 }  // namespace
+
+std::string without_url_secrets(std::string_view message) {
+  const std::size_t url = message.find("://");
+  if (url == std::string_view::npos) return std::string{message};
+  return std::string{message.substr(0, url)} + hidden_url(message.substr(url));
+}
 
 void append_text(std::string_view name, std::string_view bytes, Appender& out) {
   const std::string_view shown = shortened(bytes);
@@ -55,6 +74,11 @@ Fields& Fields::texts(std::string_view name, const std::vector<std::string>& lis
   }
   Appender{json_} << ",\"" << name << "\":" << json::text_of(shown, json::Escape::invisible);
   return *this;
+}
+
+Fields& Fields::urls(std::string_view name, std::vector<std::string> list) {
+  for (std::string& url : list) url = hidden_url(url);
+  return texts(name, list);
 }
 
 Fields& Fields::number(std::string_view name, std::int64_t value) {

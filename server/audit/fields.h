@@ -19,12 +19,17 @@ namespace quorate::audit {
 // not UTF-8 also go to NAME_base64. A very long text is cut, and NAME_bytes has its whole size.
 void append_text(std::string_view name, std::string_view bytes, Appender& out);
 
+// Puts *** in place of the logins and queries of the URLs in a message.
+[[nodiscard]] std::string without_url_secrets(std::string_view message);
+
 // Holds the fields as JSON, each after a comma. Requires: a name needs no escapes.
 class Fields {
  public:
   // Leaves out an empty text.
   Fields& text(std::string_view name, std::string_view bytes);
   Fields& texts(std::string_view name, const std::vector<std::string>& list);
+  // Hides the login and the query of each URL, also of a malformed one.
+  Fields& urls(std::string_view name, std::vector<std::string> list);
   Fields& number(std::string_view name, std::int64_t value);
   Fields& flag(std::string_view name, bool is_set);  // leaves out false
 

@@ -57,10 +57,11 @@ void AuditedExchange::write_line(const Error& end) {
   has_line_ = true;
   is_unknown_ = verdict == audit::Verdict::unknown;
   if (is_read_ && !log_.has_reads() && verdict != audit::Verdict::refused) return;
-  log_.write({"v2", address_, user_, certificate_}, {.operation = operation_,
-                                                     .fields = fields_.json(),
-                                                     .verdict = verdict,
-                                                     .error = end.message});
+  log_.write({"v2", address_, user_, certificate_, is_unknown_user_}, {.operation = operation_,
+                                                                       .fields = fields_.json(),
+                                                                       .target_user = target_user_,
+                                                                       .verdict = verdict,
+                                                                       .error = end.message});
 }
 
 }  // namespace quorate::v2

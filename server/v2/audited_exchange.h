@@ -28,7 +28,10 @@ class AuditedExchange final : public http::ForwardingExchange {
   // Requires: `operation` is a literal.
   audit::Fields& describe(std::string_view operation);
   [[nodiscard]] audit::Fields& fields() { return fields_; }
+  // Requires: the user exists.
   void set_user(std::string name) { user_ = std::move(name); }
+  void set_unknown_user() { is_unknown_user_ = true; }
+  void set_target_user(std::string name) { target_user_ = std::move(name); }
   // Requires: the error quotes no value.
   void set_error(Error error) { error_ = std::move(error); }
   void set_proposed() { is_proposed_ = true; }
@@ -48,9 +51,11 @@ class AuditedExchange final : public http::ForwardingExchange {
   const std::string address_;
   const std::string certificate_;
   std::string user_;
+  std::string target_user_;
   std::string_view operation_;
   audit::Fields fields_;
   Error error_{Code::ok, {}};
+  bool is_unknown_user_ = false;
   bool is_proposed_ = false;
   bool has_line_ = false;
   bool is_unknown_ = false;  // the line says so; a success gets one more line

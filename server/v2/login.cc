@@ -98,13 +98,20 @@ Visitor visitor_by_certificate(Context& context, const std::string& common_name)
   return visitor;
 }
 
-// After a wrong password, the line has the name that the client has tried.
-LoggedIn telling_audit(const Credentials& credentials, LoggedIn done) {
+bool is_user(Context& context, std::string_view name) {
+  return context.replica.access().store().find_user(name) != nullptr ||
+         v2store::Access{context.v2_store()}.find_user(name).has_value();
+}
+
+// After a wrong password, the line has the user that the client has tried.
+LoggedIn telling_audit(Context& context, const Credentials& credentials, LoggedIn done) {
   const auto tried = parse_basic(credentials.authorization);
-  return [line = boost::intrusive_ptr{credentials.audit}, name = tried ? tried->name : "",
+  return [&context, line = boost::intrusive_ptr{credentials.audit}, name = tried ? tried->name : "",
           done = std::move(done)](Login login) mutable {
-    if (login && !*login) line->set_user(std::move(name));
     if (login && *login) line->set_user((*login)->user ? (*login)->user->name : (*login)->v3_name);
+    if (login && !*login && !name.empty()) {
+      is_user(context, name) ? line->set_user(std::move(name)) : line->set_unknown_user();
+    }
     done(std::move(login));
   };
 }
@@ -120,7 +127,7 @@ bool has_authentication(const Context& context) {
 }
 
 void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
-  if (credentials.audit != nullptr) done = telling_audit(credentials, std::move(done));
+  if (credentials.audit != nullptr) done = telling_audit(context, credentials, std::move(done));
   if (credentials.authorization.empty()) {
     return done(std::optional{visitor_by_certificate(context, credentials.common_name)});
   }

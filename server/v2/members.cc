@@ -191,7 +191,7 @@ class MembersCall final : public BodyCall {
     }
     auto urls = parse_peer_urls(body_);
     AuditedExchange* const line = audit();
-    if (urls && line != nullptr) line->fields().texts("peer_urls", url_texts(*urls));
+    if (urls && line != nullptr) line->fields().urls("peer_urls", url_texts(*urls));
     if (urls) return *std::move(urls);
     refuse(400, urls.error().message);
     return {};

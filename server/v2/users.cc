@@ -60,7 +60,9 @@ class UsersCall final : public BodyCall {
         credentials_{head, audit()} {
     AuditedExchange* const line = audit();
     if (line == nullptr) return;
-    line->describe(operation()).text(subject_ == Subject::user ? "target_user" : "role", name_);
+    line->describe(operation());
+    if (subject_ == Subject::user) line->set_target_user(name_);
+    if (subject_ == Subject::role) line->fields().text("role", name_);
   }
 
  private:

@@ -4,9 +4,10 @@ import itertools
 import json
 import pathlib
 
-from access_client import CHEAP_HASHES, send
+from access_client import CHEAP_HASHES
 from member import wait_for
 from member_case import MemberCase
+from plain_client import request
 
 _marks = itertools.count()
 
@@ -44,10 +45,10 @@ class AuditReader:
         self.take()
 
     def take(self):
-        """The lines since the last call. Lines keep their order, so a login marks their end."""
-        mark = f"mark {next(_marks)}"
-        send(self.member.port, "POST", "/v3/auth/authenticate", {"name": mark})
-        end = self.wait_for(user=mark)
+        """The lines since the last call. Lines keep their order, so a refusal marks their end."""
+        mark = f"/kv/mark{next(_marks)}"
+        request(self.member, "PUT", mark, "1", origin="http://other.example")
+        end = self.wait_for(path=mark)
         lines = lines_in(self.path)
         begin, self._taken = self._taken, lines.index(end) + 1
         return [without_place(line) for line in lines[begin:self._taken - 1]]

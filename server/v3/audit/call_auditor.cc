@@ -21,6 +21,14 @@ audit::Actor actor_of(const CallContext& caller, std::string_view user) {
           caller.common_name.empty() ? caller.unused_common_name : caller.common_name};
 }
 
+// The sender of a failed login, which has tried `name`.
+audit::Actor claimant(const Services& services, const CallContext& caller, std::string_view name) {
+  const bool exists = services.replica.access().store().find_user(name) != nullptr;
+  audit::Actor actor = actor_of(caller, exists ? name : "");
+  actor.is_unknown_user = !exists && !name.empty();
+  return actor;
+}
+
 class AuditedCall final : public CallAudit {
  public:
   AuditedCall(audit::AuditLog& log, const Services& services, Call& call, const AuditRule& rule,
@@ -31,7 +39,8 @@ class AuditedCall final : public CallAudit {
         operation_{rule.operation},
         kind_{subject.kind},
         fields_{std::move(subject.fields)},
-        user_{subject.login_name} {
+        user_{subject.login_name},
+        target_user_{subject.target_user} {
     // The token may have expired by the end of the call, or the call may delete its own user.
     if (is_wanted()) identify();
   }
@@ -115,11 +124,14 @@ class AuditedCall final : public CallAudit {
   void write(const audit::Fields& fields, const Error& end) {
     const Verdict verdict = verdict_of(end);
     const Revision at = verdict == Verdict::ok ? services_.replica.store().revision() : Revision{};
-    log_.write(actor(), {.operation = operation_,
-                         .fields = fields.json(),
-                         .at_revision = at,
-                         .verdict = verdict,
-                         .error = end.message});
+    const bool is_claimed = operation_ == "login" && verdict != Verdict::ok;
+    log_.write(is_claimed ? claimant(services_, call_.context(), user_) : actor(),
+               {.operation = operation_,
+                .fields = fields.json(),
+                .target_user = target_user_,
+                .at_revision = at,
+                .verdict = verdict,
+                .error = end.message});
   }
 
   audit::AuditLog& log_;
@@ -129,6 +141,7 @@ class AuditedCall final : public CallAudit {
   AuditKind kind_;
   audit::Fields fields_;
   std::string user_;
+  std::string target_user_;
   replica::TxnPtr txn_;     // null unless the call is a transaction
   bool is_logged_ = false;  // the latest step of the call has its lines
   bool has_ended_ = false;
@@ -150,7 +163,7 @@ std::unique_ptr<CallAudit> CallAuditor::begin(const Method& method, Call& call,
 }
 
 void CallAuditor::refused(const CallContext& caller, const Refusal& refusal) {
-  log_.write(actor_of(caller, refusal.user),
+  log_.write(claimant(services_, caller, refusal.user),
              {.operation = refusal.operation,
               .fields = audit::Fields{}.text("path", refusal.path).text("key", refusal.key).json(),
               .verdict = Verdict::refused,

@@ -58,7 +58,7 @@ ShownField shown_id(Shown type) {
 }
 template <class Request>
 ShownField shown_urls() {
-  return shown("peer_urls", Shown::texts, Request::kPeerURLsFieldNumber);
+  return shown("peer_urls", Shown::urls, Request::kPeerURLsFieldNumber);
 }
 
 // By the method's name. An empty operation stands for that name in lower case: "lease_grant".
@@ -216,20 +216,22 @@ wire::Reader::Field last_occurrence(std::string_view request, const ShownField& 
   return last;
 }
 
-void add_list(std::string_view request, const ShownField& wanted, audit::Fields& out) {
+void add_urls(std::string_view request, const ShownField& wanted, audit::Fields& out) {
   std::vector<std::string> list;
   each_occurrence(request, wanted.number, wire::Type::bytes,
                   [&](const auto& field) { list.emplace_back(field.bytes); });
-  out.texts(wanted.name, list);
+  out.urls(wanted.name, std::move(list));
 }
 
 void add_field(std::string_view request, const ShownField& wanted, Subject& subject) {
   audit::Fields& out = subject.fields;
-  if (wanted.type == Shown::texts) return add_list(request, wanted, out);
+  if (wanted.type == Shown::urls) return add_urls(request, wanted, out);
   const wire::Reader::Field found = last_occurrence(request, wanted);
   const auto number = static_cast<std::int64_t>(found.value);
   if (wanted.name == "user") {
     subject.login_name = found.bytes;
+  } else if (wanted.name == "target_user") {
+    subject.target_user = found.bytes;
   } else if (wanted.type == Shown::text) {
     out.text(wanted.name, found.bytes);
   } else if (wanted.type == Shown::number) {

@@ -21,7 +21,7 @@ enum class AuditKind : std::uint8_t {
 };
 
 struct ShownField {
-  enum class Type : std::uint8_t { text, texts, number, flag, lease, member, choice };
+  enum class Type : std::uint8_t { text, urls, number, flag, lease, member, choice };
   std::string_view name;
   Type type;
   std::uint32_t number;
@@ -41,7 +41,9 @@ struct AuditRule {
 struct Subject {
   AuditKind kind;
   audit::Fields fields{};
-  std::string_view login_name{};  // points into the request
+  // These two point into the request.
+  std::string_view login_name{};
+  std::string_view target_user{};
 };
 [[nodiscard]] Subject subject_of(const AuditRule& rule, std::string_view request);
 

@@ -149,8 +149,10 @@ void Operation::log_in() {
 
 // The logs and the metrics show it like a failed Authenticate.
 void Operation::count_wrong_password() const {
-  constexpr std::size_t kLoggedBytes = 256;
-  services().log.info("invalid password", {{"user-name", basic_->name.substr(0, kLoggedBytes)}});
+  // A name that no user has may be a password or a token in the wrong place.
+  if (services().replica.access().store().find_user(basic_->name) != nullptr) {
+    services().log.info("invalid password", {{"user-name", basic_->name}});
+  }
   const metrics::GrpcMethod& counters = route_of("/auth/authenticate").counters;
   counters.started->add();
   counters.msg_received->add();

@@ -146,9 +146,9 @@ void RootSetup::propose(Step step, Request request) {
 void RootSetup::record(Step step) {
   const auto write = [this](const char* operation, const char* user, const char* role) {
     if (audit_ == nullptr) return;
-    audit_->write({.via = "server"},
-                  {.operation = operation,
-                   .fields = audit::Fields{}.text("target_user", user).text("role", role).json()});
+    audit_->write({.via = "server"}, {.operation = operation,
+                                      .fields = audit::Fields{}.text("role", role).json(),
+                                      .target_user = user});
   };
   switch (step) {
     case Step::none:

@@ -255,6 +255,43 @@ class AccessTest(LinesCase):
             {"operation": "request", "path": "/v3/kv/put"})))
         self.assert_no_secret(member, ann)
 
+    def test_a_password_in_the_place_of_a_name_reaches_no_log(self):
+        member = self.single()
+        enable_v2(member)
+        enable_v3(member, V2_ROOT)
+        root = token(member, "root", "three")
+        member.audit.take()
+        for name in (f"root:{SECRET}", SECRET):
+            call(member, "auth/authenticate", {"name": name})
+        for path in ("/kv/a", "/v2/keys/a"):
+            request(member, "GET", path, authorization=basic(SECRET, ""))
+        self.assert_lines(member, *[{"user": None, "unknown_user": True, "result": "refused"}] * 4)
+
+        call(member, "auth/user/changepw", {"name": f"ann:{SECRET}", "password": "x"}, root)
+        call(member, "auth/user/add", {"name": f"ann:{SECRET}"})
+        send(member.port, "DELETE", f"/v2/auth/users/ann:{SECRET}", "", V2_ROOT)
+        call(member, "auth/user/add", {"name": "system:node", "options": {"no_password": True}},
+             root)
+        self.assert_lines(member, *[{"target_user": "ann:***"}] * 3,
+                          {"target_user": "system:node", "result": "ok"})
+        self.assert_no_secret(member)
+        self.assertNotIn(SECRET, member.log())
+
+    def test_a_peer_url_loses_its_login_and_its_query(self):
+        member = self.single()
+        place = f"127.0.0.1:{free_port()}"
+        for url, shown in ((f"http://ann:{SECRET}@{place}", f"http://***@{place}"),
+                           (f"http://ann:a/@?{SECRET}@{place}", f"http://***@{place}"),
+                           (f"ann:{SECRET}://@{place}", f"***@{place}"),
+                           (f"http://{place}?token={SECRET}", f"http://{place}?***")):
+            call(member, "cluster/member/add", {"peerURLs": [url], "isLearner": True})
+            call(member, "cluster/member/update", {"ID": 1, "peerURLs": [url]})
+            self.assert_lines(member, *[{"peer_urls": [shown]}] * 2)
+        request(member, "PUT", "/v2/members/1", json.dumps({"peerURLs": [
+            f"http://ann:{SECRET}@{place}"]}), content_type="application/json")
+        self.assert_lines(member, {"via": "v2", "peer_urls": [f"http://***@{place}"]})
+        self.assert_no_secret(member)
+
     def test_a_line_names_the_certificate(self):
         make_authority(self.directory)
         for name in ("server", "ann"):

@@ -30,7 +30,8 @@ Outcome<> settle_paths(Command& command, std::vector<std::string>& args,
   for (const Flag& flag : command.all_flags()) {
     if (!flag.was_given || flag.type != "string" || !takes_path(flag.name)) continue;
     const std::string typed = flag.text();
-    if (typed.starts_with("--") && command.find_flag(typed.substr(0, typed.find('=')))) {
+    const bool is_flag = typed.starts_with("--") || (typed.starts_with('-') && !path_exists(typed));
+    if (is_flag && typed != "-" && command.find_flag(typed.substr(0, typed.find('=')))) {
       return bad_args(
           fmt::format("--{} needs a path, but the flag {} follows it", flag.name, typed));
     }

@@ -140,6 +140,21 @@ TEST_CASE("a new member refuses a path with shell syntax in it, and one with dat
   CHECK(try_load({"--data-dir=a$-100%"}, {}, DataState::none).config.has_value());
 }
 
+TEST_CASE("no member makes an audit log or backups under the name of the next flag") {
+  const InEmptyDirectory here;
+  for (const std::string flag : {"--audit-log", "--backup-dir"}) {
+    for (const std::string next : {"--name=a", "-name=a", "--debug", "--misspelled"}) {
+      CHECK_MESSAGE(refuses(try_load({flag, next}), "The next flag was taken"), flag, next);
+    }
+  }
+  CHECK(loaded({"--audit-log", "-"}).log.audit_output == "-");
+  std::filesystem::create_directory("--debug");
+  const Tried as_before = try_load({"--backup-dir", "--debug"});
+  CHECK(as_before.config.has_value());
+  CHECK(warns(as_before, "The next flag was taken"));
+  CHECK(refuses(try_load({"--log-outputs", "--name=a"}, {}, DataState::none), "The next flag"));
+}
+
 TEST_CASE("blanks behind the commas of a list are not part of its items") {
   const Config c =
       loaded({"--host-whitelist=a, b", "--initial-cluster=a=http://a:1, b=http://b:1"});

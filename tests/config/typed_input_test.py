@@ -93,6 +93,7 @@ class CommandLine(CtlCase):
         self.succeeds(url, "snapshot", "restore", "copy.db", "--data-dir=~/new")
         self.assertTrue(os.path.isdir(self.path("home", "new", "member")))
         self.fails("needs a path", url, "snapshot", "restore", "copy.db", "--data-dir", "--name=a")
+        self.fails("needs a path", url, "status", "--report", "-w=json")
 
     def test_a_number_is_not_read_as_octal_and_a_condition_is_not_dropped(self):
         url = self.single().url

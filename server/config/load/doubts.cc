@@ -18,6 +18,11 @@ bool takes_path(const Flag& flag) {
          flag.name == "audit-log";
 }
 
+// The server creates these paths, and etcd has no such flag.
+bool is_own_output(std::string_view setting) {
+  return setting == "audit-log" || setting == "backup-dir";
+}
+
 bool takes_number(const Flag& flag) {
   return std::holds_alternative<std::int64_t*>(flag.target) ||
          std::holds_alternative<std::uint64_t*>(flag.target) ||
@@ -38,8 +43,10 @@ class Review {
 
   void look_at(const Flag& flag, const std::string& typed) {
     if (auto* const* text = std::get_if<std::string*>(&flag.target)) {
-      look_for_flag(flag.name, typed);
+      look_for_flag(flag, typed);
       takes_path(flag) ? look_at_path(flag.name, **text) : look_at_text(flag.name, **text);
+    } else if (flag.name == "log-outputs") {
+      look_for_flag(flag, typed);
     } else if (takes_number(flag)) {
       look_at_number(flag, typed);
     }
@@ -55,9 +62,9 @@ class Review {
       doubts.push_back({setting, typed,
                         "It is a URL, but the server writes only to a local directory. Mount the "
                         "storage, and name its path.",
-                        true});
+                        Gravity::refuses_new_member});
     } else if (const auto syntax = unexpanded_syntax(path); !syntax.empty() && !path_exists(path)) {
-      doubts.push_back({setting, typed, no_shell(syntax), true});
+      doubts.push_back({setting, typed, no_shell(syntax), Gravity::refuses_new_member});
     }
   }
 
@@ -92,12 +99,19 @@ class Review {
     return fmt::format("It has {}, which only a shell would read. Write the value itself.", syntax);
   }
 
-  // `--data-dir $UNSET --name=a` gives the directory "--name=a".
-  void look_for_flag(const std::string& setting, const std::string& typed) {
-    if (!typed.starts_with("--")) return;
-    if (!flags_.names().contains(typed.substr(2, typed.find('=') - 2))) return;
-    doubts.push_back(
-        {setting, typed, "The next flag was taken for its value. Give it a value.", true});
+  // `--data-dir $UNSET --name=a` gives the directory "--name=a". Only a path is doubted for Go's
+  // spelling -name, and only an output of our own for a misspelled flag.
+  void look_for_flag(const Flag& flag, const std::string& typed) {
+    const std::string& setting = flag.name;
+    const bool is_path = takes_path(flag) || setting == "log-outputs";
+    const bool is_long = typed.starts_with("--");
+    if (!is_long && !(is_path && typed.starts_with('-'))) return;
+    const std::string name = typed.substr(0, typed.find('=')).substr(is_long ? 2 : 1);
+    // A member that has run with this value has created the path.
+    const bool is_new_output = is_own_output(setting) && !path_exists(typed);
+    if (!flags_.names().contains(name) && !(is_long && is_new_output)) return;
+    doubts.push_back({setting, typed, "The next flag was taken for its value. Give it a value.",
+                      is_new_output ? Gravity::refuses_any_member : Gravity::refuses_new_member});
   }
 
   void look_at_text(const std::string& setting, std::string& text) {

@@ -1,6 +1,7 @@
 // Finds values that are valid, but probably do not mean what the user intended.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,12 +10,17 @@
 
 namespace quorate::config {
 
+enum class Gravity : std::uint8_t {
+  warning,
+  refuses_new_member,  // a member with data only warns: it has run with this value
+  refuses_any_member,
+};
+
 struct Doubt {
   std::string setting;
   std::string value;
   std::string reason;  // says what to do
-  // A new member refuses to start. A member with data only warns: it has run with this value.
-  bool is_grave = false;
+  Gravity gravity = Gravity::warning;
 };
 
 // Mends the values whose meaning is certain (Windows line ends, "~/"), and returns the doubts about

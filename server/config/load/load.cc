@@ -87,9 +87,11 @@ std::vector<Doubt> switch_log(Loaded& to, const FlagSet& flags, const Surroundin
   return doubts;
 }
 
-void refuse_grave(const std::vector<Doubt>& doubts) {
+void refuse_grave(const std::vector<Doubt>& doubts, DataState data) {
+  const Gravity least =
+      data == DataState::none ? Gravity::refuses_new_member : Gravity::refuses_any_member;
   for (const Doubt& doubt : doubts) {
-    if (!doubt.is_grave) continue;
+    if (doubt.gravity < least) continue;
     refuse(fmt::format("invalid value {} for --{}: {}",
                        go_quoted(loggable(doubt.setting, doubt.value)), doubt.setting,
                        doubt.reason));
@@ -254,7 +256,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   const DataState data = around.has_data(to.config.member) ? DataState::present : DataState::none;
   say_what_begins(to.config, data, to.log);
   try {
-    if (data == DataState::none) refuse_grave(doubts);
+    refuse_grave(doubts, data);
     check_against_machine(to.config, data, around, to.log);
   } catch (ConfigError& error) {
     to.log.fatal("discovery failed", {{"error", error.what()}});

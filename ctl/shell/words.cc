@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdint>
 #include <utility>
 
 #include "ctl/shell/text/go_literal.h"
@@ -63,9 +64,6 @@ bool has_quoted_blank(std::string_view text) {
 
 // Returns why the word of `size` bytes at the start of `text` may not be what it seems, or null.
 const char* doubt_about(std::string_view text, std::size_t size) {
-  if (text[0] == '#') {
-    return "a comment needs a line of its own; write a word that begins with # in quotes";
-  }
   if (size == text.size()) return nullptr;
   if (text[0] == '"' || text[0] == '\'') {
     return is_blank(text[size]) ? nullptr
@@ -79,13 +77,17 @@ const char* doubt_about(std::string_view text, std::size_t size) {
                                 : nullptr;
 }
 
-enum class Splitting : bool { lenient, strict };
+enum class Splitting : std::uint8_t { lenient, strict_about_quotes, strict };
 
 Result<std::vector<std::string>> cut_into_words(std::string_view line, Splitting splitting) {
-  const bool is_strict = splitting == Splitting::strict;
+  const bool is_strict = splitting != Splitting::lenient;
   std::vector<std::string> words;
   while (!line.empty()) {
     const char first = line.front();
+    if (first == '#' && splitting == Splitting::strict) {
+      return Error{Code::invalid_argument,
+                   "a comment needs a line of its own; write a word that begins with # in quotes"};
+    }
     std::size_t size = 1;
     if (first == '"' && (size = double_quoted_size(line)) != std::string_view::npos) {
       std::size_t used = 0;
@@ -119,6 +121,11 @@ Result<std::vector<std::string>> split_words(std::string_view line) {
 
 Result<std::vector<std::string>> split_words_strictly(std::string_view line) {
   return cut_into_words(line, Splitting::strict);
+}
+
+std::string doubt_about_quotes(std::string_view line) {
+  const auto words = cut_into_words(line, Splitting::strict_about_quotes);
+  return words ? "" : words.error().message;
 }
 
 }  // namespace quorate::ctl

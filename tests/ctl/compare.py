@@ -65,7 +65,8 @@ from support.waiting import WAIT_SECONDS, wait_for, wait_for_listener  # noqa: E
 
 STUCK = "stuck"  # the status of a command that takes longer than WAIT_SECONDS
 # Lines of stderr that are not compared.
-NOISE = (b"cannot reach ", b"everything before revision ", b"stty: ")
+NOISE = (b"cannot reach ", b"everything before revision ", b"stty: ", b"Warning: txn ",
+         b"Cause: ")
 
 
 class Case:

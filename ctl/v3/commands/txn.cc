@@ -91,9 +91,11 @@ class Txn final : public ClientCommand {
     pb::TxnRequest request;
     bytes_left_ = context.flags().input_bytes_max();
     const auto done = has_file ? read_txn_file(file_, context, request) : read(context, request);
-    // Scripts get only the words of etcdctl.
-    if (!done)
-      return wants_hints() ? done.error() : Failure{done.error().status, done.error().text};
+    if (!done) {
+      Failure failure = done.error();
+      if (!failure.after.empty()) failure.after.insert(0, "Cause: ");
+      return failure;
+    }
     const auto response = (*client)->call(rpc::kTxn, request, std::nullopt);
     if (!response) return Failure{kExitError, error_text(response.error())};
     const auto print = [&](Printer& printer) {
@@ -144,7 +146,7 @@ Outcome<> Txn::read(Context& context, pb::TxnRequest& request) {
     return [&context, list](const std::string& line) -> Outcome<> {
       auto op = parse_operation(line, context.err());
       if (!op) return op.error();
-      if (wants_hints()) context.err() << operation_warning(line);
+      context.err() << operation_warning(line);
       *list->Add() = std::move(*op);
       return {};
     };
@@ -152,6 +154,7 @@ Outcome<> Txn::read(Context& context, pb::TxnRequest& request) {
   const auto compares = [&](const std::string& line) -> Outcome<> {
     auto compare = parse_compare(line);
     if (!compare) return compare.error();
+    context.err() << compare_warning(line);
     *request.add_compare() = std::move(*compare);
     return {};
   };

@@ -356,12 +356,31 @@ Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& er
   return read_operation(text, err, TxnSource::standard_input);
 }
 
-std::string operation_warning(const std::string& text) {
-  const auto words = split_words(text);
-  const auto strict = split_words_strictly(text);
-  if (!words || strict) return {};
-  return fmt::format("Warning: the line is read as {}: {}\n", go_quoted_list(*words),
-                     strict.error().message);
+std::string compare_warning(const std::string& line) {
+  const Terms terms = read_terms(std::string_view{line}.substr(line.find('(') + 1));
+  if (terms.rest.empty() || terms.rest.starts_with('#')) return {};
+  return fmt::format("Warning: txn ignores {}: give each comparison its own line\n",
+                     shown_part(terms.rest));
+}
+
+std::string operation_warning(const std::string& line) {
+  const auto words = split_words(line);
+  if (!words || words->empty()) return {};
+  std::string doubt = doubt_about_quotes(line);
+  if (doubt.empty() && find_operation(words->front()) == Operation::put) {
+    PutFlags put;
+    FlagSet flags;
+    put.declare(flags);
+    const auto parsed = flags.parse({words->begin() + 1, words->end()});
+    // The words after the value may be meant as a comment.
+    if (parsed && parsed->positionals.size() > 2 && !parsed->positionals[2].starts_with('#')) {
+      doubt = "put takes one word as the value; write a value with blanks in quotes";
+    }
+  }
+  if (doubt.empty()) return {};
+  std::string shown;
+  for (const std::string& word : *words) shown += ' ' + shown_part(word);
+  return fmt::format("Warning: txn reads the words{}: {}\n", shown, doubt);
 }
 
 Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err) {

@@ -24,7 +24,8 @@ Outcome<pb::Compare> parse_compare(const std::string& line);
 // Flags of other commands, the global ones included, are failures here.
 Outcome<pb::RequestOp> parse_operation(const std::string& line, std::ostream& err);
 
-// A line that says why an operation may not do what it seems to; empty if there is no doubt.
+// These two return a line that says why the input may not do what it seems to, or an empty text.
+[[nodiscard]] std::string compare_warning(const std::string& line);
 [[nodiscard]] std::string operation_warning(const std::string& line);
 
 // A whole transaction as an editor saves it. The end of the text ends any part, and a line that

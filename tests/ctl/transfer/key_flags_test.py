@@ -120,8 +120,25 @@ class DelAndTxnTest(StoreCase):
         self.assertEqual(self.pairs(), {b"x": b'{"a":"b"}', b"y": b"it's#1", b'5"': b"a disk",
                                         b"it's": b"don't"})
         self.ctl("del", "5", "j", "--range")
-        # Without --file, lines are read as etcdctl reads them.
-        self.ctl("txn", stdin=b'mod("x") > "0" && more\n\nput x #000\nput y "open\n\n\n')
+
+    def test_a_script_is_warned_of_doubtful_lines_and_learns_the_cause_of_an_error(self):
+        def errors(text, status=0):
+            done = subprocess.run(self.command("txn"), input=text + "\n\n\n", text=True,
+                                  capture_output=True, check=False, timeout=WAIT_SECONDS)
+            self.assertEqual(done.returncode, status, done.stderr)
+            return done.stderr
+
+        for text, warning in (('\nput name="my app"', r'"name=\"my" "app\"": only straight quotes'),
+                              ('\nput #a "open', "a quote is not closed"),
+                              ("\nput k two words --prev-kv", "put takes one word"),
+                              ('mod("a") = "5" && mod("b") = "6"', 'ignores "&& mod')):
+            self.assertIn(warning, errors(text))
+        self.assertEqual(errors('mod("a") = "0" # new\n\nput a #fff\nput b c # why\n'
+                                'put d "e f" --lease 0\nput it\'s {"a":1}'), "")
+        self.assertIn("a blank on each side", errors('mod("k")>"0"', status=3))
+        # The lines are still read as etcdctl reads them.
+        self.clear()
+        errors('mod("x") = "0" && more\n\nput x #000\nput y "open')
         self.assertEqual(self.pairs(), {b"x": b"#000", b"y": b"open"})
 
 

@@ -16,6 +16,11 @@ void Run::hint(const std::string& text) const {
   if (is_terminal(STDERR_FILENO)) context.err() << text << '\n';
 }
 
+void Run::warn_of_compaction() const {
+  context.out().flush();
+  context.err() << "A compaction has removed any older changes.\n";
+}
+
 std::string Run::command(const std::string& words) const {
   return program + ' ' + words;
 }

@@ -19,6 +19,8 @@ struct Run {
 
   // Prints a line on standard error if that is a terminal.
   void hint(const std::string& text) const;
+  // Says on standard error that a list of changes is not complete.
+  void warn_of_compaction() const;
   // A command line of this program for a message: "quoratectl WORDS".
   [[nodiscard]] std::string command(const std::string& words) const;
   // The revision that the flag names, or `otherwise` without the flag.

@@ -72,7 +72,7 @@ class History final : public BrowseCommand {
     }
     if (is_empty) run.hint("The key " + go_quoted(args[0]) + " has no history.");
     if (*end == HistoryEnd::more) run.hint("There are older changes. Raise --limit to see them.");
-    if (*end == HistoryEnd::compacted) run.hint("A compaction has removed any older changes.");
+    if (*end == HistoryEnd::compacted) run.warn_of_compaction();
     return {};
   }
 

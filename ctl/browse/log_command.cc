@@ -26,6 +26,7 @@ struct LogQuery {
   std::int64_t since = 0;  // Unix times
   std::int64_t until = std::numeric_limits<std::int64_t>::max();
   std::int64_t limit = 0;
+  bool is_compacted = false;  // the whole range is gone
 };
 
 class LogListing {
@@ -101,11 +102,11 @@ class LogListing {
                     .add_unless_empty("compacted", is_compacted_ && !has_more_));
       return;
     }
-    if (printed_ == 0) run_.hint("There are no such changes.");
+    if (printed_ == 0 && !is_compacted_) run_.hint("There are no such changes.");
     if (has_more_) {
       run_.hint("There are older changes. Raise --limit to see them.");
     } else if (is_compacted_) {
-      run_.hint("A compaction has removed any older changes.");
+      run_.warn_of_compaction();
     }
   }
 
@@ -114,7 +115,7 @@ class LogListing {
   JsonList json_;
   std::int64_t printed_ = 0;
   bool has_more_ = false;
-  bool is_compacted_ = false;
+  bool is_compacted_ = query_.is_compacted;
   bool has_unknown_times_ = false;
 };
 
@@ -185,6 +186,7 @@ class LogCommand final : public BrowseCommand {
       const auto bounds = v3::revision_bounds(client, *until, run.store.deadline());
       if (!bounds) return bounds.error();
       if (*bounds) out.last = std::min(out.last, (*bounds)->latest);
+      out.is_compacted = *bounds && (*bounds)->latest < (*bounds)->compacted;
       out.until = until->time_since_epoch().count();
     }
     return out;

@@ -42,6 +42,15 @@ class Log(WhenCase):
             found = self.json("log", "l/", "--limit", limit, "--to-revision", first + 2)
             self.assertEqual((len(found["changes"]), found["more"]), (limit, more))
 
+    def test_a_script_learns_that_a_compaction_has_cut_the_list(self):
+        first, _, kept = (self.put("c/key") for _ in range(3))
+        self.compact(kept)
+        for words in (["log"], ["log", "--since", "1h"], ["log", "--from-revision", first],
+                      ["log", "--to-revision", first], ["log", "--since", "2h", "--until", "1h"],
+                      ["history", "c/key"]):
+            self.assertIn("A compaction has removed", self.run_ctl(*words).stderr, words)
+        self.assertEqual(self.run_ctl("log", "--from-revision", kept - 1).stderr, "")
+
     def test_a_revision_that_comes_in_fragments_is_complete(self):
         keys = [f"f/{number}" + "k" * 400_000 for number in range(8)]
         self.put_all(keys, batch=2)

@@ -54,6 +54,24 @@ std::chrono::seconds offset_at(Clock::Wall time) {
   return std::chrono::seconds{parts.tm_gmtoff};
 }
 
+// Rewrites "14:05", "today 14:05" and "yesterday" to begin with a date. The day is that of the zone
+// after the time, or the local one.
+std::string with_date_of_day(std::string_view text, Clock::Wall now) {
+  const std::string_view word = text.substr(0, text.find(' '));
+  const bool is_named = word == "today" || word == "yesterday";
+  if (!is_named && text.find(':') > 2) return std::string{text};
+  const std::string_view clock = without_blanks(text.substr(is_named ? word.size() : 0));
+  const std::string_view zone =
+      without_blanks(clock.substr(std::min(clock.find_first_not_of("0123456789:."), clock.size())));
+  const auto midnight = parse_rfc3339("1970-01-02T00:00:00" + zone_of(zone));
+  if (!midnight) return std::string{text};
+  ::tzset();
+  constexpr std::chrono::hours kDay{24};
+  const auto offset = zone.empty() ? offset_at(now) : kDay - midnight->time_since_epoch();
+  const Clock::Wall day = now + offset - kDay * (word == "yesterday" ? 1 : 0);
+  return rfc3339(day).substr(0, kDateBytes).append(clock.empty() ? "" : " ").append(clock);
+}
+
 // If glibc finds no file for TZ=Europe/Berlin, it silently uses UTC under the name "Europe".
 bool is_zone_missing() {
   ::tzset();
@@ -120,7 +138,7 @@ std::optional<std::chrono::nanoseconds> parse_typed_duration(std::string_view te
 }
 
 Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
-  const std::string rewritten = with_iso_date(std::string{without_blanks(typed)});
+  const std::string rewritten = with_iso_date(with_date_of_day(without_blanks(typed), now));
   const std::string_view text = rewritten;
   if (text == "now") return now;
   const auto age = parse_typed_duration(text.substr(0, text.rfind(" ago")));
@@ -131,8 +149,8 @@ Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
     return Error{Code::invalid_argument, go_quoted(without_blanks(typed)) + why};
   };
   const char* const no_time =
-      " is no date with a time of day: write '2026-12-24 14:05', '2026-12-24 14:05:30 +0100' or "
-      "'10 minutes ago'. A zone is UTC or an offset";
+      " is no date with a time of day: write 14:05, '2026-12-24 14:05', "
+      "'2026-12-24 14:05:30 +0100' or '10 minutes ago'. A zone is UTC or an offset";
   const bool is_date = text.size() == kDateBytes;
   if (!is_date && text.find_first_of(" Tt") != kDateBytes) return wrong(no_time);
   const std::string_view rest = is_date ? "00:00" : without_blanks(text.substr(kDateBytes + 1));

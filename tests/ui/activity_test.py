@@ -93,6 +93,7 @@ class Activity(ConsoleCase):
                                ("2999-01-01 00:00", "lies in the future"),
                                ("2023-11-15 17:29:59", f"to {unknown}. Write a revision"),
                                ("2023-11-16T12:00:09Z", f"Nothing differs from revision {second}"),
+                               ("0:00", f"Nothing differs from revision {second}"),
                                ("10 minutes ago", f"Nothing differs from revision {second}")):
             self.tab.fill("input", typed)
             self.tab.press("Enter")

@@ -37,6 +37,17 @@ TEST_CASE_FIXTURE(InCentralEurope, "a date alone is the start of that local day"
   CHECK(in_utc("2026-12-24") == "2026-12-23T23:00:00Z");
 }
 
+TEST_CASE_FIXTURE(InCentralEurope, "a time of day is one of today, in its own zone") {
+  for (const char* typed : {"9:05", "09:05:00", "today 09:05", "08:05Z", "10:05 +0200"}) {
+    CHECK_MESSAGE(in_utc(typed) == "2026-12-24T08:05:00Z", typed);
+  }
+  CHECK(in_utc("00:30 +1300") == "2026-12-24T11:30:00Z");  // it is the 25th there
+  CHECK(in_utc("yesterday 23:50") == "2026-12-23T22:50:00Z");
+  CHECK(in_utc("yesterday") == "2026-12-22T23:00:00Z");
+  const auto after_midnight = parse_rfc3339("2026-12-24T23:30:00Z").value();
+  CHECK(rfc3339(*parse_typed_time("00:10", after_midnight)) == "2026-12-24T23:10:00Z");
+}
+
 TEST_CASE("a duration counts back from now") {
   for (const char* typed : {"90m", "1h30m", "1.5h ago", "90 minutes ago", "1 hour 30 min ago"}) {
     CHECK_MESSAGE(in_utc(typed) == "2026-12-24T10:30:00Z", typed);
@@ -50,9 +61,10 @@ TEST_CASE("a duration counts back from now") {
 TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refused") {
   CHECK(in_utc("2026-10-25 02:30").find("occurred twice") != std::string::npos);
   CHECK(in_utc("2026-03-29 02:30").find("did not occur") != std::string::npos);
-  for (const char* typed : {"", "17", "-1h", "1h ago x", "3 months ago", "99999w", "14:05",
-                            "24.12.2026 14:05", "2026-02-30 14:05", "2026-12-24 2:05 PM",
-                            "2026-12-24 14:05 CET", "2026-12-24 2:05 PM UTC", "1677-09-22 00:00"}) {
+  for (const char* typed :
+       {"", "17", "-1h", "1h ago x", "3 months ago", "99999w", "25:05", "2:05 PM", "today x",
+        "24.12.2026 14:05", "2026-02-30 14:05", "2026-12-24 2:05 PM", "2026-12-24 14:05 CET",
+        "2026-12-24 2:05 PM UTC", "1677-09-22 00:00"}) {
     CHECK_MESSAGE(in_utc(typed).find("no date with a time of day") != std::string::npos, typed);
   }
 }

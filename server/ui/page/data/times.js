@@ -13,15 +13,18 @@ export function printTime(time) {
 }
 
 const DAY_AND_CLOCK = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d)(:\d\d)?(?:\.\d+)? ?(Z|[-+]\d\d:\d\d)?$/;
+const CLOCK = /^(\d\d?)(:\d\d(?::\d\d)?)$/;
 const AGO = /^(\d{1,9}) *(?:([smhd])|(second|sec|minute|min|hour|day)s?) +ago$/;
 
 /**
- * @param {string} typed as printTime() or RFC 3339 writes it, or "10 minutes ago"
+ * @param {string} typed as printTime() or RFC 3339 writes it, "14:05" or "10 minutes ago"
  * @param {number} now  @returns {number | null} null if the text is no time
  */
 export function parseTime(typed, now) {
   const [, number, letter, word] = typed.trim().toLowerCase().match(AGO) ?? [];
   if (number) return now - Number(number) * secondsOf(letter ?? word[0]);
+  const [, hour, rest] = typed.trim().match(CLOCK) ?? [];
+  if (hour) return parseTime(`${printTime(now).split(' ')[0]} ${twoDigits(+hour)}${rest}`, now);
   const [, day, clock, seconds = ':00', zone = ''] = typed.trim().match(DAY_AND_CLOCK) ?? [];
   // The browser would take 30 February for a day in March.
   const isDay = new Date(`${day}T00:00Z`).toJSON()?.startsWith(day);

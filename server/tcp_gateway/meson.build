@@ -5,6 +5,7 @@ tcp_gateway_lib = static_library(
   'splice.cc',
   'targets.cc',
   include_directories : root_inc,
+  cpp_args : small_args,
   dependencies : [dial_dep, net_dep],
 )
 tcp_gateway_dep = declare_dependency(

@@ -69,3 +69,16 @@ TEST_CASE("a forced member still ends beside the majority that it has removed") 
   CHECK(verdict_of(serving(1, 1, {1}, {2, 3}),
                    {serving(2, 2, {1, 2, 3}), serving(3, 2, {1, 2, 3})}) == Verdict::refuse);
 }
+
+TEST_CASE("a member that has outlived a forced one goes on while its only peer restarts") {
+  const Running forced = serving(3, 3, {3}, {1, 2});
+  const auto decide_beside_forced = [&](const Self& self) {
+    Survey survey;
+    survey.running = {forced};
+    return decide(self, survey);
+  };
+  Self self{.report = serving(1, 0, {1, 2, 3}), .is_rejected = true};
+  CHECK(decide_beside_forced(self).verdict == Verdict::removed);
+  self.overruled = decide_beside_forced({.report = serving(1, 1, {1, 2, 3})}).overruled;
+  CHECK(decide_beside_forced(self).verdict == Verdict::start);
+}

@@ -191,7 +191,9 @@ class Judge {
     if (auto found = judge_removal()) return *std::move(found);
     if (auto found = judge_working_rivals()) return *std::move(found);
     if (auto found = judge_going_alone()) return *std::move(found);
-    return remarks();
+    Decision decision = remarks();
+    decision.overruled = overruled();
+    return decision;
   }
 
  private:
@@ -258,13 +260,29 @@ class Judge {
   // The word of one member is not enough: a forced member has removed all others.
   [[nodiscard]] Finding judge_removal() const {
     if (needs_no_vote(me_)) return {};
-    const bool is_told = self_.is_rejected || std::ranges::any_of(others_, [&](const auto* other) {
-                           return other->cluster == me_.cluster && !is_stranger(*other) &&
-                                  has_removed(*other, me_.member);
-                         });
+    const auto tells = [&](const Running* other) {
+      return claims_removal(*other) && !self_.overruled.contains(other->member);
+    };
+    const bool is_told =
+        (self_.is_rejected && self_.overruled.empty()) || std::ranges::any_of(others_, tells);
     if (!is_told || does_own_group_work()) return {};
     const bool can_begin_anew = me_.members.empty() && !me_.join.empty() && !has_started(me_);
     return can_begin_anew ? discard() : Decision{.verdict = Verdict::removed};
+  }
+
+  [[nodiscard]] bool claims_removal(const Running& other) const {
+    return other.cluster == me_.cluster && !is_stranger(other) && has_removed(other, me_.member);
+  }
+
+  // Their word stays void while this member's group lacks a majority, as it does during a restart.
+  [[nodiscard]] std::set<MemberId> overruled() const {
+    std::set<MemberId> all = self_.overruled;
+    for (const Running* other : others_) {
+      if (needs_no_vote(*other) && claims_removal(*other) && does_own_group_work()) {
+        all.insert(other->member);
+      }
+    }
+    return all;
   }
 
   // ---- Other groups

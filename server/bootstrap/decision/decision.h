@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,7 @@ struct Self {
   std::vector<Url> listed{};         // the peer URLs of the others in --initial-cluster
   bool was_forced = false;           // at its last start too
   bool is_rejected = false;          // a member has told its transport that it was removed
+  std::set<MemberId> overruled{};    // from the last decision of this process
 };
 
 enum class Verdict : std::uint8_t {
@@ -63,6 +65,8 @@ struct Decision {
   bool is_mistake = false;  // the operator has to act
   ClusterId cluster{};      // join; 0 if no member has told it yet
   std::string cluster_name{};
+  // Forced members that have removed this one, although its own group went on working.
+  std::set<MemberId> overruled{};
 };
 
 [[nodiscard]] Decision decide(const Self& self, const Survey& survey);

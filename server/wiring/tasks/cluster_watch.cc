@@ -79,6 +79,7 @@ void ClusterWatch::judge(const bootstrap::Survey& heard) {
   timer_.set(runtime_.config.raft.election_timeout * (is_calm ? kCalmPause : kDoubtfulPause),
              [this] { survey(); });
   self_.is_rejected = false;
+  self_.overruled = decision.overruled;
   is_cleared_ = true;
   serve_if_due();
 }

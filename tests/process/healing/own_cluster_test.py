@@ -203,6 +203,7 @@ class ForcedMembers(Case):
         for member in (a, b):
             await_said(member, "serves a cluster without this member")
         b.stop()
+        wait_for("a has no leader", lambda: "leader" not in a.status())
         b.start()
         a.put("colour", "green")
         self.assertEqual(b.get("colour"), "green")

@@ -102,7 +102,8 @@ bootstrap::Self World::self_of(const Host& host) const {
           .token = token_of(host.team),
           .expected = kExpected,
           .was_forced = data.was_forced,
-          .is_rejected = process.is_rejected};
+          .is_rejected = process.is_rejected,
+          .overruled = process.overruled};
 }
 
 std::optional<bootstrap::Survey> World::survey(Host& host, std::vector<Url> also) {
@@ -285,6 +286,7 @@ void World::decide(Host& host) {
   if (has_started(host)) {
     process.is_cleared = true;
     process.is_rejected = false;
+    process.overruled = decision.overruled;
     process.due = clock_.now() + (decision.reason.empty() && serves(host) ? 10s : 2s);
   } else if (decision.verdict == Verdict::start) {
     start(host);

@@ -57,6 +57,7 @@ struct Process {
   Instant due{};  // of its next survey or step
   bool is_cleared = false;
   bool is_rejected = false;
+  std::set<MemberId> overruled{};
   MemberId leader{};
   std::optional<Instant> leads_since{};
   std::map<MemberId, std::pair<Instant, bool>> heard{};  // of a leader: when, and whether at all

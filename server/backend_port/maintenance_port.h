@@ -7,7 +7,7 @@
 
 #include "common/callback.h"
 #include "common/result.h"
-#include "server/mvcc/short_read.h"
+#include "server/mvcc/read/short_read.h"
 
 namespace quorate::replica {
 

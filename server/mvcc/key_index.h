@@ -46,8 +46,7 @@ struct Found {
   RowKind kind = RowKind::put;  // only find_row() finds tombstones
 };
 
-// Thread: main. While the index does not change, any thread may call find(), find_at(), count(),
-// visit() and visit_back().
+// Thread: main. Between changes, any thread may find, count and visit keys as a RangeScan does.
 class KeyIndex {
  public:
   // How big nodes may grow before they are split. The default is right for production; tests make

@@ -57,7 +57,7 @@ class Store {
   [[nodiscard]] const KeyIndex& index() const { return index_; }
   [[nodiscard]] const RowCache& cache() const { return cache_; }
   [[nodiscard]] bool is_restoring() const { return is_restoring_; }
-  // Each change takes this lock. Taking it around many changes spares them that.
+  // Each change takes this lock. The caller may hold it around many changes.
   [[nodiscard]] ChangeLock& change_lock() const { return change_lock_; }
   [[nodiscard]] std::size_t unflushed_bytes() const { return cache_.unflushed_bytes(); }
 

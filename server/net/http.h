@@ -123,15 +123,7 @@ struct Load {
   std::atomic<std::size_t> streams{0};       // of HTTP/2
 };
 
-class Application;
-class Loop;
-
-// Where a connection thread lets an application serve requests without the main thread.
-struct Shortcut {
-  Loop& main;
-  Loop& thread;        // not running yet; its hooks run before it sends the turn's output
-  Application& relay;  // passes a request on to the main thread
-};
+struct Shortcut;
 
 class Application {
  public:

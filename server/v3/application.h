@@ -7,8 +7,8 @@
 #include "server/http/policy.h"
 #include "server/net/http.h"
 #include "server/net/websocket/websocket.h"
-#include "server/v3/early_requests.h"
 #include "server/v3/handlers/handlers.h"
+#include "server/v3/held/early_requests.h"
 #include "server/v3/rpc/grpc_call.h"
 #include "server/v3/rpc/services.h"
 

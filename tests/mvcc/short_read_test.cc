@@ -1,4 +1,4 @@
-#include "server/mvcc/short_read.h"
+#include "server/mvcc/read/short_read.h"
 
 #include <atomic>
 #include <string>

@@ -9,6 +9,7 @@
 #include "server/net/loop/wheel_clock.h"
 #include "server/net/threads/relay_back.h"
 #include "server/net/threads/relay_front.h"
+#include "server/net/threads/shortcut.h"
 
 namespace quorate::net {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "common/callback.h"
 #include "common/result.h"
-#include "server/mvcc/expected_row.h"
+#include "server/mvcc/read/expected_row.h"
 #include "server/mvcc/store.h"
 #include "server/replica/base/ports.h"
 

@@ -15,8 +15,8 @@
 #include <map>
 #include <vector>
 
-#include "server/mvcc/short_read.h"
-#include "server/net/http.h"
+#include "server/mvcc/read/short_read.h"
+#include "server/net/threads/shortcut.h"
 #include "server/v3/direct/read_batch.h"
 
 namespace quorate::v3 {

@@ -80,7 +80,8 @@ class DirectReads(MemberCase):
         self.assertEqual(member.metric(DIRECT), direct)
         for _ in range(10):
             client.call("KV/Range", {"key": b"k2"})
-        self.assertEqual([member.metric(*each) for each in counts[1:]], [started + 16, handled + 13])
+        self.assertEqual(member.metric(*counts[1]), started + 16)
+        self.assertEqual(member.metric(*counts[2]), handled + 13)
 
     def test_a_read_sees_each_earlier_write_and_one_revision_while_the_history_is_compacted(self):
         members = self.cluster("abc", THREADS, "--value-cache-bytes=1000")

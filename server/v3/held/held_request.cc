@@ -1,4 +1,4 @@
-#include "server/v3/rpc/held_request.h"
+#include "server/v3/held/held_request.h"
 
 #include <algorithm>
 #include <utility>

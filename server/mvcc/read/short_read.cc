@@ -1,10 +1,10 @@
-#include "server/mvcc/short_read.h"
+#include "server/mvcc/read/short_read.h"
 
 #include <algorithm>
 #include <shared_mutex>
 #include <utility>
 
-#include "server/mvcc/expected_row.h"
+#include "server/mvcc/read/expected_row.h"
 
 namespace quorate::mvcc {
 namespace {

@@ -1,10 +1,10 @@
-#include "server/v3/early_requests.h"
+#include "server/v3/held/early_requests.h"
 
 #include <utility>
 
 #include "common/grpc/status.h"
 #include "server/v3/gateway/gateway_reply.h"
-#include "server/v3/rpc/held_request.h"
+#include "server/v3/held/held_request.h"
 
 namespace quorate::v3 {
 

@@ -8,7 +8,6 @@ is down, a snapshot, reads without a quorum, requests of both versions.
 import contextlib
 import sys
 import time
-import urllib.request
 
 from cluster_member import leader_of, start_all, temporary_cluster
 from member import MEGABYTE, Wrong, wait_for

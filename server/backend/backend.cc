@@ -67,6 +67,12 @@ struct Backend::State {
     });
   }
 
+  void report_damage(std::string sentence) {
+    executor.post([this, sentence = std::move(sentence)] {
+      if (on_damage) on_damage(sentence, FoundBy::read);
+    });
+  }
+
   // Runs on one of the backend's threads.
   template <class Response, class Ask>
   Result<Response> guarded_read(Ask&& ask) {
@@ -74,11 +80,7 @@ struct Backend::State {
       return ask();
     } catch (const SqliteError& error) {
       const std::string sentence = std::string{"reading the table failed: "} + error.what();
-      if (error.cause() == SqliteError::Cause::damaged) {
-        executor.post([this, sentence] {
-          if (on_damage) on_damage(sentence, FoundBy::read);
-        });
-      }
+      if (error.cause() == SqliteError::Cause::damaged) report_damage(sentence);
       return Error{Code::data_loss, sentence};
     }
   }
@@ -123,19 +125,22 @@ void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   state.writer.take_over(std::move(path), open_again, std::move(end));
 }
 
-void Backend::load_rows(const std::function<void(const mvcc::Row&)>& take, RowNumber first) {
+std::string Backend::load_rows(const std::function<void(const mvcc::Row&)>& take, RowNumber first) {
   RowPipe pipe;
-  state_->writer.post([this, &pipe, first] {
+  std::string damage;
+  state_->writer.post([this, &pipe, &damage, first] {
     std::exception_ptr failure;
     try {
-      state_->writer.writer().load_rows([&pipe](mvcc::RowPtr row) { pipe.push(std::move(row)); },
-                                        first);
+      damage = state_->writer.writer().load_rows(
+          [&pipe](mvcc::RowPtr row) { pipe.push(std::move(row)); }, first);
     } catch (...) {
       failure = std::current_exception();
     }
     pipe.close(std::move(failure));
   });
   pipe.take_all(take);
+  if (!damage.empty()) state_->report_damage("reading the table failed: " + damage);
+  return damage;
 }
 
 RowNumber Backend::last_row() {

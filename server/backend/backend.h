@@ -47,8 +47,10 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   // and none begins before `done` is called.
   void take_over(std::string path, Callback<void(Loaded)> done);
   // Call after load() or take_over(). Passes all rows without their values; each key's rows come in
-  // order. Leaves out the rows before `first`.
-  void load_rows(const std::function<void(const mvcc::Row&)>& take, RowNumber first = {});
+  // order. Leaves out the rows before `first`. A row that contradicts its checksum comes without
+  // its lease and counts as damage that a read has found; the result is then the finding, else
+  // empty.
+  std::string load_rows(const std::function<void(const mvcc::Row&)>& take, RowNumber first = {});
   // The highest row number in the file, or 0. Call this or load_rows() before the first write.
   [[nodiscard]] RowNumber last_row();
   // Has the kernel read the file in the background, if it fits into memory. load_rows() has the

@@ -10,6 +10,7 @@
 #include "server/backend/sqlite/gathered_writes.h"
 #include "server/backend/tables/moment.h"
 #include "server/backend/tables/time_table.h"
+#include "server/backend_port/row_checksum.h"
 
 namespace quorate::backend {
 namespace {
@@ -166,13 +167,15 @@ void BackendWriter::preload() {
   preloader_ = preload_file(file_.descriptor());
 }
 
-void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take, RowNumber first) {
+std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take,
+                                     RowNumber first) {
   Statement all{database_,
-                "SELECT row, main, sub, key, create_revision, version, lease, deleted "
-                "FROM revisions WHERE row >= ?1 ORDER BY row"};
+                "SELECT row, main, sub, key, create_revision, version, lease, deleted, checksum, "
+                "iif(checksum IS NULL, NULL, value) FROM revisions WHERE row >= ?1 ORDER BY row"};
   all.bind(1, first == RowNumber{} ? std::numeric_limits<std::int64_t>::min() : first.value());
   RowNumber last;
   mvcc::RevisionPair newest;
+  std::string damage;
   while (all.step()) {
     mvcc::Row::Fields fields;
     fields.number = RowNumber{all.column(0)};
@@ -180,8 +183,13 @@ void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take, Row
     fields.create_revision = Revision{all.column(4)};
     fields.version = all.column(5);
     fields.kind = all.column(7) != 0 ? mvcc::RowKind::tombstone : mvcc::RowKind::put;
-    // A lease must not hold a deleted key, whatever the file says.
-    if (fields.kind == mvcc::RowKind::put) fields.lease = LeaseId{all.column(6)};
+    fields.lease = LeaseId{all.column(6)};
+    const bool is_sound =
+        all.is_null(8) || all.column(8) == mvcc::row_checksum(fields, all.bytes(3), all.bytes(9));
+    if (!is_sound && damage.empty()) damage = mismatch_at(fields.revision.main);
+    // A lease must not hold a deleted key, whatever the file says. A damaged one could delete a
+    // key.
+    if (fields.kind != mvcc::RowKind::put || !is_sound) fields.lease = {};
     const auto refuse = [&](const char* what) {
       throw SqliteError{
           database_.path() + " is damaged: row " + std::to_string(fields.number.value()) + what,
@@ -198,6 +206,7 @@ void BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take, Row
     last_row_ = last = fields.number;
     take(mvcc::RowPtr::make(fields, all.bytes(3), {}));
   }
+  return damage;
 }
 
 Status BackendWriter::load_v2_store(v2store::Store& v2_store) {

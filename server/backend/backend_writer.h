@@ -30,7 +30,8 @@ class BackendWriter {
   explicit BackendWriter(const Options& options, MappedRows* mapped = nullptr);
 
   [[nodiscard]] Loaded load();
-  void load_rows(const std::function<void(mvcc::RowPtr)>& take, RowNumber first = {});
+  // See Backend::load_rows().
+  std::string load_rows(const std::function<void(mvcc::RowPtr)>& take, RowNumber first = {});
   [[nodiscard]] RowNumber find_last_row();
   void preload();
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);

@@ -7,12 +7,14 @@
 
 namespace quorate::backend {
 
+std::string mismatch_at(Revision main) {
+  return "a change of revision " + std::to_string(main.value()) + " does not match its checksum";
+}
+
 void check_row(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value,
                std::optional<std::int64_t> stored) {
   if (!stored || *stored == mvcc::row_checksum(fields, key, value)) return;
-  throw SqliteError{"a change of revision " + std::to_string(fields.revision.main.value()) +
-                        " does not match its checksum",
-                    SqliteError::Cause::damaged};
+  throw SqliteError{mismatch_at(fields.revision.main), SqliteError::Cause::damaged};
 }
 
 const char* checksum_column(Database& database) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "server/mvcc/row.h"
@@ -13,8 +14,9 @@ namespace quorate::backend {
 
 class Database;
 
-// Throws SqliteError if the row contradicts the stored checksum. The message names no key: a client
-// without the permission to read that key may see it.
+// Names no key: a client without the permission to read that key may see it.
+[[nodiscard]] std::string mismatch_at(Revision main);
+// Throws SqliteError with that sentence if the row contradicts the stored checksum.
 void check_row(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value,
                std::optional<std::int64_t> stored);
 

@@ -249,10 +249,18 @@ class Opening {
       out_.raft = {};
       return begin(settings_.first_cluster());
     }
-    out_.state = restored_of(std::move(loaded), *out_.backend);
+    const bool is_last_copy = settings_.is_left_alone || is_only_voter(newest);
+    out_.state =
+        restored_of(std::move(loaded), *out_.backend, is_last_copy ? Copies::one : Copies::several);
     if (settings_.is_left_alone) return leave_member_alone(newest);
     say_identity("restarting local member");
     warn_of_ignored_flags(settings_, out_, newest, log_);
+  }
+
+  bool is_only_voter(const Roster& roster) const {
+    return std::ranges::all_of(roster.members.list(), [&](const membership::Member& each) {
+      return each.is_learner == (each.id != out_.identity.member);
+    });
   }
 
   void check_cluster() {
@@ -413,16 +421,19 @@ class Opening {
 
 }  // namespace
 
-replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend) {
+replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend, Copies copies) {
   replica::Restored out;
   out.applied = loaded.applied;
   out.term = loaded.term;
   out.buckets = std::move(loaded.buckets);
   out.times = std::move(loaded.times);
   out.size = backend.size();
-  out.rows = [&backend](const replica::Restored::TakeRow& take) {
+  out.rows = [&backend, copies](const replica::Restored::TakeRow& take) {
     try {
-      backend.load_rows(take);
+      const std::string damage = backend.load_rows(take);
+      if (!damage.empty() && copies == Copies::several) {
+        refuse_damaged("table.db is damaged: " + damage);
+      }
     } catch (const backend::SqliteError& error) {
       if (error.cause() == backend::SqliteError::Cause::damaged) refuse_damaged(error.what());
       throw backend::SqliteError{error.what() + std::string{kReplaceAdvice}, error.cause()};

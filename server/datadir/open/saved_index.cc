@@ -108,8 +108,8 @@ bool add_later_rows(const IndexFile& file, backend::Backend& backend) {
   };
   const RowNumber last = backend.last_row();
   if (last < last_saved) return false;
-  backend.load_rows(take, file.row);
-  return fits && count == last.value() - file.row.value() + 1;
+  const bool is_sound = backend.load_rows(take, file.row).empty();
+  return is_sound && fits && count == last.value() - file.row.value() + 1;
 }
 
 // The backend has already dropped these rows.

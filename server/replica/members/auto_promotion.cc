@@ -114,7 +114,7 @@ void AutoPromotion::warn_if_forgotten() {
   core_.log.warn(
       "the leader has not promoted this learner; it waits while a voter is silent, which "
       "`quoratectl status` shows; etcd and earlier releases never promote by themselves, so with "
-      "those run the command",
+      "those run the command; a read replica needs --read-replica at each start instead",
       {{"leader-member-id", to_hex(leader)}, {"command", command}});
 }
 

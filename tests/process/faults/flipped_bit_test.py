@@ -78,6 +78,26 @@ class FlippedBit(MemberCase):
         await_vote(members[2])
         check_everywhere(members, PAIRS)
 
+    def test_a_start_does_not_act_on_a_damaged_lease_or_key(self):
+        def damage(member, change):
+            wait_for("the backend has all keys",
+                     lambda: int(member.sqlite("SELECT count(*) FROM latest")) >= len(PAIRS))
+            member.stop()
+            member.sqlite(f"UPDATE revisions SET {change} WHERE CAST(key AS TEXT) = 'short'")
+
+        [single] = self.filled("s")
+        damage(single, "lease = 4")
+        single.start()
+        single.await_line("this member is damaged")
+        single.put("later", "than the deletion of keys without a lease")
+        found = single.ask("kv/range", {"key": text("short"), "count_only": True})
+        self.assertEqual(found.get("count"), "1")
+        changes = ("lease = 4", "deleted = 1", "key = CAST('shord' AS BLOB)")
+        for member, change in zip(self.filled("abc"), changes):
+            damage(member, change)
+            said = self.refusal(member, "--experimental-initial-corrupt-check=false")
+            self.assertIn(MISMATCH, said)
+
     def test_a_damaged_leader_gives_way_so_that_a_new_member_gets_sound_data(self):
         a, b = self.filled("ab")
         lead(a, [a, b])

@@ -133,6 +133,17 @@ class ClusterTest(TimesCase):
         down.start()
         self.check_all_known(down)
 
+    def test_a_snapshot_from_the_leader_brings_the_times(self):
+        first = self.single("--snapshot-catchup-entries=1", "--snapshot-count=1")
+        for number in range(20):
+            self.put(first, f"key {number}")
+        second = self.member("b", f"--join={first.url}")
+        second.advertises(second.peer_url)
+        second.start()
+        second.await_line("receiving database snapshot")
+        wait_for("the new member votes", lambda: not second.status().get("isLearner"))
+        self.check_all_known(second)
+
 
 if __name__ == "__main__":
     main()

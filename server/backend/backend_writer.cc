@@ -10,7 +10,6 @@
 #include "server/backend/sqlite/gathered_writes.h"
 #include "server/backend/tables/moment.h"
 #include "server/backend/tables/time_table.h"
-#include "server/backend_port/row_checksum.h"
 
 namespace quorate::backend {
 namespace {
@@ -170,12 +169,13 @@ void BackendWriter::preload() {
 std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take,
                                      RowNumber first) {
   Statement all{database_,
-                "SELECT row, main, sub, key, create_revision, version, lease, deleted, checksum, "
-                "iif(checksum IS NULL, NULL, value) FROM revisions WHERE row >= ?1 ORDER BY row"};
+                "SELECT row, main, sub, key, create_revision, version, lease, deleted "
+                "FROM revisions WHERE row >= ?1 ORDER BY row"};
   all.bind(1, first == RowNumber{} ? std::numeric_limits<std::int64_t>::min() : first.value());
   RowNumber last;
   mvcc::RevisionPair newest;
   std::string damage;
+  ChecksumCursor checksums{database_};
   while (all.step()) {
     mvcc::Row::Fields fields;
     fields.number = RowNumber{all.column(0)};
@@ -184,8 +184,7 @@ std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& ta
     fields.version = all.column(5);
     fields.kind = all.column(7) != 0 ? mvcc::RowKind::tombstone : mvcc::RowKind::put;
     fields.lease = LeaseId{all.column(6)};
-    const bool is_sound =
-        all.is_null(8) || all.column(8) == mvcc::row_checksum(fields, all.bytes(3), all.bytes(9));
+    const bool is_sound = !checksums.contradict(fields, all.bytes(3));
     if (!is_sound && damage.empty()) damage = mismatch_at(fields.revision.main);
     // A lease must not hold a deleted key, whatever the file says. A damaged one could delete a
     // key.

@@ -5,7 +5,6 @@ import json
 import os
 import shutil
 import subprocess
-import urllib.request
 from unittest import mock
 
 import member_case
@@ -25,12 +24,6 @@ def ctl(*words, **variables):
 
 def run(*words, given=b""):
     return subprocess.run(words, input=given, capture_output=True, check=True).stdout
-
-
-def metric(member, name):
-    with urllib.request.urlopen(f"{member.url}/metrics") as response:
-        lines = response.read().decode().splitlines()
-    return float(next(line.split()[1] for line in lines if line.startswith(f"{name} ")))
 
 
 def hash_of(member, revision):

@@ -17,6 +17,22 @@ void check_row(const mvcc::Row::Fields& fields, std::string_view key, std::strin
   throw SqliteError{mismatch_at(fields.revision.main), SqliteError::Cause::damaged};
 }
 
+ChecksumCursor::ChecksumCursor(Database& database)
+    : rows_{database,
+            "SELECT checksum, iif(checksum IS NULL, NULL, value) FROM revisions WHERE row >= ?1 "
+            "ORDER BY row"} {}
+
+bool ChecksumCursor::contradict(const mvcc::Row::Fields& fields, std::string_view key) try {
+  if (!is_placed_) rows_.bind(1, fields.number.value());
+  is_placed_ = rows_.step();
+  return is_placed_ && !rows_.is_null(0) &&
+         rows_.column(0) != mvcc::row_checksum(fields, key, rows_.bytes(1));
+} catch (const SqliteError& error) {
+  if (error.cause() != SqliteError::Cause::damaged) throw;
+  is_placed_ = false;
+  return false;
+}
+
 const char* checksum_column(Database& database) {
   const auto found = database.number(
       "SELECT count(*) FROM pragma_table_info('revisions') WHERE name = 'checksum'");

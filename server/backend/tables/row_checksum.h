@@ -8,17 +8,30 @@
 #include <string>
 #include <string_view>
 
+#include "server/backend/sqlite/sqlite.h"
 #include "server/mvcc/row.h"
 
 namespace quorate::backend {
-
-class Database;
 
 // Names no key: a client without the permission to read that key may see it.
 [[nodiscard]] std::string mismatch_at(Revision main);
 // Throws SqliteError with that sentence if the row contradicts the stored checksum.
 void check_row(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value,
                std::optional<std::int64_t> stored);
+
+// Checks rows for a scan that leaves out their values. Thread: the connection's thread.
+class ChecksumCursor {
+ public:
+  // The connection must outlive this cursor.
+  explicit ChecksumCursor(Database& database);
+  // Call for consecutive rows of the table. A value that SQLite cannot read says nothing against
+  // the fields; a read of that row reports it.
+  [[nodiscard]] bool contradict(const mvcc::Row::Fields& fields, std::string_view key);
+
+ private:
+  Statement rows_;
+  bool is_placed_ = false;
+};
 
 // "checksum", or "NULL" for a file that no release since 0.2 has opened for writing.
 [[nodiscard]] const char* checksum_column(Database& database);

@@ -11,7 +11,7 @@ import shutil
 import signal
 import subprocess
 
-from archive_test import ArchiveCase, ctl, main_in_namespace, metric
+from archive_test import ArchiveCase, ctl, main_in_namespace
 from member import wait_for
 from member_case import lines_of, stop
 from support.program import is_in_namespaces
@@ -52,12 +52,12 @@ class ChangedDirectoryTest(FilesCase):
         made = live.log().count("made a backup")
         change()
         live.put("colour", "green")
-        wait_for("a failure is counted", lambda: metric(live, "quorate_backup_failures_total") > 0)
+        wait_for("a failure is counted", lambda: live.metric("quorate_backup_failures_total") > 0)
         live.await_line("made a backup", made + 1)
         self.await_archived(live.put("colour", "red"))
         wait_for("the archive is young",
-                 lambda: metric(live, "quorate_backup_archive_age_seconds") < 30)
-        self.assertEqual(metric(live, "quorate_backup_archive_gaps_total"), 1)
+                 lambda: live.metric("quorate_backup_archive_age_seconds") < 30)
+        self.assertEqual(live.metric("quorate_backup_archive_gaps_total"), 1)
         self.assertEqual(self.restored().get("colour"), "red")
 
     def test_a_disk_that_is_mounted_late_keeps_its_files(self):
@@ -109,8 +109,8 @@ class ChangedDirectoryTest(FilesCase):
         pathlib.Path(self.folder).touch()
         live.process.send_signal(signal.SIGCONT)
         wait_for("no backup is claimed",
-                 lambda: metric(live, "quorate_backup_last_success_timestamp_seconds") == 0)
-        self.assertGreater(metric(live, "quorate_backup_archive_age_seconds"), 30)
+                 lambda: live.metric("quorate_backup_last_success_timestamp_seconds") == 0)
+        self.assertGreater(live.metric("quorate_backup_archive_age_seconds"), 30)
         self.assertEqual(self.status(live).returncode, 1)
         os.rename(self.path("way back"), self.folder)
         wait_for("all is well", lambda: self.status(live).returncode == 0)

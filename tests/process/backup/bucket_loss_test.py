@@ -14,7 +14,7 @@ import shutil
 import subprocess
 import threading
 
-from bucket_case import CTL, BucketCase, hash_of, main, metric, revision_of
+from bucket_case import CTL, BucketCase, hash_of, main, revision_of
 from member import Wrong, wait_for
 from support.cluster import leader_of
 
@@ -92,7 +92,7 @@ class LossTest(BucketCase):
         safe = live.put("the last", "safe change")
         self.await_uploaded(safe)
         for member in members:
-            self.assertEqual(metric(member, "quorate_backup_archive_gaps_total"), 0)
+            self.assertEqual(member.metric("quorate_backup_archive_gaps_total"), 0)
         self.proxy.fault = lambda *_: "drop"
         load.await_writes(20)
         load.end()

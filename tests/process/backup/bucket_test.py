@@ -11,7 +11,7 @@ import shutil
 import threading
 import urllib.request
 
-from bucket_case import BucketCase, ctl, hash_of, main, metric, revision_of, run
+from bucket_case import BucketCase, ctl, hash_of, main, revision_of, run
 from member import wait_for
 from object_store import KEY_ID, SECRET
 from support.cluster import form, leader_of, start_all
@@ -21,7 +21,7 @@ GAPS = "quorate_backup_archive_gaps_total"
 
 
 def await_safe(member):
-    wait_for(f"{member.name} knows that the bucket is current", lambda: metric(member, AGE) == 0)
+    wait_for(f"{member.name} knows that the bucket is current", lambda: member.metric(AGE) == 0)
 
 
 class Uploads(BucketCase):
@@ -74,7 +74,7 @@ class Uploads(BucketCase):
         asked = len(self.proxy.requests)
         clock.await_line("made a backup", 6)
         self.assertEqual(self.proxy.requests[asked:], [])
-        self.assertEqual(metric(live, AGE), 0)
+        self.assertEqual(live.metric(AGE), 0)
 
         self.proxy.fault = lambda *_: "drop"
         live.put("only", "in the spool")
@@ -129,7 +129,7 @@ class Uploads(BucketCase):
         for flags in ((), ("--force-new-cluster",)):
             live.start(*flags)
             live.put("telltale", "value")
-            wait_for("the change has waited for some rounds", lambda: metric(live, AGE) > 2)
+            wait_for("the change has waited for some rounds", lambda: live.metric(AGE) > 2)
             self.assertIn("To end the encryption, give all members another prefix",
                           " ".join(ctl("status", f"--endpoints={live.url}").stdout.split()))
             live.stop()
@@ -192,7 +192,7 @@ class Keeping(BucketCase):
         self.rotate(live, 3)
         live.await_line("old backups could not be removed")
         self.assertGreaterEqual(len(self.keys("/snapshots/")), 3)
-        self.assertEqual(metric(live, "quorate_backup_failures_total"), 0)
+        self.assertEqual(live.metric("quorate_backup_failures_total"), 0)
         self.succeeds("status", f"--endpoints={live.url}")
         self.proxy.fault = lambda *_: None
         self.proxy.skew_seconds = 10  # the store's times have whole seconds
@@ -328,7 +328,7 @@ class Trouble(BucketCase):
         save_keys("a-wrong-secret")
         live = self.single(*self.flags)
         self.assertIn("does not accept the keys", self.error_of(live))
-        self.assertEqual(metric(live, AGE), float("inf"))
+        self.assertEqual(live.metric(AGE), float("inf"))
         self.assertIn("does not accept the keys",
                       " ".join(ctl("status", f"--endpoints={live.url}").stdout.split()))
         save_keys(SECRET)
@@ -375,16 +375,16 @@ class Trouble(BucketCase):
         self.proxy.fault = lambda method, _: (507, "XMinioStorageFull") if method == "PUT" else None
         last = live.put_megabytes(1)
         self.assertIn("the store is full", self.error_of(live))
-        self.assertGreater(metric(live, AGE), 0)
+        self.assertGreater(live.metric(AGE), 0)
         spool = os.path.join(live.directory, "member", "backup-spool")
 
         def has_dropped():
             live.put_megabytes(1)
             return not os.path.exists(f"{spool}/00000002.changes") and len(os.listdir(spool)) > 3
         wait_for("the spool drops its oldest changes", has_dropped, pause=0.3)
-        wait_for("the gap is counted", lambda: metric(live, GAPS) >= 1)
+        wait_for("the gap is counted", lambda: live.metric(GAPS) >= 1)
         wait_for("the spool is within its limit or at two segments", lambda: (
-            metric(live, "quorate_backup_spool_bytes") <= 1 << 20 or
+            live.metric("quorate_backup_spool_bytes") <= 1 << 20 or
             sum(name.endswith(".changes") for name in os.listdir(spool)) <= 2))
         self.proxy.fault = lambda *_: None
         last = live.put("after", "the outage")

@@ -45,6 +45,12 @@ std::string advice_on_error(const std::string& error) {
 }
 
 constexpr const char* kWaitingAdvice = "Its log says what it waits for.";
+constexpr const char* kSplitAdvice =
+    "Clients with these endpoints use different stores. If an address is wrong, correct "
+    "--endpoints. If the machines should be one cluster, find out whose data is right: the cluster "
+    "above may have started empty. Stop the others, and start them with --join and an empty data "
+    "directory. If the right data has no leader, first start one member that has it with "
+    "--force-new-cluster, once.";
 
 std::string waiting_problem(const MemberState& machine) {
   return shown(machine.endpoint) + " is no member yet: it waits to found or join a cluster.";
@@ -140,9 +146,7 @@ void Judge::check_others() {
     fail("The endpoints belong to separate clusters.", "stray-endpoint",
          fmt::format("{} is not of the cluster above: {}.{}", shown(other.endpoint),
                      shown(other.difference), members),
-         "Clients with these endpoints use different stores. Correct --endpoints. If the machines "
-         "should be one cluster, choose the one whose data is right, and start the others with "
-         "--join and an empty data directory.");
+         kSplitAdvice);
   }
 }
 
@@ -328,8 +332,7 @@ void Judge::check_view() {
   for (const MemberState& stray : state_.strays) {
     if (stray.responds) {
       add(Health::warning, "stray-endpoint",
-          shown(stray.endpoint) + " responds, but not as a member of this cluster.",
-          "Correct --endpoints: clients with this list would use two different stores.");
+          shown(stray.endpoint) + " responds, but not as a member of this cluster.", kSplitAdvice);
     } else if (stray.is_waiting) {
       add(Health::warning, "waiting", waiting_problem(stray), kWaitingAdvice);
     } else if (missing_.empty()) {  // otherwise it may be another address of a missing member

@@ -405,11 +405,15 @@ class Judge {
       found = Decision{.verdict = Verdict::wait, .reason = reason};
     }
     if (!found && is_unsure() && !survey_.has_heard_all) {
+      std::vector<Silence> silent = survey_.silent;
+      std::erase_if(silent, [&](const Silence& each) {  // this member's own former peer URLs
+        return std::ranges::count(me_.members[0].peer_urls, each.address) > 0;
+      });
       found = objection(
           Verdict::wait,
-          "this machine holds a cluster of one, but has --join, and has no response " +
-              std::string{"from "} + described(survey_.silent) +
-              ". Its cluster may run there. Start those machines, or take them out " + "of --join");
+          "this machine holds a cluster of one, but has --join, and has no response from " +
+              described(silent) +
+              ". Its cluster may run there. Start those machines, or take them out of --join");
     }
     if (!found && me_.phase == Phase::yielding) return Decision{.verdict = Verdict::wait};
     return found;
@@ -418,7 +422,7 @@ class Judge {
   // True if nothing shows that --join was meant for the cluster of one in this data directory.
   [[nodiscard]] bool is_unsure() const {
     if (has_started(me_) || me_.is_forced || !is_lone(me_) || me_.join.empty()) return false;
-    return self_.data == Data::restored || !has_url(me_.members[0], me_.peer_urls) ||
+    return self_.data != Data::used || !has_url(me_.members[0], me_.peer_urls) ||
            std::ranges::count(survey_.listed, me_.peer_urls.at(0)) == 0;
   }
 

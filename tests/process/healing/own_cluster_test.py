@@ -98,17 +98,43 @@ class UsedDirectories(Case):
         a.kill()
         b.spawn(join_flag([a]))
         await_said(b, "has no response from " + a.url)
+        self.assertNotIn("localhost:2380 (", b.log())  # its former peer URL is not in --join
         self.assertEqual((b.responds("/livez"), b.responds("/readyz")), (True, False))
         b.kill()
         self.assertEqual(b.start().get("own"), "key")
 
     def test_the_first_member_starts_before_the_others_of_its_list_exist(self):
         a, b = self.single(), self.member("b")
+        a.put("colour", "green")
         a.stop()
         a.flags.remove(f"--initial-cluster=a={a.peer_url}")
         a.start(join_flag([a, b]))
         b.spawn(join_flag([a, b]))
         await_voters(a, "ab")
+
+    def unused_in_its_own_list(self, other):
+        member = self.member("b").start()
+        member.stop()
+        member.spawn(join_flag([other, member]))
+        await_said(member, "has no response from " + other.url)
+        self.assertFalse(member.responds("/readyz"))
+        return member
+
+    def test_a_server_that_has_stored_nothing_waits_for_its_cluster_to_return(self):
+        a = self.single()
+        a.put("colour", "green")
+        a.kill()
+        b = self.unused_in_its_own_list(a)
+        a.start()
+        await_voters(a, "ab")
+        await_serving(b)
+        self.assertEqual(b.get("colour"), "green")
+
+    def test_a_server_that_has_stored_nothing_starts_when_the_others_turn_out_empty(self):
+        a = self.member("a")
+        b = self.unused_in_its_own_list(a)
+        a.spawn(join_flag([a, b]))
+        await_voters(b.await_ready(), "ab")
 
 
 class Restores(Case):

@@ -265,6 +265,22 @@ class Takeover(ReplicaCase):
         self.assertEqual(site[0].get("colour"), "blue")
         await_same_hash([standby, *site[:2]])
 
+    def test_a_standby_keeps_the_data_if_the_only_voter_returns_empty(self):
+        voter = self.single()
+        voter.put("colour", "green")
+        standby = self.replica("s", at=[voter])
+        voter.kill()
+        wipe(voter)
+        voter.start()
+        report = json.loads(run(voter, f"--endpoints={standby.url}", "status", "-w=json").stdout)
+        [finding] = report["findings"]
+        self.assertIn(standby.url, finding["problem"])
+        self.assertIn("the cluster above may have started empty", finding["advice"])
+        self.assertIn(FORCE, finding["advice"])
+        voter.stop()
+        standby.stop()
+        self.assertEqual(standby.start(FORCE).get("colour"), "green")
+
     def test_a_standby_gives_way_to_a_first_site_that_was_only_cut_off(self):
         first = self.single()
         second = self.joiner("b", at=[first]).start()

@@ -89,3 +89,27 @@ TEST_CASE("a checkpoint that a reader holds up leaves nothing in the buffer") {
   CHECK(gathered.is_empty());
   CHECK(file.rows_like("a%a") == 299);
 }
+
+TEST_CASE("a checkpoint leaves nothing in the buffer if another connection commits meanwhile") {
+  struct Intruder {
+    explicit Intruder(Database& database)
+        : other{database.path(), Database::Access::write},
+          hook{database, DatabaseFile::main, *this} {
+      hook.methods().xWrite = [](sqlite3_file* file, const void* bytes, int size,
+                                 sqlite3_int64 offset) {
+        Intruder& self = FileHook<Intruder>::owner_of(file);
+        self.other.execute("DELETE FROM t WHERE id = 1");
+        return self.hook.call_original<&sqlite3_io_methods::xWrite>(bytes, size, offset);
+      };
+    }
+    Database other;
+    FileHook<Intruder> hook;
+  };
+  SmallCache file;
+  file.writer.execute(kFill);
+  Intruder intruder{file.writer};
+  GatheredWrites gathered{file.writer, DatabaseFile::main, kTestPageBytes};
+  (void)file.writer.checkpoint();
+  CHECK(gathered.is_empty());
+  CHECK(file.rows_like("a%a") == 299);
+}

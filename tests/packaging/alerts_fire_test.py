@@ -202,7 +202,7 @@ class Alerts(bucket_case.BucketCase):
         with open(broken.backend, "r+b") as file:  # ends the value's chain of pages early
             file.seek((page - 1) * page_bytes)
             file.write(bytes(4))
-        broken.start()
+        broken.start_damaged()
         self.assertRaises(Wrong, broken.get, "long")
         self.fires("MemberDamaged")
         broken.stop()

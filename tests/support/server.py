@@ -75,6 +75,16 @@ class Server:
         self.spawn(*flags, **options)
         return self.await_ready()
 
+    def start_damaged(self, *flags):
+        """Starts a member that finds damage by itself. It serves, but fails /health."""
+        lines = ("ready to serve client requests", "this member is damaged")
+        before = self.log()
+        self.spawn(*flags)
+        for line in lines:
+            self.await_line(line, before.count(line) + 1)
+        self._connection = self.new_connection()
+        return self
+
     def check_alive(self):
         if self.process.poll() is not None:
             raise Wrong(f"{self.name} ended with status {self.process.returncode}; "

@@ -36,15 +36,6 @@ def flip(member, words):
     flip_in_place(member, words)
 
 
-def start_damaged(member):
-    """The member serves, but fails /health."""
-    before = len(member.lines("ready to serve client requests"))
-    member.spawn()
-    member.await_line("ready to serve client requests", before + 1)
-    member.await_line("this member is damaged")  # before any client has asked
-    return member.another_connection()
-
-
 def await_vote(member):
     wait_for(f"{member.name} votes", lambda: not member.status().get("isLearner"))
 
@@ -65,7 +56,7 @@ class FlippedBit(MemberCase):
                     restore = ctl("snapshot", "restore", source, "--data-dir", self.path("new"))
                     self.assertIn(MISMATCH, restore.stderr)
                     self.assertNotEqual(restore.returncode, 0)
-                member = start_damaged(member)
+                member.start_damaged()
                 self.assertRaisesRegex(Wrong, DATA_LOSS, member.get, key)
                 self.assertRaisesRegex(Wrong, DATA_LOSS, member.ask, "kv/range",
                                        {"key": text("a"), "range_end": text("z")})
@@ -95,7 +86,7 @@ class FlippedBit(MemberCase):
 
         [single] = self.filled("s")
         damage(single, "lease = 4")
-        single = start_damaged(single)
+        single.start_damaged()
         single.put("later", "than the deletion of keys without a lease")
         found = single.ask("kv/range", {"key": text("short"), "count_only": True})
         self.assertEqual(found.get("count"), "1")
@@ -126,7 +117,7 @@ class FlippedBit(MemberCase):
         check_everywhere([member], PAIRS)
         member.await_line("all rows have checksums now")
         flip(member, "a short value")
-        self.assertRaisesRegex(Wrong, DATA_LOSS, start_damaged(member).get, "short")
+        self.assertRaisesRegex(Wrong, DATA_LOSS, member.start_damaged().get, "short")
 
 
 if __name__ == "__main__":

@@ -86,7 +86,7 @@ def edit_value(member):
 
 
 def cut_long_value(member):
-    """Ends the chain of overflow pages early. Only a read of that value notices it."""
+    """Ends the chain of overflow pages early. The member's start does not notice it."""
     page_bytes = int(member.sqlite("PRAGMA page_size"))
     page = int(member.sqlite("SELECT min(pageno) FROM dbstat WHERE pagetype = 'overflow'"))
     overwrite(member.backend, (page - 1) * page_bytes, bytes(4))
@@ -279,7 +279,6 @@ class WhileRunning(RepairCase):
         await_in_backend(broken, "long")
         stop_and_checkpoint(broken)
         cut_long_value(broken)
-        broken.start(UNCHECKED)
         return broken
 
     def read_unreadable(self, member):
@@ -290,6 +289,7 @@ class WhileRunning(RepairCase):
         members = self.filled(REPAIR)
         broken = self.with_unreadable_value(members)
         stop(members[1])
+        broken.start_damaged(UNCHECKED)
         with self.load(members):
             self.read_unreadable(broken)
             broken.await_line("the repair is put off")
@@ -312,7 +312,7 @@ class WhileRunning(RepairCase):
 
     def test_a_single_member_goes_on_serving(self):
         single = self.with_unreadable_value(self.filled(REPAIR, names="a"))
-        self.read_unreadable(single)
+        self.read_unreadable(single.start_damaged(UNCHECKED))
         single.await_line("the only member of its cluster")
         self.assertEqual(single.get("colour"), "green")
         self.check_untouched(single)

@@ -1,0 +1,1 @@
+"""The checks of the data and of the reports. Each raises a Violation."""

@@ -1,0 +1,115 @@
+"""Each acknowledged write has a line in the audit log of the member that took it, or a `lines_lost`
+line counts it. The manual allows one exception: the last lines of a server that could not finish
+writing, because it was killed or its disk was full. The check also rotates the logs."""
+
+import collections
+import json
+import os
+import time
+from dataclasses import dataclass
+from typing import BinaryIO
+
+from soak.clients.connections import Connection
+from soak.deployment import Deployment
+from soak.machine import Life, Machine
+from soak.violation import await_no_problem
+
+LAST_SECONDS = 3  # the manual says milliseconds
+WAIT_SECONDS = 30
+ROTATION_BYTES = 200_000
+
+
+@dataclass(frozen=True)
+class Expected:
+    machine: Machine
+    life: Life
+    key: str
+    number: int  # the revision, or v2's index
+    acknowledged: float
+
+
+class AuditCheck:
+    def __init__(self, deployment: Deployment) -> None:
+        self._deployment = deployment
+        self._new: collections.deque[Expected] = collections.deque()
+        self._last_write: dict[Life, float] = {}
+        self._lines: set[tuple[str, str, int]] = set()
+        self._lost: collections.Counter[str] = collections.Counter()
+        self._files: dict[tuple[str, int], BinaryIO] = {}  # by member and inode
+
+    def expect(self, connection: Connection, key: str, number: int) -> None:
+        life, now = connection.life, time.monotonic()
+        if life and life is connection.machine.life:  # else it is unknown which process took it
+            self._last_write[life] = now
+            self._new.append(Expected(connection.machine, life, key, number, now))
+
+    def verify(self) -> None:
+        """Checks the writes so far. Requires that no fault is under way."""
+        missing = [self._new.popleft() for _ in range(len(self._new))]
+
+        def problem() -> str | None:
+            for machine in self._deployment.machines:
+                self._read(machine)
+            missing[:] = [write for write in missing if not self._is_accounted_for(write)]
+            if not missing:
+                return None
+            first = missing[0]
+            return (f"{len(missing)} acknowledged writes have no line; the first is {first.key} at "
+                    f"{first.number} on {first.machine.name}")
+        await_no_problem("audit", problem, WAIT_SECONDS)
+
+    def _is_accounted_for(self, write: Expected) -> bool:
+        name, life, count = write.machine.name, write.life, self._deployment.timeline.count
+        if (name, write.key, write.number) in self._lines:
+            self._lines.remove((name, write.key, write.number))
+            count("audit lines")
+        elif life.ended and self._was_unwritten_at_exit(write):
+            count("audit lines lost at an exit")
+        elif self._lost[name] > 0 and self._full_until(write):
+            self._lost[name] -= 1
+            count("audit lines in marked gaps")
+        else:
+            return False
+        return True
+
+    def _full_until(self, write: Expected) -> float:
+        """The end of the time in which the write found a full disk, or 0."""
+        return max((end for begin, end in write.machine.full_times
+                    if begin - LAST_SECONDS < write.acknowledged < end + LAST_SECONDS), default=0)
+
+    def _was_unwritten_at_exit(self, write: Expected) -> bool:
+        last = self._last_write[write.life] - LAST_SECONDS
+        return (write.life.was_cut_short() and write.acknowledged > last
+                or self._full_until(write) > last)
+
+    def _read(self, machine: Machine) -> None:
+        """Copies the new lines to the run's directory. Deletes a large log, as logrotate would."""
+        path = machine.audit_log
+        inode = path.stat().st_ino if path.exists() else None
+        if inode and (machine.name, inode) not in self._files:
+            self._files[machine.name, inode] = path.open("rb")
+        for (name, number), file in list(self._files.items()):
+            if name != machine.name:
+                continue
+            data = file.read()
+            whole = data[:data.rfind(b"\n") + 1]
+            file.seek(len(whole) - len(data), os.SEEK_CUR)
+            self._take(name, whole)
+            if inode not in (None, number):  # the server has moved on to the next file
+                self._files.pop((name, number)).close()
+            elif inode and file.tell() > ROTATION_BYTES:
+                path.rename(path.with_suffix(".1"))
+
+    def _take(self, name: str, data: bytes) -> None:
+        with (self._deployment.directory / f"{name}.audit").open("ab") as copy:
+            copy.write(data)
+        for text in data.splitlines():
+            try:
+                line = json.loads(text)
+            except ValueError:  # a full disk or a kill has cut it
+                self._deployment.timeline.count("torn audit lines")
+                continue
+            if line["operation"] == "lines_lost":
+                self._lost[name] += line["lost"]
+            elif line["operation"] == "put" and line["result"] == "ok":
+                self._lines.add((name, line["key"], line.get("revision") or line.get("index")))

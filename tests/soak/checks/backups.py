@@ -1,0 +1,80 @@
+"""A restore from the bucket has everything that is older than the age which any member reports, and
+its keys are those of the history at its revision."""
+
+import contextlib
+import json
+import shutil
+import sqlite3
+import threading
+import time
+
+from soak.checks.history import History, Version, fingerprint
+from soak.deployment import BUCKET, Deployment
+from soak.violation import Violation, await_no_problem
+
+# The age is in whole seconds, and a follower needs two election timeouts to miss its leader.
+SLACK_SECONDS = 5
+ATTEMPTS = 3  # retention may delete an object during a restore
+
+
+def reported_ages(deployment: Deployment) -> dict[str, int]:
+    buckets = {member["name"]: (member.get("backup") or {}).get("bucket") or {}
+               for member in deployment.status()["members"]}
+    return {name: bucket["age_seconds"] for name, bucket in buckets.items()
+            if bucket.get("age_seconds") is not None}
+
+
+class BackupCheck:
+    def __init__(self, deployment: Deployment, history: History) -> None:
+        self._deployment, self._history = deployment, history
+        self._target = deployment.directory / "restored"
+        self._lock = threading.Lock()
+
+    def verify(self) -> None:
+        with self._lock:
+            self._verify()
+
+    def _verify(self) -> None:
+        asked = time.monotonic()
+        ages = reported_ages(self._deployment)
+        if not ages:
+            return
+        promised = self._history.floor_at(asked - min(ages.values()) - SLACK_SECONDS)
+        self._restore(ages)
+        revision, state = self._restored_state()
+        if revision < promised:
+            raise Violation("backups", f"the ages {ages} promise revision {promised}, but the "
+                            f"restore has {revision}")
+        await_no_problem("backups", lambda: None if self._history.head >= revision else
+                         f"the restore has revision {revision}, but the cluster has not", 300)
+        if difference := self._history.difference(state, revision):
+            raise Violation("backups", f"in the restore, {difference}")
+        self._deployment.timeline.count("restores")
+
+    def _restore(self, ages: dict[str, int]) -> None:
+        for _ in range(ATTEMPTS):
+            shutil.rmtree(self._target, ignore_errors=True)
+            done = self._deployment.ctl(
+                "snapshot", "restore", BUCKET, f"--identity={self._deployment.identity}",
+                f"--data-dir={self._target}", *self._choice_of_history(), seconds=120)
+            if done.returncode == 0:
+                return
+        raise Violation("backups", f"the ages are {ages}, but the restore fails: {done.stderr}")
+
+    def _choice_of_history(self) -> list[str]:
+        """If the bucket has several histories, an operator takes the one that reaches furthest."""
+        done = self._deployment.ctl("snapshot", "ls", BUCKET, "-w", "json")
+        histories = json.loads(done.stdout)["histories"] if done.returncode == 0 else []
+        if len(histories) < 2:
+            return []
+        self._deployment.timeline.count("restores that needed --history")
+        newest = max(histories, key=lambda history: max(
+            (span["to"]["revision"] for span in history["spans"]), default=0))
+        return [f"--history={newest['history']}"]
+
+    def _restored_state(self) -> tuple[int, dict[str, Version]]:
+        with contextlib.closing(sqlite3.connect(self._target / "member" / "table.db")) as backend:
+            revision, = backend.execute("SELECT coalesce(max(main), 1) FROM revisions").fetchone()
+            rows = backend.execute("SELECT key, mod_revision, value FROM latest")
+            return revision, {key.decode(): Version(changed, fingerprint(value or b""))
+                              for key, changed, value in rows}

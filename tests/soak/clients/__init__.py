@@ -1,0 +1,1 @@
+"""The clients. They pass what they see to the checks."""

@@ -1,0 +1,52 @@
+"""Clients that compete for a lock or in an election. The contenders' keys form a queue. So there is
+one holder if each client, once it is told that it has won, finds no older key than its own."""
+
+import contextlib
+import time
+from operator import itemgetter
+
+from soak.clients.client import Client
+from soak.clients.connections import Connection, Failed
+from soak.deployment import Json
+from soak.violation import Violation
+
+TTL_SECONDS = 4
+
+
+class LockClient(Client):
+    pause_seconds = 1
+    queue = b"lock"
+
+    def work(self, connection: Connection) -> None:
+        lease = connection.call("Lease/LeaseGrant", {"TTL": TTL_SECONDS})["ID"]
+        try:
+            key, release = self.acquire(connection, lease)
+            self._check_first(connection, key)
+            time.sleep(self.rng.uniform(0, 1))
+            if self.rng.random() < 0.7:
+                connection.call(*release)
+        finally:
+            with contextlib.suppress(Failed):
+                connection.call("Lease/LeaseRevoke", {"ID": lease})
+
+    def acquire(self, connection: Connection, lease: int) -> tuple[bytes, tuple[str, Json]]:
+        """Returns the client's key, and the call that releases it."""
+        key = connection.call("Lock/Lock", {"name": self.queue, "lease": lease})["key"]
+        return key, ("Lock/Unlock", {"key": key})
+
+    def _check_first(self, connection: Connection, key: bytes) -> None:
+        pairs = connection.call("KV/Range", {"key": self.queue + b"/",
+                                             "range_end": self.queue + b"0"}).get("kvs", [])
+        keys = [pair["key"] for pair in sorted(pairs, key=itemgetter("create_revision"))]
+        if key in keys[1:]:
+            raise Violation("locks", f"{connection} lets {key!r} win while {keys[0]!r} holds")
+        self.count("locks and elections won")
+
+
+class ElectionClient(LockClient):
+    queue = b"election"
+
+    def acquire(self, connection: Connection, lease: int) -> tuple[bytes, tuple[str, Json]]:
+        leader = connection.call("Election/Campaign", {"name": self.queue, "lease": lease,
+                                                       "value": b"candidate"})["leader"]
+        return leader["key"], ("Election/Resign", {"leader": leader})

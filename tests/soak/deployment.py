@@ -1,0 +1,161 @@
+"""The cluster as the manual recommends it for production, with its DNS and its object storage."""
+
+import json
+import os
+import random
+import shutil
+import signal
+import subprocess
+import threading
+from pathlib import Path
+from typing import Any
+
+from cluster_network import make_networks
+from container_hosts import Hosts
+from object_store import KEY_ID, SECRET, Proxy, Store
+from soak.hardware import Hardware, build_library
+from soak.machine import Machine
+from soak.pki import SERVICE, Pki
+from soak.timeline import Timeline
+
+Json = dict[str, Any]
+
+NAMES = "abcdefg"  # three voters, a read replica, and machines for replacements and scaling
+PASSWORDS = {"root": "root-password", "app": "app-password"}
+BUCKET = "s3://backups/soak"
+DRIVER = "10.9.2.254"
+# Short periods and small limits, so that a run of minutes has all kinds of background work.
+PACE = ("--auto-compaction-retention=20s", "--compact-hash-check-time=10s", "--backup-interval=45s",
+        "--backup-keep=3", "--snapshot-count=200", "--snapshot-catchup-entries=100",
+        "--bcrypt-cost=4")
+
+
+class StoreProxy(Proxy):
+    """Listens where the machines reach it."""
+
+    def server_bind(self) -> None:
+        self.server_address = (DRIVER, 9000)
+        super().server_bind()
+
+
+class Deployment:
+    def __init__(self, directory: Path, server: str, old_server: str | None, ctl: str,
+                 timeline: Timeline) -> None:
+        self.directory, self.timeline = directory, timeline
+        self.server, self.old_server, self._ctl = server, old_server, ctl
+        self.long_lived: Machine | None = None  # no fault restarts it, so that a leak can show
+        self.dns_lock = threading.RLock()
+        self._published: dict[str, tuple[str, str]] = {}
+        make_networks()
+        self._hosts = Hosts(directory)
+        library = build_library(directory)
+        self.pki = Pki(directory / "tls", NAMES, Hardware(library, "ca"))
+        self.store = Store()
+        self.store.ask("PUT", "/backups")
+        self.proxy = StoreProxy(self.store)
+        self.identity = directory / "age-key.txt"
+        subprocess.run(["age-keygen", "-o", self.identity], check=True, capture_output=True)
+        (directory / "root-password").write_text(PASSWORDS["root"])
+        self.machines = [Machine(old_server or server, directory, name, Hardware(library, name),
+                                 timeline) for name in NAMES]
+        for machine in self.machines:
+            self._configure(machine)
+
+    def _configure(self, machine: Machine) -> None:
+        certificate, key = self.pki.files(machine.name)
+        recipient = self.identity.read_text().partition("public key: ")[2].split()[0]
+        machine.flags += [
+            f"--join={SERVICE}", "--initial-cluster-token=soak", "--auto-repair", *PACE,
+            f"--root-password-file={self.directory}/root-password", f"--backup-url={BUCKET}",
+            "--backup-continuous", f"--backup-recipients={recipient}"]
+        for port in ("--", "--peer-"):
+            machine.flags += [f"{port}cert-file={certificate}", f"{port}key-file={key}",
+                              f"{port}trusted-ca-file={self.pki.trusted}",
+                              f"{port}client-cert-auth"]
+        machine.environment = machine.hardware.environment | self._variables(f"{DRIVER}:9000")
+
+    def _variables(self, store: str) -> dict[str, str]:
+        return {"AWS_ACCESS_KEY_ID": KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET,
+                "AWS_ENDPOINT_URL": f"http://{store}", "HOME": str(self.directory),
+                "RESOLV_MULTI": "on"}
+
+    # ---- The machines
+
+    def members(self) -> list[Machine]:
+        return [machine for machine in self.machines if machine.is_in_service]
+
+    def voters(self) -> list[Machine]:
+        return [machine for machine in self.members() if not machine.is_replica]
+
+    def unused(self, rng: random.Random) -> Machine:
+        return rng.choice([machine for machine in self.machines if not machine.is_in_service])
+
+    def put_in_service(self, *machines: Machine) -> None:
+        """The supervisor starts them."""
+        for machine in machines:
+            self.publish(machine)
+        for machine in machines:
+            machine.is_in_service = True
+
+    def retire(self, machine: Machine) -> None:
+        with self.dns_lock:
+            machine.is_in_service = False
+            self._withdraw(machine)
+        machine.wipe()
+
+    def supervise(self) -> None:
+        for machine in self.machines:
+            machine.supervise()
+
+    # ---- The DNS
+
+    def publish(self, machine: Machine) -> None:
+        with self.dns_lock:
+            old = self._published.get(machine.name, ())
+            new = self._published[machine.name] = (machine.address("clients"),
+                                                   machine.address("others"))
+            self._hosts.set(new[0], [machine.host, SERVICE])
+            self._hosts.set(new[1], [f"{machine.name}.peer.test"])
+            for address in set(old) - set(new):
+                self._hosts.set(address, [])
+
+    def _withdraw(self, machine: Machine) -> None:
+        for address in self._published.pop(machine.name):
+            self._hosts.set(address, [])
+
+    def free_number(self, rng: random.Random) -> int:
+        """For an address that no machine and no DNS record has. Requires dns_lock."""
+        taken = {machine.number for machine in self.machines}
+        taken |= {int(both[0].rpartition(".")[2]) for both in self._published.values()}
+        return rng.choice([number for number in range(1, 2 * len(NAMES) + 2)
+                           if number not in taken])
+
+    # ---- quoratectl
+
+    def ctl(self, *words: str, seconds: int = 60) -> subprocess.CompletedProcess[str]:
+        """Runs as root. It reaches the object storage directly, without the proxy's faults."""
+        certificate, key = self.pki.steady_files("root")
+        command = [self._ctl, "--endpoints=" + ",".join(each.url for each in self.members()),
+                   f"--cacert={self.pki.trusted}", f"--cert={certificate}", f"--key={key}", *words]
+        try:
+            return subprocess.run(
+                command, capture_output=True, text=True, check=False, timeout=seconds,
+                stdin=subprocess.DEVNULL,
+                env={**os.environ, **self._variables(f"127.0.0.1:{self.store.port}")})
+        except subprocess.TimeoutExpired:
+            return subprocess.CompletedProcess(command, -1, "", f"interrupted after {seconds} s")
+
+    def status(self) -> Json:
+        done = self.ctl("status", "-w", "json")
+        status: Json = json.loads(done.stdout) if done.stdout else {
+            "health": "failing", "members": [], "findings": [{"problem": done.stderr}]}
+        return status
+
+    def remove(self) -> None:
+        """Ends all processes, and deletes all files."""
+        for machine in self.machines:
+            machine.is_in_service = False
+            with machine.down(signal.SIGKILL):
+                machine.stop_if_running()
+        self.store.close()
+        shutil.rmtree(self.directory, ignore_errors=True)

@@ -1,0 +1,26 @@
+"""The clock and the disk of one machine, as bad_hardware.c shows them to its programs."""
+
+import os
+import struct
+import subprocess
+from pathlib import Path
+
+SETTINGS = ("clock_seconds", "sync_milliseconds", "syncs_fail", "writes_fail", "reads_fail")
+
+
+def build_library(directory: Path) -> Path:
+    library = directory / "bad_hardware.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-O1", Path(__file__).with_name("bad_hardware.c"),
+                    "-o", library, "-ldl"], check=True)
+    return library
+
+
+class Hardware:
+    def __init__(self, library: Path, name: str) -> None:
+        path = library.with_name(f"{name}.hardware")
+        path.write_bytes(bytes(8 * len(SETTINGS)))
+        self._file = os.open(path, os.O_WRONLY)
+        self.environment = {"LD_PRELOAD": str(library), "BAD_HARDWARE": str(path)}
+
+    def set(self, setting: str, value: int) -> None:
+        os.pwrite(self._file, struct.pack("q", value), 8 * SETTINGS.index(setting))

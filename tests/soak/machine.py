@@ -1,0 +1,153 @@
+"""A machine of the soak: its addresses, its hardware, and a supervisor that restarts its server."""
+
+import contextlib
+import math
+import os
+import shutil
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import cluster_network
+from soak.hardware import Hardware
+from soak.timeline import Timeline
+from soak.violation import Violation
+
+NETWORKS = {"others": 1, "clients": 2}
+RESTART_SECONDS = 1
+STOP_SECONDS = 20  # then SIGKILL follows SIGTERM, as under systemd
+SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
+CRASHES = (-signal.SIGSEGV, -signal.SIGBUS, -signal.SIGFPE, -signal.SIGILL)
+
+
+@dataclass(eq=False)
+class Life:
+    """One run of the server."""
+
+    process: subprocess.Popen[bytes]
+    log_offset: int
+    started: float
+    is_told_to_end: bool = False
+    ended: float | None = None
+
+    def was_cut_short(self) -> bool:
+        return self.process.poll() not in (None, 0, -signal.SIGTERM)
+
+
+class Machine(cluster_network.Machine):
+    disk_bytes = 400 << 20
+    host: str
+
+    def __init__(self, program: str, directory: Path, name: str, hardware: Hardware,
+                 timeline: Timeline) -> None:
+        super().__init__(program, str(directory), name)
+        self.hardware, self._timeline = hardware, timeline
+        self.number = int(self.host.rpartition(".")[2])  # the last byte of both addresses
+        self.host = f"{name}.test"
+        self.url, self.peer_url = f"https://{self.host}:2379", f"https://{name}.peer.test:2380"
+        self.audit_log = Path(self._disk, "audit.jsonl")
+        self.is_replica = False
+        self.is_in_service = False
+        self.life: Life | None = None
+        self.full_times: list[list[float]] = []  # from when until when the disk was full
+        self._excuses: set[object] = set()
+        self._holds = 0
+        self._lock = threading.RLock()
+        self.take_address(self.number)
+
+    def command(self) -> list[str]:
+        return [*self._inside, self.program, f"--name={self.name}", f"--data-dir={self.directory}",
+                "--listen-client-urls=https://0.0.0.0:2379", f"--advertise-client-urls={self.url}",
+                "--listen-peer-urls=https://0.0.0.0:2380", f"--audit-log={self.audit_log}",
+                f"--initial-advertise-peer-urls={self.peer_url}",
+                "--read-replica" if self.is_replica else "--bootstrap-expect=3", *self.flags]
+
+    # ---- The network
+
+    def address(self, network: str) -> str:
+        return f"10.9.{NETWORKS[network]}.{self.number}"
+
+    def ip(self, commands: list[str], check: bool = True) -> None:
+        subprocess.run([*self._inside, "ip", "-force", "-batch", "-"], check=check, text=True,
+                       input="\n".join(commands) + "\n", capture_output=True)
+
+    def take_address(self, number: int) -> None:
+        """The MAC address follows the IP address, so that no ARP cache is stale."""
+        self.number = number
+        self.ip([command for network, subnet in NETWORKS.items() for command in (
+            f"address flush dev {network}",
+            f"link set {network} address 02:00:00:00:{subnet:02x}:{number:02x}",
+            f"address add {self.address(network)}/24 dev {network}")])
+
+    # ---- The process
+
+    def supervise(self) -> None:
+        """Notices an exit, and starts the server if it should run."""
+        with self._lock:
+            life, now = self.life, time.monotonic()
+            if life and life.ended is None:
+                if life.process.poll() is None:
+                    return
+                life.ended = now
+                self._judge_exit(life)
+            rest = now - life.ended if life and life.ended else math.inf
+            if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
+                offset = os.path.getsize(self.log_file) if life else 0
+                self.spawn()
+                self.life = Life(self.process, offset, now)
+
+    def _judge_exit(self, life: Life) -> None:
+        with open(self.log_file, "rb") as file:
+            file.seek(life.log_offset)
+            log = file.read().decode(errors="replace")
+        status = life.process.returncode
+        is_bug = status in CRASHES or any(sign in log for sign in SIGNS_OF_BUGS)
+        if not life.is_told_to_end:
+            self._timeline.note(f"{self.name} exits with status {status}")
+        if is_bug or not (life.is_told_to_end or self._excuses):
+            raise Violation("exits", f"{self.name} exits with status {status}:\n{log[-1500:]}")
+
+    def signal(self, number: int) -> None:
+        if life := self.life:
+            life.process.send_signal(number)
+
+    @contextlib.contextmanager
+    def down(self, with_signal: int) -> Iterator[None]:
+        with self._lock:
+            self.supervise()
+            self._holds += 1
+            if life := self.life:
+                life.is_told_to_end = True
+        if life:
+            life.process.send_signal(with_signal)
+            try:
+                life.process.wait(STOP_SECONDS)
+            except subprocess.TimeoutExpired:
+                self._timeline.note(f"{self.name} does not stop, and is killed")
+                life.process.kill()
+                life.process.wait()
+        yield
+        with self._lock:
+            self._holds -= 1
+
+    @contextlib.contextmanager
+    def may_exit(self) -> Iterator[None]:
+        """Any other exit that the driver has not asked for fails the run."""
+        excuse = object()
+        self._excuses.add(excuse)
+        yield
+        self._excuses.remove(excuse)
+
+    # ---- The disk
+
+    def wipe(self) -> None:
+        with self.down(signal.SIGKILL):
+            shutil.rmtree(self.directory, ignore_errors=True)
+
+    def keep_disk(self, target: Path) -> None:
+        """Copies the disk, which ends with the namespaces."""
+        shutil.copytree(self._disk, target, ignore=shutil.ignore_patterns("others"))

@@ -1,0 +1,25 @@
+# scripts/soak runs the same program for longer. It preloads a library, which sanitizers refuse.
+soak_args = ['-B', files('run.py'), '--server', quorate] + with_ctl
+test(
+  'soak',
+  process_python,
+  args : soak_args + ['--minutes', '1', '--seed', '1'],
+  env : process_env,
+  suite : 'on-demand',
+  timeout : 900,
+)
+foreach bug : [
+  'stale_read', 'stale_v2_read', 'lost_write', 'repeated_write', 'ignored_condition',
+  'missed_event', 'repeated_event', 'lock_without_waiting', 'lost_keep_alive', 'different_hash',
+  'ready_without_leader', 'healthy_without_quorum', 'age_stays_zero', 'corrupt_backups',
+  'lost_audit_lines', 'lasting_partition', 'leaked_connections', 'crash',
+]
+  test(
+    'soak_finds_' + bug,
+    process_python,
+    args : soak_args + ['--minutes', '2', '--seed', '1', '--plant', bug],
+    env : process_env,
+    suite : 'on-demand',
+    timeout : 300,
+  )
+endforeach

@@ -1,0 +1,181 @@
+"""Planted bugs, which show that each check can fail. Most act as a relay that lies: they change a
+request or a response between a client and the real server."""
+
+import itertools
+import signal
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+from unittest import mock
+
+from soak.checks import audit, backups, recovery, status
+from soak.clients.connections import Grpc, Http
+from soak.deployment import Deployment, Json
+from soak.faults import dropping
+
+Plant = Callable[[Deployment], None]
+PLANTS: dict[str, tuple[str, Plant]] = {}  # with the check that must find each
+
+_kept: list[object] = []  # these must not be closed by the garbage collector
+
+
+def found_by(check: str) -> Callable[[Plant], Plant]:
+    def register(plant: Plant) -> Plant:
+        PLANTS[plant.__name__] = check, plant
+        return plant
+    return register
+
+
+def _relay(owner: Any, name: str, lie: Callable[..., Any]) -> None:
+    """Calls `lie` with the real function, bound to its object, and with the arguments."""
+    real = getattr(owner, name)
+    mock.patch.object(owner, name, lambda self, *words, **options: lie(
+        real.__get__(self), *words, **options)).start()
+
+
+def _cut_off_replica(deployment: Deployment) -> None:
+    cut = dropping(deployment.voters(), [deployment.machines[3]])
+    _kept.append(cut)
+    cut.__enter__()
+
+
+def _rewrite_paths(old: str, new: str) -> None:
+    _relay(Http, "begin", lambda begin, method, path, *rest:
+           begin(method, path.replace(old, new), *rest))
+
+
+@found_by("linearizability")
+def stale_read(deployment: Deployment) -> None:
+    _relay(Grpc, "call", lambda call, method, request:
+           call(method, {**request, "serializable": True} if method == "KV/Range" else request))
+    _cut_off_replica(deployment)
+
+
+@found_by("linearizability")
+def stale_v2_read(deployment: Deployment) -> None:
+    _rewrite_paths("quorum=true", "quorum=false")
+    _cut_off_replica(deployment)
+
+
+@found_by("linearizability")
+def lost_write(_: Deployment) -> None:
+    _relay(Grpc, "call", lambda call, method, request: call(
+        method, {"key": b"elsewhere"} if method == "KV/Put" and "value" in request else request))
+
+
+@found_by("linearizability")
+def repeated_write(_: Deployment) -> None:
+    def lie(call: Callable[[str, Json], Json], method: str, request: Json) -> Json:
+        if method == "KV/Put":
+            call(method, request)
+        return call(method, request)
+    _relay(Grpc, "call", lie)
+
+
+@found_by("linearizability")
+def ignored_condition(_: Deployment) -> None:
+    def lie(call: Callable[[str, Json], Json], method: str, request: Json) -> Json:
+        time.sleep(0.3 if "compare" in request else 0)  # lets another write come first
+        return call(method, {name: each for name, each in request.items() if name != "compare"})
+    _relay(Grpc, "call", lie)
+
+
+def _send_one_response(times: int) -> None:
+    numbers = itertools.count()
+
+    def lie(stream: Callable[[str, Json], Iterator[Json]], *words: Any) -> Iterator[Json]:
+        for response in stream(*words):
+            yield from [response] * (times if "events" in response and next(numbers) == 9 else 1)
+    _relay(Grpc, "stream", lie)
+
+
+@found_by("watches")
+def missed_event(_: Deployment) -> None:
+    _send_one_response(times=0)
+
+
+@found_by("watches")
+def repeated_event(_: Deployment) -> None:
+    _send_one_response(times=2)
+
+
+@found_by("locks")
+def lock_without_waiting(_: Deployment) -> None:
+    def lie(call: Callable[[str, Json], Json], method: str, request: Json) -> Json:
+        if method != "Lock/Lock":
+            return call(method, request)
+        key = b"%s/%x" % (request["name"], request["lease"])
+        call("KV/Put", {"key": key, "lease": request["lease"]})
+        return {"key": key}
+    _relay(Grpc, "call", lie)
+
+
+@found_by("leases")
+def lost_keep_alive(_: Deployment) -> None:
+    _relay(Grpc, "stream", lambda stream, method, request:
+           [{"TTL": 4}] if method == "Lease/LeaseKeepAlive" else stream(method, request))
+
+
+@found_by("hashes")
+def different_hash(deployment: Deployment) -> None:
+    """One member hashes a shorter history."""
+    def lie(call: Any, method: str, request: Json) -> Any:
+        is_hit = method == "Maintenance/HashKV" and call.__self__.machine is deployment.machines[1]
+        return call(method, {"revision": request["revision"] - 1} if is_hit else request)
+    _relay(Grpc, "call", lie)
+
+
+@found_by("readyz")
+def ready_without_leader(deployment: Deployment) -> None:
+    _rewrite_paths("/readyz", "/livez")
+    _cut_off_replica(deployment)
+
+
+@found_by("status")
+def healthy_without_quorum(deployment: Deployment) -> None:
+    mock.patch.object(status, "LASTING_SECONDS", 5).start()
+    _relay(Deployment, "status", lambda real: {**real(), "health": "healthy"})
+    for machine in deployment.voters()[:2]:
+        machine.signal(signal.SIGSTOP)
+
+
+@found_by("backups")
+def age_stays_zero(deployment: Deployment) -> None:
+    deployment.proxy.fault = lambda method, path: (503, "SlowDown")
+    mock.patch.object(backups, "reported_ages", lambda _: {"a": 0}).start()
+
+
+@found_by("backups")
+def corrupt_backups(deployment: Deployment) -> None:
+    def overwrite() -> None:
+        for key in deployment.store.keys("backups"):
+            deployment.store.ask("PUT", f"/backups/{key}", body=b"corrupt")
+    deployment.timeline.repeat(overwrite, 1)
+
+
+@found_by("audit")
+def lost_audit_lines(deployment: Deployment) -> None:
+    mock.patch.object(audit, "WAIT_SECONDS", 3).start()
+    machine = deployment.machines[1]
+    machine.flags.append("--audit-log=/dev/null")
+    with machine.down(signal.SIGTERM):
+        pass
+
+
+@found_by("recovery")
+def lasting_partition(deployment: Deployment) -> None:
+    mock.patch.object(recovery, "RECOVERY_SECONDS", 5).start()
+    _cut_off_replica(deployment)
+
+
+@found_by("resources")
+def leaked_connections(deployment: Deployment) -> None:
+    def leak() -> None:
+        connection = Http(deployment.machines[0], deployment.pki)
+        _kept.extend([connection, connection.begin("GET", "/kv/nothing?watch")])
+    deployment.timeline.repeat(leak, 0.1)
+
+
+@found_by("exits")
+def crash(deployment: Deployment) -> None:
+    deployment.machines[0].signal(signal.SIGSEGV)

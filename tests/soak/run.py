@@ -1,0 +1,140 @@
+#!/usr/bin/python3 -B
+"""Runs a production cluster under random faults, and checks its data and its reports.
+
+The seed repeats the plan of the faults, but not the timing of the processes. A failure keeps the
+run's directory, with the timeline, the logs, the members' disks and the bucket.
+"""
+
+import argparse
+import os
+import random
+import resource
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+import object_store
+from grpc_calls import learn_messages
+from soak.deployment import Deployment
+from soak.faults import FAULTS
+from soak.operations import OPERATIONS
+from soak.plants import PLANTS
+from soak.rounds import Rounds
+from soak.timeline import Timeline
+from soak.violation import Violation
+from support.program import enter_namespaces, skip
+
+KINDS = [*FAULTS, *OPERATIONS]
+TIMELINE_LINES = 60
+
+
+def program(path: str) -> str:
+    return os.path.abspath(path)
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
+    add = parser.add_argument
+    add("--minutes", type=float, default=10, help="the last round is finished (default: 10)")
+    add("--seed", type=int, default=random.SystemRandom().randrange(1 << 30))
+    add("--server", required=True, type=program, help="scripts/soak builds the default")
+    add("--ctl", required=True, type=program, help="scripts/soak builds the default")
+    add("--old", type=program, help="an older server, for the upgrade and for rollbacks")
+    add("--rate", type=float, default=1, help="multiplies the pace of the clients")
+    add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
+        help="leaves out some of: " + ", ".join(KINDS))
+    add("--plant", choices=PLANTS, metavar="BUG", help="runs without faults, and passes only if "
+        "the right check finds this bug: " + ", ".join(PLANTS))
+    return parser.parse_args()
+
+
+def isolate() -> None:
+    """The driver becomes the first process of its namespaces, so no child outlives it."""
+    if not object_store.IS_INSTALLED or not all(map(shutil.which, ("age-keygen", "cc", "ip"))):
+        skip("needs MinIO in QUORATE_STORES, age, a C compiler and iproute2")
+    for name in list(os.environ):
+        if name.startswith(("AWS_", "ETCDCTL_")) or name.lower().endswith("_proxy"):
+            del os.environ[name]
+    os.environ["GRPC_VERBOSITY"] = "NONE"
+    if not enter_namespaces("--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
+                            probe=("ip", "link", "add", "name", "probe", "type", "bridge")):
+        skip("this system allows no networks in namespaces")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+
+
+def soak(options: argparse.Namespace, deployment: Deployment) -> None:
+    kinds = [kind for kind in KINDS if kind not in options.without and not options.plant]
+    if not options.old and "rollback" in kinds:
+        print("skipped: upgrade and rollback, which need --old", flush=True)
+        kinds.remove("rollback")
+    rounds = Rounds(deployment, options.seed, kinds)
+    rounds.start(options.rate)
+    if options.plant:
+        deployment.timeline.note(f"planted bug: {options.plant}")
+        PLANTS[options.plant][1](deployment)
+    rounds.run(60 * options.minutes)
+    print(rounds.resources.summary())
+
+
+def await_failure(options: argparse.Namespace, deployment: Deployment) -> BaseException | None:
+    timeline = deployment.timeline
+    thread = timeline.start(lambda: soak(options, deployment))
+    try:
+        while thread.is_alive() and not timeline.failures:
+            thread.join(0.1)
+    except KeyboardInterrupt as interruption:
+        return interruption
+    return timeline.failures[0] if timeline.failures else None
+
+
+def keep_evidence(deployment: Deployment, failure: BaseException) -> None:
+    timeline, directory = deployment.timeline, deployment.directory
+    for machine in deployment.machines:
+        machine.signal(signal.SIGSTOP)
+    timeline.note(f"FAILED: {failure!r:.200}")
+    for machine in deployment.members():
+        machine.keep_disk(directory / f"{machine.name}.disk")
+    print(*timeline.path.read_text().splitlines()[-TIMELINE_LINES:], sep="\n")
+    if not isinstance(failure, Violation):
+        traceback.print_exception(failure, file=sys.stdout)
+    print(f"FAILED: {failure}\nkept: {directory}")
+
+
+def main() -> int:
+    options = parse_arguments()
+    isolate()
+    seed = [] if "--seed" in sys.argv else ["--seed", str(options.seed)]
+    replay = " ".join(["scripts/soak", *sys.argv[1:], *seed])
+    print("seed", options.seed, flush=True)
+    directory = Path(tempfile.mkdtemp(prefix="quorate-soak-"))
+    tempfile.tempdir = os.environ["TMPDIR"] = str(directory)
+    learn_messages(directory)
+    timeline, begun = Timeline(directory / "timeline"), time.monotonic()
+    deployment = Deployment(directory, options.server, options.old, options.ctl, timeline)
+    failure = await_failure(options, deployment)
+    print(", ".join(f"{what}: {count}" for what, count in sorted(timeline.counts.items())))
+    if options.plant:
+        if isinstance(failure, Violation) and failure.check == PLANTS[options.plant][0]:
+            print(f"found {options.plant}: {failure}")
+            failure = None
+        else:
+            failure = failure or Violation("plants", f"no check has found {options.plant}")
+    minutes = f"{(time.monotonic() - begun) / 60:.1f} minutes"
+    if failure:
+        keep_evidence(deployment, failure)
+        print(f"after {minutes}; to repeat: {replay}")
+        return 1
+    deployment.remove()
+    print(f"passed after {minutes}")
+    return 0
+
+
+if __name__ == "__main__":
+    status = main()
+    sys.stdout.flush()
+    os._exit(status)  # without the handlers that would delete the bucket, or wait for threads

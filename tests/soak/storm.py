@@ -1,0 +1,78 @@
+"""The faults of one round. The seed decides their kinds, times and victims, but not who leads."""
+
+import collections
+import contextlib
+import functools
+import random
+import threading
+import time
+from collections.abc import Iterator, Sequence
+
+from soak.clients.connections import Failed, Grpc
+from soak.deployment import Deployment
+from soak.faults import FAULTS, RESTARTING
+from soak.machine import Machine
+
+STORM_SECONDS = 16  # all faults of a round begin within this time
+FAULTS_PER_ROUND = 6
+DURATIONS = (0.3, 1, 3, 5, 8, 12)
+
+
+def shuffled_forever(kinds: Sequence[str], rng: random.Random) -> Iterator[str]:
+    """Each kind comes once before any comes again."""
+    while kinds:
+        yield from rng.sample(kinds, len(kinds))
+
+
+class Storms:
+    def __init__(self, deployment: Deployment, kinds: Sequence[str], seed: int) -> None:
+        self._deployment, self._timeline = deployment, deployment.timeline
+        self._rng = random.Random(f"{seed} faults")
+        self._kinds = shuffled_forever(kinds, self._rng)
+        # Two faults of one kind would undo each other's changes, so they take turns.
+        self._turns: dict[str, threading.Lock] = collections.defaultdict(threading.Lock)
+
+    def run_one(self) -> None:
+        threads = [self._timeline.start(functools.partial(
+            self._inject, kind, self._turns["partition" if kind == "one_way" else kind],
+            random.Random(self._rng.random())))
+            for _, kind in zip(range(FAULTS_PER_ROUND), self._kinds)]
+        time.sleep(STORM_SECONDS if not threads else 0)
+        for thread in threads:
+            thread.join()
+
+    def _inject(self, kind: str, turn: threading.Lock, rng: random.Random) -> None:
+        time.sleep(rng.uniform(0, STORM_SECONDS))
+        seconds = rng.choice(DURATIONS)
+        with turn:
+            victims = self._victims(kind, rng)
+            self._await_thaw()
+            fault = FAULTS[kind](self._deployment, victims, rng)
+            description = next(fault)
+            self._timeline.note(f"begin: {description}")
+            self._timeline.count(f"fault {kind}")
+            time.sleep(seconds)
+            self._await_thaw()
+            self._timeline.note(f"end:   {description}")
+            next(fault, None)
+
+    def _await_thaw(self) -> None:
+        with self._timeline.freeze:
+            pass
+
+    def _victims(self, kind: str, rng: random.Random) -> list[Machine]:
+        """Mostly one member, and often the leader."""
+        count, wants_leader = rng.choice([1, 1, 1, 1, 1, 2, 2, 9]), rng.random() < 0.4
+        members = [each for each in self._deployment.members()
+                   if kind not in RESTARTING or each is not self._deployment.long_lived]
+        random.Random(rng.random()).shuffle(members)
+        if wants_leader:
+            members.sort(key=lambda machine: not self._leads(machine))
+        return members[:count]
+
+    def _leads(self, machine: Machine) -> bool:
+        with contextlib.closing(Grpc(machine, self._deployment.pki)) as connection:
+            with contextlib.suppress(Failed):
+                status = connection.call("Maintenance/Status", {})
+                return bool(status.get("leader") == status["header"]["member_id"])
+        return False

@@ -102,6 +102,20 @@ bool has_secret_key(std::string_view text) {
   return lowered(text).find(kSecretPrefix) != std::string::npos;
 }
 
+bool has_key(std::string_view text) {
+  constexpr std::size_t kKeyLettersMin = 40;  // a whole key has 62
+  constexpr std::string_view kInWord = "abcdefghijklmnopqrstuvwxyz0123456789";
+  const std::string lower = lowered(text);
+  for (std::size_t at = 0; at < lower.size(); ++at) {
+    const std::size_t end = std::min(lower.find_first_not_of(kInWord, at), lower.size());
+    if (end - at >= kKeyLettersMin && lower.compare(at, kPublicPrefix.size(), kPublicPrefix) == 0) {
+      return true;
+    }
+    at = end;
+  }
+  return has_secret_key(text);
+}
+
 Result<std::vector<Recipient>> read_recipients(const std::vector<std::string>& items) {
   std::vector<Recipient> recipients;
   for (std::size_t at = 0; at < items.size(); ++at) {

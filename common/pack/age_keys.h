@@ -25,6 +25,9 @@ struct Identity {
 // True if somebody has put a secret key into a setting.
 [[nodiscard]] bool has_secret_key(std::string_view text);
 
+// True if the text holds a secret key or a public one, even a mistyped one.
+[[nodiscard]] bool has_key(std::string_view text);
+
 // Each item is a public key, or the path of a file with a key on each line. The result is sorted,
 // and has at least one key for a list that has items.
 [[nodiscard]] Result<std::vector<Recipient>> read_recipients(const std::vector<std::string>& items);

@@ -17,6 +17,7 @@ config_lib = static_library(
   'flags/gateway_command.cc',
   'initial_cluster.cc',
   'flags/join_settings.cc',
+  'load/ignored_protection.cc',
   'load/load.cc',
   'machine.cc',
   'password_file.cc',

@@ -10,6 +10,7 @@ test(
     'feature_gates_test.cc',
     'file_test.cc',
     'help_test.cc',
+    'ignored_protection_test.cc',
     'initial_cluster_test.cc',
     'load_test.cc',
     'machine_test.cc',

@@ -24,6 +24,34 @@ Failure save_failure(std::string text) {
   return {kExitInterrupted, std::move(text)};
 }
 
+// Looks for signs that a save without --recipients was meant to be encrypted. Refuses if nothing
+// else explains the sign, and otherwise warns. The reader of a pipe may encrypt by itself.
+Outcome<> check_plain_save(const std::string& target, Invocation& invocation) {
+  std::error_code ignored;
+  const bool is_pipe =
+      PartFile::is_standard_output(target) || std::filesystem::is_other(target, ignored);
+  const auto refusal = [](const std::string& sign) {
+    return bad_args(sign +
+                    ", but the snapshot would not be encrypted. Give a public key of age in "
+                    "--recipients");
+  };
+  if (target.ends_with(".age") && !is_pipe) return refusal("the name ends in .age");
+  if (target.find(" --recipients") != std::string::npos) return refusal("the name holds a flag");
+  if (is_pipe) return {};
+  for (const std::string& variable : invocation.variables) {
+    const std::string name = variable.substr(0, variable.find('='));
+    const auto has = [&](const char* part) { return name.find(part) != std::string::npos; };
+    if (!has("RECIP") && !has("RECEP") && !pack::has_key(variable)) continue;
+    if (name.starts_with("ETCDCTL_") || name.starts_with("QUORATECTL_")) {
+      if (!pack::has_secret_key(variable)) return refusal(name + " is set and has no effect");
+    } else if (has("BACKUP") && (name.starts_with("ETCD_") || pack::has_key(variable))) {
+      invocation.err << "Warning: the snapshot is not encrypted: " << name
+                     << " has no effect on this command. Use --recipients.\n";
+    }
+  }
+  return {};
+}
+
 // A snapshot may take hours, so it has no deadline. Instead, this class checks the connection once
 // per period, and gives up if there is none.
 class ConnectionWatch {
@@ -158,6 +186,10 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   if (args.size() != 1) return bad_args("snapshot save expects one argument <filename>");
   const auto packed = packing();
   if (!packed) return packed.error();
+  const bool is_plain = packed->recipients.empty();
+  if (is_plain) {
+    if (auto meant = check_plain_save(args[0], context.invocation()); !meant) return meant;
+  }
   const bool is_piped = PartFile::is_standard_output(args[0]);
   if (is_piped) context.prompt_on_standard_error();
   const auto config = context.client_config();
@@ -185,6 +217,10 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   std::optional<Download> download{std::in_place, context.err()};
   const Status opened = download->target().open(args[0], *packed, is_stopped);
   if (!opened) return save_failure(opened.error().message);
+  if (is_plain && download->target().is_among_encrypted()) {
+    context.err() << "Warning: " << download->target().name()
+                  << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
+  }
   const ConnectionWatch watch{**client, context.flags().command_timeout};
   const auto is_unreachable = [&] { return watch.has_given_up() && !context.has_deadline_flag(); };
   (*client)->interrupt_when([&] { return is_stopped() || is_unreachable(); });

@@ -1,5 +1,6 @@
 #include "ctl/v3/commands/snapshot_target.h"
 
+#include <algorithm>
 #include <ctime>
 #include <utility>
 
@@ -38,8 +39,28 @@ Status SnapshotTarget::open_object(Packing& packing, std::function<bool()> is_ca
                                            pack::packed_ending(packing.recipients)));
   }
   name_ = location->url();
+  folder_ = location->key.substr(0, location->key.rfind('/') + 1);
   upload_.emplace(*client_, location->key);
   return {};
+}
+
+// A server's snapshots are in v1-*/snapshots/ (server/backup/bucket/layout.h). The result is only
+// for a warning, so one page of each folder is enough, and a failed listing counts as empty.
+bool SnapshotTarget::is_among_encrypted() {
+  constexpr std::size_t kFoldersMax = 20;
+  if (!client_) return false;
+  bool is_found = false;
+  std::vector<std::string> folders{folder_};
+  for (std::size_t at = 0; !is_found && at < std::min(folders.size(), kFoldersMax); ++at) {
+    (void)client_->list({.prefix = folders[at], .is_shallow = true}, [&](const s3::Page& page) {
+      for (const s3::Object& each : page.objects) is_found = is_found || each.key.ends_with(".age");
+      for (const std::string& each : page.folders) {
+        if (at == 0 && each.starts_with(folder_ + "v1-")) folders.push_back(each + "snapshots/");
+      }
+      return page.objects.empty() && page.folders.empty();
+    });
+  }
+  return is_found;
 }
 
 Status SnapshotTarget::named(const Status& status) const {

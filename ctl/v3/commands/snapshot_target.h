@@ -26,6 +26,8 @@ class SnapshotTarget {
   Status open(const std::string& argument, Packing packing, std::function<bool()> is_cancelled);
 
   [[nodiscard]] const std::string& name() const { return name_; }
+  // True if the target is an object, and its folder holds encrypted backups. Asks the store.
+  [[nodiscard]] bool is_among_encrypted();
   Status append(std::string_view bytes, std::uint64_t whole_bytes);
   Status finish();
 
@@ -35,6 +37,7 @@ class SnapshotTarget {
   [[nodiscard]] Status named(const Status& status) const;
 
   std::string name_;
+  std::string folder_;  // of an object: its key up to the last slash
   std::optional<PartFile> file_;
   std::optional<s3::Client> client_;
   std::optional<s3::Upload> upload_;

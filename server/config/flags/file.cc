@@ -321,8 +321,9 @@ class FileReader {
       if (line.starts_with("---") || line.starts_with("...")) {
         has_ended = std::exchange(has_begun, true);
       } else if (has_ended) {
-        ignored.push_back({std::string{text.substr(0, text.find(':'))},
-                           "It stands behind a line --- or ..., which ends the settings."});
+        const std::string key{text.substr(0, text.find(':'))};
+        ignored.push_back({key, "It stands behind a line --- or ..., which ends the settings.",
+                           !places_.contains(small_letters(key)), std::string{text}});
       } else {
         has_begun = true;
       }
@@ -389,11 +390,11 @@ class FileReader {
   }
 
   void ignore_unknown(const std::string& folder, const std::string& key, const YAML::Node& value) {
-    if (!value.IsMap() || value.size() == 0) return ignore_unknown(folder, key);
-    for (const auto& [inner, unused] : entries_of(value)) ignore_unknown(folder + key + '/', inner);
+    if (!value.IsMap() || value.size() == 0) return ignore_key(folder, key, value);
+    for (const auto& [inner, each] : entries_of(value)) ignore_key(folder + key + '/', inner, each);
   }
 
-  void ignore_unknown(const std::string& folder, const std::string& key) {
+  void ignore_key(const std::string& folder, const std::string& key, const YAML::Node& value) {
     const auto named = flags_.names().find(small_letters(key));
     const bool is_flag = named != flags_.names().end();
     const std::string place = nearest_place(places_, folder, key);
@@ -406,7 +407,7 @@ class FileReader {
     } else if (!place.empty()) {
       reason += " Did you mean " + place + '?';
     }
-    ignored.push_back({folder + key, std::move(reason)});
+    ignored.push_back({folder + key, std::move(reason), true, YAML::Dump(value)});
   }
 
   FlagSet& flags_;

@@ -12,6 +12,8 @@ namespace quorate::config {
 struct IgnoredKey {
   std::string key;  // "map/key"
   std::string reason;
+  bool is_unknown = false;  // no setting has this name in this place
+  std::string value{};      // of an unknown key, as YAML
 };
 
 // Applies the file's settings to `flags`. Keys are flag names in any letter case; some lie in maps

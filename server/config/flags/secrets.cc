@@ -7,11 +7,10 @@ namespace quorate::config {
 
 std::string loggable(std::string_view name, std::string_view value) {
   const std::string bare = bare_name(name);
-  // Both flags refuse a secret, but the refusal comes after the arguments are logged.
-  if (bare.find("backup") != std::string::npos) {
-    const bool has_login = bare.ends_with("url") && value.find_first_of("@?") != value.npos;
-    if (has_login || pack::has_secret_key(value)) return "***";
-  }
+  // The start refuses these secrets, but only after the arguments are logged.
+  const bool is_bucket = bare.find("backup") != std::string::npos && bare.ends_with("url");
+  if (is_bucket && value.find_first_of("@?") != value.npos) return "***";
+  if (pack::has_secret_key(value)) return "***";
   // Some images of etcd take ETCD_ROOT_PASSWORD, which is an unknown variable here.
   const bool is_login = bare.find("join") != std::string::npos ||
                         bare.find("discovery") != std::string::npos ||
@@ -37,9 +36,10 @@ std::vector<std::string> loggable(std::vector<std::string> words) {
   std::string flag;  // the word before, if it was a flag without a value
   for (std::string& word : words) {
     const std::string typed = word;
-    word = loggable(flag, typed);
-    if (word == typed && typed.starts_with('-')) word = loggable(std::string_view{typed});
-    flag = typed.starts_with('-') && typed.find('=') == std::string::npos ? typed : "";
+    const bool is_flag = typed.starts_with('-');
+    if (is_flag) word = loggable(std::string_view{typed});
+    word = loggable(flag, word);
+    flag = is_flag && typed.find('=') == std::string::npos ? typed : "";
   }
   return words;
 }

@@ -14,11 +14,11 @@
 #include "server/config/flags/flag_set.h"
 #include "server/config/flags/help.h"
 #include "server/config/flags/join_settings.h"
-#include "server/config/flags/nearest.h"
 #include "server/config/flags/no_effect.h"
 #include "server/config/flags/secrets.h"
 #include "server/config/load/check.h"
 #include "server/config/load/doubts.h"
+#include "server/config/load/ignored_protection.h"
 #include "server/config/start_lines.h"
 
 namespace quorate::config {
@@ -110,50 +110,17 @@ std::vector<std::string> given_beside_file(const FlagSet& flags, const Surroundi
   return given;
 }
 
-// Other settings may be empty, misspelt or beside a file, and are then ignored. That must not
-// switch the authentication or the encryption off. `name` is the name of a setting as it was
-// written.
-void refuse_ignored_protection(const Config& config, const std::string& name) {
-  const std::string bare = bare_name(name);
-  if (config.auth.root_password_file.empty() && bare.ends_with("rootpasswordfile")) {
-    refuse(
-        name +
-        " has no effect, so a new store would be open to everybody. Name a file in "
-        "--root-password-file (in the configuration file, if there is one), or remove the setting");
-  }
-  const bool is_plain = !config.backup.url.empty() && config.backup.recipients.empty();
-  if (!is_plain || bare.find("recipient") == std::string::npos) return;
-  refuse(name +
-         " has no effect, so the backups would not be encrypted. Give a public key of age in "
-         "--backup-recipients (in the configuration file, if there is one), or remove the setting");
-}
-
-void refuse_ignored_protection(const Config& config, const FlagSet& flags,
-                               const Surroundings& around) {
-  for (const char* flag : {"backup-recipients", "root-password-file"}) {
-    if (flags.is_set(flag)) refuse_ignored_protection(config, std::string{"--"} + flag);
-  }
-  for (const std::string& entry : around.environment) {
-    const std::string variable = entry.substr(0, entry.find('='));
-    const std::string bare = bare_name(variable);
-    if (bare.starts_with("etcd") || bare.starts_with("quorate")) {
-      refuse_ignored_protection(config, variable);
-    }
-  }
-}
-
 std::vector<Doubt> read_file(Loaded& to, const std::string& path, const Surroundings& around) {
   to.config = defaults();  // discards the values of the flags
   FlagSet values{to.config};
   const auto ignored = apply_file(values, path);
   drop_defaults(to.config, values, Source::file);
   auto doubts = switch_log(to, values, around);
-  for (const auto& [key, reason] : ignored) {
-    to.log.warn("ignored a key of the configuration file", {{"key", key}, {"reason", reason}});
-    refuse_ignored_protection(to.config, key);
+  for (const IgnoredKey& each : ignored) {
+    to.log.warn("ignored a key of the configuration file",
+                {{"key", loggable({}, each.key)}, {"reason", each.reason}});
   }
-  if (values.is_set("root-password-file"))
-    refuse_ignored_protection(to.config, "root-password-file");
+  check_protection_in_file(to.config, values, ignored);
   to.log.info(
       "loaded server configuration, other configuration command line flags and environment "
       "variables will be ignored if provided",
@@ -176,12 +143,12 @@ std::vector<Doubt> read_values(Loaded& to, Surroundings around) {
     if (const auto given = given_beside_file(flags, around); !given.empty()) {
       to.log.warn("settings beside the configuration file have no effect", {{"settings", given}});
     }
-    refuse_ignored_protection(to.config, flags, around);
+    check_protection(to.config, flags, around.environment, to.log);
     return doubts;
   }
   apply_environment(flags, around.environment, to.log);
   drop_defaults(to.config, flags, Source::command_line);
-  refuse_ignored_protection(to.config, flags, around);
+  check_protection(to.config, flags, around.environment, to.log);
   return switch_log(to, flags, around);
 }
 

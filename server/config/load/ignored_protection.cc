@@ -1,0 +1,137 @@
+#include "server/config/load/ignored_protection.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "common/pack/age_keys.h"
+#include "server/config/config_error.h"
+#include "server/config/flags/environment.h"
+#include "server/config/flags/nearest.h"
+#include "server/config/flags/secrets.h"
+
+namespace quorate::config {
+namespace {
+
+bool has_part(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+bool uploads_plain(const Config& config) {
+  return !config.backup.url.empty() && config.backup.recipients.empty();
+}
+
+[[noreturn]] void refuse_plain(const std::string& sign) {
+  refuse(sign +
+         ", so the backups would not be encrypted. Give a public key of age in "
+         "--backup-recipients (in the configuration file, if there is one), or remove the setting");
+}
+
+// `name` is the name of a setting as it was written. It has no effect unless `config` shows one.
+void refuse_ignored(const Config& config, const std::string& name) {
+  const std::string bare = bare_name(name);
+  if (config.auth.root_password_file.empty() && bare.ends_with("rootpasswordfile")) {
+    refuse(
+        name +
+        " has no effect, so a new store would be open to everybody. Name a file in "
+        "--root-password-file (in the configuration file, if there is one), or remove the setting");
+  }
+  if (uploads_plain(config) && has_part(bare, "recipient")) refuse_plain(name + " has no effect");
+}
+
+// The bare name without the prefix of a variable.
+std::string_view without_program(std::string_view bare) {
+  for (const std::string_view prefix : {"etcd", "quoratedefault", "quorate"}) {
+    if (bare.starts_with(prefix)) return bare.substr(prefix.size());
+  }
+  return bare;
+}
+
+// `name` may be a path in the file.
+void refuse_unknown(const Config& config, const std::string& name, const std::string& value) {
+  if (!config.backup.has_place()) return;
+  const auto begins_with_backup = [](const std::string& text) {
+    return without_program(bare_name(text)).starts_with("backup");
+  };
+  const std::string bare = bare_name(name);
+  const bool is_for_backups = begins_with_backup(name) ||
+                              begins_with_backup(name.substr(name.rfind('/') + 1)) ||
+                              (has_part(bare, "backup") && has_part(bare, "crypt"));
+  if (!is_for_backups && !pack::has_key(value)) return;
+  refuse(loggable({}, name) + " is not a known setting" +
+         (is_for_backups ? "" : ", but holds a key of age") +
+         (config.backup.recipients.empty() ? ", and the backups would not be encrypted" : "") +
+         ". Correct its name or remove it; --help lists the settings for backups");
+}
+
+// Wrong quotes join two arguments, and an empty variable makes a flag the value of the one before.
+void refuse_swallowed_recipients(const Config& config, const FlagSet& flags) {
+  if (!config.backup.has_place() || !config.backup.recipients.empty()) return;
+  for (const auto& [name, value] : flags.given()) {
+    if (name == "backup-recipients") continue;
+    if (pack::has_key(value) || has_part(value, "--backup-recipients") ||
+        has_part(value, "BACKUP_RECIPIENTS=")) {
+      refuse_plain("the recipients have become part of the value of " + name);
+    }
+  }
+}
+
+// For a service named etcd-backup, Kubernetes gives each pod ETCD_BACKUP_SERVICE_HOST,
+// ETCD_BACKUP_PORT=tcp://10.0.0.1:80, ETCD_BACKUP_PORT_80_TCP_ADDR and others.
+bool is_service_link(const std::string& variable, const std::string& value) {
+  const std::size_t port = variable.rfind("_PORT_");
+  const bool has_number = port != std::string::npos &&
+                          std::isdigit(static_cast<unsigned char>(variable[port + 6])) != 0;
+  return has_number || variable.ends_with("_SERVICE_HOST") || has_part(variable, "_SERVICE_PORT") ||
+         (variable.ends_with("_PORT") && has_part(value, "://"));
+}
+
+bool is_known_variable(const FlagSet& flags, const std::string& variable) {
+  return std::ranges::any_of(flags.names(), [&](const auto& each) {
+    const std::string own = variable_name(each.first);
+    return variable == own || variable == "QUORATE_DEFAULT" + own.substr(own.find('_'));
+  });
+}
+
+// The variable may belong to a start script or to another program, such as SOPS.
+void check_foreign_variable(const Config& config, const std::string& variable,
+                            const std::string& value, const Log& log) {
+  if (!uploads_plain(config) || !pack::has_key(value)) return;
+  if (has_part(bare_name(variable), "backup")) refuse_plain(variable + " has no effect");
+  log.warn("a variable holds a key of age, but the backups are not encrypted",
+           {{"environment-variable", variable}, {"advice", "Use --backup-recipients."}});
+}
+
+}  // namespace
+
+void check_protection(const Config& config, const FlagSet& flags,
+                      const std::vector<std::string>& environment, const Log& log) {
+  for (const char* flag : {"backup-recipients", "root-password-file"}) {
+    if (flags.is_set(flag)) refuse_ignored(config, std::string{"--"} + flag);
+  }
+  refuse_swallowed_recipients(config, flags);
+  for (const std::string& entry : environment) {
+    const std::string variable = entry.substr(0, entry.find('='));
+    const std::string value = entry.substr(std::min(variable.size() + 1, entry.size()));
+    const std::string bare = bare_name(variable);
+    if (without_program(bare) == bare) {
+      check_foreign_variable(config, variable, value, log);
+      continue;
+    }
+    refuse_ignored(config, variable);
+    if (!is_known_variable(flags, variable) && !is_service_link(variable, value)) {
+      refuse_unknown(config, variable, value);
+    }
+  }
+}
+
+void check_protection_in_file(const Config& config, const FlagSet& values,
+                              const std::vector<IgnoredKey>& ignored) {
+  for (const IgnoredKey& each : ignored) {
+    refuse_ignored(config, each.key);
+    if (each.is_unknown) refuse_unknown(config, each.key, each.value);
+  }
+  if (values.is_set("root-password-file")) refuse_ignored(config, "root-password-file");
+  refuse_swallowed_recipients(config, values);
+}
+
+}  // namespace quorate::config

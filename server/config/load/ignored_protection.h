@@ -1,0 +1,22 @@
+// Most settings may be empty, misspelt or beside a file, and are then ignored with a warning. That
+// must not switch the authentication or the encryption off, or change the backups.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/log/log.h"
+#include "server/config/flags/file.h"
+#include "server/config/flags/flag_set.h"
+
+namespace quorate::config {
+
+// Checks the command line and the variables. Throws ConfigError.
+void check_protection(const Config& config, const FlagSet& flags,
+                      const std::vector<std::string>& environment, const Log& log);
+
+// Checks the configuration file. Throws ConfigError.
+void check_protection_in_file(const Config& config, const FlagSet& values,
+                              const std::vector<IgnoredKey>& ignored);
+
+}  // namespace quorate::config

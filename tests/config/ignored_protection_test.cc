@@ -1,0 +1,93 @@
+#include <fstream>
+
+#include <doctest/doctest.h>
+
+#include "tests/common/temp_dir.h"
+#include "tests/config/try_load.h"
+
+namespace quorate::config {
+namespace {
+
+const std::string kAgeKey = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+const std::string kToBucket = "--backup-url=s3://backups/prod";
+
+Tried try_backup_file(const std::string& text, const std::vector<std::string>& environment = {}) {
+  const TempDir dir;
+  std::ofstream{dir.file("etcd.yaml")} << text << '\n';
+  return try_load({"--config-file=" + dir.file("etcd.yaml")}, environment);
+}
+
+bool is_refused_with(const Tried& tried, const std::string& part) {
+  return tried.error && std::string{tried.error->what()}.find(part) != std::string::npos;
+}
+
+TEST_CASE("with backups, an unknown key for backups or with a key of age stops the start") {
+  const std::vector<std::string> lines{"backup-recepients: " + kAgeKey,
+                                       "backup-recipents: /keys.txt",
+                                       "Backup_Kep: 3",
+                                       "ETCD_BACKUP_KEY: x",
+                                       "backup:\n  encrypt: true",
+                                       "encrypt-backups: true",
+                                       "client-transport-security:\n  backup-keep: 3",
+                                       "public-key: " + kAgeKey,
+                                       "encryption:\n  age:\n    to: [" + kAgeKey + "]",
+                                       "---\nbackup-recepients: /keys.txt"};
+  for (const std::string& line : lines) {
+    CAPTURE(line);
+    for (const char* place : {"backup-url: s3://backups/prod\n", "backup-dir: /backups\n"}) {
+      CHECK(is_refused_with(try_backup_file(place + line), "is not a known setting"));
+    }
+    CHECK(try_backup_file("name: default\n" + line).config.has_value());
+  }
+  CHECK(try_backup_file("backup-dir: /a\nbackup-dir: /b\nstorage1: x").config.has_value());
+}
+
+TEST_CASE("with backups, an unknown variable for backups or with a key of age stops the start") {
+  const std::vector<std::string> variables{"ETCD_BACKUP_RECEPIENTS=/keys.txt",
+                                           "ETCD_BACKUP_RECEPIENTS=",
+                                           "etcd_backup_keep=3",
+                                           "QUORATE_BACKUP_KEEP=3",
+                                           "QUORATE_DEFAULT_BACKUP_K=3",
+                                           "ETCD_AGE=" + kAgeKey,
+                                           "BACKUP_RECIPIENTS=" + kAgeKey,
+                                           "ECTD_BACKUP_TO=" + kAgeKey};
+  for (const std::string& variable : variables) {
+    CAPTURE(variable);
+    CHECK(is_refused_with(try_load({kToBucket}, {variable}), "would not be encrypted"));
+    CHECK(is_refused_with(try_backup_file("backup-url: s3://backups/prod", {variable}),
+                          "would not be encrypted"));
+    CHECK(try_load({}, {variable}).config.has_value());
+  }
+  const std::vector<std::string> encrypted{kToBucket, "--backup-recipients=" + kAgeKey};
+  CHECK(is_refused_with(try_load(encrypted, {"ETCD_BACKUP_KEPP=3"}), "is not a known setting"));
+  CHECK(try_load(encrypted, {"BACKUP_RECIPIENTS=" + kAgeKey}).config.has_value());
+}
+
+TEST_CASE("the variables of Kubernetes and of other programs do not stop the start") {
+  const Tried tried = try_load(
+      {kToBucket}, {"ETCD_BACKUP_SERVICE_HOST=10.0.0.1", "ETCD_BACKUP_SERVICE_PORT=80",
+                    "ETCD_BACKUP_SERVICE_PORT_HTTP=80", "ETCD_BACKUP_PORT=tcp://10.0.0.1:80",
+                    "ETCD_BACKUP_PORT_80_TCP_ADDR=10.0.0.1", "ETCD_BACKUP_KEEP=3", "BACKUP_HOUR=3",
+                    "QUORATE_DEFAULT_BACKUP_DIR=/backups", "SOPS_AGE_RECIPIENTS=" + kAgeKey});
+  CHECK(tried.config.has_value());
+  CHECK(warns(tried, "the backups are not encrypted"));
+}
+
+TEST_CASE("recipients that became part of another value stop the start") {
+  const std::string part = "part of the value";
+  CHECK(is_refused_with(try_load({kToBucket + " --backup-recipients=" + kAgeKey}), part));
+  CHECK(is_refused_with(try_load({kToBucket + " --backup-recipients /keys.txt"}), part));
+  CHECK(is_refused_with(try_load({kToBucket, "--name", "--backup-recipients=/keys.txt"}), part));
+  CHECK(is_refused_with(
+      try_load({}, {"ETCD_BACKUP_URL=s3://backups/prod ETCD_BACKUP_RECIPIENTS=/keys.txt"}), part));
+  CHECK(is_refused_with(try_backup_file("backup-url: s3://backups/prod\n  " + kAgeKey), part));
+}
+
+TEST_CASE("a secret key of age in an unknown variable is not logged") {
+  const Tried tried = try_load({kToBucket}, {"ETCD_IDENTITY=AGE-SECRET-KEY-1MADEUP"});
+  CHECK(is_refused_with(tried, "holds a key of age"));
+  for (const std::string& line : tried.log) CHECK(line.find("MADEUP") == std::string::npos);
+}
+
+}  // namespace
+}  // namespace quorate::config

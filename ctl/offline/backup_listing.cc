@@ -12,6 +12,7 @@
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/shell/io/interruption.h"
 #include "server/backup/catalog.h"
+#include "server/backup/restore_point.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -23,7 +24,7 @@ using backup::Span;
 using Spans = std::vector<std::vector<Span>>;  // of each history
 
 // Times are rounded inwards, so that --time accepts them.
-void print_span(const Span& span, std::ostream& out) {
+void print_span(const History& history, const Span& span, std::ostream& out) {
   const Clock::Wall first = std::chrono::ceil<std::chrono::seconds>(span.first.time);
   const auto revision = span.last.revision.value();
   if (span.last.time < first && span.first.revision == span.last.revision) {
@@ -33,6 +34,7 @@ void print_span(const Span& span, std::ostream& out) {
                        local_time(std::min(first, span.last.time)), local_time(span.last.time),
                        span.first.revision.value(), revision);
   }
+  out << "  restore point of its last state: " << backup::point_of(history, span) << '\n';
   if (span.gap) out << "  gap: " << span.gap->why << '\n';
 }
 
@@ -41,6 +43,13 @@ void print_other(const SnapshotInfo& file, std::ostream& out) {
   if (!file.fault.empty()) out << "  cannot be read: " << file.fault;
   if (file.point.revision != Revision{}) out << "  revision " << file.point.revision.value();
   out << '\n';
+}
+
+std::vector<SnapshotInfo> other_files(const backup::Catalog& catalog) {
+  std::vector<SnapshotInfo> files = catalog.other;
+  files.reserve(files.size() + catalog.foreign.size());
+  for (const backup::ForeignFile& each : catalog.foreign) files.push_back({.path = each.path});
+  return files;
 }
 
 // What a copy of the directory lacks, or has too much, although no file is damaged.
@@ -60,10 +69,11 @@ void print_text(const backup::Catalog& catalog, const Spans& spans, std::ostream
     const std::size_t count = history.snapshots.size();
     out << fmt::format("{}, {} snapshot{}\n", backup::describe(history.origin), count,
                        count == 1 ? "" : "s");
-    for (const Span& span : spans[at]) print_span(span, out);
+    for (const Span& span : spans[at]) print_span(history, span, out);
   }
-  if (!catalog.other.empty()) out << "other files\n";
-  for (const SnapshotInfo& file : catalog.other) print_other(file, out);
+  const std::vector<SnapshotInfo> others = other_files(catalog);
+  if (!others.empty()) out << "other files\n";
+  for (const SnapshotInfo& file : others) print_other(file, out);
   for (const std::string& warning : warnings_of(catalog)) out << "warning: " << warning << '\n';
 }
 
@@ -79,9 +89,10 @@ json::Object file_json(const SnapshotInfo& file) {
       .add_unless_empty("error", file.fault);
 }
 
-json::Object span_json(const Span& span) {
+json::Object span_json(const History& history, const Span& span) {
   json::Object out;
   out.add("from", point_json(span.first)).add("to", point_json(span.last));
+  out.add("point", backup::point_of(history, span));
   return span.gap ? out.add_unless_empty("gap", span.gap->why) : out;
 }
 
@@ -94,10 +105,11 @@ void print_json(const backup::Catalog& catalog, const Spans& spans, std::ostream
         .add_unless_empty("member", history.origin.name)
         .add("cluster", to_hex(history.origin.cluster))
         .add("snapshots", json::each(history.snapshots, file_json))
-        .add("spans", json::each(spans[at], span_json));
+        .add("spans",
+             json::each(spans[at], [&](const Span& span) { return span_json(history, span); }));
   }
   json::Object all;
-  all.add("histories", histories).add("other", json::each(catalog.other, file_json));
+  all.add("histories", histories).add("other", json::each(other_files(catalog), file_json));
   out << all.add("warnings", warnings_of(catalog)).line();
 }
 
@@ -166,8 +178,9 @@ Outcome<> list_backups(const std::string& folder, const SourceOptions& options,
   if (!is_json && format != v3::OutputFormat::simple) {
     return bad_args("a directory of backups is listed with --write-out=simple or json");
   }
-  const auto found = s3::is_url(folder) ? read_bucket(folder, options, on_damage, invocation.err)
-                                        : read_directory(folder);
+  const auto found = has_bucket_layout(folder)
+                         ? read_bucket(folder, options, on_damage, invocation.err)
+                         : read_directory(folder);
   if (!found) return Failure{kExitError, found.error().message};
   const auto& [catalog, spans, refusal] = *found;
   is_json ? print_json(catalog, spans, invocation.out) : print_text(catalog, spans, invocation.out);

@@ -24,9 +24,8 @@ backup::Origin origin_of(const backup::HistoryFolder& folder) {
   return {folder.history, {}, folder.cluster, {}};
 }
 
-std::string describe_state(const backup::Point& point) {
-  return fmt::format("revision {} of {}", point.revision.value(), local_time(point.time));
-}
+// Other folders may be many, and belong to somebody else.
+constexpr std::size_t kForeignFoldersMax = 20;
 
 std::filesystem::path file_of(const std::filesystem::path& scratch, const Stored& object) {
   const std::filesystem::path name = std::filesystem::path{backup::name_of(object)}.filename();
@@ -121,54 +120,93 @@ std::string prefixes_with_backups(const s3::Location& location) {
   return urls.empty() ? "" : fmt::format("These prefixes have backups: {}", fmt::join(urls, ", "));
 }
 
-Result<BucketBackups> BucketBackups::open(const std::string& url) {
-  const auto location = s3::parse_location(url);
-  if (!location) return location.error();
-  const auto failed = [&](const Error& error) {
-    return Error{error.code, location->url() + ": " + error.message};
-  };
-  backup::BucketFolder bucket{*location, {}};
-  const auto content = bucket.content();
-  if (!content) return failed(content.error());
-  BucketBackups backups;
-  backups.location_ = *location;
-  for (const s3::Object& file : content->files) {
-    backups.other_.push_back({s3::Location{location->bucket, file.key}.url(), file.bytes});
+Result<BucketBackups> BucketBackups::open(const std::string& argument) {
+  auto prefix = BackupPrefix::open(argument);
+  if (!prefix) return prefix.error();
+  const auto top = prefix->top();
+  if (!top) return top.error();
+  BucketBackups backups{std::move(*prefix)};
+  for (const backup::ForeignFile& file : top->files) backups.add_foreign(file);
+  std::vector<std::string> others;
+  for (const std::string& name : top->folders) {
+    const auto folder = backup::parse_history_folder(name);
+    if (!folder) others.push_back(name);
+    const Status added = folder ? backups.add_history(*folder) : Status{};
+    if (!added) return added.error();
   }
-  for (const backup::HistoryFolder& folder : content->histories) {
-    if (folder.version != backup::kBucketVersion) {
-      return failed({Code::unimplemented,
-                     fmt::format("it has format {}, and this version reads format {}: use a later "
-                                 "one",
-                                 folder.version, backup::kBucketVersion)});
-    }
-    auto listing = bucket.list(folder, Index{});
-    if (!listing) return failed(listing.error());
-    if (!listing->snapshots.empty()) backups.histories_.push_back({folder, std::move(*listing)});
+  if (const auto& location = backups.prefix_.location(); others.size() == top->folders.size()) {
+    if (location && !others.empty()) backups.elsewhere_ = prefixes_with_backups(*location);
+    if (top->files.empty() && !backups.elsewhere_.empty()) return backups.no_backups();
+    return backups;
   }
-  if (content->histories.empty() && !content->folders.empty()) {
-    backups.elsewhere_ = prefixes_with_backups(*location);
-    if (backups.other_.empty() && !backups.elsewhere_.empty()) return backups.no_backups();
+  for (std::size_t at = 0; at < std::min(others.size(), kForeignFoldersMax); ++at) {
+    const auto content = backups.prefix_.below(others[at], backup::kForeignFilesMax);
+    if (!content) continue;  // the credentials may be good for the backups only
+    for (const backup::ForeignFile& file : content->files) backups.add_foreign(file);
   }
   std::ranges::sort(backups.histories_, {},
                     [](const History& each) { return each.listing.snapshots.front().end.time; });
   return backups;
 }
 
-s3::Location BucketBackups::place_of(const History& history, const Stored& object) const {
-  return location_.below(backup::name_of(history.folder) + backup::name_of(object));
+void BucketBackups::add_foreign(backup::ForeignFile file) {
+  file.path = prefix_.place_of(file.path.string());
+  foreign_.push_back(std::move(file));
+}
+
+Status BucketBackups::add_history(const backup::HistoryFolder& folder) {
+  if (folder.version != backup::kBucketVersion) {
+    return Error{Code::unimplemented,
+                 fmt::format("{}: it has format {}, and this version reads format {}: use a later "
+                             "one",
+                             prefix_.place_of(), folder.version, backup::kBucketVersion)};
+  }
+  const std::string name = backup::name_of(folder);
+  const auto content = prefix_.below(name);
+  if (!content) return content.error();
+  History history{folder, {}};
+  backup::Point last{};
+  for (const backup::ForeignFile& file : content->files) {
+    auto object = backup::parse_stored(file.path.string().substr(name.size()));
+    if (!object) {
+      add_foreign(file);
+      continue;
+    }
+    object->bytes = file.bytes;
+    if (object->end.index >= last.index) last = object->end;
+    (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
+  }
+  if (!history.listing.snapshots.empty()) {
+    ends_.push_back({origin_of(folder), last});
+    histories_.push_back(std::move(history));
+  } else if (!history.listing.changes.empty()) {
+    warnings_.push_back(
+        fmt::format("{} has changes up to {}, but no snapshot, so it cannot be restored",
+                    backup::describe(origin_of(folder)), backup::describe(last)));
+  }
+  return {};
+}
+
+std::string BucketBackups::name_of(const History& history, const Stored& object) {
+  return backup::name_of(history.folder) + backup::name_of(object);
 }
 
 backup::Catalog BucketBackups::catalog() const {
-  backup::Catalog catalog{.folder = location_.url(), .histories = {}, .other = other_};
-  if (histories_.empty() && (other_.empty() || !elsewhere_.empty())) {
+  backup::Catalog catalog{.folder = prefix_.place_of(),
+                          .histories = {},
+                          .other = other_,
+                          .leftovers = warnings_,
+                          .foreign = foreign_};
+  if (histories_.empty() && ((other_.empty() && foreign_.empty()) || !elsewhere_.empty())) {
     catalog.leftovers.push_back(no_backups().message);
   }
   for (const History& history : histories_) {
     catalog.histories.push_back({origin_of(history.folder), {}, {}});
     for (const Stored& each : history.listing.snapshots) {
       catalog.histories.back().snapshots.push_back(
-          {.path = place_of(history, each).url(), .bytes = each.bytes, .point = each.end});
+          {.path = prefix_.place_of(name_of(history, each)),
+           .bytes = each.bytes,
+           .point = each.end});
     }
   }
   return catalog;
@@ -182,7 +220,7 @@ std::vector<std::vector<backup::Span>> BucketBackups::spans() const {
 }
 
 void BucketBackups::set_aside(History& history, const Stored& object, const std::string& fault) {
-  const std::string url = place_of(history, object).url();
+  const std::string url = prefix_.place_of(name_of(history, object));
   other_.push_back({.path = url, .fault = fault});
   if (!damage_ || damage_->beyond < object.end.index) {
     damage_ = backup::Gap{object.end.index, url + " cannot be read: " + fault};
@@ -195,9 +233,11 @@ void BucketBackups::set_aside(History& history, const Stored& object, const std:
 }
 
 Error BucketBackups::no_backups() const {
-  std::string text = location_.url() + " holds no backups of a server";
+  std::string text = prefix_.place_of() + " holds no backups of a server";
   if (!elsewhere_.empty()) return {Code::not_found, text + ". " + elsewhere_};
-  if (!other_.empty()) text += ". `snapshot ls` lists its files; name one of them";
+  for (const std::string& warning : warnings_) text += "; " + warning;
+  if (!other_.empty() || !foreign_.empty())
+    text += ". `snapshot ls` lists its files; name one of them";
   return {Code::not_found, text};
 }
 
@@ -211,11 +251,12 @@ Status BucketBackups::read_all(History& history, const std::vector<pack::Identit
   std::vector<ObjectDownload> downloads;
   for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
     for (const Stored& each : *objects) {
-      downloads.push_back({place_of(history, each), each});
+      downloads.push_back({name_of(history, each), each});
       if (kept.contains(backup::name_of(each))) downloads.back().file = file_of(scratch, each);
     }
   }
-  if (Status got = download_objects(downloads, identities, is_cancelled, err); !got) return got;
+  const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
+  if (!got) return got;
   for (const ObjectDownload& each : downloads) {
     if (!each.fault.empty()) set_aside(history, each.object, each.fault);
   }
@@ -248,7 +289,7 @@ Result<BucketBackups::Checked> BucketBackups::check(const std::vector<pack::Iden
 
 // Each history is that of another cluster, or of another life of one. Only the operator can choose.
 Result<BucketBackups::History*> BucketBackups::choose(const std::string& id) {
-  const std::string url = location_.url();
+  const std::string url = prefix_.place_of();
   if (histories_.empty()) return no_backups();
   std::vector<History*> named;
   for (History& each : histories_) {
@@ -262,7 +303,7 @@ Result<BucketBackups::History*> BucketBackups::choose(const std::string& id) {
   for (const History* each : named) {
     const auto all = backup::spans_of(each->listing);
     text += fmt::format("\n  {}: from {} to {}", backup::describe(origin_of(each->folder)),
-                        local_time(all.front().first.time), describe_state(all.back().last));
+                        local_time(all.front().first.time), backup::describe(all.back().last));
   }
   return Error{Code::failed_precondition, text};
 }
@@ -298,27 +339,36 @@ Result<backup::Catalog> BucketBackups::download_history(
       const std::filesystem::path file = file_of(scratch, each);
       std::error_code ignored;
       if (std::filesystem::exists(file, ignored)) continue;
-      downloads.push_back({place_of(history, each), each, file});
+      downloads.push_back({name_of(history, each), each, file});
     }
-    const Status got = download_objects(downloads, identities, is_cancelled, err);
+    const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
     if (!got) return got.error();
     for (const ObjectDownload& each : downloads) {
       if (!each.fault.empty()) set_aside(history, each.object, each.fault);
     }
   }
   if (!selection && damage_) return Error{Code::data_loss, damage_->why};
+  if (!selection && wanted.base) return backup::base_is_gone(prefix_.place_of());
   if (!selection) {
     return Error{Code::out_of_range, "that state cannot be restored: the backups in " +
-                                         location_.url() + " begin with " +
-                                         describe_state(history.listing.snapshots.front().end)};
+                                         prefix_.place_of() + " begin with " +
+                                         backup::describe(history.listing.snapshots.front().end)};
   }
   Status ready = check_rivals(scratch, *selection, wanted, advice_on_rivals(history));
   if (ready) ready = arrange(scratch, history.folder.history, *selection);
   auto found = ready ? backup::read_catalog(scratch) : ready.error();
   if (!found) return found;
-  found->folder = location_.url();
+  found->folder = prefix_.place_of();
   found->is_from_bucket = true;
   found->damage = damage_;
+  found->ends = ends_;
+  found->foreign = foreign_;
+  found->leftovers = warnings_;
+  if (!identities.empty() && !std::ranges::all_of(objects_of(*selection), &Stored::is_encrypted)) {
+    found->leftovers.push_back("--identity is given, but " + prefix_.place_of() +
+                               " holds backups that are not encrypted: check the server's "
+                               "--backup-recipients");
+  }
   for (const backup::SnapshotInfo& each : other_) {
     if (each.fault.empty()) continue;
     found->leftovers.push_back(each.path.string() +

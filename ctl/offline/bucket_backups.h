@@ -1,5 +1,5 @@
-// A server's --backup-url as a source. A restore downloads the objects that it needs into a
-// temporary directory of backups, and is then the same as from a --backup-dir.
+// A server's --backup-url, or a copy of it, as a source. A restore downloads the objects that it
+// needs into a temporary directory of backups, and is then the same as from a --backup-dir.
 #pragma once
 
 #include <filesystem>
@@ -7,10 +7,12 @@
 #include <iosfwd>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/pack/age_keys.h"
 #include "common/s3/location.h"
+#include "ctl/offline/backup_prefix.h"
 #include "server/backup/bucket/selection.h"
 
 namespace quorate::ctl::offline {
@@ -21,9 +23,9 @@ namespace quorate::ctl::offline {
 class BucketBackups {
  public:
   // Lists all objects. Needs no key of age.
-  static Result<BucketBackups> open(const std::string& url);
+  static Result<BucketBackups> open(const std::string& argument);
 
-  // By the names of the objects. The paths are URLs, and the histories have no segments.
+  // By the names of the objects. The histories have no segments.
   [[nodiscard]] backup::Catalog catalog() const;
   [[nodiscard]] std::vector<std::vector<backup::Span>> spans() const;  // of each history
 
@@ -48,6 +50,9 @@ class BucketBackups {
     backup::Listing listing;
   };
 
+  explicit BucketBackups(BackupPrefix prefix) : prefix_{std::move(prefix)} {}
+  Status add_history(const backup::HistoryFolder& folder);
+  void add_foreign(backup::ForeignFile file);
   [[nodiscard]] Error no_backups() const;
   Result<History*> choose(const std::string& id);
   // Keeps the objects of the newest state in `scratch`.
@@ -60,12 +65,15 @@ class BucketBackups {
                                            const std::function<bool()>& is_cancelled,
                                            std::ostream& err);
   [[nodiscard]] std::string advice_on_rivals(const History& history) const;
-  [[nodiscard]] s3::Location place_of(const History& history, const backup::Stored& object) const;
+  [[nodiscard]] static std::string name_of(const History& history, const backup::Stored& object);
   void set_aside(History& history, const backup::Stored& object, const std::string& fault);
 
-  s3::Location location_;
-  std::vector<History> histories_;  // those with a snapshot; the oldest first
-  std::vector<backup::SnapshotInfo> other_;
+  BackupPrefix prefix_;
+  std::vector<History> histories_;           // those with a snapshot; the oldest first
+  std::vector<backup::HistoryEnd> ends_;     // of those, before any object was set aside
+  std::vector<backup::SnapshotInfo> other_;  // the objects that were set aside
+  std::vector<backup::ForeignFile> foreign_;
+  std::vector<std::string> warnings_;
   std::string elsewhere_;              // without histories: the result of prefixes_with_backups()
   std::optional<backup::Gap> damage_;  // the newest object that was set aside
 };

@@ -8,7 +8,6 @@
 #include "common/fs/descriptor.h"
 #include "common/pack/age.h"
 #include "common/pack/zstd_stream.h"
-#include "common/s3/client.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/transfer_progress.h"
 
@@ -24,7 +23,7 @@ Error cannot_store(const std::filesystem::path& file) {
 }
 
 // The name says how the object is packed, so other content cannot pass for plain data.
-Status download_object(s3::Client& client, const ObjectDownload& download,
+Status download_object(BackupPrefix& prefix, const ObjectDownload& download,
                        const std::vector<pack::Identity>& identities,
                        std::atomic<std::uint64_t>& done_bytes) {
   Descriptor file;
@@ -38,7 +37,7 @@ Status download_object(s3::Client& client, const ObjectDownload& download,
   pack::Decryptor decryptor{identities,
                             [&](std::string_view bytes) { return decompressor.add(bytes); }};
   const bool is_encrypted = download.object.is_encrypted;
-  Status status = client.get(download.place.key, [&](std::string_view bytes, std::uint64_t) {
+  Status status = prefix.read(download.name, [&](std::string_view bytes) {
     done_bytes += bytes.size();
     return is_encrypted ? decryptor.add(bytes) : decompressor.add(bytes);
   });
@@ -48,22 +47,21 @@ Status download_object(s3::Client& client, const ObjectDownload& download,
 
 }  // namespace
 
-Status download_objects(std::vector<ObjectDownload>& downloads,
+Status download_objects(const BackupPrefix& prefix, std::vector<ObjectDownload>& downloads,
                         const std::vector<pack::Identity>& identities,
                         const std::function<bool()>& is_cancelled, std::ostream& err) {
   std::atomic<std::size_t> next{0};
   std::atomic<std::uint64_t> done_bytes{0};
   std::atomic<bool> is_over{false};
   const auto work = [&]() -> Status {
-    s3::Client client{downloads.front().place.bucket,
-                      {.is_cancelled = [&] { return is_over.load(); }}};
-    for (std::size_t at = next++; at < downloads.size(); at = next++) {
-      const Status got = download_object(client, downloads[at], identities, done_bytes);
+    BackupPrefix own = prefix.another({.is_cancelled = [&] { return is_over.load(); }});
+    for (std::size_t at = next++; at < downloads.size() && !is_over; at = next++) {
+      const Status got = download_object(own, downloads[at], identities, done_bytes);
       if (got) continue;
       const Error& error = got.error();
       if (error.code != Code::data_loss && error.code != Code::not_found) {
         if (is_over.exchange(true)) return {};  // only the first error is a cause
-        return Error{error.code, downloads[at].place.url() + ": " + error.message};
+        return Error{error.code, prefix.place_of(downloads[at].name) + ": " + error.message};
       }
       downloads[at].fault = error.message;
     }

@@ -8,21 +8,20 @@
 #include <vector>
 
 #include "common/pack/age_keys.h"
-#include "common/s3/location.h"
+#include "ctl/offline/backup_prefix.h"
 #include "server/backup/bucket/layout.h"
 
 namespace quorate::ctl::offline {
 
 struct ObjectDownload {
-  s3::Location place;
+  std::string name;  // below the prefix
   backup::Stored object;
   std::filesystem::path file{};  // empty: the object is only checked
   std::string fault{};           // afterwards: why it is damaged or missing
 };
 
 // A damaged object is no failure of this call. `is_cancelled` may be empty.
-// Requires: all objects are in one bucket.
-Status download_objects(std::vector<ObjectDownload>& downloads,
+Status download_objects(const BackupPrefix& prefix, std::vector<ObjectDownload>& downloads,
                         const std::vector<pack::Identity>& identities,
                         const std::function<bool()>& is_cancelled, std::ostream& err);
 

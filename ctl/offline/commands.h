@@ -12,7 +12,7 @@ namespace quorate::ctl::offline {
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_get(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_ls(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_status(const v3::OutputFlags& output);
-[[nodiscard]] std::unique_ptr<Command> make_snapshot_restore();
+[[nodiscard]] std::unique_ptr<Command> make_snapshot_restore(const v3::OutputFlags& output);
 
 // `etcdutl defrag` and `etcdutl migrate`
 [[nodiscard]] std::unique_ptr<Command> make_defrag();

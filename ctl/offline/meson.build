@@ -2,6 +2,7 @@
 ctl_offline_lib = static_library(
   'ctl_offline',
   'backup_listing.cc',
+  'backup_prefix.cc',
   'bucket_backups.cc',
   'bucket_download.cc',
   'defrag_command.cc',

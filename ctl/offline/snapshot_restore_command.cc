@@ -4,7 +4,9 @@
 #include <string>
 
 #include "common/fs/scratch_directory.h"
+#include "common/json/writer.h"
 #include "common/sys/resolved_url.h"
+#include "common/text/rfc3339.h"
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/offline/commands.h"
@@ -14,6 +16,7 @@
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/transfer_progress.h"
 #include "server/backup/archived_changes.h"
+#include "server/backup/restore_point.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/import_snapshot.h"
 #include "server/membership/initial_cluster.h"
@@ -27,7 +30,7 @@ Failure failed(const Error& error) {
 
 class SnapshotRestore final : public Command {
  public:
-  SnapshotRestore();
+  explicit SnapshotRestore(const v3::OutputFlags& output);
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override;
 
@@ -47,7 +50,9 @@ class SnapshotRestore final : public Command {
   Status restore(datadir::SnapshotImport request, std::ostream& err);
   // From the first call on, a signal ends the process only after the temporary files are deleted.
   [[nodiscard]] bool is_interrupted();
+  void print_result(std::ostream& out) const;
 
+  const v3::OutputFlags& output_;
   std::string data_dir_;
   std::string wal_dir_;
   std::string name_ = "default";
@@ -61,12 +66,16 @@ class SnapshotRestore final : public Command {
   std::int64_t revision_ = 0;
   std::string time_;
   std::string history_;
+  std::string point_;
   bool ignores_gap_ = false;
   bool is_dry_run_ = false;
   std::optional<Interruption> interruption_;
+  std::optional<backup::RestorePlan> plan_;  // afterwards, unless the source is one snapshot
+  Revision restored_;                        // afterwards, before --bump-revision
+  std::vector<std::string> warnings_;
 };
 
-SnapshotRestore::SnapshotRestore()
+SnapshotRestore::SnapshotRestore(const v3::OutputFlags& output)
     : Command{{.use = "restore <filename> [options]",
                .summary = "Make a data directory from a snapshot file",
                .description =
@@ -79,16 +88,20 @@ SnapshotRestore::SnapshotRestore()
                    "means standard input.\n"
                    "<filename> may also be an s3:// URL, the data directory of a stopped member, "
                    "or a server's\n"
-                   "--backup-dir or --backup-url. From these two, the newest state is restored "
-                   "unless --revision or\n"
-                   "--time selects an earlier one. As a last resort, name a member's table.db and "
-                   "add\n--skip-hash-check.",
+                   "--backup-dir or --backup-url, or a copy of either. From these, the newest "
+                   "state "
+                   "is restored unless\n"
+                   "--point, --revision or --time selects an earlier one. For several members, "
+                   "give each the --point\n"
+                   "that --dry-run prints. As a last resort, name a member's table.db and add "
+                   "--skip-hash-check.",
                .examples =
                    "  quoratectl snapshot restore backup.db --data-dir /var/lib/quorate\n"
                    "  quoratectl snapshot restore - --data-dir new.etcd <backup.db.gz\n"
                    "  quoratectl snapshot restore s3://backups/prod --identity key.txt --dry-run\n"
                    "  quoratectl snapshot restore /backups/quorate --time '2026-12-24 14:05'",
-               .group = Group::none}} {
+               .group = Group::none}},
+      output_{output} {
   flags().add("data-dir", data_dir_, "The data directory to create (default: <name>.etcd)");
   flags().add("wal-dir", wal_dir_,
               "Directory of the write-ahead log (default: in the data directory)");
@@ -105,6 +118,7 @@ SnapshotRestore::SnapshotRestore()
               "Mark all revisions up to the new one as compacted; needs --bump-revision");
   flags().add("revision", revision_, "Restore the keys as they were at this revision");
   flags().add("time", time_, "Restore an archive as of this local time: '2026-12-24 14:05'");
+  flags().add("point", point_, "Restore exactly this restore point, as --dry-run and ls print it");
   flags().add("history", history_, "The history to restore, if the backups have several");
   flags().add("ignore-gap", ignores_gap_,
               "Restore the nearest earlier state if the backups lack the requested one");
@@ -152,14 +166,29 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   if (has_place) source_.scratch = datadir::nearest_existing(place().root);
   const auto is_folder = is_folder_of_backups(args[0]);
   if (!is_folder) return failed(is_folder.error());
-  const auto from = !*is_folder           ? &SnapshotRestore::restore_file
-                    : s3::is_url(args[0]) ? &SnapshotRestore::restore_bucket
-                                          : &SnapshotRestore::restore_backups;
+  const auto from = !*is_folder                  ? &SnapshotRestore::restore_file
+                    : has_bucket_layout(args[0]) ? &SnapshotRestore::restore_bucket
+                                                 : &SnapshotRestore::restore_backups;
   auto done = (this->*from)(args[0], std::move(*cluster), invocation.err);
   if (!done && interruption_ && is_interrupted()) end_by(interruption_->signal());
   interruption_.reset();
-  if (done && is_dry_run_) invocation.out << "The restore works. No data directory was written.\n";
+  if (done) print_result(invocation.out);
   return done;
+}
+
+void SnapshotRestore::print_result(std::ostream& out) const {
+  if (output_.write_out == "json") {
+    json::Object result;
+    if (plan_) {
+      result.add("point", backup::point_of(*plan_))
+          .add("history", plan_->base.origin.history)
+          .add("time", rfc3339(plan_->end.time));
+    }
+    out << result.add("revision", restored_.value()).add("warnings", warnings_).line();
+  } else if (is_dry_run_) {
+    if (plan_) out << "Restore point: " << backup::point_of(*plan_) << '\n';
+    out << "The restore works. No data directory was written.\n";
+  }
 }
 
 bool SnapshotRestore::is_interrupted() {
@@ -170,6 +199,15 @@ bool SnapshotRestore::is_interrupted() {
 Outcome<backup::Wanted> SnapshotRestore::wanted() {
   if (source_.skips_hash_check) {
     return bad_args("--skip-hash-check is for one snapshot file, not for a directory of backups");
+  }
+  if (flags().find("point")->was_given) {
+    for (const char* flag : {"revision", "time", "history", "ignore-gap"}) {
+      if (!flags().find(flag)->was_given) continue;
+      return bad_args(std::string{"--point names one exact state: leave out --"} + flag);
+    }
+    auto point = backup::parse_point(point_);
+    if (!point) return bad_args("--point: " + point.error().message);
+    return std::move(*point);
   }
   backup::Wanted wanted{.history = history_, .ignores_gap = ignores_gap_};
   if (revision_ > 0) wanted.revision = Revision{revision_};
@@ -228,13 +266,17 @@ Outcome<> SnapshotRestore::restore_catalog(const backup::Catalog& catalog,
       {{"history", plan->base.origin.history},
        {"member", plan->base.origin.name},
        {"revision", plan->end.revision.value()},
-       {"as-of", local_time(plan->end.time)}});
+       {"as-of", local_time(plan->end.time)},
+       {"point", backup::point_of(*plan)}});
+  plan_ = *plan;
+  restored_ = plan->end.revision;
+  warnings_ = plan->warnings;
   return {};
 }
 
 Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::FirstCluster cluster,
                                         std::ostream& err) {
-  for (const char* flag : {"time", "history", "ignore-gap"}) {
+  for (const char* flag : {"time", "point", "history", "ignore-gap"}) {
     if (!flags().find(flag)->was_given) continue;
     return bad_args(std::string{"--"} + flag +
                     " needs a server's --backup-dir or --backup-url as the source, and " +
@@ -251,7 +293,16 @@ Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::Fi
        .name = source->name()},
       err);
   if (!done) return failed(source->named(done.error()));
-  for (const std::string& warning : source->warnings()) make_error_log(err).warn(warning);
+  const Revision saved = backup::snapshot_info(source->path()).point.revision;
+  restored_ = revision_ > 0 ? Revision{revision_} : saved;
+  warnings_ = source->warnings();
+  if (restored_ < saved) {
+    warnings_.push_back("later changes of keys are left out: the snapshot goes on to revision " +
+                        std::to_string(saved.value()));
+  }
+  const Log log = make_error_log(err);
+  for (const std::string& warning : warnings_) log.warn(warning);
+  log.info("restored from one snapshot", {{"revision", restored_.value()}});
   return {};
 }
 
@@ -277,8 +328,8 @@ Status SnapshotRestore::restore(datadir::SnapshotImport request, std::ostream& e
 
 }  // namespace
 
-std::unique_ptr<Command> make_snapshot_restore() {
-  return std::make_unique<SnapshotRestore>();
+std::unique_ptr<Command> make_snapshot_restore(const v3::OutputFlags& output) {
+  return std::make_unique<SnapshotRestore>(output);
 }
 
 }  // namespace quorate::ctl::offline

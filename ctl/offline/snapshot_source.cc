@@ -128,7 +128,8 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
   return Error{Code::invalid_argument,
                argument +
                    " is not a regular file, and holds no member/table.db that can be read: name a "
-                   "snapshot file, a --backup-dir, or the data directory of a stopped member"};
+                   "snapshot file, a --backup-dir, the data directory of a stopped member, or the "
+                   "directory with the folders v1-* of a copied bucket"};
 }
 
 }  // namespace
@@ -144,6 +145,7 @@ SourceKind source_kind(const std::string& argument) {
   if (fs::exists(member.backend, ignored)) return SourceKind::member_directory;
   if (fs::is_directory(status)) {
     if (fs::exists(member.etcd_backend, ignored)) return SourceKind::member_directory;
+    if (is_copy_of_prefix(argument)) return SourceKind::copied_prefix;
     return backup::is_backup_folder(argument) ? SourceKind::backup_directory
                                               : SourceKind::other_directory;
   }
@@ -153,12 +155,17 @@ SourceKind source_kind(const std::string& argument) {
 
 Result<bool> is_folder_of_backups(const std::string& argument) {
   const SourceKind kind = source_kind(argument);
+  if (kind == SourceKind::copied_prefix) return true;
   if (kind != SourceKind::url) return kind == SourceKind::backup_directory;
   const auto location = s3::parse_location(argument);
   if (!location) return location.error();
   auto is_folder = s3::Client{location->bucket, {}}.is_folder(*location);
   if (!is_folder) return Error{is_folder.error().code, argument + ": " + is_folder.error().message};
   return is_folder;
+}
+
+bool has_bucket_layout(const std::string& argument) {
+  return s3::is_url(argument) || is_copy_of_prefix(argument);
 }
 
 fs::path SourceOptions::scratch_directory() const {

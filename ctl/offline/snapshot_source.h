@@ -22,13 +22,17 @@ enum class SourceKind : std::uint8_t {
   pipe,
   member_directory,  // of Quorate or of etcd
   backup_directory,  // of --backup-dir
+  copied_prefix,     // of --backup-url, on a disk
   other_directory,
   url,  // an object, or a folder of a bucket
 };
 
 [[nodiscard]] SourceKind source_kind(const std::string& argument);
-// True for a --backup-dir, and for a folder in a bucket. Asks the store about a URL.
+// True for a --backup-dir, and for a bucket's folder or its copy. Asks the store about a URL.
 [[nodiscard]] Result<bool> is_folder_of_backups(const std::string& argument);
+
+// For a folder of backups: true if it has the layout of --backup-url.
+[[nodiscard]] bool has_bucket_layout(const std::string& argument);
 
 struct SourceOptions {
   bool skips_hash_check = false;

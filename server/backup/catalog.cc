@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <ctime>
+#include <sys/stat.h>
 
 #include "common/fs/posix_disk.h"
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
+#include "common/text/typed_time.h"
 
 namespace quorate::backup {
 
@@ -68,6 +70,27 @@ Status find_stray_files(Disk& disk, Catalog& catalog) {
   return {};
 }
 
+// Files `*.db` and segments are in the catalog already, and unfinished files are no backups.
+void find_foreign_files(Catalog& catalog) {
+  const auto add = [&](const ForeignFile& file) {
+    const std::string name = file.path.filename().string();
+    const bool is_segment = name.find(kSegmentEnding) != std::string::npos &&
+                            file.path.parent_path().filename().string().starts_with("archive-");
+    const bool is_unfinished = name.ends_with(".part") || rsync_target(name).ends_with(".db");
+    if (file.bytes > 0 && !is_segment && !is_unfinished) catalog.foreign.push_back(file);
+  };
+  const auto items = PosixDisk{}.list(catalog.folder);
+  if (!items) return;
+  for (const DirItem& item : *items) {
+    const std::filesystem::path path = catalog.folder / item.name;
+    if (std::error_code ignored; !std::filesystem::is_directory(path, ignored)) {
+      if (!item.name.ends_with(".db")) add(foreign_file(path));
+    } else if (const auto files = files_below(path, kForeignFilesMax)) {
+      std::ranges::for_each(*files, add);
+    }
+  }
+}
+
 // A segment may end in the middle of a block after a crash. But it was cut later if the next
 // segment begins behind its end, and its header says that the archive had no gap there.
 bool is_cut_short(const Segment& segment, Index reached, const Segment& next) {
@@ -94,6 +117,28 @@ void check_segments(const History& history, std::vector<SnapshotInfo>& damaged) 
 }
 
 }  // namespace
+
+ForeignFile foreign_file(const std::filesystem::path& path) {
+  struct stat info {};
+  if (::stat(path.c_str(), &info) != 0) return {path, 0, SystemClock{}.wall()};
+  return {path, static_cast<std::uint64_t>(info.st_size),
+          std::chrono::system_clock::from_time_t(info.st_mtime)};
+}
+
+Result<std::vector<ForeignFile>> files_below(const std::filesystem::path& folder,
+                                             std::size_t count_max) {
+  std::vector<ForeignFile> files;
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator each{
+      folder, std::filesystem::directory_options::follow_directory_symlink, error};
+  for (; !error && each != end(each) && count_max > 0; each.increment(error), --count_max) {
+    std::error_code ignored;
+    if (!each->is_directory(ignored)) files.push_back(foreign_file(each->path()));
+  }
+  if (error) return Error{Code::unavailable, folder.string() + ": " + error.message()};
+  std::ranges::sort(files, {}, &ForeignFile::path);
+  return files;
+}
 
 bool is_backup_folder(const std::filesystem::path& folder) {
   const auto items = PosixDisk{}.list(folder);
@@ -126,6 +171,7 @@ Result<Catalog> read_catalog(const std::filesystem::path& folder) {
     history.segments = std::move(*segments);
   }
   if (const Status found = find_stray_files(disk, catalog); !found) return found.error();
+  find_foreign_files(catalog);
   std::ranges::sort(histories, {},
                     [](const History& each) { return each.snapshots.front().point.time; });
   return catalog;
@@ -172,6 +218,14 @@ Result<std::vector<Span>> spans_of(const History& history) {
     spans.push_back({snapshot.point, end->reached, std::move(end->gap)});
   }
   return spans;
+}
+
+bool may_differ(const Origin& one, const Origin& other) {
+  return one.cluster != other.cluster || one.member == other.member;
+}
+
+std::string describe(const Point& point) {
+  return "revision " + std::to_string(point.revision.value()) + " of " + local_time(point.time);
 }
 
 std::string describe(const Origin& origin) {

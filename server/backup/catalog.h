@@ -11,11 +11,38 @@
 
 namespace quorate::backup {
 
+// A member that has a leader writes a block more often than this. We assume that the clocks of
+// members differ by less than this.
+inline constexpr std::chrono::seconds kLongSilence{30};
+
 struct History {
   Origin origin;                        // of the newest snapshot
   std::vector<SnapshotInfo> snapshots;  // the oldest first; at least one
   std::vector<Segment> segments;
 };
+
+// The newest state that a history has, even behind a gap.
+struct HistoryEnd {
+  Origin origin;
+  Point point;
+};
+
+// A file or an object among the backups that no restore reads, such as one of `snapshot save`.
+struct ForeignFile {
+  std::filesystem::path path;
+  std::uint64_t bytes = 0;
+  Clock::Wall written{};
+};
+
+// An unknown time counts as now.
+[[nodiscard]] ForeignFile foreign_file(const std::filesystem::path& path);
+
+// Of a folder that holds no history, only this many files are looked at.
+inline constexpr std::size_t kForeignFilesMax = 1000;
+
+// The files at any depth, sorted. Stops after `count_max` files and folders.
+[[nodiscard]] Result<std::vector<ForeignFile>> files_below(const std::filesystem::path& folder,
+                                                           std::size_t count_max);
 
 struct Catalog {
   std::filesystem::path folder;
@@ -25,7 +52,9 @@ struct Catalog {
   std::vector<std::string> leftovers{};
   // A bucket has the changes of the whole cluster, and gets nothing while the cluster is idle.
   bool is_from_bucket = false;
-  std::optional<Gap> damage{};  // the newest object of a bucket that could not be read
+  std::optional<Gap> damage{};         // the newest object of a bucket that could not be read
+  std::vector<HistoryEnd> ends{};      // of a bucket's histories, by the names of all their objects
+  std::vector<ForeignFile> foreign{};  // except those in `other`
 };
 
 // True if the folder has any file `*.db`, or an archive.
@@ -48,6 +77,13 @@ struct Span {
 
 // Reads and checks the whole archive of the history.
 [[nodiscard]] Result<std::vector<Span>> spans_of(const History& history);
+
+// Members of one cluster have the same data. Two histories of one member, or of two clusters, may
+// differ in everything.
+[[nodiscard]] bool may_differ(const Origin& one, const Origin& other);
+
+// revision 58311 of 2026-12-24 14:31:55 +0100
+[[nodiscard]] std::string describe(const Point& point);
 
 // history 3f9a0c12e4b1 of member "default" in cluster cdf818194e3a8c32
 // An origin without a member stands for the whole cluster.

@@ -5,13 +5,10 @@
 
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
+#include "server/backup/left_out.h"
 
 namespace quorate::backup {
 namespace {
-
-// A member that has a leader writes a block more often than this. We assume that the clocks of
-// members differ by less than this.
-constexpr std::chrono::seconds kLongSilence{30};
 
 // How near one history comes to the wanted state.
 struct Reach {
@@ -19,13 +16,11 @@ struct Reach {
   const SnapshotInfo* base = nullptr;
   WalkEnd end;
   bool is_wanted = false;  // otherwise the state is an earlier one
+  bool drops_entries = false;
 };
 
-std::string describe(const Point& point) {
-  return "revision " + std::to_string(point.revision.value()) + " of " + local_time(point.time);
-}
-
 std::string describe(const Wanted& wanted) {
+  if (wanted.base) return "that restore point";
   if (wanted.revision) return "revision " + std::to_string(wanted.revision->value());
   return wanted.time ? "the state of " + local_time(*wanted.time) : "the newest state";
 }
@@ -36,6 +31,7 @@ std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted&
   const SnapshotInfo* before = nullptr;
   const SnapshotInfo* exact = nullptr;
   for (const SnapshotInfo& each : history.snapshots) {
+    if (wanted.base && each.point.index != *wanted.base) continue;
     if (wanted.time && each.point.time > *wanted.time) continue;
     if (!wanted.revision || each.point.revision < *wanted.revision) before = &each;
     if (exact == nullptr && each.point.revision == wanted.revision) exact = &each;
@@ -47,17 +43,54 @@ std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted&
 
 Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const Wanted& wanted) {
   PosixDisk disk;
+  bool drops_entries = false;
   auto end = walk_archive(
       disk, history.segments, base.point,
-      [&](const Point& before, const BlockHead& head, std::string_view) -> Result<bool> {
-        if (wanted.revision) return before.revision < *wanted.revision;
-        return !wanted.time || head.end.time <= *wanted.time;
+      [&](const Point& before, const BlockHead& head, std::string_view payload) -> Result<bool> {
+        if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
+        if (!wanted.revision) return !wanted.time || head.end.time <= *wanted.time;
+        if (before.revision >= *wanted.revision) return false;
+        if (head.end.revision < *wanted.revision) return true;
+        const Status parsed = parse_entries(payload, [&](const ArchivedEntry& entry) {
+          drops_entries = drops_entries || entry.revision_before >= *wanted.revision;
+        });
+        return parsed ? Result<bool>{true} : parsed.error();
       });
   if (!end) return end.error();
   bool is_wanted = true;
   if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
   if (wanted.time) is_wanted = end->refused || end->reached.time >= *wanted.time;
-  return Reach{&history, &base, std::move(*end), is_wanted};
+  if (wanted.index) is_wanted = end->reached.index == *wanted.index;
+  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries};
+}
+
+// A block cannot be cut at an index, because consecutive changes of users and roles are archived as
+// one. Overlapping segments divide the same entries into different blocks. So this ends the archive
+// with a segment in which a block ends at `index`, and drops the others that reach so far.
+void end_archive_at(std::vector<Segment>& segments, Index index) {
+  PosixDisk disk;
+  std::optional<Segment> last;
+  std::vector<Segment> kept = segments;
+  for (std::size_t at = segments.size(); at-- > 0;) {
+    const Segment& each = segments[at];
+    if (each.after && *each.after < index) {
+      const auto end =
+          walk_archive(disk, {each}, {*each.after, {}, {}},
+                       [&](const Point&, const BlockHead& head, std::string_view) -> Result<bool> {
+                         return head.end.index <= index;
+                       });
+      if (end && end->reached.index == index) {
+        last = each;
+      } else if (!end || !end->refused) {
+        if (last) break;
+        continue;
+      }
+    }
+    kept.erase(kept.begin() + static_cast<std::ptrdiff_t>(at));
+  }
+  if (!last) return;
+  kept.push_back(std::move(*last));
+  segments = std::move(kept);
 }
 
 // Returns one Reach for each history that begins early enough. If any history reaches the wanted
@@ -78,12 +111,6 @@ Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& want
     std::erase_if(reaches, [](const Reach& each) { return !each.is_wanted; });
   }
   return reaches;
-}
-
-// Members of one cluster have the same data. Two histories of one member, or of two clusters, may
-// differ in everything.
-bool may_differ(const Origin& one, const Origin& other) {
-  return one.cluster != other.cluster || one.member == other.member;
 }
 
 // A member that went on alone has left the others behind in time, but maybe not in its log index.
@@ -121,6 +148,7 @@ Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& re
 }
 
 Error nothing_before(const Catalog& catalog, const Wanted& wanted) {
+  if (wanted.base) return base_is_gone(catalog.folder.string());
   const Point& oldest = catalog.histories.front().snapshots.front().point;
   std::string text = describe(wanted) + " cannot be restored: the backups in " +
                      catalog.folder.string() + " begin with " + describe(oldest);
@@ -140,12 +168,13 @@ std::optional<std::string> loss_behind(const Catalog& catalog, const Reach& chos
   const auto is_behind = [&](const std::optional<Gap>& gap) {
     return gap && gap->beyond > chosen.end.reached.index;
   };
-  if (chosen.is_wanted && (wanted.revision || wanted.time)) return std::nullopt;
+  if (chosen.is_wanted && !wanted.is_newest()) return std::nullopt;
   if (bad_snapshot && is_behind(bad_snapshot)) return bad_snapshot->why;
   for (const Reach& each : reaches) {
     if (each.end.gap && is_behind(each.end.gap)) return each.end.gap->why;
   }
   if (chosen.is_wanted) return std::nullopt;
+  if (wanted.index && chosen.end.refused) return "no backup ends at its log entry";
   if (catalog.is_from_bucket) return "the bucket has no later change";
   if (auto missing = missing_archive(catalog, *chosen.history)) return missing;
   if (chosen.history->segments.empty()) return "the directory has only snapshots, and no archive";
@@ -154,7 +183,7 @@ std::optional<std::string> loss_behind(const Catalog& catalog, const Reach& chos
 
 // A file without a readable label may be the newest backup, or the only one with data.
 Status check_other_files(const Catalog& catalog, const Wanted& wanted, const RestorePlan& plan) {
-  if (wanted.revision || wanted.time || !wanted.history.empty()) return {};
+  if (!wanted.is_newest() || !wanted.history.empty()) return {};
   for (const SnapshotInfo& other : catalog.other) {
     if (other.fault.empty() && other.point.revision <= plan.end.revision) continue;
     if (!other.fault.empty() && is_named_before(other.path, plan.end.time)) continue;
@@ -175,10 +204,12 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
   if (wanted.revision && chosen.is_wanted) {
     plan.end.revision = *wanted.revision;
     plan.stops_at_revision = true;
+    plan.drops_entries = chosen.drops_entries;
   }
   if (loss) {
     const std::string text = describe(wanted) + " cannot be restored: " + *loss +
                              ". The nearest earlier state is " + describe(plan.end);
+    if (wanted.base) return Error{Code::out_of_range, text + ". Give all members another point"};
     if (!wanted.ignores_gap) return Error{Code::out_of_range, text + "; --ignore-gap restores it"};
     plan.warnings.push_back(text);
   }
@@ -210,20 +241,6 @@ Status select_history(Catalog& catalog, const std::string& id) {
         return may_differ(one.origin, other.origin);
       });
   return is_ambiguous ? Status{ambiguous(catalog)} : Status{};
-}
-
-// An operator who has to choose a history may take that of a member which stopped early.
-Status warn_of_other_members(Catalog all, RestorePlan& plan) {
-  std::erase_if(all.histories,
-                [&](const History& each) { return may_differ(each.origin, plan.base.origin); });
-  const auto others = reaches_of(all, {});
-  if (!others) return others.error();
-  for (const Reach& other : *others) {
-    if (other.end.reached.revision <= plan.end.revision) continue;
-    plan.warnings.push_back(describe(other.history->origin) + " reaches further, to " +
-                            describe(other.end.reached));
-  }
-  return {};
 }
 
 void forget_snapshot(Catalog& catalog, const std::filesystem::path& path) {
@@ -261,7 +278,7 @@ Result<RestorePlan> plan_within(Catalog catalog, const Wanted& wanted) {
     if (!plan) return plan;
     if (const Status sure = check_other_files(catalog, wanted, *plan); !sure) return sure.error();
     const auto missing = missing_archive(catalog, *(*chosen)->history);
-    if (missing && !wanted.revision && !wanted.time) warnings.push_back(*missing);
+    if (missing && wanted.is_newest()) warnings.push_back(*missing);
     plan->warnings.insert(plan->warnings.begin(), warnings.begin(), warnings.end());
     return plan;
   }
@@ -274,10 +291,20 @@ Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted) {
   if (const Status selected = select_history(selection, wanted.history); !selected) {
     return selected.error();
   }
+  if (wanted.index > wanted.base) {
+    for (History& each : selection.histories) end_archive_at(each.segments, *wanted.index);
+  }
   auto plan = plan_within(std::move(selection), wanted);
-  if (!plan || wanted.history.empty() || wanted.revision || wanted.time) return plan;
-  if (const Status read = warn_of_other_members(catalog, *plan); !read) return read.error();
+  if (!plan) return plan;
+  for (std::string& each : left_out_by(*plan, catalog)) plan->warnings.push_back(std::move(each));
   return plan;
+}
+
+Error base_is_gone(const std::string& place) {
+  return {Code::out_of_range,
+          "that restore point cannot be restored: " + place +
+              " lacks its snapshot, which retention may have deleted. Give all members another "
+              "point; `snapshot ls` lists them"};
 }
 
 }  // namespace quorate::backup

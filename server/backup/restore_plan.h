@@ -9,12 +9,17 @@
 
 namespace quorate::backup {
 
-// At most one of `revision` and `time` is set. With neither, the newest state is wanted.
+// At most one of `revision`, `time` and `index` is set. With none, the newest state is wanted.
 struct Wanted {
   std::optional<Revision> revision{};  // the state right after this revision was written
   std::optional<Clock::Wall> time{};
   std::string history{};     // the history's id, or a prefix of it; empty: any
   bool ignores_gap = false;  // accept an earlier state if the wanted one is lost
+  // Only a restore point sets these (restore_point.h).
+  std::optional<Index> base{};   // the index of the snapshot to start from
+  std::optional<Index> index{};  // the state after this log entry
+
+  [[nodiscard]] bool is_newest() const { return !revision && !time && !index; }
 };
 
 struct RestorePlan {
@@ -24,11 +29,15 @@ struct RestorePlan {
   // later revisions than this point's.
   Point end;
   bool stops_at_revision = false;
-  std::vector<std::string> warnings{};  // sentences
+  bool drops_entries = false;           // that block has other changes after the wanted revision
+  std::vector<std::string> warnings{};  // sentences; they name all that is newer (left_out.h)
 };
 
 // Checks the hash of the chosen snapshot, and falls back on an older snapshot if the check fails.
 // An error says which state the directory holds instead, and how to restore that state.
 [[nodiscard]] Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted);
+
+// The error if no snapshot in `place` can lead to the state of a restore point.
+[[nodiscard]] Error base_is_gone(const std::string& place);
 
 }  // namespace quorate::backup

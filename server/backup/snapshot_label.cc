@@ -100,19 +100,26 @@ boltfile::PairList make_label(const Origin& origin, Occasion occasion, Clock::Wa
   return label;
 }
 
+SnapshotInfo snapshot_info(const std::filesystem::path& file) {
+  SnapshotInfo info{file};
+  const Status read = read_info(info);
+  return read ? info : SnapshotInfo{.path = file, .fault = read.error().message};
+}
+
 Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& folder) {
   const auto items = PosixDisk{}.list(folder);
   if (!items) return items.error();
   std::vector<SnapshotInfo> snapshots;
   for (const DirItem& item : *items) {
     if (!item.name.ends_with(".db")) continue;
-    SnapshotInfo info{folder / item.name, item.bytes};
     std::error_code ignored;
-    if (std::filesystem::is_directory(info.path, ignored)) continue;
-    if (const Status read = read_info(info); !read) {
-      // A server may have just removed the file. A link that leads nowhere is reported.
-      if (!std::filesystem::exists(std::filesystem::symlink_status(info.path, ignored))) continue;
-      info = {.path = folder / item.name, .bytes = item.bytes, .fault = read.error().message};
+    if (std::filesystem::is_directory(folder / item.name, ignored)) continue;
+    SnapshotInfo info = snapshot_info(folder / item.name);
+    info.bytes = item.bytes;
+    // A server may have just removed the file. A link that leads nowhere is reported.
+    if (!info.fault.empty() &&
+        !std::filesystem::exists(std::filesystem::symlink_status(info.path, ignored))) {
+      continue;
     }
     snapshots.push_back(std::move(info));
   }

@@ -42,6 +42,8 @@ struct SnapshotInfo {
   std::string fault{};  // why the file cannot be read; then only the path and size are known
 };
 
+// Reads a few pages of the file. Leaves `bytes` at 0.
+[[nodiscard]] SnapshotInfo snapshot_info(const std::filesystem::path& file);
 // All files `*.db` of the folder, in the order of their log indexes. Reads a few pages of each.
 [[nodiscard]] Result<std::vector<SnapshotInfo>> list_snapshots(const std::filesystem::path& folder);
 

@@ -120,6 +120,13 @@ class Chart(unittest.TestCase):
                          template["spec"])
         self.assertNotIn("metadata", objects["Job/shop-quorate-restore-1"]["spec"]["template"])
 
+    def test_a_restore_gets_its_point(self):
+        for point in ("", "3f9a0c12e4b1-1207-58340", "3f9a0c12e4b1-1207-r58311"):
+            objects = self.render({"replicaCount": 0,
+                                   "restore": {"from": "s3://b/a", "point": point}})
+            job, = self.pod(objects, "Job/shop-quorate-restore-1")["containers"]
+            self.assertEqual(job["args"][2:], [f"--point={point}"] if point else [])
+
     def test_the_global_storage_classes_rank_as_in_the_charts_of_bitnami(self):
         for shared, own, expected in (({"storageClass": "a", "defaultStorageClass": "c"}, "b", "a"),
                                       ({"defaultStorageClass": "c"}, "b", "b"),

@@ -88,6 +88,7 @@ process_tests = {
   'backup/bucket_commands' : {'args' : with_ctl},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restore_disk' : {'args' : with_ctl},
+  'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restoring' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : 'release'},

@@ -62,6 +62,7 @@ backup:
 # With replicaCount=0, a job restores a backup into the first member's volume.
 restore:
   from: ""  # s3://bucket/prefix, or one snapshot there; the keys are in backup.existingSecret
+  point: ""  # as `snapshot restore --dry-run` prints it; the default is the newest state
   identitySecret: ""  # has the secret key of age as key.txt
   extraArgs: []  # for `quoratectl snapshot restore`, such as --time=... or --history=...
 

@@ -1,6 +1,7 @@
 #include "server/backup/bucket/selection.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace quorate::backup {
 namespace {
@@ -46,6 +47,25 @@ Chain chain_from(const Stored& snapshot, std::vector<Stored> changes, const Want
   return chain;
 }
 
+// The names do not tell which of the objects with the entry `index` has a block that ends there. So
+// this takes all that continue the chain.
+Selection select_up_to(const Stored& snapshot, const std::vector<Stored>& changes, Index index) {
+  if (snapshot.end.index >= index) return {snapshot, {}};
+  std::vector<Stored> earlier;
+  std::vector<Stored> later;
+  for (const Stored& each : changes) (each.end.index < index ? earlier : later).push_back(each);
+  Chain chain = chain_from(snapshot, std::move(earlier), {});
+  std::vector<Stored>& taken = chain.selection.changes;
+  const auto continues = [&](const Stored& each) { return after_of(each) <= chain.reached.index; };
+  if (std::ranges::any_of(later, continues)) {
+    if (chain.gap) taken.pop_back();
+    std::ranges::copy_if(later, std::back_inserter(taken), continues);
+  } else if (!chain.gap && !later.empty()) {
+    taken.push_back(later.front());  // shows the gap
+  }
+  return std::move(chain.selection);
+}
+
 }  // namespace
 
 std::vector<Span> spans_of(const Listing& listing) {
@@ -66,11 +86,13 @@ std::optional<Selection> select_objects(const Listing& listing, const Wanted& wa
   const Stored* before = nullptr;
   const Stored* exact = nullptr;
   for (const Stored& each : listing.snapshots) {
+    if (wanted.base && each.end.index != *wanted.base) continue;
     if (wanted.time && each.end.time > *wanted.time) continue;
     if (!wanted.revision || each.end.revision < *wanted.revision) before = &each;
     if (exact == nullptr && each.end.revision == wanted.revision) exact = &each;
   }
   if (before != nullptr) {
+    if (wanted.index) return select_up_to(*before, listing.changes, *wanted.index);
     Chain chain = chain_from(*before, listing.changes, wanted);
     if (exact == nullptr || is_enough(chain.reached, wanted)) return std::move(chain.selection);
   }

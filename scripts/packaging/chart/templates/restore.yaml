@@ -32,6 +32,9 @@ spec:
           args:
             - {{ quote .Values.restore.from }}
             - --data-dir=/var/lib/quorate/data
+            {{- with .Values.restore.point }}
+            - {{ print "--point=" . | quote }}
+            {{- end }}
             {{- if .Values.restore.identitySecret }}
             - --identity=/run/secrets/identity/key.txt
             {{- end }}

@@ -1,0 +1,110 @@
+#include "ctl/offline/backup_prefix.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
+
+#include "common/fs/descriptor.h"
+#include "common/fs/posix_disk.h"
+#include "common/text/go_text.h"
+#include "ctl/offline/unpack.h"
+#include "server/backup/bucket/layout.h"
+
+namespace quorate::ctl::offline {
+
+bool is_copy_of_prefix(const std::filesystem::path& directory) {
+  const auto items = PosixDisk{}.list(directory);
+  const auto is_history_folder = [](const DirItem& each) {
+    return !each.is_file && backup::parse_history_folder(each.name + '/');
+  };
+  if (!items || std::ranges::none_of(*items, is_history_folder)) return false;
+  const auto snapshots = backup::list_snapshots(directory);
+  return snapshots && std::ranges::all_of(*snapshots, [](const backup::SnapshotInfo& each) {
+           return each.origin.history.empty();
+         });
+}
+
+Result<BackupPrefix> BackupPrefix::open(const std::string& argument) {
+  BackupPrefix prefix;
+  if (s3::is_url(argument)) {
+    const auto location = s3::parse_location(argument);
+    if (!location) return location.error();
+    prefix.location_ = *location;
+  } else {
+    prefix.directory_ = argument;
+  }
+  return prefix.another({});
+}
+
+BackupPrefix BackupPrefix::another(s3::Options options) const {
+  BackupPrefix prefix;
+  prefix.location_ = location_;
+  prefix.directory_ = directory_;
+  if (location_) {
+    prefix.client_ = std::make_unique<s3::Client>(location_->bucket, std::move(options));
+  }
+  return prefix;
+}
+
+std::string BackupPrefix::place_of(const std::string& name) const {
+  if (name.empty()) return location_ ? location_->url() : directory_.string();
+  return location_ ? location_->below(name).url() : (directory_ / name).string();
+}
+
+Result<BackupPrefix::Content> BackupPrefix::list_bucket(const std::string& folder, bool is_shallow,
+                                                        std::size_t count_max) {
+  const std::string prefix = location_->prefix();
+  Content content;
+  const Status listed =
+      client_->list({.prefix = prefix + folder, .is_shallow = is_shallow}, [&](s3::Page page) {
+        const Clock::Wall now = SystemClock{}.wall();
+        for (const std::string& name : page.folders) {
+          if (name.starts_with(prefix)) content.folders.push_back(name.substr(prefix.size()));
+        }
+        for (const s3::Object& each : page.objects) {
+          if (each.key.ends_with('/') || !each.key.starts_with(prefix + folder)) continue;
+          content.files.push_back({each.key.substr(prefix.size()), each.bytes, now - each.age});
+        }
+        return content.files.size() < count_max;
+      });
+  if (!listed) return Error{listed.error().code, place_of() + ": " + listed.error().message};
+  return content;
+}
+
+Result<BackupPrefix::Content> BackupPrefix::top() {
+  if (location_) return list_bucket({}, true, SIZE_MAX);
+  const auto items = PosixDisk{}.list(directory_);
+  if (!items) return items.error();
+  Content content;
+  for (const DirItem& item : *items) {
+    if (std::error_code ignored; std::filesystem::is_directory(directory_ / item.name, ignored)) {
+      content.folders.push_back(item.name + '/');
+    } else {
+      content.files.push_back(backup::foreign_file(directory_ / item.name));
+      content.files.back().path = item.name;
+    }
+  }
+  return content;
+}
+
+Result<BackupPrefix::Content> BackupPrefix::below(const std::string& folder,
+                                                  std::size_t count_max) {
+  if (location_) return list_bucket(folder, false, count_max);
+  auto files = backup::files_below(directory_ / folder, count_max);
+  if (!files) return files.error();
+  for (backup::ForeignFile& each : *files) each.path = each.path.lexically_relative(directory_);
+  return Content{std::move(*files), {}};
+}
+
+Status BackupPrefix::read(const std::string& name, const pack::Sink& sink) {
+  if (location_) {
+    return client_->get(location_->below(name).key,
+                        [&](std::string_view bytes, std::uint64_t) { return sink(bytes); });
+  }
+  const Descriptor file = Descriptor::open(directory_ / name, O_RDONLY);
+  if (file.is_open()) return read_stream(file.get(), sink);
+  const int reason = errno;
+  return Error{reason == ENOENT ? Code::not_found : Code::unavailable, go_errno(reason)};
+}
+
+}  // namespace quorate::ctl::offline

@@ -1,0 +1,194 @@
+#!/usr/bin/python3 -B
+"""A restore names its exact point and all that it leaves out, from a directory, a bucket or a copy.
+
+    restore_point_test.py --server PROGRAM --ctl PROGRAM
+"""
+
+import json
+import os
+import pathlib
+import shutil
+import urllib.request
+
+from bucket_case import BucketCase, ctl, main
+from member import wait_for
+from member_case import stop
+
+
+def v2(member, key, value=None):
+    request = urllib.request.Request(f"{member.url}/v2/keys/{key}",
+                                     value and f"value={value}".encode(),
+                                     method="PUT" if value else "GET")
+    with urllib.request.urlopen(request) as response:
+        return json.load(response)["node"]
+
+
+class PointCase(BucketCase):
+    def trial(self, source, *flags):
+        return json.loads(self.succeeds("snapshot", "restore", source, self.identity, "--dry-run",
+                                        "-w", "json", *flags))
+
+    def left_out(self, source, *flags):
+        return "\n".join(self.trial(source, *flags)["warnings"])
+
+    def listed(self, source):
+        return json.loads(self.succeeds("snapshot", "ls", source, "-w", "json"))
+
+    def await_all(self, live, *sources):
+        """Requires that the last log entry changed something. Returns the sources' points."""
+        def points():
+            found = [history["spans"][-1]["point"] for source in sources
+                     for history in self.listed(source)["histories"]]
+            indexes = [int(point.split("-")[-1]) for point in found]
+            return indexes == [int(live.status()["raftIndex"])] * len(sources) and found
+
+        wait_for("the backups have every entry", points, pause=0.3)
+        return points()
+
+    def copy(self):
+        """As `aws s3 sync` makes it."""
+        for key in self.keys():
+            path = pathlib.Path(self.path("copy", key))
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(self.read(key))
+        return self.path("copy", "prod")
+
+
+class PointTest(PointCase):
+    def test_a_point_has_the_changes_after_the_last_put_while_the_backups_grow(self):
+        sources = (self.url, self.path("backups"))
+        live = self.single(*self.flags, f"--backup-dir={sources[1]}")
+        self.await_uploaded(1)
+        live.await_line("made a backup")
+        revision = live.put("colour", "blue")
+        node = v2(live, "leader", "one")
+        live.ask("lease/grant", {"ID": 7, "TTL": 3600})
+        live.ask("auth/role/add", {"name": "early"})
+        points = self.await_all(live, *sources)
+        for source, point in zip(sources, points):
+            self.assertEqual(self.trial(source)["point"], point)
+            self.assertEqual(self.left_out(source), "")
+            self.assertIn(point, self.succeeds("snapshot", "ls", source))
+            self.assertIn(f"Restore point: {point}\n",
+                          self.succeeds("snapshot", "restore", source, self.identity, "--dry-run"))
+            cut = self.trial(source, f"--revision={revision}")
+            self.assertIn("may have changed authentication", cut["warnings"][0])
+            self.assertEqual(self.trial(source, f"--point={cut['point']}"), cut)
+
+        live.ask("auth/role/add", {"name": "late"})
+        v2(live, "leader", "two")
+        last = live.put("colour", "red")
+        self.await_all(live, *sources)
+        stop(live)
+        for source, point in (*zip(sources, points), (self.copy(), points[0])):
+            self.assertIn(f"goes on to revision {last} ", self.left_out(source, f"--point={point}"))
+            back = self.restored(f"--point={point}", source=source)
+            self.assertEqual(back.get("colour"), "blue")
+            self.assertEqual(v2(back, "leader"), node)
+            self.assertEqual(back.ask("auth/role/list", {})["roles"], ["early"])
+            self.assertEqual(back.ask("lease/leases", {})["leases"], [{"ID": "7"}])
+            back.kill()
+            history, base, _ = point.split("-")
+            for flags, words in (((f"--point={history}-{base}-999",), "another point"),
+                                 ((f"--point={history}-998-999",), "lacks its snapshot"),
+                                 (("--point=",), "expected a restore point"),
+                                 ((f"--point={point}", "--ignore-gap"), "leave out")):
+                self.assertIn(words, self.fails("snapshot", "restore", source, self.identity,
+                                                "--dry-run", *flags))
+
+
+class LeftOutTest(PointCase):
+    def test_newer_files_and_histories_are_named(self):
+        folder = self.path("backups")
+        flags = (f"--backup-url={self.url}", f"--backup-recipients={self.recipient}",
+                 f"--backup-dir={folder}")
+        live = self.single(*flags)
+        self.await_uploaded(1)
+        live.await_line("made a backup")
+        v2(live, "leader", "one")
+        save = ("snapshot", "save", f"--endpoints={live.url}")
+        os.mkdir(f"{folder}/manual")
+        for source in (self.url, folder):
+            names = [f"{source}/{name}" for name in ("a.db", "b.zst", "manual/c.db")]
+            for name in names:
+                self.succeeds(*save, name, *["--compress"] * name.endswith(".zst"))
+            warnings = self.left_out(source)
+            for name in names:
+                self.assertIn(f"{name} of ", warnings)
+        os.utime(f"{folder}/b.zst", (1, 1))
+        self.assertNotIn("b.zst", self.left_out(folder))
+
+        own = self.keys("snapshots/")[0].split("/")[1]
+        unknown = f"prod/{own}/changes/of-a-later-release"
+        self.store.ask("PUT", f"/{self.bucket}/{unknown}", body=b"x")
+        self.store.ask("PUT", f"/{self.bucket}/prod/v1-1-aaaaaaaaaaaa/changes/0000000000000009-5-"
+                       "20260102T150405.000000000Z-1-0000000000000001.changes.zst", body=b"x")
+        for source in (self.url, self.copy()):
+            self.assertIn(unknown, self.left_out(source))
+            self.assertIn("history aaaaaaaaaaaa of cluster 1 has changes", self.left_out(source))
+
+        stop(live)
+        shutil.rmtree(live.directory)
+        live.start()
+        for source in (self.url, folder):
+            wait_for("a second history", lambda at=source: len(self.listed(at)["histories"]) == 2)
+            old, new = (each["history"] for each in self.listed(source)["histories"])
+            self.assertRegex(self.left_out(source, f"--history={old}"), f"{new} .* is left out")
+            self.assertNotIn(old + " of", self.left_out(source, f"--history={new}"))
+
+    def test_a_copy_is_checked_like_the_bucket_and_a_state_behind_a_gap_is_named(self):
+        live = self.single(*self.flags)
+        self.await_uploaded(1)
+        for colour in ("blue", "red"):
+            self.await_uploaded(last := live.put("colour", colour))
+        stop(live)
+        copy = self.copy()
+        for words in (("ls",), ("status", self.identity)):
+            self.assertEqual(self.succeeds("snapshot", *words, copy),
+                             self.succeeds("snapshot", *words, self.url))
+        self.assertEqual(self.trial(copy), self.trial(self.url))
+        self.assertIn("copied bucket", self.fails("snapshot", "ls", self.path("copy")))
+
+        first = pathlib.Path(self.path("copy", self.keys("changes/")[0]))
+        os.truncate(first, 20)
+        self.assertIn(f"{first} cannot be read",
+                      self.fails("snapshot", "status", copy, self.identity))
+        first.unlink()
+        self.assertIn("--ignore-gap",
+                      self.fails("snapshot", "restore", copy, self.identity, "--dry-run"))
+        self.assertIn(f"goes on to revision {last} ", self.left_out(copy, "--ignore-gap"))
+
+
+class PlainTest(PointCase):
+    def test_a_plain_save_is_refused_or_gets_a_warning_if_encryption_seems_meant(self):
+        live = self.single(*self.flags)
+        save = ("snapshot", "save", f"--endpoints={live.url}")
+        file = self.path("saved", "a.db")
+        os.mkdir(self.path("saved"))
+        for target, variables in ((file + ".age", {}), (self.url + "/a.db.age", {}),
+                                  (f"{file} --recipients={self.recipient}", {}),
+                                  (file, {"ETCDCTL_RECIPIENTS": self.key_file}),
+                                  (file, {"ETCDCTL_AGE": self.recipient})):
+            self.assertIn("would not be encrypted", self.fails(*save, target, **variables))
+        self.assertEqual(os.listdir(self.path("saved")) + self.keys("a.db"), [])
+
+        self.await_uploaded(1)
+        encrypt = f"--recipients={self.recipient}"
+        manual = f"s3://{self.bucket}/manual"
+        for words, variables, warns in (
+                ((file,), {"ETCD_BACKUP_RECIPIENTS": self.recipient}, True),
+                ((file,), {"SOPS_AGE_RECIPIENTS": self.recipient}, False),
+                ((self.url,), {}, True), ((self.url + "/a.db.age", encrypt), {}, False),
+                ((manual + "/a.db",), {}, False), ((manual, encrypt), {}, False),
+                ((manual + "/b.db",), {}, True)):
+            done = ctl(*save, *words, **variables)
+            self.assertEqual((done.returncode, "not encrypted" in done.stderr), (0, warns), words)
+
+    def test_a_restore_with_an_identity_warns_of_plain_backups(self):
+        self.single(f"--backup-url={self.url}")
+        self.await_uploaded(1)
+        self.assertIn("not encrypted", self.left_out(self.url))
+
+
+if __name__ == "__main__":
+    main()

@@ -5,7 +5,9 @@ http_lib = static_library(
   'connection.cc',
   'fetch.cc',
   'message.cc',
+  'proxy.cc',
   'response_parser.cc',
+  'web_address.cc',
   include_directories : root_inc,
   dependencies : [dial_dep, beast_dep],
 )

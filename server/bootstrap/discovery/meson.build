@@ -6,7 +6,6 @@ discovery_lib = static_library(
   'ticket.cc',
   'v2_service.cc',
   'v3_service.cc',
-  'web_address.cc',
   'web_client.cc',
   include_directories : root_inc,
   cpp_args : cold_args,

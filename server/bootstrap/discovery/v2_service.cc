@@ -41,11 +41,11 @@ Result<Reply> reply_of(const http::Response& response, std::uint64_t expected) {
 
 class V2Service final : public Service {
  public:
-  V2Service(WebClient client, WebAddress directory, std::chrono::nanoseconds timeout)
+  V2Service(WebClient client, http::WebAddress directory, std::chrono::nanoseconds timeout)
       : client_{std::move(client)}, directory_{std::move(directory)}, timeout_{timeout} {}
 
   Result<Registry> read() override {
-    const WebAddress size_key = at("/_config/size", "quorum=true");
+    const http::WebAddress size_key = at("/_config/size", "quorum=true");
     const auto size_found = ask("GET", size_key, "", kKeyNotFound);
     if (!size_found) return size_found.error();
     if (size_found->is_expected_error) return size_not_found(size_key.path);
@@ -68,7 +68,7 @@ class V2Service final : public Service {
 
   Status enroll(const Registration& self) override {
     const auto created = ask("PUT", at('/' + self.id, "prevExist=false"),
-                             "value=" + form_escaped(self.value), kKeyExists);
+                             "value=" + http::form_escaped(self.value), kKeyExists);
     return created ? Status{} : created.error();
   }
 
@@ -86,15 +86,15 @@ class V2Service final : public Service {
   }
 
  private:
-  [[nodiscard]] WebAddress at(const std::string& key, const std::string& query) const {
-    WebAddress address = directory_;
+  [[nodiscard]] http::WebAddress at(const std::string& key, const std::string& query) const {
+    http::WebAddress address = directory_;
     address.path += key;
     address.query += (address.query.empty() ? "" : "&") + query;
     return address;
   }
 
-  Result<Reply> ask(const std::string& method, const WebAddress& address, const std::string& form,
-                    std::uint64_t expected) {
+  Result<Reply> ask(const std::string& method, const http::WebAddress& address,
+                    const std::string& form, std::uint64_t expected) {
     const auto response = client_.ask(method, address, form, timeout_);
     if (response) return reply_of(*response, expected);
     const Error& error = response.error();
@@ -103,7 +103,7 @@ class V2Service final : public Service {
   }
 
   WebClient client_;
-  const WebAddress directory_;
+  const http::WebAddress directory_;
   const std::chrono::nanoseconds timeout_;
 };
 
@@ -115,14 +115,14 @@ Error bad_flag(const std::string& what, const Error& why) {
 
 Result<std::unique_ptr<Service>> make_v2_service(EventLoop& loop,
                                                  const config::DiscoveryConfig& settings) {
-  auto directory = parse_web_address(settings.url);
+  auto directory = http::parse_web_address(settings.url);
   if (!directory) return bad_flag("invalid URL in --discovery", directory.error());
   while (directory->path.ends_with('/')) directory->path.pop_back();
   if (!settings.user.empty()) directory->login = settings.user + ':' + settings.password;
-  std::optional<WebAddress> proxy;
+  std::optional<http::WebAddress> proxy;
   if (!settings.proxy.empty()) {
     const bool has_scheme = settings.proxy.find("://") != std::string::npos;
-    auto parsed = parse_web_address((has_scheme ? "" : "http://") + settings.proxy);
+    auto parsed = http::parse_web_address((has_scheme ? "" : "http://") + settings.proxy);
     if (!parsed) return bad_flag("invalid proxy address in --discovery-proxy", parsed.error());
     proxy = std::move(*parsed);
   }

@@ -1,7 +1,7 @@
 #include "server/bootstrap/discovery/web_client.h"
 
 #include "common/http/client.h"
-#include "common/json/base64.h"
+#include "common/http/proxy.h"
 
 namespace quorate::discovery {
 namespace {
@@ -9,22 +9,15 @@ namespace {
 constexpr int kRedirectsMax = 10;
 constexpr std::size_t kResponseBytesMax = std::size_t{4} << 20;
 
-void add_login(const char* header, const std::string& login, http::Request& request) {
-  if (login.empty()) return;
-  std::string value = "Basic ";
-  json::append_base64(login, value);
-  request.headers.push_back({header, std::move(value)});
-}
-
 bool is_redirect(const http::ResponseHead& head) {
   return head.status / 100 == 3 && !head.find("location").empty();
 }
 
 // The login goes only to the server that it was given for.
-Result<WebAddress> redirected(const WebAddress& from, std::string_view location) {
+Result<http::WebAddress> redirected(const http::WebAddress& from, std::string_view location) {
   const std::string base =
       location.starts_with('/') ? from.origin.scheme() + "://" + from.host : "";
-  auto to = parse_web_address(base + std::string{location});
+  auto to = http::parse_web_address(base + std::string{location});
   if (!to) return Error{Code::unavailable, "redirected to the bad URL " + std::string{location}};
   if (to->origin == from.origin) to->login = from.login;
   return to;
@@ -32,7 +25,7 @@ Result<WebAddress> redirected(const WebAddress& from, std::string_view location)
 
 }  // namespace
 
-Result<http::Response> WebClient::ask(const std::string& method, WebAddress address,
+Result<http::Response> WebClient::ask(const std::string& method, http::WebAddress address,
                                       const std::string& form, std::chrono::nanoseconds time) {
   const auto deadline = std::chrono::steady_clock::now() + time;
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
@@ -42,7 +35,7 @@ Result<http::Response> WebClient::ask(const std::string& method, WebAddress addr
     if (!form.empty()) {
       request.headers.push_back({"Content-Type", "application/x-www-form-urlencoded"});
     }
-    add_login("Authorization", address.login, request);
+    http::add_login("Authorization", address.login, request);
     auto response = ask_once(address, std::move(request), deadline);
     if (!response || !is_redirect(response->head)) return response;
     auto next = redirected(address, response->head.find("location"));
@@ -52,33 +45,21 @@ Result<http::Response> WebClient::ask(const std::string& method, WebAddress addr
   return Error{Code::unavailable, "too many redirects"};
 }
 
-// A proxy gets a plain request with the whole URL, and a TLS connection as a tunnel.
-Result<http::Response> WebClient::ask_once(const WebAddress& address, http::Request request,
+Result<http::Response> WebClient::ask_once(const http::WebAddress& address, http::Request request,
                                            EventLoop::Instant deadline) {
-  const Url& next_hop = proxy_ ? proxy_->origin : address.origin;
-  const Url& tls_end = address.origin.is_tls() ? address.origin : next_hop;
-  http::Origin origin{http::origin_of(next_hop).destination, address.host,
-                      std::string{tls_end.host_name()}, tls_end.is_tls()};
+  auto origin = http::route(address, proxy_, request);
+  if (!origin) {
+    return Error{Code::invalid_argument, "an https service needs an http --discovery-proxy"};
+  }
   http::ClientOptions options;
-  if (tls_end.is_tls()) {
+  if (origin->is_tls) {
     auto context = dial::make_tls_context(tls_);
     if (!context) return Error{Code::invalid_argument, context.error().message};
     options.tls = [context] { return context; };
   }
-  if (proxy_ && address.origin.is_tls()) {
-    if (proxy_->origin.is_tls()) {
-      return Error{Code::invalid_argument, "an https service needs an http --discovery-proxy"};
-    }
-    http::Request connect{.method = "CONNECT", .target = address.origin.host()};
-    add_login("Proxy-Authorization", proxy_->login, connect);
-    origin.tunnel_request = http::head_of(connect, address.origin.host());
-  } else if (proxy_) {
-    request.target = "http://" + address.host + request.target;
-    add_login("Proxy-Authorization", proxy_->login, request);
-  }
   const std::chrono::nanoseconds time = deadline - std::chrono::steady_clock::now();
   options.connect_timeout = time;
-  http::Client client{loop_, std::move(origin), std::move(options)};
+  http::Client client{loop_, *std::move(origin), std::move(options)};
   std::optional<Result<http::Response>> outcome;
   const http::Fetch fetch{loop_,
                           client,

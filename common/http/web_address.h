@@ -1,5 +1,5 @@
-// The URLs of a v2 discovery service and of its proxy. Unlike a member's URL, they may have a login
-// and a path, and need no port. Pure.
+// The URL of a web service or of a proxy. Unlike a member's URL, it may have credentials and a
+// path, and needs no port. Pure.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 #include "common/text/url.h"
 
-namespace quorate::discovery {
+namespace quorate::http {
 
 struct WebAddress {
   Url origin;         // always with a port
@@ -23,4 +23,4 @@ Result<WebAddress> parse_web_address(std::string_view text);
 // Escapes a value for a form (application/x-www-form-urlencoded).
 [[nodiscard]] std::string form_escaped(std::string_view value);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::http

@@ -1,10 +1,10 @@
-#include "server/bootstrap/discovery/web_address.h"
+#include "common/http/web_address.h"
 
 #include <algorithm>
 
 #include "common/text/url_escape.h"
 
-namespace quorate::discovery {
+namespace quorate::http {
 namespace {
 
 // Removes everything from the first `mark` on from `text`, and returns it, with the mark.
@@ -45,4 +45,4 @@ std::string form_escaped(std::string_view value) {
   return url_escape(value, "");
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::http

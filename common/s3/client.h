@@ -32,8 +32,13 @@ class Client {
   Status get(const std::string& key, FunctionRef<Status(std::string_view, std::uint64_t)> take);
   // Succeeds if there is no such object.
   Status remove(const std::string& key);
-  // Passes the pages to `take` in the order of their keys, until it returns false.
+  // True once remove() has only hidden an object, as a bucket with versioning does.
+  [[nodiscard]] bool has_left_versions() const { return has_left_versions_; }
+  // Passes the pages to `take` in the order of their keys, until it returns false. Skips empty
+  // pages, which S3 may send anywhere in a listing.
   Status list(const ListQuery& query, FunctionRef<bool(Page)> take);
+  // True if the listing shows an object with this ETag. False if that is unknown.
+  [[nodiscard]] bool holds(const std::string& key, const std::string& tag);
   // True for a whole bucket, and for a prefix with objects below it. Keys that may not list see
   // no folder.
   Result<bool> is_folder(const Location& location);
@@ -44,6 +49,7 @@ class Client {
 
  private:
   Transport transport_;
+  bool has_left_versions_ = false;
 };
 
 }  // namespace quorate::s3

@@ -6,6 +6,7 @@ s3_lib = static_library(
   'responses.cc',
   'settings.cc',
   'signature.cc',
+  'temporary_credentials.cc',
   'transport.cc',
   'upload.cc',
   include_directories : root_inc,

@@ -8,24 +8,52 @@
 #include <boost/property_tree/xml_parser.hpp>
 #include <fmt/format.h>
 
+#include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/rfc3339.h"
+#include "common/text/url_escape.h"
 
 namespace quorate::s3 {
 namespace {
 
 using Tree = boost::property_tree::ptree;
 
-// Empty if the text is malformed.
-Tree parse_xml(const std::string& text) {
-  // The parser recurses into elements, and no response of S3 is deep.
+// The position of the ">" that ends a tag, outside of its attributes' values.
+std::size_t end_of_tag(std::string_view tag) {
+  std::size_t at = tag.find_first_of(" \t\r\n>");
+  while ((at = tag.find_first_of("=>", at)) != tag.npos && tag[at] == '=') {
+    at = tag.find_first_of("\"'", at);
+    if (at != tag.npos) at = tag.find(tag[at], at + 1);
+  }
+  return at;
+}
+
+// The parser recurses into elements, and no response of S3 is deep. All markup must end before the
+// next "<", so that no comment or attribute can hide a tag from this count.
+bool is_shallow_xml(std::string_view text) {
   constexpr int kDepthMax = 32;
   int depth = 0;
-  for (std::size_t at = 0; at + 1 < text.size(); ++at) {
-    if (text[at] == '<') depth += text[at + 1] == '/' ? -1 : 1;
-    if (text[at] == '/' && text[at + 1] == '>') --depth;
-    if (depth > kDepthMax || depth < 0) return {};
+  for (std::size_t at = text.find('<'); at != text.npos && depth >= 0 && depth <= kDepthMax;) {
+    const std::size_t next = text.find('<', at + 1);
+    const std::string_view tag = text.substr(at, next - at);
+    const std::size_t end = tag.starts_with("<!--")        ? tag.find("-->", 4)
+                            : tag.starts_with("<![CDATA[") ? tag.find("]]>")
+                            : tag.starts_with("<!")        ? tag.npos
+                                                           : end_of_tag(tag);
+    if (end == tag.npos || (tag[1] == '?' && (end < 3 || tag[end - 1] != '?'))) return false;
+    if (tag[1] == '/') {
+      --depth;
+    } else if (tag[1] != '!' && tag[1] != '?' && tag[end - 1] != '/') {
+      ++depth;
+    }
+    at = next;
   }
+  return depth == 0;
+}
+
+// Empty if the text is malformed.
+Tree parse_xml(const std::string& text) {
+  if (!is_shallow_xml(text)) return {};
   Tree tree;
   std::istringstream in{text};
   try {
@@ -36,14 +64,15 @@ Tree parse_xml(const std::string& text) {
   return tree;
 }
 
-Error no_listing() {
+Error no_listing(const std::string& body, const char* root) {
+  if (body.find(root) != body.npos) return {Code::unavailable, "the store's listing is truncated"};
   return {Code::failed_precondition, "the response is no listing of S3: check AWS_ENDPOINT_URL"};
 }
 
 // Keeps a name from the store fit for a log line.
 std::string word_of(std::string_view text) {
   constexpr std::string_view kInWord =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:_";
   return std::string{text.substr(0, std::min<std::size_t>(text.find_first_not_of(kInWord), 64))};
 }
 
@@ -51,7 +80,58 @@ bool is_transient(int status, const std::string& code) {
   return (status >= 500 && status != 501 && status != 507) || status == 408 || status == 429 ||
          code == "RequestTimeout" || code == "InternalError" || code == "SlowDown" ||
          code == "OperationAborted" || code == "BadDigest" || code == "IncompleteBody" ||
-         code == "XAmzContentSHA256Mismatch";
+         code == "XAmzContentSHA256Mismatch" || code == "ServiceUnavailable" ||
+         code.find("Throttl") != code.npos;
+}
+
+// Our own words for a refusal that is about neither the clock nor the region.
+Error meaning_of(int status, const std::string& code, const std::string& message,
+                 const Asked& asked) {
+  const auto has = [](const std::string& text, const char* part) {
+    return text.find(part) != text.npos;
+  };
+  if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" || code == "InvalidToken" ||
+      code == "ExpiredToken" || code == "InvalidTokenId" || code == "TokenRefreshRequired" ||
+      status == 401) {
+    return {Code::unauthenticated,
+            asked.has_temporary_credentials
+                ? "the store does not accept the temporary credentials"
+                : "the store does not accept the keys: check AWS_ACCESS_KEY_ID and "
+                  "AWS_SECRET_ACCESS_KEY, or the credentials file"};
+  }
+  if (code == "NoSuchBucket") {
+    return {Code::failed_precondition,
+            "the bucket " + asked.bucket + " does not exist: create it, or check its name"};
+  }
+  if (code == "NoSuchKey" || code == "NotFound")
+    return {Code::not_found, "there is no such object"};
+  if (code == "NoSuchUpload") return {Code::not_found, "the multipart upload is gone"};
+  if (status == 404 && code.empty()) {
+    return {Code::failed_precondition,
+            "the endpoint does not respond like S3: check AWS_ENDPOINT_URL"};
+  }
+  // Ceph and B2 report a full store with the status 403.
+  if (status == 507 || (has(code, "Quota") && status != 429) || has(message, "storage cap")) {
+    return {Code::resource_exhausted, "the store is full: make space, or raise its quota"};
+  }
+  if (code == "InvalidObjectState") {
+    return {Code::failed_precondition,
+            "the object is in an archive storage class: restore it in the store first"};
+  }
+  if (has(code, "Retention") || has(code, "Locked")) {
+    return {Code::permission_denied, "the object is locked"};
+  }
+  if (is_transient(status, code)) return {Code::unavailable, "the store is busy or failing"};
+  if (status == 403 || code == "AccessDenied") {
+    const bool has_reason = !message.empty() && message != "Access Denied" &&
+                            message != "Access Denied." && message != "Access denied.";
+    if (has_reason) return {Code::permission_denied, "the store denies access"};
+    return {Code::permission_denied,
+            "the store denies access: check the permissions, and whether the bucket's policy "
+            "demands AWS_S3_SSE"};
+  }
+  return {status == 501 ? Code::unimplemented : Code::failed_precondition,
+          "the store refuses the request"};
 }
 
 }  // namespace
@@ -59,7 +139,7 @@ bool is_transient(int status, const std::string& code) {
 Result<Page> parse_page(const http::Response& response) {
   const Tree tree = parse_xml(response.body);
   const auto result = tree.get_child_optional("ListBucketResult");
-  if (!result) return no_listing();
+  if (!result) return no_listing(response.body, "<ListBucketResult");
   const auto now = time_of(response.head);
   Page page;
   for (const auto& [name, item] : *result) {
@@ -67,7 +147,8 @@ Result<Page> parse_page(const http::Response& response) {
     if (name != "Contents") continue;
     Object object{item.get("Key", ""), item.get("Size", std::uint64_t{0})};
     const auto written = parse_rfc3339(item.get("LastModified", ""));
-    if (now && written && *written < *now) object.age = *now - *written;
+    if (now && written && *written > Clock::Wall{} && *written < *now) object.age = *now - *written;
+    object.tag = bare_tag(item.get("ETag", ""));
     page.objects.push_back(std::move(object));
   }
   if (result->get("IsTruncated", "") != "true") return page;
@@ -76,15 +157,18 @@ Result<Page> parse_page(const http::Response& response) {
   return Error{Code::unimplemented, "the store lacks ListObjectsV2: use a newer one"};
 }
 
-Result<std::vector<Unfinished>> parse_unfinished(const std::string& body) {
+Result<UnfinishedPage> parse_unfinished(const std::string& body) {
   const Tree tree = parse_xml(body);
   const auto result = tree.get_child_optional("ListMultipartUploadsResult");
-  if (!result) return no_listing();
-  std::vector<Unfinished> uploads;
+  if (!result) return no_listing(body, "<ListMultipartUploadsResult");
+  UnfinishedPage page;
   for (const auto& [name, item] : *result) {
-    if (name == "Upload") uploads.push_back({item.get("Key", ""), item.get("UploadId", "")});
+    if (name == "Upload") page.uploads.push_back({item.get("Key", ""), item.get("UploadId", "")});
   }
-  return uploads;
+  if (result->get("IsTruncated", "") == "true") {
+    page.next = {result->get("NextKeyMarker", ""), result->get("NextUploadIdMarker", "")};
+  }
+  return page;
 }
 
 std::string xml_text(const std::string& body, const char* path) {
@@ -109,49 +193,66 @@ std::optional<std::string> skew_of(const http::ResponseHead& head, Clock::Wall n
                      now > *there ? "ahead of" : "behind");
 }
 
-std::optional<Error> refusal_of(const http::Response& response, const std::string& bucket,
+std::string bare_tag(std::string_view etag) {
+  std::string tag{etag};
+  std::erase(tag, '"');
+  return tag;
+}
+
+std::string quotable(std::string_view text, const std::vector<std::string>& secrets) {
+  constexpr std::size_t kBytesMax = 600;
+  constexpr std::size_t kTelltaleBytes = 12;  // this much of a secret is hidden wherever it occurs
+  text = trimmed(text);
+  std::vector<bool> is_hidden(std::min(text.size(), kBytesMax) + kTelltaleBytes);
+  for (const std::string& secret : secrets) {
+    const std::size_t size = std::min(secret.size(), kTelltaleBytes);
+    for (const std::string& form : {secret, url_escape(secret, "-_.~")}) {
+      for (std::size_t at = 0; at < kBytesMax && at + size < text.size() + 1; ++at) {
+        if (form.find(text.substr(at, size)) == form.npos) continue;
+        for (std::size_t each = at; each < at + size; ++each) is_hidden[each] = true;
+      }
+    }
+  }
+  std::string line;
+  for (std::size_t at = 0; at < std::min(text.size(), kBytesMax); ++at) {
+    if (!is_hidden[at]) {
+      line += text[at] >= ' ' && text[at] <= '~' ? text[at] : ' ';
+    } else if (at == 0 || !is_hidden[at - 1]) {
+      line += "***";
+    }
+  }
+  return text.size() > kBytesMax ? line + "..." : line;
+}
+
+std::optional<Error> refusal_of(const http::Response& response, const Asked& asked,
                                 Clock::Wall now) {
   const int status = response.head.status;
   // The completion of a multipart upload may fail after the status 200.
-  const bool has_error = response.body.find("<Error") != std::string::npos;
-  const std::string code = has_error ? word_of(xml_text(response.body, "Error.Code")) : "";
-  if (status / 100 == 2 && code.empty()) return std::nullopt;
-  const auto said = [&](Code kind, const std::string& text) {
-    return Error{kind, fmt::format("{} ({}{}{})", text, status, code.empty() ? "" : " ", code)};
-  };
+  const Tree tree =
+      response.body.find("<Error") == std::string::npos ? Tree{} : parse_xml(response.body);
+  const std::string code = word_of(tree.get("Error.Code", ""));
+  if (status / 100 == 2 && tree.count("Error") == 0) return std::nullopt;
+  std::string message = tree.get("Error.Message", "");
+  // Without the object's name, a lasting failure has a lasting text, which is logged once.
+  if (const std::size_t at = message.find('/' + asked.key);
+      !asked.key.empty() && at != message.npos) {
+    message.replace(at + 1, asked.key.size(), "...");
+  }
+  Error error = meaning_of(status, code, message, asked);
   if (code == "RequestTimeTooSkewed") {
-    return said(Code::failed_precondition,
-                skew_of(response.head, now).value_or("this machine's clock is wrong: set it"));
-  }
-  if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" || code == "InvalidToken" ||
-      code == "ExpiredToken" || code == "InvalidTokenId" || status == 401) {
-    return said(Code::unauthenticated,
-                "the store does not accept the keys: check AWS_ACCESS_KEY_ID and "
-                "AWS_SECRET_ACCESS_KEY, or the credentials file");
-  }
-  if (code == "NoSuchBucket") {
-    return said(Code::failed_precondition,
-                "the bucket " + bucket + " does not exist: create it, or check its name");
-  }
-  if (status / 100 == 3 || code == "AuthorizationHeaderMalformed") {
+    error = {Code::failed_precondition,
+             skew_of(response.head, now).value_or("this machine's clock is wrong: set it")};
+  } else if (status / 100 == 3 || code == "AuthorizationHeaderMalformed") {
     std::string region = word_of(response.head.find("x-amz-bucket-region"));
-    if (region.empty()) region = word_of(xml_text(response.body, "Error.Region"));
-    return said(Code::failed_precondition,
-                region.empty() ? "the bucket is elsewhere: check AWS_REGION and AWS_ENDPOINT_URL"
-                               : "the bucket is in another region: set AWS_REGION=" + region);
+    if (region.empty()) region = word_of(tree.get("Error.Region", ""));
+    error = {Code::failed_precondition,
+             region.empty() ? "the bucket is elsewhere: check AWS_REGION and AWS_ENDPOINT_URL"
+                            : "the bucket is in another region: set AWS_REGION=" + region};
   }
-  if (status == 404 && code.empty()) {
-    return said(Code::not_found, "the endpoint does not respond like S3: check AWS_ENDPOINT_URL");
-  }
-  if (status == 404) return said(Code::not_found, "there is no such object");
-  if (status == 403) {
-    return said(Code::permission_denied, "the store denies access: check the keys' permissions");
-  }
-  if (status == 507 || code.find("Quota") != std::string::npos) {
-    return said(Code::resource_exhausted, "the store is full: make space, or raise its quota");
-  }
-  if (is_transient(status, code)) return said(Code::unavailable, "the store is busy or failing");
-  return said(Code::failed_precondition, "the store refuses the request");
+  const std::string own = fmt::format("{}{}{}{}{}", status, code.empty() ? "" : " ", code,
+                                      message.empty() ? "" : ": ", message);
+  error.message += " (" + quotable(own, asked.secrets) + ')';
+  return error;
 }
 
 }  // namespace quorate::s3

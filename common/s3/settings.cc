@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "common/fs/text_file.h"
+#include "common/http/proxy.h"
 #include "common/text/comma_list.h"
 
 namespace quorate::s3 {
@@ -81,17 +82,30 @@ Result<std::string> add_file(const std::string& named, const std::string& usual,
   return is_ordinary ? std::string{} : text.error().message;
 }
 
-// Empty for AWS.
-Result<std::string> endpoint_of(const Variables& variables, Sections& sections, Profile& profile) {
-  std::string given = first_of({variables("AWS_ENDPOINT_URL_S3"), variables("AWS_ENDPOINT_URL")});
+// The variables and the files.
+struct Sources {
+  const Variables& variables;
+  Sections& sections;
+  Profile& profile;
+};
+
+// Empty for AWS. `service` is its name in the files.
+Result<std::string> endpoint_of(const Sources& from, const char* variable,
+                                const std::string& service) {
+  std::string given = first_of({from.variables(variable), from.variables("AWS_ENDPOINT_URL")});
   if (!given.empty()) return given;
-  const std::string services = "services " + profile["services"];
-  if (!profile["services"].empty() && !sections.contains(services)) {
+  const std::string services = "services " + from.profile["services"];
+  if (!from.profile["services"].empty() && !from.sections.contains(services)) {
     return Error{Code::invalid_argument, "the profile names the section [" + services +
                                              "], which the config file of AWS lacks: add it"};
   }
-  return first_of(
-      {sections[services]["s3.endpoint_url"], profile["s3.endpoint_url"], profile["endpoint_url"]});
+  const std::string key = service + ".endpoint_url";
+  return first_of({from.sections[services][key], from.profile[key], from.profile["endpoint_url"]});
+}
+
+std::string aws_endpoint(const std::string& service, const std::string& region) {
+  return "https://" + service + '.' + region + ".amazonaws.com" +
+         (region.starts_with("cn-") ? ".cn" : "");
 }
 
 Result<Url> parse_endpoint(std::string text) {
@@ -113,6 +127,96 @@ Result<Addressing> parse_addressing(const std::string& text) {
   return Error{Code::invalid_argument, "the addressing style must be auto, path or virtual"};
 }
 
+// "AES256", "aws:kms" or "aws:kms=KEY"
+Result<Fields> parse_encryption(const std::string& text) {
+  if (text.empty()) return Fields{};
+  const std::string method = text.substr(0, text.find('='));
+  Fields headers{{"x-amz-server-side-encryption", method}};
+  const bool is_kms = method == "aws:kms" || method == "aws:kms:dsse";
+  if (method == text && (is_kms || method == "AES256")) return headers;
+  const auto is_visible = [](char c) { return c > ' ' && c <= '~'; };
+  if (is_kms && text.size() > method.size() + 1 && std::ranges::all_of(text, is_visible)) {
+    headers["x-amz-server-side-encryption-aws-kms-key-id"] = text.substr(method.size() + 1);
+    return headers;
+  }
+  return Error{Code::invalid_argument,
+               "AWS_S3_SSE must be AES256, aws:kms or aws:kms:dsse; a KMS key follows as in "
+               "aws:kms=KEY"};
+}
+
+Status use_web_identity(const Sources& from, Settings& settings) {
+  const auto setting = [&](const char* variable, const char* key) {
+    return first_of({from.variables(variable), from.profile[key]});
+  };
+  const std::string role = setting("AWS_ROLE_ARN", "role_arn");
+  if (role.empty()) {
+    return Error{Code::unauthenticated, "a web identity token needs a role: set AWS_ROLE_ARN"};
+  }
+  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_STS", "sts");
+  if (!endpoint) return endpoint.error();
+  const std::string url = first_of({*endpoint, aws_endpoint("sts", settings.region)});
+  const auto address =
+      http::parse_web_address(url.find("://") == url.npos ? "https://" + url : url);
+  if (!address || url.find('@') != url.npos) {
+    return Error{Code::invalid_argument,
+                 "the address of STS is malformed: check AWS_ENDPOINT_URL_STS and AWS_REGION"};
+  }
+  settings.issuer = Issuer{
+      .address = *address,
+      .token_file = setting("AWS_WEB_IDENTITY_TOKEN_FILE", "web_identity_token_file"),
+      .role = role,
+      .session_name = first_of({setting("AWS_ROLE_SESSION_NAME", "role_session_name"), "quorate"})};
+  return {};
+}
+
+// As in AWS's SDKs, plain HTTP may carry the token only to this machine, or to the agent of ECS or
+// EKS.
+Status use_container(const Sources& from, Settings& settings) {
+  const auto address =
+      http::parse_web_address(from.variables("AWS_CONTAINER_CREDENTIALS_FULL_URI"));
+  const std::string_view host = address ? address->origin.host_name() : std::string_view{};
+  const bool is_agent =
+      host == "169.254.170.2" || host == "169.254.170.23" || host == "fd00:ec2::23";
+  if (!address || !(address->origin.is_tls() || is_agent || http::is_loopback(address->origin))) {
+    return Error{Code::invalid_argument,
+                 "AWS_CONTAINER_CREDENTIALS_FULL_URI must be an https URL, or an http URL of "
+                 "loopback or of the agent of ECS or EKS"};
+  }
+  settings.issuer = Issuer{*address, from.variables("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"),
+                           from.variables("AWS_CONTAINER_AUTHORIZATION_TOKEN")};
+  return {};
+}
+
+// Takes the first source that is set, in the order of AWS's SDK for Go. A source that is incomplete
+// or unsupported is an error, because the next one would be another identity.
+Status choose_credentials(const Sources& from, const Error& no_keys, Settings& settings) {
+  const auto has = [&](const char* variable) { return !from.variables(variable).empty(); };
+  const auto use_keys = [&](Credentials keys) -> Status {
+    if (keys.id.empty() || keys.secret.empty()) return no_keys;
+    settings.credentials = std::move(keys);
+    return {};
+  };
+  if (has("AWS_ACCESS_KEY_ID") || has("AWS_SECRET_ACCESS_KEY")) {
+    return use_keys({from.variables("AWS_ACCESS_KEY_ID"), from.variables("AWS_SECRET_ACCESS_KEY"),
+                     from.variables("AWS_SESSION_TOKEN")});
+  }
+  const bool has_token = has("AWS_WEB_IDENTITY_TOKEN_FILE");
+  if (has_token && has("AWS_ROLE_ARN")) return use_web_identity(from, settings);
+  Profile& profile = from.profile;
+  if (!profile["aws_access_key_id"].empty() || !profile["aws_secret_access_key"].empty()) {
+    return use_keys({profile["aws_access_key_id"], profile["aws_secret_access_key"],
+                     profile["aws_session_token"]});
+  }
+  if (has_token || !profile["web_identity_token_file"].empty()) {
+    return use_web_identity(from, settings);
+  }
+  for (const char* const key : {"role_arn", "credential_process", "sso_session", "sso_start_url"}) {
+    if (profile[key].empty()) continue;
+    return Error{no_keys.code, no_keys.message + ". The profile's " + key + " is not supported"};
+  }
+  return has("AWS_CONTAINER_CREDENTIALS_FULL_URI") ? use_container(from, settings) : no_keys;
+}
+
 }  // namespace
 
 std::string process_variable(const char* name) {
@@ -131,25 +235,22 @@ Result<Settings> read_settings(const Variables& variables) {
   const auto no_keys = add_file(keys_file, home + "credentials", sections);
   if (!no_keys) return no_keys.error();
   Profile& profile = sections[name];
+  const Sources from{variables, sections, profile};
 
-  Settings settings{{variables("AWS_ACCESS_KEY_ID"), variables("AWS_SECRET_ACCESS_KEY"),
-                     variables("AWS_SESSION_TOKEN")},
+  Settings settings{{},
                     first_of({variables("AWS_REGION"), variables("AWS_DEFAULT_REGION"),
                               profile["region"], "us-east-1"})};
-  Credentials& keys = settings.credentials;
-  if (keys.id.empty() && keys.secret.empty()) {
-    keys = {profile["aws_access_key_id"], profile["aws_secret_access_key"],
-            profile["aws_session_token"]};
+  const std::string cause = first_of({*no_keys, *no_config});
+  const Error missing{Code::unauthenticated,
+                      "there are no keys for the store" +
+                          (cause.empty() ? "" : " (" + cause + ")") +
+                          ": set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, put them under [" +
+                          name + "] in " + first_of({keys_file, home + "credentials"}) +
+                          ", or use web identity or container credentials"};
+  if (const Status chosen = choose_credentials(from, missing, settings); !chosen) {
+    return chosen.error();
   }
-  if (keys.id.empty() || keys.secret.empty()) {
-    const std::string cause = first_of({*no_keys, *no_config});
-    return Error{Code::unauthenticated,
-                 "there are no keys for the store" + (cause.empty() ? "" : " (" + cause + ")") +
-                     ": set AWS_ACCESS_KEY_ID and "
-                     "AWS_SECRET_ACCESS_KEY, or put them under [" +
-                     name + "] in " + first_of({keys_file, home + "credentials"})};
-  }
-  const auto endpoint = endpoint_of(variables, sections, profile);
+  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_S3", "s3");
   if (!endpoint) return endpoint.error();
   if (!endpoint->empty()) {
     const auto url = parse_endpoint(*endpoint);
@@ -162,14 +263,16 @@ Result<Settings> read_settings(const Variables& variables) {
   if (!addressing) return addressing.error();
   settings.addressing = *addressing;
   settings.ca_file = first_of({variables("AWS_CA_BUNDLE"), profile["ca_bundle"]});
+  const auto encryption =
+      parse_encryption(first_of({variables("AWS_S3_SSE"), profile["s3.sse"], profile["sse"]}));
+  if (!encryption) return encryption.error();
+  settings.encryption = *encryption;
   return settings;
 }
 
 Result<Address> address_of(const Settings& settings, const std::string& bucket) {
-  const char* const domain = settings.region.starts_with("cn-") ? ".com.cn" : ".com";
-  auto server = settings.endpoint
-                    ? Result<Url>{*settings.endpoint}
-                    : Url::parse("https://s3." + settings.region + ".amazonaws" + domain + ":443");
+  auto server = settings.endpoint ? Result<Url>{*settings.endpoint}
+                                  : Url::parse(aws_endpoint("s3", settings.region) + ":443");
   // A certificate for *.s3.amazonaws.com covers no bucket with a dot in its name.
   const bool is_label = bucket.find_first_of("._ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos;
   const bool is_virtual = settings.addressing == Addressing::automatic

@@ -1,20 +1,35 @@
-// The endpoint, the region and the keys, from the variables and files that AWS's tools read. Keys
-// are static: nothing here asks a metadata service or runs a program.
+// The endpoint, the region and the source of the credentials, from the variables and files that
+// AWS's tools read. Nothing here uses the network or runs a program.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
+#include "common/http/web_address.h"
 #include "common/result.h"
 #include "common/text/url.h"
 
 namespace quorate::s3 {
 
+using Fields = std::map<std::string, std::string>;
+
 struct Credentials {
   std::string id;
   std::string secret;
   std::string token{};  // of a session; may be empty
+};
+
+// A service that gives temporary credentials for a token: STS, or the agent of a container.
+struct Issuer {
+  http::WebAddress address;
+  std::string token_file{};  // comes before `token`
+  std::string token{};
+  std::string role{};  // empty for the agent of a container
+  std::string session_name{};
+
+  [[nodiscard]] bool is_sts() const { return !role.empty(); }
 };
 
 enum class Addressing { automatic, path, virtual_host };
@@ -24,7 +39,9 @@ struct Settings {
   std::string region;
   std::optional<Url> endpoint{};  // nothing: AWS
   Addressing addressing = Addressing::automatic;
-  std::string ca_file{};  // empty: the system's authorities
+  std::string ca_file{};           // empty: the system's CAs
+  std::optional<Issuer> issuer{};  // if it is set, `credentials` is empty
+  Fields encryption{};             // the headers for server-side encryption
 };
 
 // Returns the value of an environment variable; empty if it is not set.

@@ -1,6 +1,7 @@
 #include "common/s3/signature.h"
 
 #include <array>
+#include <vector>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -14,7 +15,7 @@ namespace {
 
 using Digest = std::array<unsigned char, 32>;
 
-std::string hex_of(const Digest& digest) {
+std::string hex_of(const auto& digest) {
   std::string text;
   for (const unsigned char byte : digest) text += fmt::format("{:02x}", byte);
   return text;
@@ -26,6 +27,15 @@ Digest keyed_hash(const auto& key, std::string_view text) {
               reinterpret_cast<const unsigned char*>(text.data()), text.size(), mac.data(),
               nullptr) != nullptr);
   return mac;
+}
+
+// Empty if OpenSSL is set up without MD5.
+std::vector<unsigned char> md5_of(std::string_view bytes) {
+  std::vector<unsigned char> digest(16);
+  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) {
+    digest.clear();
+  }
+  return digest;
 }
 
 std::string query_text(const Fields& query) {
@@ -79,15 +89,15 @@ std::string sha256_hex(std::string_view bytes) {
   return hex_of(digest);
 }
 
-// Empty if OpenSSL is set up without MD5.
 std::string md5_base64(std::string_view bytes) {
-  std::array<unsigned char, 16> digest{};
-  if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) {
-    return {};
-  }
+  const auto digest = md5_of(bytes);
   std::array<unsigned char, 25> text{};
-  EVP_EncodeBlock(text.data(), digest.data(), digest.size());
-  return {text.begin(), text.end() - 1};
+  const int size = EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(digest.size()));
+  return {text.begin(), text.begin() + size};
+}
+
+std::string md5_hex(std::string_view bytes) {
+  return hex_of(md5_of(bytes));
 }
 
 }  // namespace quorate::s3

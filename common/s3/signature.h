@@ -1,7 +1,6 @@
 // AWS Signature Version 4, in the Authorization header and over the whole payload.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 
@@ -10,8 +9,6 @@
 #include "common/s3/settings.h"
 
 namespace quorate::s3 {
-
-using Fields = std::map<std::string, std::string>;
 
 struct Unsigned {
   std::string method;
@@ -28,5 +25,7 @@ struct Unsigned {
 [[nodiscard]] std::string sha256_hex(std::string_view bytes);
 // For the header Content-MD5, which a bucket with object locks demands.
 [[nodiscard]] std::string md5_base64(std::string_view bytes);
+// The ETag that most stores give an object with these bytes, without quotes.
+[[nodiscard]] std::string md5_hex(std::string_view bytes);
 
 }  // namespace quorate::s3

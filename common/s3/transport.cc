@@ -4,6 +4,7 @@
 #include <future>
 #include <utility>
 
+#include "common/http/proxy.h"
 #include "common/rng.h"
 #include "common/s3/responses.h"
 
@@ -63,44 +64,99 @@ Result<http::Response> Transport::send(Request request,
 }
 
 Result<http::Response> Transport::attempt(const Request& request, Unsigned head, Status& taken) {
-  const auto settings = read_settings(options_.variables);
+  auto settings = read_settings(options_.variables);
   if (!settings) return Error{Code::failed_precondition, settings.error().message};
   const auto address = address_of(*settings, bucket_);
   if (!address) return address.error();
-  if (std::string place = address->server.text() + ' ' + settings->ca_file;
+  const std::optional<Issuer>& issuer = settings->issuer;
+  Credentials& keys = settings->credentials;
+  if (issuer) {
+    const auto issued = temporary_.get(*issuer, steady_clock::now(), [&] {
+      return fetch_credentials(*issuer, settings->ca_file);
+    });
+    if (!issued) return issued.error();
+    keys = *issued;
+  }
+  Unsigned whole = head;
+  whole.host = address->host;
+  whole.path = request.key.empty() && !address->path.empty() ? address->path
+                                                             : address->path + '/' + request.key;
+  whole.headers.insert(request.headers.begin(), request.headers.end());
+  if (request.creates_object) whole.headers.merge(settings->encryption);
+  auto response = ask({"the store at " + address->host,
+                       {address->server, address->host, {}, {}, {}},
+                       settings->ca_file},
+                      sign(std::move(whole), *settings, SystemClock{}.wall()), request, taken);
+  if (!response) return response;
+  const Clock::Wall now = SystemClock{}.wall();
+  if (!request.take && request.method == "GET") skew_ = skew_of(response->head, now);
+  auto refusal = refusal_of(
+      *response, {bucket_, request.key, {keys.id, keys.secret, keys.token}, issuer.has_value()},
+      now);
+  if (!refusal && request.check) {
+    if (const Status checked = request.check(*response); !checked) refusal = checked.error();
+  }
+  if (!refusal) return response;
+  client_->drop_connections();  // the endpoint's name may lead to another machine by now
+  // Credentials may be revoked, or expire while the machine is suspended.
+  if (issuer && refusal->code == Code::unauthenticated && temporary_.reject()) {
+    return attempt(request, std::move(head), taken);
+  }
+  return *std::move(refusal);
+}
+
+Result<Issued> Transport::fetch_credentials(const Issuer& issuer, const std::string& ca_file) {
+  const auto token = read_token(issuer);
+  if (!token) return token.error();
+  const http::Request request = request_to(issuer, *token);
+  Status taken;
+  const auto response = ask({name_of(issuer), issuer.address, ca_file, issuer.is_sts()}, request,
+                            {.method = request.method, .body = request.body}, taken);
+  if (!response) return response.error();
+  return parse_issued(issuer, *token, *response, SystemClock{}.wall());
+}
+
+Result<http::Response> Transport::ask(const Target& target, http::Request head,
+                                      const Request& request, Status& taken) {
+  std::optional<http::WebAddress> proxy;
+  if (target.may_use_proxy) {
+    const auto chosen = http::proxy_for(
+        target.address.origin, [this](const char* name) { return options_.variables(name); });
+    if (!chosen) return Error{Code::failed_precondition, chosen.error().message};
+    proxy = *chosen;
+  }
+  auto origin = http::route(target.address, proxy, head);
+  if (!origin) return origin.error();
+  const std::string way = proxy ? " through the proxy at " + proxy->host : "";
+  if (std::string place = target.address.origin.text() + ' ' + target.ca_file + way;
       place != connected_to_) {
     connected_to_ = std::move(place);
-    http::Origin origin = http::origin_of(address->server);
-    origin.host = address->host;
     dial::TlsSettings tls;
-    tls.ca_file = settings->ca_file;
+    tls.ca_file = target.ca_file;
     const auto context = std::make_shared<dial::RenewableTlsContext>(
         tls, [](boost::asio::ssl::context&) { return Status{}; });
-    client_.emplace(loop_, std::move(origin),
+    client_.emplace(loop_, *std::move(origin),
                     http::ClientOptions{.tls = [context] { return context->newest(); }});
   }
-  head.host = address->host;
-  head.path = request.key.empty() && !address->path.empty() ? address->path
-                                                            : address->path + '/' + request.key;
-  head.headers.insert(request.headers.begin(), request.headers.end());
-  auto response = exchange(sign(std::move(head), *settings, SystemClock{}.wall()), request, taken);
-  if (!response && response.error().code == Code::cancelled) return response;
-  if (!response && response.error().message.find("wrong version number") != std::string::npos) {
+  auto response = exchange(std::move(head), request, taken);
+  if (response) {
+    // Without a tunnel, a proxy's own refusal looks like a response of the server.
+    const int status = response->head.status;
+    const bool is_of_proxy = proxy && !target.address.origin.is_tls() && status >= 400 &&
+                             response->body.find("<Error") == std::string::npos;
+    if (!is_of_proxy) return response;
+    return Error{status >= 500 ? Code::unavailable : Code::failed_precondition,
+                 target.name + " cannot be reached" + way + ": status " + std::to_string(status)};
+  }
+  if (response.error().code == Code::cancelled) return response;
+  if (response.error().message.find("wrong version number") != std::string::npos) {
     return Error{Code::failed_precondition,
-                 "the store at " + address->host +
+                 target.name +
                      " does not speak TLS: if it is meant to be plain, "
                      "begin its endpoint in AWS_ENDPOINT_URL or endpoint_url with http://"};
   }
-  if (!response) {
-    return Error{Code::unavailable, "the store at " + address->host +
-                                        " cannot be reached: " + response.error().message};
-  }
-  const Clock::Wall now = SystemClock{}.wall();
-  if (!request.take && request.method == "GET") skew_ = skew_of(response->head, now);
-  auto refusal = refusal_of(*response, bucket_, now);
-  if (!refusal) return response;
-  client_->drop_connections();  // the endpoint's name may lead to another machine by now
-  return *std::move(refusal);
+  return Error{Code::unavailable,
+               target.name + " cannot be reached" + way + ": " + response.error().message};
 }
 
 Result<http::Response> Transport::exchange(http::Request head, const Request& request,

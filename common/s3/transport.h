@@ -12,6 +12,7 @@
 #include "common/clock.h"
 #include "common/http/client.h"
 #include "common/s3/signature.h"
+#include "common/s3/temporary_credentials.h"
 
 namespace quorate::s3 {
 
@@ -32,6 +33,9 @@ struct Request {
   std::string_view body{};  // must outlive the request
   // If it is set, gets the body of a successful response. Its failure ends the request.
   std::function<Status(const http::ResponseHead&, std::string_view)> take{};
+  // If it is set, judges a successful response. Code::unavailable leads to another attempt.
+  std::function<Status(const http::Response&)> check{};
+  bool creates_object = false;  // so it gets the headers for server-side encryption
 };
 
 // Thread: one thread.
@@ -51,7 +55,18 @@ class Transport {
                               const std::function<void(Request&)>& before_retry = {});
 
  private:
+  // A server, and the way to it.
+  struct Target {
+    std::string name;  // for messages
+    http::WebAddress address;
+    std::string ca_file;
+    bool may_use_proxy = true;
+  };
+
   Result<http::Response> attempt(const Request& request, Unsigned head, Status& taken);
+  Result<Issued> fetch_credentials(const Issuer& issuer, const std::string& ca_file);
+  Result<http::Response> ask(const Target& target, http::Request head, const Request& request,
+                             Status& taken);
   Result<http::Response> exchange(http::Request head, const Request& request, Status& taken);
   // False if the wait was cancelled.
   bool wait_until(const std::function<bool()>& done);
@@ -60,7 +75,8 @@ class Transport {
   Options options_;
   EventLoop loop_;
   std::optional<http::Client> client_;
-  std::string connected_to_;  // the server and the authorities of `client_`
+  std::string connected_to_;  // the server, the proxy and the CAs of `client_`
+  CredentialCache temporary_;
   std::optional<std::string> skew_;
 };
 

@@ -1,10 +1,25 @@
 #include "common/s3/upload.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
 namespace quorate::s3 {
+namespace {
+
+std::string digest_in(std::string_view etag) {
+  const std::string hex = bare_tag(etag);
+  std::string bytes;
+  for (std::size_t at = 0; at + 2 <= hex.size(); at += 2) {
+    unsigned char byte = 0;
+    std::from_chars(hex.data() + at, hex.data() + at + 2, byte, 16);
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+}  // namespace
 
 // The upload may have been cancelled, so the abort gets a short time of its own.
 Upload::~Upload() {
@@ -37,38 +52,63 @@ Status Upload::append(std::string_view bytes) {
 Status Upload::send_part() {
   Transport& transport = client_.transport();
   if (id_.empty()) {
-    const auto begun = transport.send({.method = "POST", .key = key_, .query = {{"uploads", ""}}});
+    const auto take_id = [this](const http::Response& response) {
+      id_ = xml_text(response.body, "InitiateMultipartUploadResult.UploadId");
+      return id_.empty() ? Error{Code::unavailable, "the store began no upload"} : Status{};
+    };
+    const auto begun = transport.send({.method = "POST",
+                                       .key = key_,
+                                       .query = {{"uploads", ""}},
+                                       .check = take_id,
+                                       .creates_object = true});
     if (!begun) return begun.error();
-    id_ = xml_text(begun->body, "InitiateMultipartUploadResult.UploadId");
-    if (id_.empty()) return Error{Code::failed_precondition, "the store began no upload"};
   }
-  const std::string number = std::to_string(++part_count_);
+  const auto has_tag = [](const http::Response& response) {
+    return response.head.find("etag").empty()
+               ? Error{Code::unavailable, "the store did not confirm a part of the upload"}
+               : Status{};
+  };
+  const std::string number = std::to_string(part_count_ + 1);
   const auto sent = transport.send({.method = "PUT",
                                     .key = key_,
                                     .query = {{"partNumber", number}, {"uploadId", id_}},
-                                    .body = part_});
+                                    .body = part_,
+                                    .check = has_tag});
   if (!sent) return sent.error();
-  parts_ += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number,
-                        sent->head.find("etag"));
+  ++part_count_;
+  const std::string_view tag = sent->head.find("etag");
+  parts_ += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number, tag);
+  digests_ += digest_in(tag);
   part_.clear();
   return {};
 }
 
 Status Upload::finish() {
   if (id_.empty()) return client_.put(key_, part_);
-  if (Status sent = send_part(); !sent) return sent;
+  if (Status sent = part_.empty() ? Status{} : send_part(); !sent) return sent;
+  // S3 sends the status 200 at once, then blanks while it works, and then the result.
+  const auto is_confirmed = [](const http::Response& response) {
+    return xml_text(response.body, "CompleteMultipartUploadResult.ETag").empty()
+               ? Error{Code::unavailable, "the store did not confirm the upload"}
+               : Status{};
+  };
   const std::string body = "<CompleteMultipartUpload>" + parts_ + "</CompleteMultipartUpload>";
   const auto done = client_.transport().send({.method = "POST",
                                               .key = key_,
                                               .query = {{"uploadId", id_}},
                                               .headers = {{"content-type", "application/xml"}},
-                                              .body = body});
-  if (!done) return done.error();
-  if (xml_text(done->body, "CompleteMultipartUploadResult.ETag").empty()) {
-    return Error{Code::unavailable, "the store did not confirm the upload"};
+                                              .body = body,
+                                              .check = is_confirmed});
+  if (done) {
+    id_.clear();
+    return {};
   }
-  id_.clear();
-  return {};
+  // An attempt whose response was lost may have completed the upload. Most stores then refuse the
+  // next one. The ETag tells our object from an older one of the same name.
+  const Code code = done.error().code;
+  const bool may_be_done = code == Code::not_found || code == Code::permission_denied;
+  const std::string tag = fmt::format("{}-{}", md5_hex(digests_), part_count_);
+  return may_be_done && client_.holds(key_, tag) ? Status{} : done.error();
 }
 
 }  // namespace quorate::s3

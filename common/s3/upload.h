@@ -34,7 +34,8 @@ class Upload {
   std::string part_;
   std::string id_;  // of the multipart upload, while it is open
   int part_count_ = 0;
-  std::string parts_;  // their list in XML
+  std::string parts_;    // their list in XML
+  std::string digests_;  // their ETags, decoded
 };
 
 }  // namespace quorate::s3

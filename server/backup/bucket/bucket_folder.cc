@@ -5,6 +5,17 @@
 namespace quorate::backup {
 namespace {
 
+constexpr std::chrono::hours kRefusalPause{24};
+// A hold keeps single objects. After this many refusals in a row, the younger objects are taken to
+// be within a lock period.
+constexpr int kRefusalsInRowMax = 16;
+
+// The store will give the same response next time. Stores have no common code for a lock.
+bool is_refusal(const Status& status) {
+  return !status && (status.error().code == Code::permission_denied ||
+                     status.error().code == Code::failed_precondition);
+}
+
 // Empty unless the key has the prefix.
 std::string_view key_below(std::string_view key, const std::string& prefix) {
   return key.starts_with(prefix) ? key.substr(prefix.size()) : std::string_view{};
@@ -74,25 +85,69 @@ Result<Listing> BucketFolder::list(const HistoryFolder& folder, Index from) {
   return listing;
 }
 
+Status BucketFolder::remove_expired(const HistoryFolder& folder, const Expired& old) {
+  Status status;
+  int refusals_in_row = 0;
+  const auto has_failed = [&] { return !status && !is_refusal(status); };
+  const auto goes_on = [&] { return !has_failed() && refusals_in_row < kRefusalsInRowMax; };
+  const auto remove_one = [&](const Stored& object) {
+    const Status removed = client_.remove(place_of(folder, object).key);
+    refusals_in_row = removed ? 0 : refusals_in_row + 1;
+    if (!removed) status = removed;
+    return removed.has_value();
+  };
+  std::vector<Stored> snapshots = old.snapshots;
+  std::ranges::sort(snapshots, {}, [](const Stored& each) { return each.end.index; });
+  Index changes_end = old.changes_end;
+  for (const Stored& snapshot : snapshots) {
+    if (!goes_on() || !remove_one(snapshot))
+      changes_end = std::min(changes_end, snapshot.end.index);
+  }
+  if (has_failed()) return status;
+  refusals_in_row = 0;
+  const Status listed = visit(folder, kChangesFolder, {}, [&](const Stored& object) {
+    if (object.end.index > changes_end) return false;
+    remove_one(object);
+    return goes_on();
+  });
+  return listed ? status : listed;
+}
+
 Status BucketFolder::remove(const HistoryFolder& folder, const Expired& old, Index newest) {
   const std::string prefix = location_.prefix() + name_of(folder);
-  // The keys may lack the permission for this, and retention must work all the same.
+  const Clock::Steady now = SystemClock{}.now();
+  std::string call =
+      prefix + std::to_string(newest.value()) + ' ' + std::to_string(old.snapshots.size());
+  if (call == refused_call_ && now < retry_at_) return {};
+  refused_call_.clear();
+
   const Status aborted =
       client_.abort_unfinished(prefix + std::string{kSnapshotsFolder}, [&](const std::string& key) {
         const auto object = parse_stored(key_below(key, prefix));
         return object && object->end.index < newest;
       });
-  for (const Stored& snapshot : old.snapshots) {
-    if (Status removed = client_.remove(place_of(folder, snapshot).key); !removed) return removed;
+  Status status = remove_expired(folder, old);
+  if (is_refusal(status)) {
+    refused_call_ = std::move(call);
+    retry_at_ = now + kRefusalPause;
+    if (now < warn_at_) {
+      status = Status{};
+    } else {
+      warn_at_ = retry_at_;
+    }
   }
-  Status removed;
-  const Status listed = visit(folder, kChangesFolder, {}, [&](const Stored& object) {
-    if (object.end.index > old.changes_end) return false;
-    removed = client_.remove(place_of(folder, object).key);
-    return removed.has_value();
-  });
-  if (!listed) return listed;
-  return removed ? aborted : removed;
+  // Aborting is optional: a least-privilege policy leaves it to a lifecycle rule.
+  if (status && !aborted && aborted.error().code != Code::permission_denied &&
+      aborted.error().code != Code::unimplemented) {
+    status = aborted;
+  }
+  // Old versions are the operator's protection against deletes, so they are not ours to delete.
+  if (status && client_.has_left_versions() && !std::exchange(has_reported_versioning_, true)) {
+    return Error{Code::failed_precondition,
+                 "the bucket has versioning, so a delete frees no space. Unless it has one, add a "
+                 "lifecycle rule that expires noncurrent versions and delete markers"};
+  }
+  return status;
 }
 
 }  // namespace quorate::backup

@@ -36,8 +36,12 @@ class BucketFolder {
   // All snapshots, and the changes that end at `from` or later. Skips objects with other names.
   [[nodiscard]] Result<Listing> list(const HistoryFolder& folder, Index from);
 
-  // Deletes the snapshots first, so that no snapshot is left without its changes. Also aborts the
-  // unfinished uploads of snapshots before `newest`, which lost members have left.
+  // Deletes what the store lets it, oldest first, and leaves each snapshot that stays its changes.
+  // Also aborts the unfinished uploads of snapshots before `newest`, which lost members have left.
+  //
+  // An error is a warning for the operator. A lock period refuses some deletes in every call, so a
+  // refusal is reported once a day, and the same call is not carried out again within a day.
+  // Versioning is reported once.
   [[nodiscard]] Status remove(const HistoryFolder& folder, const Expired& old, Index newest);
 
  private:
@@ -47,8 +51,15 @@ class BucketFolder {
   Status visit(const HistoryFolder& folder, std::string_view kind, const std::string& after,
                FunctionRef<bool(const Stored&)> take);
 
+  // Goes on after a refusal, and stops at any other failure.
+  Status remove_expired(const HistoryFolder& folder, const Expired& old);
+
   s3::Location location_;
   s3::Client client_;
+  std::string refused_call_;  // the arguments of the last remove(), if it met a refusal
+  Clock::Steady retry_at_;    // of that call
+  Clock::Steady warn_at_;     // of the next refusal
+  bool has_reported_versioning_ = false;
 };
 
 }  // namespace quorate::backup

@@ -42,6 +42,8 @@ class Listener {
 
   [[nodiscard]] std::uint16_t port() const { return port_; }
   [[nodiscard]] int accept() const { return ::accept(socket_, nullptr, nullptr); }
+  // Makes accept() fail, also on another thread.
+  void stop() const { ::shutdown(socket_, SHUT_RDWR); }
 
  private:
   int socket_;

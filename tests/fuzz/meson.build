@@ -62,7 +62,24 @@ test(
   timeout : 300,
   kwargs : schedule.get('etcd_files_fuzz', {}),
 )
+test(
+  'bucket_fuzz',
+  executable(
+    'bucket_fuzz_test',
+    'bucket_fuzz.cc',
+    'bucket_fuzz_test.cc',
+    dependencies : [test_dep, pack_dep, s3_dep],
+  ),
+  timeout : 300,
+)
 if cpp.get_id() == 'clang'
+  executable(
+    'bucket_fuzz', 'bucket_fuzz.cc',
+    include_directories : root_inc,
+    dependencies : [pack_dep, s3_dep],
+    cpp_args : ['-fsanitize=fuzzer'],
+    link_args : ['-fsanitize=fuzzer'],
+  )
   executable(
     'etcd_files_fuzz', 'etcd_files_fuzz.cc',
     include_directories : root_inc,

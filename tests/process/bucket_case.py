@@ -44,7 +44,8 @@ class BucketCase(member_case.MemberCase):
         self.url = f"s3://{self.bucket}/prod"
         self.proxy = self.another_proxy()
         # No variable or file of the machine may lead to another store.
-        variables = {name: value for name, value in os.environ.items() if "AWS_" not in name}
+        variables = {name: value for name, value in os.environ.items()
+                     if "AWS_" not in name and not name.lower().endswith("_proxy")}
         variables.update(HOME=self.directory, TMPDIR=self.path("tmp"), AWS_ACCESS_KEY_ID=KEY_ID,
                          AWS_SECRET_ACCESS_KEY=SECRET, AWS_ENDPOINT_URL=self.proxy.url)
         self.enterContext(mock.patch.dict(os.environ, variables, clear=True))

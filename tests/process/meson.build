@@ -84,6 +84,7 @@ process_tests = {
   'audit/audit_routes' : {},
   'backup/archive' : {'args' : with_ctl, 'timeout' : 180},
   'backup/archive_files' : {'args' : with_ctl, 'timeout' : 180},
+  'backup/bucket_access' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_address' : {'args' : with_ctl},
   'backup/bucket_commands' : {'args' : with_ctl},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},

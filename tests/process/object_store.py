@@ -21,6 +21,7 @@ from member import WAIT_SECONDS, Wrong, free_port, wait_for
 from support.waiting import paused
 
 KEY_ID, SECRET = "tester", "never-in-a-log/0123+abc"
+KMS_KEY = "backups"  # only MinIO has it
 KIND = os.environ.get("QUORATE_STORE", "minio")
 PROGRAM = os.path.join(os.environ.get("QUORATE_STORES", "/nonexistent"),
                        {"minio": "minio", "seaweedfs": "weed"}[KIND])
@@ -42,6 +43,7 @@ class Store:
         environment = {"HOME": folder, "MINIO_ROOT_USER": KEY_ID, "MINIO_ROOT_PASSWORD": SECRET,
                        "MINIO_UPDATE": "off", "MINIO_BROWSER": "off",
                        "MINIO_CALLHOME_ENABLE": "off", "MINIO_DOMAIN": "store.test",
+                       "MINIO_KMS_SECRET_KEY": f"{KMS_KEY}:{'A' * 43}=",
                        "PATH": os.environ["PATH"]}
         with open(os.path.join(folder, "log"), "wb") as log:
             self._process = subprocess.Popen(command, env=environment, cwd=folder, stdout=log,

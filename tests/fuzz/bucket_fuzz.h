@@ -1,0 +1,25 @@
+// Whatever a store, an issuer of credentials or a backup holds, reading it gives a result or an
+// error, and no error holds a secret.
+#pragma once
+
+#include <string_view>
+
+namespace quorate::fuzz {
+
+// The first byte of an input says what the rest is.
+enum class BucketInput : unsigned char {
+  listing,
+  uploads,
+  refusal,
+  credentials,  // from STS or from the agent of a container
+  setting,      // the value of each variable in turn
+  packed,
+  encrypted,  // gets a valid encryption, so that its content is parsed
+};
+inline constexpr unsigned kBucketInputCount = 7;
+inline constexpr std::string_view kFuzzedSecret = "never/in+a-log";
+
+// Aborts if a property does not hold. Returns true if the input was accepted. Opens no connection.
+bool check_bucket_input(std::string_view input);
+
+}  // namespace quorate::fuzz

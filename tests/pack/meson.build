@@ -1,0 +1,1 @@
+test('pack', executable('pack_test', 'unpacker_test.cc', dependencies : [test_dep, pack_dep]))

@@ -239,4 +239,23 @@ need_helm() {
   from_conda_forge kubernetes-helm "$root/build/helm" helm
 }
 
+# need_virtual_machine: qemu and the tools that make disks. Debian's kernel and busybox are unpacked
+# under build/vm, and never installed. Without them the tests in a virtual machine are skipped.
+need_virtual_machine() {
+  local dir=$root/build/vm kernel
+  has_apt && [ "$(dpkg --print-architecture)" = amd64 ] || return 0
+  need qemu-system-x86 cpio kmod e2fsprogs xfsprogs || return 0
+  [ ! -d "$dir" ] || return 0
+  echo "downloading a kernel for the virtual machine" >&2
+  kernel=$(apt-cache depends linux-image-amd64 | awk '/Depends: linux-image/ { print $2; exit }')
+  rm -rf "$dir.part"
+  mkdir "$dir.part"
+  (
+    cd "$dir.part" && apt-get download -q "$kernel" busybox-static || exit 1
+    for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
+    [ -e lib ] || ln -s usr/lib lib
+    /sbin/depmod -b . "$(basename lib/modules/*)" && mv "$dir.part" "$dir"
+  ) >"$root/build/vm.log" 2>&1 || echo "apt gave none; build/vm.log says why" >&2
+}
+
 mkdir -p "$root/build"

@@ -1,0 +1,58 @@
+#!/usr/bin/python3 -B
+"""Shows that power_test.py would find a missing fsync: it drops one kind of sync at a time, and
+expects a failure.
+
+    --only NAME    only the faults of this scenario
+"""
+
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import frame  # noqa: E402
+from scenarios import SCENARIOS  # noqa: E402
+from series import BrokenPromise, Series  # noqa: E402
+from support.program import arguments  # noqa: E402
+
+CUTS_MAX = 25
+
+# The scenario, the file system, and the syncs to drop.
+FAULTS = (
+    ("writes", "ext4", r"sync .*\.wal$"),
+    ("save", "xfs", r"sync .*\.part$"),
+    ("save", "ext4", r"sync /data/$"),
+    ("restore", "ext4", r"sync .*/table\.db$"),
+    ("takeover", "xfs", r"sync .*\.part/table\.db$"),
+    ("install", "xfs", r"sync .*/received/.*[^/]$"),
+    ("backups", "xfs", r"sync /other/backups/[^/]+$"),
+)
+
+
+def finding(series: Series) -> str | None:
+    try:
+        series.run(CUTS_MAX)
+    except BrokenPromise as error:
+        return str(error).splitlines()[0][:300]
+    return None
+
+
+def main() -> None:
+    frame.enter()
+    options = arguments("ctl", has_seed=True, only="")
+    with frame.booted_rig(options) as (rig, directory):
+        missed = []
+        for name, file_system, syncs in FAULTS:
+            if options.only not in ("", name) or not frame.can_run(SCENARIOS[name]):
+                continue
+            rig.dropped_syncs = syncs
+            series = Series(rig, SCENARIOS[name], file_system, options.seed, directory)
+            if found := finding(series):
+                print(f"without '{syncs}', found after cut {series.cuts.total()}: {found}")
+            else:
+                missed.append(f"{series.name} without '{syncs}'")
+        if missed:
+            sys.exit(f"not found in {CUTS_MAX} cuts: {'; '.join(missed)}")
+
+
+if __name__ == "__main__":
+    main()

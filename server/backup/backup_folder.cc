@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "common/sys/disk_space.h"
 #include "server/backup/archive_writer.h"
 #include "server/backup/rotation.h"
 #include "server/backup/write_snapshot.h"
@@ -28,6 +30,20 @@ void forget_cached(const fs::path& path) {
 
 std::string part_ending(const Origin& origin) {
   return '-' + origin.history + ".db.part";
+}
+
+// On the backend's disk, a snapshot must not take the space that the next puts need.
+Status check_space(const fs::path& part, const std::string& backend_path) {
+  struct ::stat own {};
+  struct ::stat backend {};
+  const bool shares_disk = ::stat(part.c_str(), &own) == 0 &&
+                           ::stat(backend_path.c_str(), &backend) == 0 &&
+                           own.st_dev == backend.st_dev;
+  const auto space = shares_disk ? disk_space(part) : std::nullopt;
+  if (!space || space->has(2 * kSyncBytes)) return {};
+  return Error{Code::resource_exhausted,
+               "no space for a snapshot on the disk of the data directory; free some, or move "
+               "--backup-dir to another disk"};
 }
 
 Status verify(const fs::path& path) {
@@ -85,12 +101,14 @@ Result<SnapshotInfo> BackupFolder::add(const std::string& backend_path, Occasion
   if (!file) return file.error();
 
   SnapshotInfo info{.path = {}, .origin = origin_, .occasion = occasion};
-  const auto point = write_snapshot(
-      backend_path, origin_, occasion, clock, is_cancelled, [&](std::string_view chunk) {
-        const Status written = (*file)->write(info.bytes, chunk);
-        info.bytes += chunk.size();
-        return written && info.bytes % kSyncBytes == 0 ? (*file)->sync() : written;
-      });
+  const auto point = write_snapshot(backend_path, origin_, occasion, clock, is_cancelled,
+                                    [&](const Point&, std::string_view chunk) {
+                                      Status written = (*file)->write(info.bytes, chunk);
+                                      info.bytes += chunk.size();
+                                      if (!written || info.bytes % kSyncBytes != 0) return written;
+                                      written = check_space(part, backend_path);
+                                      return written ? (*file)->sync() : written;
+                                    });
   if (!point) return fail(point.error());
   info.point = *point;
   if (const Status synced = (*file)->sync(); !synced) return fail(synced.error());

@@ -9,7 +9,7 @@ namespace quorate::backup {
 Result<Point> write_snapshot(const std::string& backend_path, const Origin& origin,
                              Occasion occasion, const Clock& clock,
                              const std::atomic<bool>& is_cancelled,
-                             FunctionRef<Status(std::string_view)> sink) try {
+                             FunctionRef<Status(const Point&, std::string_view)> sink) try {
   backend::EtcdSnapshot snapshot{backend_path, is_cancelled, backend::EtcdSnapshot::Use::backup};
   // The clock is read last, so that the file holds nothing later than its time.
   const Point point{snapshot.meta().applied,
@@ -22,12 +22,12 @@ Result<Point> write_snapshot(const std::string& backend_path, const Origin& orig
   const Status written = writer->write_to(
       [&](std::string_view chunk) {
         hash.add(chunk);
-        return sink(chunk);
+        return sink(point, chunk);
       },
       kSnapshotChunkBytes);
   if (!written) return written.error();
   const auto digest = hash.finish();
-  const Status ended = sink({reinterpret_cast<const char*>(digest.data()), digest.size()});
+  const Status ended = sink(point, {reinterpret_cast<const char*>(digest.data()), digest.size()});
   if (!ended) return ended.error();
   return point;
 } catch (const backend::SqliteError& error) {

@@ -92,6 +92,19 @@ test(
   kwargs : schedule.get('sim_mistakes', {}),
 )
 
+# The uploaders of a cluster, against a bucket that fails, fills up, lags and loses objects.
+test(
+  'sim_uploads',
+  executable(
+    'uploads_sim_test', 'uploads/bucket.cc', 'uploads/checks.cc', 'uploads/host.cc',
+    'uploads/uploads_main.cc', 'uploads/world.cc', 'scheduler.cc',
+    include_directories : root_inc,
+    dependencies : backup_dep,
+  ),
+  args : sim_is_slow ? ['--seeds', '5'] : [],
+  timeout : 120,
+)
+
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
 test(
   'sim_founding',

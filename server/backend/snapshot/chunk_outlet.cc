@@ -15,18 +15,17 @@ constexpr std::chrono::nanoseconds kTimeoutMax = std::chrono::seconds{10};
 // How often to check the disk while it has no space for the file.
 constexpr std::chrono::milliseconds kLookInterval{250};
 
-// True if three quarters of the space for data are gone, or half of the space that is reserved for
-// the log. The second test covers a disk that had no space for data to begin with.
-bool is_running_out(const DiskSpace& first, const DiskSpace& now) {
-  return now.bytes() < first.bytes() / 4 ||
-         now.free_bytes < std::min(first.free_bytes, first.kept_bytes) / 2;
-}
-
 Error given_up() {
   return {Code::cancelled, "the snapshot was given up"};
 }
 
 }  // namespace
+
+// The second test covers a disk that had no space for data to begin with.
+bool is_running_out(const DiskSpace& first, const DiskSpace& now) {
+  return now.bytes() < first.bytes() / 4 ||
+         now.free_bytes < std::min(first.free_bytes, first.kept_bytes) / 2;
+}
 
 void ChunkOutlet::begin(std::uint64_t bytes) {
   ENSURE(sent_ == 0);

@@ -26,6 +26,10 @@
 
 namespace quorate::backend {
 
+// True if a snapshot must give up its read transaction: three quarters of the space for data are
+// gone since it began to wait, or half of the space that is reserved for the WAL.
+[[nodiscard]] bool is_running_out(const DiskSpace& first, const DiskSpace& now);
+
 // Thread: two threads, one at each end.
 class ChunkOutlet {
  public:

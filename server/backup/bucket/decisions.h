@@ -1,4 +1,4 @@
-// Who uploads, what it uploads, and what retention deletes. Pure.
+// Who uploads, where the changes go on after a gap, and what retention deletes. Pure.
 //
 // Every member spools every change, and the members choose one uploader from their notes. They need
 // not agree: two uploaders write overlapping objects of the same entries, which costs only money.
@@ -26,28 +26,9 @@ struct Listing {
   std::vector<Stored> changes;
 };
 
-enum class Finding : std::uint8_t {
-  own,
-  foreign,  // a copy of this cluster has written here, or this cluster is an earlier copy
-  lost,     // objects that the newest state needs are gone
-};
-
-struct Review {
-  Finding finding = Finding::own;
-  Progress progress;  // for `foreign`, as it was
-};
-
-// Compares the bucket with what the members know. `listing` has the changes from `trusted` on.
-[[nodiscard]] Review review(const Progress& known, const Listing& listing, Index trusted,
-                            const std::vector<Note>& notes);
-
 // The progress with which a member begins anew if no spool goes on where the bucket ends: at the
 // newest snapshot if the member's spool reaches back to it, and otherwise at the member's state.
 [[nodiscard]] Progress after_gap(Progress progress, Index spool_since, const Point& state);
-
-// Nothing if no snapshot is needed. `recipients` is the checksum of the member's own.
-[[nodiscard]] std::optional<Occasion> snapshot_needed(const Progress& progress, Index applied,
-                                                      bool is_due, std::uint32_t recipients);
 
 struct Retention {
   std::uint64_t count = 0;

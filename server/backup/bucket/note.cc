@@ -44,6 +44,9 @@ void visit_fields(T& value, Visit visit) {
     visit(20, value.witnesses);
     visit(21, value.progress.is_encrypted);
     visit(22, value.machine);
+    visit(23, value.confirms_claims);
+    visit(24, value.confirmed_ago);
+    visit(25, value.wants_listing);
   }
 }
 
@@ -58,6 +61,9 @@ struct FieldWriter {
   template <class Tag, class Rep>
   void operator()(std::uint32_t field, Id<Tag, Rep> id) const {
     (*this)(field, static_cast<std::uint64_t>(id.value()));
+  }
+  void operator()(std::uint32_t field, Note::Duration time) const {
+    (*this)(field, static_cast<std::uint64_t>(time.count()));
   }
   void operator()(std::uint32_t field, const std::string& text) const {
     wire::append_bytes(field, text, out);
@@ -100,6 +106,9 @@ void take_field(const Field& field, std::string& text) {
 }
 void take_field(const Field& field, std::optional<Index>& index) {
   index = Index{field.value};
+}
+void take_field(const Field& field, std::optional<Note::Duration>& time) {
+  if (field.value <= UINT32_MAX) time = Note::Duration{field.value};
 }
 void take_field(const Field& field, std::optional<Stored>& object) {
   std::string_view rest = field.bytes;

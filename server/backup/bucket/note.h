@@ -1,6 +1,7 @@
 // The notes that members exchange about their uploads. A member also keeps its own in the spool.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -43,6 +44,8 @@ struct Witness {
 };
 
 struct Note {
+  using Duration = std::chrono::milliseconds;
+
   std::string place{};  // the cluster and its URL; members with another place upload separately
   MemberId member{};
   StartId start{};
@@ -57,6 +60,10 @@ struct Note {
   Progress progress{};
   std::vector<Witness> witnesses{};
   std::string machine{};  // only in the spool: the member's name and peer URLs, as in its flags
+  // Earlier releases send none of these.
+  bool confirms_claims = false;
+  std::optional<Duration> confirmed_ago{};  // when a listing last confirmed `progress`
+  bool wants_listing = false;
 };
 
 // A protobuf message. Later releases may add fields.

@@ -8,22 +8,15 @@
 #include "common/pack/packer.h"
 #include "common/s3/upload.h"
 #include "common/sys/disk_space.h"
+#include "server/backend/snapshot/chunk_outlet.h"
+#include "server/backup/bucket/spool.h"
 #include "server/backup/write_snapshot.h"
 
 namespace quorate::backup {
 namespace {
 
-// The name of a packed snapshot is this prefix and its key, with "+" for "/".
-constexpr std::string_view kUploadPrefix = "upload+";
-// The log may share the disk. One sync of the whole file would block the log's writes for seconds.
+// The WAL may share the disk. One sync of the whole file would block its writes for seconds.
 constexpr std::uint64_t kPackedSyncBytes = 2 << 20;
-
-Status sync_packed(DiskFile& file, const std::filesystem::path& spool) {
-  const auto space = disk_space(spool);
-  if (!space || space->has(2 * kPackedSyncBytes)) return file.sync();
-  return Error{Code::resource_exhausted,
-               "the disk of the data directory lacks the space for a compressed snapshot"};
-}
 
 }  // namespace
 
@@ -33,67 +26,119 @@ std::uint32_t UploadSettings::recipients_checksum() const {
   return checksum;
 }
 
+// The name of a packed snapshot is kUploadPrefix and its key, with "+" for "/".
 std::filesystem::path SnapshotUpload::path_of(const Packed& packed) const {
   std::string name = name_of(packed.folder) + name_of(packed.object);
   std::ranges::replace(name, '/', '+');
   return settings_.spool / (std::string{kUploadPrefix} + name);
 }
 
-Result<Stored> SnapshotUpload::send(const Progress& progress, Occasion occasion) {
+bool SnapshotUpload::is_useful(const Packed& packed, const Progress& progress) const {
   const Index newest = progress.snapshot ? progress.snapshot->end.index : Index{};
-  const bool is_useful = packed_ && packed_->folder.history == progress.history &&
-                         packed_->object.end.index >= std::max(newest, progress.since);
-  if (!is_useful) {
-    (void)discard();  // a store that refuses to abort may still take the upload
-    auto packed = pack_snapshot({settings_.origin.cluster, progress.history}, occasion);
-    if (!packed) return packed.error();
-    packed_ = std::move(*packed);
-  }
-  const Packed packed = *packed_;
-  if (is_useful) {
-    (void)bucket_.client().abort_unfinished(bucket_.place_of(packed.folder, packed.object).key,
-                                            [](const std::string&) { return true; });
-  }
-  if (const Status sent = upload(packed); !sent) return sent.error();
-  packed_.reset();
-  (void)PosixDisk{}.remove(path_of(packed));
-  return packed.object;
+  std::error_code error;
+  return packed.folder.history == progress.history &&
+         packed.object.end.index >= std::max(newest, progress.since) &&
+         std::filesystem::file_size(path_of(packed), error) == packed.object.bytes;
 }
 
-Result<SnapshotUpload::Packed> SnapshotUpload::pack_snapshot(const HistoryFolder& folder,
-                                                             Occasion occasion) {
-  PosixDisk disk;
-  const std::filesystem::path part = settings_.spool / kUploadPrefix;
-  const auto file = disk.open(part, Disk::Access::create);
-  if (!file) return file.error();
-  Packed packed{folder,
+Result<Stored> SnapshotUpload::send(const Progress& progress, Occasion occasion) {
+  Packed packed{{settings_.origin.cluster, progress.history},
                 {.end = {},
                  .writer = settings_.origin.start,
                  .occasion = occasion,
                  .recipients = settings_.recipients_checksum(),
                  .is_encrypted = !settings_.recipients.empty()}};
-  std::uint64_t& size = packed.object.bytes;
-  std::uint64_t synced = 0;
+  if (packed_ && is_useful(*packed_, progress)) {
+    packed = *packed_;
+    (void)bucket_.client().abort_unfinished(bucket_.place_of(packed.folder, packed.object).key,
+                                            [](const std::string&) { return true; });
+  } else {
+    (void)discard();  // a store that refuses to abort may still take the upload
+    const auto is_spooled = pack_into_spool(packed);
+    if (!is_spooled) return is_spooled.error();
+    if (*is_spooled) packed_ = packed;
+  }
+  if (const Status sent = packed_ ? upload(packed) : stream(packed); !sent) return sent.error();
+  packed_.reset();
+  (void)PosixDisk{}.remove(path_of(packed));
+  return packed.object;
+}
+
+Status SnapshotUpload::pack(Packed& packed, FunctionRef<Status(std::string_view)> sink) {
+  packed.object.bytes = packed.checksum = 0;
   pack::Packer packer{settings_.recipients, [&](std::string_view bytes) {
-                        Status written = (*file)->write(size, bytes);
-                        size += bytes.size();
+                        Status taken = sink(bytes);
+                        packed.object.bytes += bytes.size();
                         packed.checksum = crc32c(packed.checksum, bytes);
-                        if (!written || size - synced < kPackedSyncBytes) return written;
-                        synced = size;
-                        return sync_packed(**file, settings_.spool);
+                        return taken;
                       }};
   Origin origin = settings_.origin;
-  origin.history = folder.history;
+  origin.history = packed.folder.history;
   // The name tells the occasion. In a label, "gap" would promise an archive beside the file.
-  const auto point =
-      write_snapshot(settings_.backend_path, origin, Occasion::schedule, clock_, is_cancelled_,
-                     [&](std::string_view bytes) { return packer.add(bytes); });
-  if (point) packed.object.end = *point;
-  Status done = point ? packer.finish() : point.error();
-  if (done) done = disk.rename(part, path_of(packed));
-  if (done) return packed;
+  const auto point = write_snapshot(settings_.backend_path, origin, Occasion::schedule, clock_,
+                                    is_cancelled_, [&](const Point& end, std::string_view bytes) {
+                                      packed.object.end = end;
+                                      return packer.add(bytes);
+                                    });
+  return point ? packer.finish() : point.error();
+}
+
+Result<bool> SnapshotUpload::pack_into_spool(Packed& packed) {
+  PosixDisk disk;
+  const std::filesystem::path part = settings_.spool / kUploadPrefix;
+  const auto file = disk.open(part, Disk::Access::create);
+  if (!file) return false;
+  bool fits = true;
+  std::uint64_t synced = 0;
+  const Status done = pack(packed, [&](std::string_view bytes) -> Status {
+    const std::uint64_t size = packed.object.bytes + bytes.size();
+    fits = (*file)->write(packed.object.bytes, bytes).has_value();
+    if (fits && size - synced >= kPackedSyncBytes) {
+      synced = size;
+      fits = may_keep(settings_.spool, size) && (*file)->sync();
+    }
+    return fits ? Status{} : Error{Code::resource_exhausted, "the spool is full"};
+  });
+  if (done && may_keep(settings_.spool, packed.object.bytes) &&
+      disk.rename(part, path_of(packed))) {
+    return true;
+  }
   (void)disk.remove(part);
-  return done.error();
+  if (fits && !done) return done.error();
+  return false;
+}
+
+// Writes pile up in the backend's write-ahead file while the snapshot waits for the bucket.
+Status SnapshotUpload::stream(Packed& packed) {
+  const std::filesystem::path backend = settings_.backend_path;
+  const auto first = disk_space(backend);
+  bool has_run_out = false;
+  std::function<bool()>& is_cancelled = bucket_.client().transport().options().is_cancelled;
+  auto before = std::exchange(is_cancelled, [&] {
+    const auto now = disk_space(backend);
+    has_run_out = has_run_out || (first && now && backend::is_running_out(*first, *now));
+    return has_run_out || is_cancelled_;
+  });
+  std::optional<s3::Upload> upload;
+  Status sent = pack(packed, [&](std::string_view bytes) {
+    if (!upload) {
+      // After a crash, the name of this empty file tells which upload to abort.
+      PosixDisk disk;
+      (void)write_synced(disk, path_of(packed), {});
+      upload.emplace(bucket_.client(), bucket_.place_of(packed.folder, packed.object).key);
+      std::error_code error;
+      const std::uint64_t size = std::filesystem::file_size(backend, error);
+      if (!error) upload->expect(2 * size);
+    }
+    return upload->append(bytes);
+  });
+  if (sent && upload) sent = upload->finish();
+  upload.reset();
+  is_cancelled = std::move(before);
+  if (sent || !has_run_out) return sent;
+  return Error{Code::resource_exhausted,
+               "writes fill the disk of the data directory while the bucket takes the snapshot; "
+               "free twice the size of a compressed snapshot there"};
 }
 
 Status SnapshotUpload::upload(const Packed& packed) {
@@ -110,6 +155,7 @@ Status SnapshotUpload::upload(const Packed& packed) {
   for (std::uint64_t offset = 0; offset < packed.object.bytes; offset += chunk.size()) {
     const auto size = (*file)->read(offset, chunk);
     if (!size) return lost(size.error().message);
+    if (*size == 0) return lost("it was dropped to free disk space");
     checksum = crc32c(checksum, {chunk.data(), *size});
     if (Status sent = upload.append({chunk.data(), *size}); !sent) return sent;
   }

@@ -1,5 +1,6 @@
 // Brings a snapshot into the bucket. It is packed into the spool first, so that a slow store keeps
-// no transaction of the backend open, and so that a failed upload can be repeated.
+// no transaction of the backend open, and so that a failed upload can be repeated. If the spool may
+// not keep it (spool.h), it goes straight to the bucket, at the bucket's pace.
 #pragma once
 
 #include <atomic>
@@ -46,7 +47,12 @@ class SnapshotUpload {
     std::uint32_t checksum = 0;
   };
 
-  Result<Packed> pack_snapshot(const HistoryFolder& folder, Occasion occasion);
+  // Passes the packed bytes to `sink`. The object has its name from the first call on.
+  Status pack(Packed& packed, FunctionRef<Status(std::string_view)> sink);
+  // False if the spool cannot take the snapshot.
+  Result<bool> pack_into_spool(Packed& packed);
+  Status stream(Packed& packed);
+  [[nodiscard]] bool is_useful(const Packed& packed, const Progress& progress) const;
   Status upload(const Packed& packed);
   [[nodiscard]] std::filesystem::path path_of(const Packed& packed) const;
 

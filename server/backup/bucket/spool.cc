@@ -7,6 +7,7 @@
 #include "common/pack/packer.h"
 #include "common/sys/disk_space.h"
 #include "server/backup/archive_reader.h"
+#include "server/backup/backup_disk.h"
 
 namespace quorate::backup {
 namespace {
@@ -26,17 +27,43 @@ std::uint64_t budget_of(const std::filesystem::path& spool, std::uint64_t bytes,
   return space ? std::min(bytes_max, (bytes + space->bytes()) / 2) : bytes_max;
 }
 
-Status find_first_change(Disk& disk, const std::vector<Segment>& segments, SpoolState& state) {
+// The headers of the segments tell what the writer wrote. This tells what is still there.
+Status find_first_change(Disk& disk, const std::vector<Segment>& segments, Index written,
+                         TrimmedSpool& spool) {
+  SpoolState& state = spool.state;
+  const Index begin = state.clean;
   const auto take = [&](const Point&, const BlockHead& head,
                         std::string_view payload) -> Result<bool> {
-    return !has_changes(payload) || head.end.index == state.clean;
+    return !has_changes(payload) || head.end.index == begin;
   };
-  const auto end = walk_archive(disk, segments, just_behind(state.clean), take);
+  const auto end = walk_archive(disk, segments, just_behind(begin), take);
   if (!end) return end.error();
   state.clean = end->reached.index;
-  state.waits_since = end->refused;
-  if (end->gap) state.waits_since = SystemClock{}.wall();
+  // A power cut may have torn a block behind `written`. That is no gap.
+  state.has_changes = end->refused || state.clean < written;
+  if (end->refused || !state.has_changes || state.since > begin) return {};
+  spool.is_cut = !end->gap || end->gap->beyond == state.clean.next();
+  state.since = spool.is_cut ? written : end->gap->beyond;
   return {};
+}
+
+// The upload then finds the file empty. Its name stays, because it tells which upload to abort.
+Status free_packed_snapshots(Disk& disk, const std::filesystem::path& spool) {
+  const auto items = disk.list(spool);
+  if (!items) return items.error();
+  for (const DirItem& item : *items) {
+    const bool is_packed = item.name.starts_with(kUploadPrefix) && item.name != kUploadPrefix;
+    if (!is_packed || item.bytes == 0 || may_keep(spool, item.bytes)) continue;
+    if (Status emptied = write_synced(disk, spool / item.name, {}); !emptied) return emptied;
+  }
+  return {};
+}
+
+Result<Lineage> make_spool(Disk& disk, const std::filesystem::path& spool, const Start& start) {
+  if (const Status made = make_dir_durably(disk, spool); !made) return made.error();
+  auto lineage = note_start(disk, spool / "starts", start);
+  if (lineage && lineage->history.empty()) return begin_history(disk, spool / "starts", start);
+  return lineage;
 }
 
 }  // namespace
@@ -58,7 +85,8 @@ Result<std::string> forget_history_of_copy(const std::filesystem::path& spool,
   // The next history must outrank this one, and must be encrypted if this one is.
   const Progress kept{.epoch = note.progress.epoch, .is_encrypted = note.progress.is_encrypted};
   const Status saved =
-      save_note(spool, {.place = note.place, .progress = kept, .machine = machine});
+      write_durably(disk, spool / "note",
+                    encode_note({.place = note.place, .progress = kept, .machine = machine}));
   if (!saved) return saved.error();
   return note.progress.history;
 }
@@ -66,40 +94,50 @@ Result<std::string> forget_history_of_copy(const std::filesystem::path& spool,
 Result<Note> open_spool(const std::filesystem::path& spool, const Start& start,
                         const std::string& place) {
   PosixDisk disk;
-  if (const Status made = make_dir_durably(disk, spool); !made) return made.error();
-  auto lineage = note_start(disk, spool / "starts", start);
-  if (lineage && lineage->history.empty()) lineage = begin_history(disk, spool / "starts", start);
+  const auto lineage = make_spool(disk, spool, start);
   if (!lineage) return lineage.error();
   const auto bytes = read_small_file(disk, spool / "note");
   if (!bytes) return bytes.error();
   auto note = parse_note(bytes->value_or(""));
   if (!note || note->place != place) return Note{};
-  for (Witness& witness : note->witnesses) {
-    const auto during = std::ranges::find(lineage->starts, witness.during, &Start::id);
-    const bool has_next = lineage->starts.end() - during > 1;
+  limit_witnesses(note->witnesses, lineage->starts);
+  return *note;
+}
+
+void limit_witnesses(std::vector<Witness>& witnesses, const std::vector<Start>& starts) {
+  for (Witness& witness : witnesses) {
+    const auto during = std::ranges::find(starts, witness.during, &Start::id);
+    const bool has_next = starts.end() - during > 1;
     witness.last = std::min(witness.last, has_next ? during[1].last_index : Index{});
   }
-  return *note;
 }
 
 Result<std::unique_ptr<ArchiveWriter>> open_spool_writer(const std::filesystem::path& spool,
                                                          std::uint64_t bytes_max) {
-  return ArchiveWriter::open(std::make_shared<PosixDisk>(), spool,
-                             std::min(kSpoolSegmentBytes, bytes_max / 8));
+  auto disk = BackupDisk::open_folder(spool);
+  if (!disk) return disk.error();
+  return ArchiveWriter::open(*std::move(disk), spool, std::min(kSpoolSegmentBytes, bytes_max / 8));
 }
 
-Status save_note(const std::filesystem::path& spool, const Note& note) {
+Status save_note(const std::filesystem::path& spool, const Start& start, const Note& note) {
   PosixDisk disk;
+  if (const auto made = make_spool(disk, spool, start); !made) return made.error();
   return write_durably(disk, spool / "note", encode_note(note));
 }
 
-Result<SpoolState> trim_spool(const std::filesystem::path& spool, Index clean,
-                              std::uint64_t bytes_max) {
+bool may_keep(const std::filesystem::path& spool, std::uint64_t bytes) {
+  return bytes <= budget_of(spool, bytes, bytes);
+}
+
+Result<TrimmedSpool> trim_spool(const std::filesystem::path& spool, Index clean,
+                                std::optional<Index> written, std::uint64_t bytes_max) {
   PosixDisk disk;
-  if (const Status trimmed = trim_archive(disk, spool, clean); !trimmed) return trimmed.error();
+  if (const Status freed = free_packed_snapshots(disk, spool); !freed) return freed.error();
+  if (const Status removed = trim_archive(disk, spool, clean); !removed) return removed.error();
   auto segments = list_segments(disk, spool);
   if (!segments) return segments.error();
-  SpoolState state{.clean = clean};
+  TrimmedSpool trimmed{{.clean = clean}};
+  SpoolState& state = trimmed.state;
   for (const Segment& each : *segments) state.bytes += each.bytes;
   const std::uint64_t budget = budget_of(spool, state.bytes, bytes_max);
   // The segment before the newest stays, because the newest may have just begun.
@@ -112,9 +150,11 @@ Result<SpoolState> trim_spool(const std::filesystem::path& spool, Index clean,
   for (const Segment& each : *segments) {
     if (each.after) state.since = std::max(state.since.value_or(*each.after), each.whole_since);
   }
-  if (clean == Index{}) return state;
-  if (const Status found = find_first_change(disk, *segments, state); !found) return found.error();
-  return state;
+  trimmed.is_cut = written && !state.since;
+  if (clean == Index{} || !written) return trimmed;
+  const Status found = find_first_change(disk, *segments, *written, trimmed);
+  if (!found) return found.error();
+  return trimmed;
 }
 
 Result<std::optional<PackedChanges>> pack_changes(const std::filesystem::path& spool,

@@ -11,14 +11,18 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/pack/age_keys.h"
 #include "server/backup/archive_writer.h"
 #include "server/backup/bucket/note.h"
+#include "server/backup/bucket/spool_state.h"
 #include "server/backup/lineage.h"
 
 namespace quorate::backup {
+
+inline constexpr std::string_view kUploadPrefix = "upload+";
 
 enum class Forced : std::uint8_t { no, yes };  // --force-new-cluster
 
@@ -32,25 +36,32 @@ enum class Forced : std::uint8_t { no, yes };  // --force-new-cluster
                                                          const std::string& machine, Forced forced);
 
 // Makes the folder if it is missing. Returns the saved note, or an empty one if it is for another
-// place. Its witnesses end where this data directory has restarted.
+// place.
 [[nodiscard]] Result<Note> open_spool(const std::filesystem::path& spool, const Start& start,
                                       const std::string& place);
+// Ends each witness where the data directory has restarted since. open_spool() does that.
+void limit_witnesses(std::vector<Witness>& witnesses, const std::vector<Start>& starts);
+// The writer fails with Code::aborted once its file is deleted or truncated (backup_disk.h).
 [[nodiscard]] Result<std::unique_ptr<ArchiveWriter>> open_spool_writer(
     const std::filesystem::path& spool, std::uint64_t bytes_max);
-[[nodiscard]] Status save_note(const std::filesystem::path& spool, const Note& note);
+// Also makes the folder and the file of the starts again, if somebody has deleted them.
+[[nodiscard]] Status save_note(const std::filesystem::path& spool, const Start& start,
+                               const Note& note);
 
-struct SpoolState {
-  std::optional<Index> since{};  // the spool has every entry behind this one; nothing: it is empty
-  std::uint64_t bytes = 0;
-  Index clean{};  // the entries from the given index up to here changed nothing
-  // Of the first change behind `clean`. After a gap, of the first block behind the gap.
-  std::optional<Clock::Wall> waits_since{};
+// True if a file of the spool may keep `bytes`: it must leave as much free space to the clients.
+[[nodiscard]] bool may_keep(const std::filesystem::path& spool, std::uint64_t bytes);
+
+struct TrimmedSpool {
+  SpoolState state;
+  bool is_cut = false;  // the newest changes are gone or corrupt, so the writer must begin anew
 };
 
 // Removes the segments up to `clean`. Then removes the oldest ones while the spool has more than
-// `bytes_max`, or the disk is short of space. Requires: a note with `clean` is saved.
-[[nodiscard]] Result<SpoolState> trim_spool(const std::filesystem::path& spool, Index clean,
-                                            std::uint64_t bytes_max);
+// `bytes_max`, or the disk is short of space. Empties a packed snapshot that may not stay.
+// `written` is the last index that the writer has synced. Requires: a note with `clean` is saved.
+[[nodiscard]] Result<TrimmedSpool> trim_spool(const std::filesystem::path& spool, Index clean,
+                                              std::optional<Index> written,
+                                              std::uint64_t bytes_max);
 
 struct PackedChanges {
   Stored object;  // without its writer

@@ -49,6 +49,8 @@ class Archiver final : public replica::BackendPort {
   [[nodiscard]] Revision restorable_revision() const { return restorable_revision_; }
   // Why the archive does not keep up with the member. Empty while it does.
   [[nodiscard]] std::string failure() const;
+  // Empty unless the last write has failed.
+  [[nodiscard]] std::string write_error() const { return is_failing_ ? failure_ : ""; }
 
   // Call about every second. `settled` is the member's state, if the member has a leader and has
   // passed everything that is committed to write().

@@ -1,0 +1,44 @@
+#include "server/backup/bucket/timeline.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace quorate::backup {
+namespace {
+
+constexpr std::size_t kSamplesMax = 2048;
+
+}  // namespace
+
+// Old samples get ever sparser. A missing sample makes a state look older, never newer.
+void Timeline::add(Clock::Steady time, Index index) {
+  if (!samples_.empty() && samples_.back().index >= index) {
+    samples_.back().last = time;
+    return;
+  }
+  samples_.push_back({index, time, time});
+  if (samples_.size() < kSamplesMax) return;
+  std::vector<Sample> kept;
+  for (std::size_t at = 0; at < kSamplesMax; ++at) {
+    if (at % 2 == 0 || at >= kSamplesMax / 2) kept.push_back(samples_[at]);
+  }
+  samples_ = std::move(kept);
+}
+
+void Timeline::add_earlier(Clock::Steady time, Index index) {
+  if (!samples_.empty() && samples_.front().index <= index) return;
+  if (!samples_.empty()) time = std::min(time, samples_.front().first);
+  samples_.insert(samples_.begin(), {index, time, time});
+}
+
+std::optional<Clock::Steady> Timeline::last_time_at(Index index) const {
+  const auto beyond = std::ranges::upper_bound(samples_, index, {}, &Sample::index);
+  return beyond == samples_.begin() ? std::nullopt : std::optional{std::prev(beyond)->last};
+}
+
+std::optional<Clock::Steady> Timeline::first_time_beyond(Index index) const {
+  const auto beyond = std::ranges::upper_bound(samples_, index, {}, &Sample::index);
+  return beyond == samples_.end() ? std::nullopt : std::optional{beyond->first};
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,34 @@
+// When the cluster had which log index, by this member's steady clock. Pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "common/clock.h"
+#include "common/id.h"
+
+namespace quorate::backup {
+
+class Timeline {
+ public:
+  // At `time`, nothing beyond `index` was committed. Requires: `time` does not go back.
+  void add(Clock::Steady time, Index index);
+  // The same for a state that may be older than all samples. Does nothing if it is not.
+  void add_earlier(Clock::Steady time, Index index);
+
+  // The last time at which nothing beyond `index` is known to have been committed.
+  [[nodiscard]] std::optional<Clock::Steady> last_time_at(Index index) const;
+  // The first time at which something beyond `index` is known to have been committed.
+  [[nodiscard]] std::optional<Clock::Steady> first_time_beyond(Index index) const;
+
+ private:
+  struct Sample {
+    Index index;
+    Clock::Steady first;
+    Clock::Steady last;
+  };
+
+  std::vector<Sample> samples_;  // the indexes ascend
+};
+
+}  // namespace quorate::backup

@@ -8,8 +8,7 @@ namespace {
 // A new history, a loss and a gap cannot be taken back, and an unreachable member may know better.
 // So each waits this long for such a member.
 constexpr std::chrono::seconds kPeerWait{30};
-// The same if there is nothing to lose: the prefix has no history yet.
-constexpr std::chrono::seconds kShortPeerWait{5};
+constexpr std::chrono::seconds kGapWait{5};
 // Without a listing, the uploader would overlook the objects of a copy of its cluster.
 constexpr std::chrono::minutes kUploadWithoutListingMax{2};
 // A longer plan gets a new snapshot, because each listing and each restore reads all of it. With
@@ -26,9 +25,9 @@ bool is_stranded(const UploadState& state) {
   return state.policy.is_continuous && !can_continue(state.note(), state.progress);
 }
 
-bool has_heard_peers(const UploadState& state, std::chrono::seconds wait) {
+bool has_heard_peers(const UploadState& state) {
   return state.member.has_leader &&
-         (!state.incomplete_since || state.now - *state.incomplete_since >= wait);
+         (!state.incomplete_since || state.now - *state.incomplete_since >= kPeerWait);
 }
 
 // The time by which a listing must begin, apart from the intervals.
@@ -83,7 +82,7 @@ bool may_skip_gap(const UploadState& state, const View& view) {
 // must not end the snapshots too.
 bool is_snapshot_due(const UploadState& state) {
   const bool awaits_gap =
-      state.stranded_since && state.now - *state.stranded_since < kShortPeerWait;
+      state.stranded_since && state.now - *state.stranded_since < kGapWait;
   return snapshot_needed(state) && state.member.has_leader && !awaits_gap &&
          state.listing.error.empty() && state.snapshots.is_ready(state.now) &&
          std::ranges::none_of(state.peers, &Note::is_snapshotting);
@@ -116,11 +115,9 @@ Step next_step(const UploadState& state) {
   if (!is_chosen || state.is_barred() || !state.view) return Step::wait;
   const View& view = *state.view;
   if (state.progress.history.empty() || !view.is_accepted) {
-    const bool is_unused = view.is_accepted && view.review.other_histories == 0;
-    return has_heard_peers(state, is_unused ? kShortPeerWait : kPeerWait) ? Step::begin_history
-                                                                          : Step::wait;
+    return has_heard_peers(state) ? Step::begin_history : Step::wait;
   }
-  if (state.shortfall && state.shortfall->is_confirmed && has_heard_peers(state, kPeerWait)) {
+  if (state.shortfall && state.shortfall->is_confirmed && has_heard_peers(state)) {
     return Step::declare_loss;
   }
   return upload_step(state, view);

@@ -50,7 +50,8 @@ Reconciler::Reconciler(UploadPolicy policy, const Note& saved, UploadPort& port,
       port_{port},
       clock_{clock},
       log_{std::move(log)},
-      ticked_at_{clock.now()} {
+      ticked_at_{clock.now()},
+      last_write_at_{clock.now()} {
   meet(state_.policy.start);
   learn(saved.progress);
 }
@@ -123,12 +124,18 @@ void Reconciler::note_write() {
   if (!state_.written_at) state_.written_at = state_.now;
 }
 
+// This member knows the first write only since its present evidence. For older evidence, a write
+// may have followed at once.
 void Reconciler::confirm(std::optional<Clock::Steady> time) {
+  if (time == state_.confirmed_at) return;
+  const bool is_newer = state_.confirmed_at && time > state_.confirmed_at;
   if (time > state_.confirmed_at) state_.is_listing_wanted = false;
   state_.confirmed_at = time;
-  state_.written_at = last_write_at_ < time
-                          ? std::nullopt
-                          : std::max(time, state_.written_at ? state_.written_at : last_write_at_);
+  if (last_write_at_ < time) {
+    state_.written_at.reset();
+  } else {
+    state_.written_at = is_newer ? std::max(time, state_.written_at) : time;
+  }
 }
 
 // Claims bring their evidence along. A request may have waited for any time, so only a response
@@ -251,7 +258,11 @@ void Reconciler::end_round(Round round, Clock::Steady began) {
     state_.incomplete_since = state_.now;
   }
   round_ended_at_ = state_.now;
-  state_.is_informed = state_.member.has_leader;
+  // A leader without --backup-url never responds.
+  const bool has_heard_leader = state_.member.is_leader || !state_.incomplete_since ||
+                                state_.now - *state_.incomplete_since > kPauseMax ||
+                                std::ranges::any_of(state_.peers, &Note::is_leader);
+  state_.is_informed = state_.member.has_leader && (state_.is_informed || has_heard_leader);
   accept_view();
 
   const bool is_chosen = is_uploader(state_);

@@ -102,7 +102,7 @@ class Reconciler {
   Log log_;
 
   Clock::Steady ticked_at_;
-  std::optional<Clock::Steady> last_write_at_;
+  Clock::Steady last_write_at_;  // or the start
   bool is_keeping_spool_ = false;
   bool is_in_round_ = false;
   bool is_round_wanted_ = false;

@@ -24,7 +24,7 @@ measuring_tests = ['conformance', 'full_memory', 'silent_network', 'stop']
 computing_tests = [
   'sim', 'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
   'sim_sqlite', 'boltfile', 'config', 'datadir', 'sim_founding', 'etcd_directory', 'wal', 'mvcc',
-  'sim_mistakes',
+  'sim_mistakes', 'sim_uploads',
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [
@@ -37,7 +37,7 @@ long_tests = [
   'discovery_v3', 'rotation', 'ctl_compare_cluster', 'repair_running', 'mixed_cluster',
   'ctl_compare_v2_cluster', 'ui_cluster', 'ui_many_keys', 'ui_activity', 'ui_access',
   'bucket_uploads', 'bucket_keeping',
-  'bucket_trouble', 'bucket_loss',
+  'bucket_trouble', 'bucket_loss', 'bucket_repair',
 ]
 schedule = {}
 priority = 1000

@@ -103,6 +103,7 @@ test(
   ),
   args : sim_is_slow ? ['--seeds', '5'] : [],
   timeout : 120,
+  kwargs : schedule.get('sim_uploads', {}),
 )
 
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.

@@ -1,0 +1,77 @@
+#include "server/backup/bucket/spool.h"
+
+#include <fstream>
+
+#include <doctest/doctest.h>
+
+#include "server/backup/archive_reader.h"
+#include "tests/backend/sample_rows.h"
+#include "tests/common/temp_dir.h"
+
+namespace quorate::backup {
+namespace {
+
+// Three segments, with the entries 1 to 10, 11 to 20 and 21 to 30. Each has one block of changes.
+struct SampleSpool {
+  SampleSpool() {
+    const auto writer = std::move(open_spool_writer(path, 1 << 30).value());
+    for (std::int64_t last = 10; last <= 30; last += 10) {
+      const auto row = mvcc::RowPtr::make(
+          {RowNumber{last}, {Revision{last}, 0}, Revision{last}, 1, {}}, "key", "value");
+      auto batch = backend::testing::batch_of({row}, static_cast<std::uint64_t>(last));
+      batch.after = Index{batch.applied.value() - 10};
+      REQUIRE(writer->append(encode_block(batch, {}, StartId{7})));
+      writer->end_segment();
+    }
+    REQUIRE(writer->sync());
+  }
+
+  void remove(std::uint64_t segment) const { std::filesystem::remove(segment_path(path, segment)); }
+  [[nodiscard]] TrimmedSpool trim(std::uint64_t clean) const {
+    return trim_spool(path, Index{clean}, Index{30}, 1 << 30).value();
+  }
+
+  TempDir dir;
+  std::filesystem::path path = dir.path() / "spool";
+};
+
+TEST_CASE_FIXTURE(SampleSpool, "an intact spool continues the changes") {
+  const TrimmedSpool spool = trim(10);
+  CHECK(spool.state.since == Index{10});
+  CHECK(spool.state.has_changes);
+  CHECK(!spool.is_cut);
+  CHECK(!trim(30).state.has_changes);
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "a spool without a middle segment begins behind the hole") {
+  remove(2);
+  const TrimmedSpool spool = trim(10);
+  CHECK(spool.state.since >= Index{20});
+  CHECK(!spool.is_cut);
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "a spool without its newest changes needs a new writer") {
+  SUBCASE("deleted") {
+    remove(3);
+  }
+  SUBCASE("truncated") {
+    std::filesystem::resize_file(segment_path(path, 3), kSegmentHeaderBytes + 60);
+  }
+  SUBCASE("corrupt") {
+    std::fstream file{segment_path(path, 3)};
+    file.seekp(-3, std::ios::end) << "bad";
+  }
+  const TrimmedSpool spool = trim(20);
+  CHECK(spool.is_cut);
+  CHECK(spool.state.since == Index{30});
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "bytes behind the last synced block are no loss") {
+  std::ofstream{segment_path(path, 3), std::ios::app} << std::string(100, 'x');
+  const TrimmedSpool spool = trim(30);
+  CHECK(!spool.is_cut);
+  CHECK(!spool.state.has_changes);
+}
+
+}  // namespace
+}  // namespace quorate::backup

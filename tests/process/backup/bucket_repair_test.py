@@ -1,0 +1,121 @@
+#!/usr/bin/python3 -B
+"""The uploader notices what others do to its bucket and its spool, and catches up.
+
+    bucket_repair_test.py --server PROGRAM --ctl PROGRAM
+"""
+
+import pathlib
+import shutil
+import threading
+
+from bucket_case import BucketCase, hash_of, main
+from member import wait_for
+from slow_disk import delayed_syncs, is_strace_allowed
+from support.cluster import form, leader_of, start_all
+
+AGE = "quorate_backup_bucket_age_seconds"
+FAILED = "the backup to the bucket failed"
+
+
+def await_safe(*members):
+    for member in members:
+        wait_for(f"{member.name} reports the age 0", lambda: member.metric(AGE) == 0)
+
+
+class RepairTest(BucketCase):
+    def cluster_with_own_proxies(self):
+        members = form([self.member(name, *self.flags) for name in "abc"])
+        proxies = {member: self.another_proxy() for member in members}
+        for member in members:
+            member.environment = {"AWS_ENDPOINT_URL": proxies[member].url}
+        start_all(members)
+        await_safe(*members)
+        return members, proxies
+
+    def hang(self, proxy):
+        """The proxy responds to no request until the returned event is set."""
+        released = threading.Event()
+        self.addCleanup(released.set)
+        proxy.fault = lambda *_: None if released.wait() else "drop"
+        return released
+
+    def test_the_age_is_zero_only_once_a_hole_in_the_changes_is_repaired(self):
+        live = self.single(*self.flags)
+        await_safe(live)
+        for value in ("one", "two"):
+            self.await_uploaded(last := live.put("k", value))
+        live.stop()
+        self.store.ask("DELETE", f"/{self.bucket}/{self.keys('/changes/')[-2]}")
+        live.start()
+        await_safe(live)
+        self.assertEqual(hash_of(self.restored(), last), hash_of(live, last))
+        self.assertIn("backups were deleted from the bucket", live.log())
+
+    def test_uploads_go_on_after_the_spool_is_deleted(self):
+        live = self.single(*self.flags)
+        spool = pathlib.Path(live.directory, "member", "backup-spool")
+        await_safe(live)
+        self.proxy.fault = lambda method, _: (403, "AccessDenied") if method == "PUT" else None
+        last = live.put("only", "in the spool")
+        live.await_line(FAILED)
+        for segment in spool.glob("*.changes"):
+            segment.unlink()
+        live.await_line("the archive has a gap")
+        self.proxy.fault = lambda *_: None
+        self.await_uploaded(last)
+        await_safe(live)
+
+        shutil.rmtree(spool, ignore_errors=True)
+        self.await_uploaded(live.put("after", "the folder was deleted"))
+        live.stop()
+        live.start()
+        self.await_uploaded(last := live.put("after", "a restart"))
+        self.assertEqual(hash_of(self.restored(), last), hash_of(live, last))
+
+    def test_a_staggered_restart_keeps_the_history(self):
+        members, proxies = self.cluster_with_own_proxies()
+        first, *others = members
+        first.stop()
+        # A process that the first member has never met uploads a change.
+        for member in others:
+            member.stop()
+        start_all(others)
+        self.await_uploaded(others[0].put("k", "v"))
+        for member in others:
+            member.stop()
+        releases = [self.hang(proxies[member]) for member in others]
+        first.spawn()
+        first.await_line("reached the bucket", 2)
+        start_all(others)
+        first.await_ready()
+        await_safe(first)
+        for released in releases:
+            released.set()
+        self.await_uploaded(first.put("after", "the restart"))
+        self.assertEqual(len(self.histories()), 1)
+
+    def test_a_follower_uploads_while_the_leader_still_waits_for_the_bucket(self):
+        members, proxies = self.cluster_with_own_proxies()
+        leader = leader_of(members)
+        self.hang(proxies[leader])
+        self.await_uploaded(leader.put("k", "v"))
+        self.assertNotIn(FAILED, leader.log())
+
+    def test_a_stop_saves_the_last_upload_although_the_disk_is_slow(self):
+        if not is_strace_allowed():
+            self.skipTest("strace cannot trace here")
+        released = self.hang(self.proxy)
+        live = self.single(f"--backup-url={self.url}")
+        with delayed_syncs(live, self.directory, "700ms"):
+            released.set()
+            await_safe(live)
+            live.stop()
+        for key in self.keys():
+            self.store.ask("DELETE", f"/{self.bucket}/{key}")
+        live.start()
+        live.await_line("uploaded a snapshot", 2)
+        self.assertIn("backups were deleted from the bucket", live.log())
+
+
+if __name__ == "__main__":
+    main()

@@ -97,7 +97,7 @@ std::string bucket_fact(const ClusterState& state) {
     }
   }
   if (best == nullptr) return {};
-  if (!best->age_seconds) return "nothing yet in " + shown(best->url);
+  if (!best->age_seconds) return "no known backup in " + shown(best->url);
   return fmt::format("{} old, revision {}, {}in {}", span_text(*best->age_seconds), best->revision,
                      is_encrypted ? "encrypted " : "", shown(best->url));
 }

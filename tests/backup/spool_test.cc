@@ -20,10 +20,10 @@ struct SampleSpool {
           {RowNumber{last}, {Revision{last}, 0}, Revision{last}, 1, {}}, "key", "value");
       auto batch = backend::testing::batch_of({row}, static_cast<std::uint64_t>(last));
       batch.after = Index{batch.applied.value() - 10};
-      REQUIRE(writer->append(encode_block(batch, {}, StartId{7})));
+      REQUIRE(writer->append(encode_block(batch, {}, StartId{7})).has_value());
       writer->end_segment();
     }
-    REQUIRE(writer->sync());
+    REQUIRE(writer->sync().has_value());
   }
 
   void remove(std::uint64_t segment) const { std::filesystem::remove(segment_path(path, segment)); }

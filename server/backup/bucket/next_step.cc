@@ -81,8 +81,7 @@ bool may_skip_gap(const UploadState& state, const View& view) {
 // A gap needs a snapshot behind it, so wait a moment for the gap. But a spool that stays unusable
 // must not end the snapshots too.
 bool is_snapshot_due(const UploadState& state) {
-  const bool awaits_gap =
-      state.stranded_since && state.now - *state.stranded_since < kGapWait;
+  const bool awaits_gap = state.stranded_since && state.now - *state.stranded_since < kGapWait;
   return snapshot_needed(state) && state.member.has_leader && !awaits_gap &&
          state.listing.error.empty() && state.snapshots.is_ready(state.now) &&
          std::ranges::none_of(state.peers, &Note::is_snapshotting);

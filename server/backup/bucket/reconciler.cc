@@ -403,6 +403,12 @@ void Reconciler::begin_history() {
         "this server has lost its data, restore them with `quoratectl snapshot restore`",
         {{"backup-url", url}, {"histories", count}});
   }
+  if (state_.view->review.is_other_history_encrypted) {
+    log_.warn(
+        "the earlier backups in the prefix are encrypted, but the new ones will not be. If that is "
+        "a mistake, stop the server, delete the new history, and add --backup-recipients",
+        {{"backup-url", url}});
+  }
   learn({state_.progress.epoch + 1, port_.new_history()});
   log_.info("began a history in the bucket",
             {{"backup-url", url}, {"history", state_.progress.history}});

@@ -18,8 +18,10 @@ struct Review {
   bool is_complete = true;      // the listing has every object that the claims need
   // Of the objects beyond the claims, the last one of each writer.
   std::vector<Stored> unclaimed{};
-  Progress progress{};              // the claims and the listed objects together
-  std::size_t other_histories = 0;  // only in the review of a prefix, before a history has begun
+  Progress progress{};  // the claims and the listed objects together
+  // These two are only in the review of a prefix, before a history has begun.
+  std::size_t other_histories = 0;
+  bool is_other_history_encrypted = false;  // unknown to a member with recipients
 };
 
 // The index from which review() needs the changes. Those up to `trusted` are the cluster's own.

@@ -1,5 +1,6 @@
 #include "server/wiring/tasks/uploader.h"
 
+#include <algorithm>
 #include <limits>
 #include <stdexcept>
 #include <utility>
@@ -227,29 +228,36 @@ void Uploader::reopen_spool() {
 
 // ---- The bucket
 
+Result<backup::Review> Uploader::review_prefix() {
+  const auto content = listing_bucket_.content();
+  if (!content) return content.error();
+  backup::Review review{.other_histories = content->histories.size()};
+  for (const backup::HistoryFolder& folder : content->histories) {
+    if (!settings_.recipients.empty() || review.is_other_history_encrypted) break;
+    const auto listing = listing_bucket_.list(folder, backup::Witness::kNoEnd);
+    review.is_other_history_encrypted =
+        listing && std::ranges::any_of(listing->snapshots, &backup::Stored::is_encrypted);
+  }
+  return review;
+}
+
+Result<backup::Review> Uploader::review_history(const Progress& claims, Index trusted) {
+  const auto listing =
+      listing_bucket_.list(folder_of(claims.history), backup::first_to_list(claims, trusted));
+  if (!listing) return listing.error();
+  return backup::review(claims, trusted, *listing);
+}
+
 void Uploader::list(const Progress& claims, Index trusted, Done<backup::Review> done) {
-  const auto work = [this, claims, trusted]() -> Result<backup::Review> {
-    if (claims.history.empty()) {
-      const auto content = listing_bucket_.content();
-      if (!content) return content.error();
-      return backup::Review{.other_histories = content->histories.size()};
+  const auto work = [this, claims, trusted] {
+    auto review = claims.history.empty() ? review_prefix() : review_history(claims, trusted);
+    if (review && !std::exchange(has_checked_skew_, true)) {
+      const auto& skew = listing_bucket_.client().transport().skew();
+      if (skew) log_.warn(*skew, {{"backup-url", config_.url}});
     }
-    const auto listing =
-        listing_bucket_.list(folder_of(claims.history), backup::first_to_list(claims, trusted));
-    if (!listing) return listing.error();
-    return backup::review(claims, trusted, *listing);
+    return review;
   };
-  run_on(
-      listing_thread_,
-      [this, work] {
-        auto review = work();
-        if (review && !std::exchange(has_checked_skew_, true)) {
-          const auto& skew = listing_bucket_.client().transport().skew();
-          if (skew) log_.warn(*skew, {{"backup-url", config_.url}});
-        }
-        return review;
-      },
-      std::move(done));
+  run_on(listing_thread_, work, std::move(done));
 }
 
 void Uploader::upload_changes(const Progress& progress, Done<backup::UploadedChanges> done) {

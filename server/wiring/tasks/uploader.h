@@ -69,6 +69,9 @@ class Uploader final : private backup::UploadPort {
   void discard_snapshots() override;
   void remove(const std::string& history, backup::Expired old, Index newest_snapshot) override;
 
+  // These two run on the listing thread.
+  Result<backup::Review> review_prefix();
+  Result<backup::Review> review_history(const backup::Progress& claims, Index trusted);
   void end_round();
   void reopen_spool();
   void show_metrics();

@@ -35,9 +35,14 @@ class DiskTest(BucketCase):
 
     def leave_free(self, megabytes):
         disk = os.statvfs(self.disk)
-        with open(self.disk / "filler", "wb") as file:
-            os.posix_fallocate(file.fileno(), 0,
-                               disk.f_bavail * disk.f_frsize - RESERVE_BYTES - (megabytes << 20))
+        excess = disk.f_bavail * disk.f_frsize - RESERVE_BYTES - (megabytes << 20)
+        if excess > 0:
+            with open(self.disk / "filler", "ab") as file:
+                os.posix_fallocate(file.fileno(), file.tell(), excess)
+
+    def fill_until(self, what, megabytes, condition):
+        """The server may free space meanwhile, such as old WAL segments."""
+        wait_for(what, lambda: self.leave_free(megabytes) or condition())
 
     def spooled_megabytes(self):
         sizes = subprocess.run(["du", "-sm", self.disk / "member" / "backup-spool"], check=False,
@@ -49,17 +54,16 @@ class DiskTest(BucketCase):
         self.live.start(*self.flags)
         self.live.await_line("the backup to the bucket failed")
         self.assertGreaterEqual(self.spooled_megabytes(), SNAPSHOT_MEGABYTES - 1)
-        self.leave_free(5)
-        wait_for("the spool is empty", lambda: self.spooled_megabytes() <= 1)
+        self.fill_until("the spool is empty", 5, lambda: self.spooled_megabytes() <= 1)
         self.proxy.fault = lambda *_: None
         self.await_uploaded(self.last)
         self.assertEqual(hash_of(self.restored(), self.last), hash_of(self.live, self.last))
 
-    def test_a_snapshot_in_a_directory_does_not_take_the_reserve(self):
-        self.leave_free(SNAPSHOT_MEGABYTES)
-        self.live.start(f"--backup-dir={self.disk / 'saved'}")
-        self.live.await_line("move --backup-dir to another disk")
-        self.live.put("clients", "go on")
+    def test_a_snapshot_in_a_directory_stops_at_the_reserve(self):
+        self.live.start(f"--backup-dir={self.disk / 'saved'}", "--backup-interval=1s")
+        self.live.await_line("made a backup")
+        self.fill_until("a backup is refused", SNAPSHOT_MEGABYTES,
+                        lambda: "move --backup-dir to another disk" in self.live.log())
 
 
 if __name__ == "__main__":

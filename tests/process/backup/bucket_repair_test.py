@@ -94,6 +94,10 @@ class RepairTest(BucketCase):
         self.await_uploaded(first.put("after", "the restart"))
         self.assertEqual(len(self.histories()), 1)
 
+    def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
+        await_safe(self.single(*self.flags))
+        self.single(f"--backup-url={self.url}", name="b").await_line("the new ones will not be")
+
     def test_a_follower_uploads_while_the_leader_still_waits_for_the_bucket(self):
         members, proxies = self.cluster_with_own_proxies()
         leader = leader_of(members)

@@ -42,7 +42,7 @@ class World {
   std::uint64_t spool_entries_max = 0;
   Time disk_time_max{};
   Time request_time_max{};
-  bool may_crash = true;  // false spares the encoding of notes that nobody will read
+  bool may_crash = true;  // if not, the hosts skip saving their notes
 
  private:
   struct Entry {

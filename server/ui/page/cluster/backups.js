@@ -19,7 +19,7 @@ export function backups(overview) {
 /** @param {NonNullable<import('../api/cluster.js').Overview['bucket']>} bucket */
 function inBucket(bucket) {
   return facts([
-    ['Off the machine', [bucket.isRestorable ? `${duration(bucket.age)} old` : 'nothing yet',
+    ['Off the machine', [bucket.isRestorable ? `${duration(bucket.age)} old` : 'none known',
       bucket.error !== '' && badge('Failed', 'bad')]],
     ['Up to revision', bucket.isRestorable ? count(bucket.revision) : 'none'],
     [bucket.isEncrypted ? 'Encrypted in' : 'Not encrypted, in', bucket.url],

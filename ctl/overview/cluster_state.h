@@ -58,7 +58,9 @@ struct MemberState {
   bool has_leader = false;
   bool is_starting = false;
   bool is_damaged = false;
-  std::optional<bool> serves{};  // a linearizable read, if it has a leader and takes reads
+  bool is_disk_full = false;
+  std::int64_t wal_wait_seconds = 0;  // how long its disk has finished no pending write
+  std::optional<bool> serves{};       // a linearizable read, if it has a leader and takes reads
   std::int64_t size = 0;
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known

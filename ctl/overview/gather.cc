@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/full_disk.h"
 #include "common/grpc/endpoint.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/visit.h"
@@ -141,6 +142,10 @@ void take_metrics(std::string_view page, MemberState& member) {
   member.size = gauge(page, "etcd_mvcc_db_total_size_in_bytes").value_or(0);
   member.size_in_use = gauge(page, "etcd_mvcc_db_total_size_in_use_in_bytes").value_or(0);
   member.quota = gauge(page, "etcd_server_quota_backend_bytes").value_or(0);
+  for (const Metric& metric : metrics_named(page, "quorate_disk_available_bytes")) {
+    member.is_disk_full = metric.value < kDiskSpaceMin;  // false for NaN: not measured yet
+  }
+  member.wal_wait_seconds = gauge(page, "quorate_disk_wal_wait_seconds").value_or(0);
 }
 
 void take_status(const pb::StatusResponse& status, MemberState& member) {

@@ -17,6 +17,7 @@ namespace {
 
 constexpr double kQuotaShareMax = 0.8;
 constexpr std::int64_t kBackupGraceSeconds = 600;  // a backup takes a while
+constexpr std::int64_t kStallSeconds = 10;         // as in the alert QuorateDiskStalled
 constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
 
 // "a", "a and b", "a, b and c"
@@ -82,6 +83,7 @@ class Judge {
       check_login();
       for (const MemberState& member : state_.members) check_member(member);
       check_view();
+      check_disks();
       check_space();
       for (const MemberState& member : state_.members) check_backup(member);
     }
@@ -115,6 +117,7 @@ class Judge {
   [[nodiscard]] std::string advice_on_loss(const MemberState& member) const;
   void add_partial_view();
   void check_view();
+  void check_disks();
   void check_space();
   void check_backup(const MemberState& member);
   void check_bucket(const MemberState& member, const Bucket& bucket);
@@ -339,6 +342,35 @@ void Judge::check_view() {
       add(Health::healthy, "stray-endpoint",
           fmt::format("{} does not respond: {}.", shown(stray.endpoint), shown(stray.error)),
           "Correct this address in --endpoints, or remove it.");
+    }
+  }
+}
+
+// Reads go on without the disk, so check_quorum() does not notice these.
+void Judge::check_disks() {
+  const auto is_stalled = [](const MemberState& member) {
+    return member.wal_wait_seconds >= kStallSeconds;
+  };
+  std::size_t full_voters = 0;
+  std::size_t stalled_voters = 0;
+  for (const MemberState& member : state_.members) {
+    if (!member.is_learner && member.is_disk_full) ++full_voters;
+    if (!member.is_learner && is_stalled(member)) ++stalled_voters;
+  }
+  const auto report = [this](bool stops_writes, std::string problem, const char* advice) {
+    if (!stops_writes) return add(Health::warning, "disk", std::move(problem), advice);
+    fail("The cluster does not take writes.", "disk", std::move(problem), advice);
+  };
+  for (const MemberState& member : state_.members) {
+    const std::string name = shown(member.name);
+    if (member.is_disk_full) {
+      report(!member.is_learner && full_voters == voters_,
+             fmt::format("The disk of {} is full, so it refuses puts.", name),
+             "Enlarge the disk, or delete other files there. The server then goes on by itself.");
+    } else if (is_stalled(member)) {
+      report(!member.is_learner && 2 * stalled_voters >= voters_,
+             fmt::format("The WAL of {} has stalled for {} s.", name, member.wal_wait_seconds),
+             "Check its disk, and whatever else uses that disk.");
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import subprocess
 import tempfile
 import time
 
@@ -74,6 +75,13 @@ def change_members(member, change, request):
             return "member not found" in str(refusal) or "URLs already exists" in str(refusal)
         return True
     wait_for(f"{member.name} takes the change {change}", is_done)
+
+
+def findings_at(ctl, member):
+    """Returns the level and the kind of each finding of `status`."""
+    done = subprocess.run([ctl, f"--endpoints={member.url}", "status", "-w", "json"],
+                          capture_output=True, check=False)
+    return {(each["level"], each["kind"]) for each in json.loads(done.stdout)["findings"]}
 
 
 def write_again(members):

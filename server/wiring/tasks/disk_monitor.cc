@@ -5,13 +5,11 @@
 #include <limits>
 #include <utility>
 
+#include "common/full_disk.h"
 #include "common/sys/disk_space.h"
 
 namespace quorate {
 namespace {
-
-// With fewer free bytes the disk counts as full, because most puts would be refused.
-constexpr std::uint64_t kDiskSpaceMin = 1'000'000;
 
 std::uint64_t least_free_bytes(const config::MemberConfig& member) {
   std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();

@@ -1,8 +1,9 @@
 #!/usr/bin/python3 -B
 """A server on a full disk serves reads, deletes and compacts, starts again, and accepts puts as
 soon as there is space. The disk is a small tmpfs in a private mount namespace.
+Meanwhile `status` reports the disk.
 
-    full_disk_test.py --server PROGRAM
+    full_disk_test.py --server PROGRAM --ctl PROGRAM
 """
 
 import os
@@ -11,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 
+from cluster_member import findings_at
 from member import MEGABYTE, Member, Wrong, text, wait_for
 from support.cluster import kept_in_sight
 from support.program import arguments, enter_namespaces, skip
@@ -46,7 +48,7 @@ def takes_puts(member):
         return False
 
 
-def check(member, others):
+def check(member, others, ctl):
     member.put("k0", "v" * 100_000)
     reserve = os.path.join(os.path.dirname(member.backend), "reserve")
     wait_for("it keeps room for a start", lambda: os.path.exists(reserve))
@@ -55,8 +57,10 @@ def check(member, others):
     member.start()
     if member.get("k0") != "v" * 100_000:
         raise Wrong("a server that starts on a full disk does not know its keys")
+    wait_for("status reports the disk", lambda: findings_at(ctl, member) == {("failing", "disk")})
     os.remove(others)
     wait_for("puts are taken again", lambda: takes_puts(member))
+    wait_for("status reports nothing", lambda: not findings_at(ctl, member))
     count = put_until_refused(member)
     fill(others)
     for moment in ("while it runs", "after a restart", "after another"):
@@ -76,7 +80,7 @@ def check(member, others):
 
 
 def main():
-    options = arguments()
+    options = arguments("ctl")
     if not enter_namespaces("--mount"):
         skip("this system allows no mount namespaces")
     with tempfile.TemporaryDirectory() as directory:
@@ -86,7 +90,7 @@ def main():
         subprocess.run(["mount", "-t", "tmpfs", "-o", options_of_disk, "tmpfs", disk], check=True)
         try:
             with kept_in_sight([Member(options.server, directory)]) as [member]:
-                check(member, os.path.join(disk, "others"))
+                check(member, os.path.join(disk, "others"), options.ctl)
         finally:
             subprocess.run(["umount", disk], check=True)
     return 0

@@ -146,7 +146,7 @@ class Deployment:
             return subprocess.CompletedProcess(command, -1, "", f"interrupted after {seconds} s")
 
     def status(self) -> Json:
-        done = self.ctl("status", "-w", "json")
+        done = self.ctl("status", "-w", "json", "--command-timeout=5s")  # for a busy machine
         status: Json = json.loads(done.stdout) if done.stdout else {
             "health": "failing", "members": [], "findings": [{"problem": done.stderr}]}
         return status

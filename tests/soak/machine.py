@@ -30,7 +30,7 @@ class Life:
 
     process: subprocess.Popen[bytes]
     log_offset: int
-    started: float
+    has_data: bool  # at its start
     is_told_to_end: bool = False
     ended: float | None = None
 
@@ -97,8 +97,9 @@ class Machine(cluster_network.Machine):
             rest = now - life.ended if life and life.ended else math.inf
             if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
                 offset = os.path.getsize(self.log_file) if life else 0
+                has_data = os.path.exists(self.backend)
                 self.spawn()
-                self.life = Life(self.process, offset, now)
+                self.life = Life(self.process, offset, has_data)
 
     def _judge_exit(self, life: Life) -> None:
         with open(self.log_file, "rb") as file:
@@ -108,7 +109,8 @@ class Machine(cluster_network.Machine):
         is_bug = status in CRASHES or any(sign in log for sign in SIGNS_OF_BUGS)
         if not life.is_told_to_end:
             self._timeline.note(f"{self.name} exits with status {status}")
-        if is_bug or not (life.is_told_to_end or self._excuses):
+        cannot_begin = not life.has_data and "No space left on device" in log[-300:]
+        if is_bug or not (life.is_told_to_end or self._excuses or cannot_begin):
             raise Violation("exits", f"{self.name} exits with status {status}:\n{log[-1500:]}")
 
     def signal(self, number: int) -> None:

@@ -134,7 +134,8 @@ def ready_without_leader(deployment: Deployment) -> None:
 @found_by("status")
 def healthy_without_quorum(deployment: Deployment) -> None:
     mock.patch.object(status, "LASTING_SECONDS", 5).start()
-    _relay(Deployment, "status", lambda real: {**real(), "health": "healthy"})
+    mock.patch.object(deployment, "status", return_value=deployment.status()
+                      | {"health": "healthy"}).start()
     for machine in deployment.voters()[:2]:
         machine.signal(signal.SIGSTOP)
 

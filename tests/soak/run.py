@@ -47,6 +47,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--rate", type=float, default=1, help="multiplies the pace of the clients")
     add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
         help="leaves out some of: " + ", ".join(KINDS))
+    add("--keep", action="store_true", help="keeps the timeline and the logs of a run that passes")
     add("--plant", choices=PLANTS, metavar="BUG", help="runs without faults, and passes only if "
         "the right check finds this bug: " + ", ".join(PLANTS))
     return parser.parse_args()
@@ -129,7 +130,10 @@ def main() -> int:
         keep_evidence(deployment, failure)
         print(f"after {minutes}; to repeat: {replay}")
         return 1
-    deployment.remove()
+    if options.keep:
+        print("kept:", directory)
+    else:
+        deployment.remove()
     print(f"passed after {minutes}")
     return 0
 

@@ -15,6 +15,7 @@ from soak.machine import Machine
 
 STORM_SECONDS = 16  # all faults of a round begin within this time
 FAULTS_PER_ROUND = 6
+NETWORK_FAULTS = ("partition", "one_way")
 DURATIONS = (0.3, 1, 3, 5, 8, 12)
 
 
@@ -34,7 +35,7 @@ class Storms:
 
     def run_one(self) -> None:
         threads = [self._timeline.start(functools.partial(
-            self._inject, kind, self._turns["partition" if kind == "one_way" else kind],
+            self._inject, kind, self._turns["network" if kind in NETWORK_FAULTS else kind],
             random.Random(self._rng.random())))
             for _, kind in zip(range(FAULTS_PER_ROUND), self._kinds)]
         time.sleep(STORM_SECONDS if not threads else 0)
@@ -65,6 +66,8 @@ class Storms:
         count, wants_leader = rng.choice([1, 1, 1, 1, 1, 2, 2, 9]), rng.random() < 0.4
         members = [each for each in self._deployment.members()
                    if kind not in RESTARTING or each is not self._deployment.long_lived]
+        if kind in NETWORK_FAULTS:  # a partition needs members on both sides
+            count = min(count, 2)
         random.Random(rng.random()).shuffle(members)
         if wants_leader:
             members.sort(key=lambda machine: not self._leads(machine))

@@ -187,8 +187,10 @@ Status use_container(const Sources& from, Settings& settings) {
   return {};
 }
 
-// Takes the first source that is set, in the order of AWS's SDK for Go. A source that is incomplete
-// or unsupported is an error, because the next one would be another identity.
+// Takes the first source that is set. A source that is incomplete or unsupported is an error,
+// because the next one would be another identity. Unlike in AWS's SDKs, a profile's keys come
+// before the variables of web identity: EKS sets those by itself, and earlier releases used the
+// keys.
 Status choose_credentials(const Sources& from, const Error& no_keys, Settings& settings) {
   const auto has = [&](const char* variable) { return !from.variables(variable).empty(); };
   const auto use_keys = [&](Credentials keys) -> Status {
@@ -200,14 +202,12 @@ Status choose_credentials(const Sources& from, const Error& no_keys, Settings& s
     return use_keys({from.variables("AWS_ACCESS_KEY_ID"), from.variables("AWS_SECRET_ACCESS_KEY"),
                      from.variables("AWS_SESSION_TOKEN")});
   }
-  const bool has_token = has("AWS_WEB_IDENTITY_TOKEN_FILE");
-  if (has_token && has("AWS_ROLE_ARN")) return use_web_identity(from, settings);
   Profile& profile = from.profile;
   if (!profile["aws_access_key_id"].empty() || !profile["aws_secret_access_key"].empty()) {
     return use_keys({profile["aws_access_key_id"], profile["aws_secret_access_key"],
                      profile["aws_session_token"]});
   }
-  if (has_token || !profile["web_identity_token_file"].empty()) {
+  if (has("AWS_WEB_IDENTITY_TOKEN_FILE") || !profile["web_identity_token_file"].empty()) {
     return use_web_identity(from, settings);
   }
   for (const char* const key : {"role_arn", "credential_process", "sso_session", "sso_start_url"}) {

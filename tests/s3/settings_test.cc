@@ -32,7 +32,7 @@ std::string identity_of(const Environment& values, const std::string& config) {
 
 }  // namespace
 
-TEST_CASE("the sources of credentials have the order of AWS's SDKs") {
+TEST_CASE("access keys come before web identity, and that before a container's credentials") {
   Environment values{{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1/c"}};
   CHECK(has(identity_of({}, ""), "there are no keys"));
   CHECK(identity_of(values, "") == "container");
@@ -45,7 +45,8 @@ TEST_CASE("the sources of credentials have the order of AWS's SDKs") {
   values["AWS_WEB_IDENTITY_TOKEN_FILE"] = "/t";
   CHECK(has(identity_of(values, ""), "set AWS_ROLE_ARN"));
   values["AWS_ROLE_ARN"] = "variable-role";
-  CHECK(identity_of(values, config) == "variable-role");
+  CHECK(identity_of(values, "role_arn = profile-role\n") == "variable-role");
+  CHECK(identity_of(values, config) == "profile-id");
   values["AWS_ACCESS_KEY_ID"] = "variable-id";
   CHECK(has(identity_of(values, config), "there are no keys"));
   values["AWS_SECRET_ACCESS_KEY"] = "s";

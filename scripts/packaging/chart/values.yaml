@@ -129,7 +129,7 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
-serviceAccountName: default  # the pods get no token of it
+serviceAccountName: default  # for the bucket's role on EKS; the pods get no token for Kubernetes' API
 podLabels: {}
 podAnnotations: {}
 

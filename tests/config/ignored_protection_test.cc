@@ -61,6 +61,8 @@ TEST_CASE("with backups, an unknown variable for backups or with a key of age st
   const std::vector<std::string> encrypted{kToBucket, "--backup-recipients=" + kAgeKey};
   CHECK(is_refused_with(try_load(encrypted, {"ETCD_BACKUP_KEPP=3"}), "is not a known setting"));
   CHECK(try_load(encrypted, {"BACKUP_RECIPIENTS=" + kAgeKey}).config.has_value());
+  CHECK(try_load(encrypted, {"QUORATE_KEY=" + kAgeKey}).config.has_value());
+  CHECK(try_load({"--backup-dir=/backups"}, {"ETCDCTL_AGE=" + kAgeKey}).config.has_value());
 }
 
 TEST_CASE("the variables of Kubernetes and of other programs do not stop the start") {

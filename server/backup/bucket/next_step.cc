@@ -30,6 +30,16 @@ bool has_heard_peers(const UploadState& state) {
          (!state.incomplete_since || state.now - *state.incomplete_since >= kPeerWait);
 }
 
+bool is_view_too_old_to_upload(const UploadState& state, const View& view) {
+  const Clock::Steady listed_at = std::max(view.ended, state.confirmed_at.value_or(view.ended));
+  return state.now - listed_at > kUploadWithoutListingMax;
+}
+
+bool has_uploads(const UploadState& state) {
+  return !state.is_barred() && state.member.has_leader &&
+         (snapshot_needed(state) || is_stranded(state) || state.spool.has_changes);
+}
+
 // The time by which a listing must begin, apart from the intervals.
 std::optional<Clock::Steady> listing_deadline(const UploadState& state, const View& view) {
   const std::optional<Clock::Steady> times[] = {
@@ -50,12 +60,15 @@ bool is_listing_due(const UploadState& state, bool is_responsible) {
   if (const auto deadline = listing_deadline(state, *state.view)) {
     if (state.now >= *deadline) return true;
   }
+  if (is_responsible && has_uploads(state) && is_view_too_old_to_upload(state, *state.view)) {
+    return true;
+  }
   return (is_responsible || state.is_in_dispute()) && state.is_evidence_old();
 }
 
 bool is_retention_due(const UploadState& state, const View& view) {
   if (view.is_pruned || state.shortfall || view.review.snapshots.empty() ||
-      state.now - view.began > kBusyEvidenceLife) {
+      state.now - view.ended > kBusyEvidenceLife) {
     return false;
   }
   if (state.uploaded_snapshot_at) return view.began >= *state.uploaded_snapshot_at;
@@ -88,10 +101,7 @@ bool is_snapshot_due(const UploadState& state) {
 }
 
 Step upload_step(const UploadState& state, const View& view) {
-  const Clock::Steady listed_at = std::max(view.began, state.confirmed_at.value_or(view.began));
-  if (!state.is_history_saved || state.now - listed_at > kUploadWithoutListingMax) {
-    return Step::wait;
-  }
+  if (!state.is_history_saved || is_view_too_old_to_upload(state, view)) return Step::wait;
   if (is_retention_due(state, view)) return Step::remove_expired;
   if (is_stranded(state)) {
     if (may_skip_gap(state, view)) return Step::skip_gap;

@@ -153,6 +153,7 @@ void Reconciler::hear(const Note& peer, std::optional<Clock::Steady> asked_at) {
   // This peer's claims may be older than the listing, which then should have looked for them.
   if (has_advanced && std::ranges::count(listed_peers_, peer.start) == 0) {
     is_listing_outdated_ = true;
+    late_peer_ = peer.start;
     if (state_.view && !state_.view->is_accepted) state_.view.reset();
   }
   if (!peer.confirms_claims) return;
@@ -338,7 +339,7 @@ bool Reconciler::finish(Job& job, const Result<T>& result) {
 // a listing that lags.
 void Reconciler::list() {
   state_.listing.began = state_.now;
-  listed_peers_.clear();
+  listed_peers_ = {std::exchange(late_peer_, {})};
   for (const Note& peer : state_.peers) listed_peers_.push_back(peer.start);
   is_listing_outdated_ = false;
   const Progress claims = state_.shortfall ? state_.shortfall->claims : state_.progress;
@@ -350,7 +351,7 @@ void Reconciler::list() {
       log_.info("reached the bucket", {{"backup-url", state_.policy.url}});
     }
     if (!is_listing_outdated_) {
-      state_.view = View{*std::move(review), began};
+      state_.view = View{*std::move(review), began, state_.now};
       listed_claims_ = claims;
       accept_view();
     }

@@ -111,6 +111,7 @@ class Reconciler {
   Progress listed_claims_;
   std::vector<StartId> listed_peers_;
   bool is_listing_outdated_ = false;
+  StartId late_peer_;  // has outdated it, and so has a part in the next one
   // While this member is the uploader: where the changes ended at its last listing.
   std::optional<Index> trusted_;
   int loss_count_ = 0;  // since a listing last confirmed a whole history at once

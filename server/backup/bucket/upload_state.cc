@@ -18,7 +18,7 @@ bool is_failing(const UploadState& state) {
   return !state.has_listed || !state.listing.error.empty() || state.listing.is_stalled(state.now) ||
          state.now < state.changes.retry_at || state.changes.is_stalled(state.now) ||
          is_snapshot_failing || is_lagging || state.member.is_corrupt ||
-         !state.member.spool_error.empty();
+         !state.member.spool_error.empty() || !state.spool_error.empty();
 }
 
 std::optional<Restorable> restorable_by_claims(const UploadState& state) {

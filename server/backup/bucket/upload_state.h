@@ -62,6 +62,7 @@ struct Job {
 struct View {
   Review review;
   Clock::Steady began;
+  Clock::Steady ended;
   bool is_accepted = false;  // false while no member vouches for some of its objects
   bool is_pruned = false;    // retention has used it
 };

@@ -56,7 +56,9 @@ void refuse_unknown(const Config& config, const std::string& name, const std::st
   const bool is_for_backups = begins_with_backup(name) ||
                               begins_with_backup(name.substr(name.rfind('/') + 1)) ||
                               (has_part(bare, "backup") && has_part(bare, "crypt"));
-  if (!is_for_backups && !pack::has_key(value)) return;
+  // A pod may pass its key on, as in --backup-recipients=$(QUORATE_KEY).
+  const bool is_in_effect = std::ranges::count(config.backup.recipients, value) > 0;
+  if (!is_for_backups && (!pack::has_key(value) || is_in_effect)) return;
   refuse(loggable({}, name) + " is not a known setting" +
          (is_for_backups ? "" : ", but holds a key of age") +
          (config.backup.recipients.empty() ? ", and the backups would not be encrypted" : "") +
@@ -118,7 +120,9 @@ void check_protection(const Config& config, const FlagSet& flags,
       continue;
     }
     refuse_ignored(config, variable);
-    if (!is_known_variable(flags, variable) && !is_service_link(variable, value)) {
+    if (without_program(bare).starts_with("ctl") || without_program(bare).starts_with("utl")) {
+      check_foreign_variable(config, variable, value, log);
+    } else if (!is_known_variable(flags, variable) && !is_service_link(variable, value)) {
       refuse_unknown(config, variable, value);
     }
   }

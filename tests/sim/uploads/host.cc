@@ -147,7 +147,8 @@ void Host::list(const Progress& claims, Index trusted, Done<backup::Review> done
     return backup::review(claims, trusted,
                           bucket.list(claims.history, backup::first_to_list(claims, trusted)));
   };
-  request<backup::Review>(false, world_.up_to(world_.request_time_max), review, std::move(done));
+  request<backup::Review>(false, world_.listing_time + world_.up_to(world_.request_time_max),
+                          review, std::move(done));
 }
 
 void Host::upload_changes(const Progress& progress, Done<backup::UploadedChanges> done) {

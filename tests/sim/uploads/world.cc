@@ -30,7 +30,8 @@ World::World(std::uint64_t seed, bool traces, Counts& counts)
     : rng{seed}, traces_{traces}, counts_{counts} {
   policy.place = "the bucket";
   policy.is_continuous = rng.chance(4, 5);
-  policy.interval = rng.chance(1, 2) && policy.is_continuous ? 24h : 20s + up_to(100s);
+  policy.interval = 20s + up_to(rng.chance(1, 2) ? 100s : 10min);
+  if (policy.is_continuous && rng.chance(1, 2)) policy.interval = 24h;
   policy.retention = {1 + rng.below(3), rng.chance(1, 4) ? 1min : 0min};
   spool_entries_max = rng.chance(1, 3) ? 60 : 100'000;
   disk_time_max = rng.chance(1, 4) ? 900ms : 20ms;
@@ -192,11 +193,24 @@ void World::run_firewalled_uploader() {
   }
 }
 
+// A long history on a slow store.
+void World::run_slow_listings() {
+  run_for(30s);
+  listing_time = 150s;
+  calm_since_ = Time::max();
+  run_for(5min);
+  const Index before = last_change_before(scheduler.now());
+  const std::string history = hosts[0]->reconciler()->state().progress.history;
+  await(15min, "slow listings stop the uploads",
+        [&] { return bucket.newest_index(history) >= before; });
+}
+
 void World::run_idle_hours() {
   may_crash = false;
   run_for(1min);
   is_writing_ = false;
-  run_for(4min);
+  await(15min, "a quiet cluster gets no snapshot", [&] { return has_caught_up(); });
+  run_for(12min);
   const std::uint64_t before = bucket.request_count;
   for (int count = 0; count < 130; ++count) {
     run_for(1min);
@@ -215,6 +229,8 @@ void World::run() {
   replicate();
   if (scenario == 0) {
     run_idle_hours();
+  } else if (scenario == 1) {
+    run_slow_listings();
   } else if (is_firewall_run) {
     run_firewalled_uploader();
   } else {

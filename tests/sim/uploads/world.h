@@ -42,6 +42,7 @@ class World {
   std::uint64_t spool_entries_max = 0;
   Time disk_time_max{};
   Time request_time_max{};
+  Time listing_time{};    // on top of that
   bool may_crash = true;  // if not, the hosts skip saving their notes
 
  private:
@@ -61,6 +62,7 @@ class World {
   void heal();
   void run_faults();
   void run_firewalled_uploader();
+  void run_slow_listings();
   void run_idle_hours();
 
   // checks.cc

@@ -112,7 +112,7 @@ def scale(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     for _ in added:
         old = _victim(deployment, deployment.voters(), rng)
         with old.may_exit():
-            insist(deployment, "member", "remove", old.name, done_if="no member")
+            insist(deployment, "member", "remove", old.name, done_if="member not found")
             deployment.retire(old)
     yield
 

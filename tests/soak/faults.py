@@ -129,8 +129,12 @@ def full_disk(_: Deployment, victims: list[Machine], rng: random.Random) -> Iter
 
 
 def clock_jump(_: Deployment, victims: list[Machine], rng: random.Random) -> Iterator[str]:
-    seconds = rng.choice([-1, 1]) * rng.choice([5, 90, 3600, 2 * 86400])
-    return _setting(victims[:1], "clock_seconds", seconds)
+    """The clock does not come back exactly, so the members' clocks go on differing."""
+    machine, rest = victims[0], rng.randint(-20, 20)
+    seconds = rng.choice([-1, 1]) * rng.choice([90, 3600, 2 * 86400])
+    machine.hardware.set("clock_seconds", seconds)
+    yield f"the clock of {machine.name} is off by {seconds} s, and by {rest} s afterwards"
+    machine.hardware.set("clock_seconds", rest)
 
 
 def store_failure(deployment: Deployment, _: list[Machine], rng: random.Random) -> Iterator[str]:

@@ -39,7 +39,7 @@ class Life:
 
 
 class Machine(cluster_network.Machine):
-    disk_bytes = 400 << 20
+    disk_bytes = 256 << 20
     host: str
 
     def __init__(self, program: str, directory: Path, name: str, hardware: Hardware,
@@ -146,10 +146,20 @@ class Machine(cluster_network.Machine):
 
     # ---- The disk
 
+    def fill_disk(self) -> None:
+        """Allocating most of the space takes less CPU time than writing it."""
+        with open(Path(self._disk, "ballast"), "wb") as file, contextlib.suppress(OSError):
+            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(self._disk).free - (8 << 20))
+        super().fill_disk()
+
+    def free_disk(self) -> None:
+        os.remove(Path(self._disk, "ballast"))
+        super().free_disk()
+
     def wipe(self) -> None:
         with self.down(signal.SIGKILL):
             shutil.rmtree(self.directory, ignore_errors=True)
 
     def keep_disk(self, target: Path) -> None:
         """Copies the disk, which ends with the namespaces."""
-        shutil.copytree(self._disk, target, ignore=shutil.ignore_patterns("others"))
+        shutil.copytree(self._disk, target, ignore=shutil.ignore_patterns("others", "ballast"))

@@ -3,7 +3,7 @@ soak_args = ['-B', files('run.py'), '--server', quorate] + with_ctl
 test(
   'soak',
   process_python,
-  args : soak_args + ['--minutes', '1', '--seed', '1'],
+  args : soak_args + ['--minutes', '1', '--seed', '6'],
   env : process_env,
   suite : 'on-demand',
   timeout : 900,

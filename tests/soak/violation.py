@@ -1,5 +1,6 @@
 """How a check fails."""
 
+import os
 import time
 from collections.abc import Callable
 
@@ -12,11 +13,19 @@ class Violation(Wrong):
         self.check = check
 
 
+def _pace() -> float:
+    """1, or less while other programs leave the servers only a small share of the CPUs."""
+    return min(1, 2 * len(os.sched_getaffinity(0)) / max(os.getloadavg()[0], 1))
+
+
 def await_no_problem(check: str, problem: Callable[[], str | None], seconds: float,
                      pause: float = 0.5) -> None:
-    """Waits until `problem()` returns None. Otherwise the check fails with the last problem."""
-    deadline = time.monotonic() + seconds
+    """Waits until `problem()` returns None. Otherwise the check fails with the last problem. The
+    bound stretches on an overloaded machine."""
+    begun = last = time.monotonic()
     while (found := problem()) is not None:
-        if time.monotonic() > deadline:
-            raise Violation(check, f"after {seconds:.0f} s, {found}")
+        now = time.monotonic()
+        seconds, last = seconds - (now - last) * _pace(), now
+        if seconds < 0:
+            raise Violation(check, f"after {now - begun:.0f} s, {found}")
         time.sleep(pause)

@@ -62,7 +62,10 @@ class BackupCheck:
         raise Violation("backups", f"the ages are {ages}, but the restore fails: {done.stderr}")
 
     def _choice_of_history(self) -> list[str]:
-        """If the bucket has several histories, an operator takes the one that reaches furthest."""
+        """An older release may split the history. An operator then takes the one that reaches
+        furthest."""
+        if not self._deployment.old_server:
+            return []
         done = self._deployment.ctl("snapshot", "ls", BUCKET, "-w", "json")
         histories = json.loads(done.stdout)["histories"] if done.returncode == 0 else []
         if len(histories) < 2:

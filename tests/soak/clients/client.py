@@ -12,6 +12,8 @@ from soak.checks.v2 import V2Check
 from soak.clients.connections import Connection, Failed
 from soak.deployment import Deployment
 
+BACKOFF_SECONDS_MAX = 1.5  # TLS handshakes are the largest part of the load
+
 
 @dataclass(frozen=True)
 class Checks:
@@ -34,6 +36,7 @@ class Client:
         self.name = f"{type(self).__name__} over {kind.__name__}"
         self.successes = 0
         self.last_failure = ""
+        self._backoff_seconds = 0.0
         self._kind, self._deployment = kind, deployment
         self._connection: Connection | None = None
 
@@ -41,19 +44,24 @@ class Client:
         raise NotImplementedError
 
     def step(self, rate: float) -> None:
+        before = self.successes
         try:
             if self._connection is None:
                 machine = self.rng.choice(self._deployment.members())
                 self._connection = self._kind(machine, self._deployment.pki, self.user)
             self.work(self._connection)
             self.successes += 1
+            self._backoff_seconds = 0
             if self.rng.random() < self.leaving_chance:
                 self._leave()
         except Failed as failure:
+            if self.successes > before:  # a watch ends in this way
+                self._backoff_seconds = 0
             self.last_failure = str(failure)
             self.count("requests without a result")
             self._leave()
-            time.sleep(0.1)
+            time.sleep(self._backoff_seconds)
+            self._backoff_seconds = min(2 * self._backoff_seconds + 0.1, BACKOFF_SECONDS_MAX)
         time.sleep(self.rng.uniform(0, 2 * self.pause_seconds / rate))
 
     def _leave(self) -> None:

@@ -95,7 +95,7 @@ FOLDERS = {
               " server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
-    "ctl/shell": "common common/cli",
+    "ctl/shell": "common common/cli common/pack",
     "ctl/v2": "common common/cli common/client common/dial common/http ctl/shell"
               " server/datadir",
     "ctl/v3/output": "common proto ctl/shell ctl/v3/client",

@@ -214,7 +214,9 @@ Status choose_credentials(const Sources& from, const Error& no_keys, Settings& s
     if (profile[key].empty()) continue;
     return Error{no_keys.code, no_keys.message + ". The profile's " + key + " is not supported"};
   }
-  return has("AWS_CONTAINER_CREDENTIALS_FULL_URI") ? use_container(from, settings) : no_keys;
+  if (has("AWS_CONTAINER_CREDENTIALS_FULL_URI")) return use_container(from, settings);
+  if (!has("AWS_ROLE_ARN")) return no_keys;
+  return Error{no_keys.code, no_keys.message + ". AWS_ROLE_ARN needs AWS_WEB_IDENTITY_TOKEN_FILE"};
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ namespace quorate::s3 {
 namespace {
 
 constexpr Clock::Wall::duration kRenewalLead = std::chrono::minutes{5};
+constexpr std::chrono::seconds kRenewalTimeout{2};
 constexpr std::chrono::seconds kRenewalPause{30};  // after a failure
 constexpr std::chrono::minutes kLifetimeUntold{15};
 constexpr std::chrono::hours kLifetimeMax{24};
@@ -106,8 +107,7 @@ Result<Issued> parse_issued(const Issuer& issuer, const std::string& token,
   return issued;
 }
 
-Result<Credentials> CredentialCache::get(const Issuer& issuer, Clock::Steady now,
-                                         FunctionRef<Result<Issued>()> fetch) {
+Result<Credentials> CredentialCache::get(const Issuer& issuer, Clock::Steady now, Fetch fetch) {
   std::string source =
       fmt::format("{}{} {} {} {}", issuer.address.origin.text(), issuer.address.path, issuer.role,
                   issuer.session_name, issuer.token_file);
@@ -115,10 +115,10 @@ Result<Credentials> CredentialCache::get(const Issuer& issuer, Clock::Steady now
   source_ = std::move(source);
   is_new_ = false;
   if (credentials_ && now < renew_at_) return *credentials_;
-  const auto issued = fetch();
+  const auto issued = fetch(credentials_ ? std::optional{now + kRenewalTimeout} : std::nullopt);
   if (!issued) {
-    if (!credentials_ || issued.error().code == Code::cancelled) return issued.error();
     renew_at_ = now + kRenewalPause;
+    if (!credentials_ || issued.error().code == Code::cancelled) return issued.error();
     return *credentials_;
   }
   is_new_ = true;

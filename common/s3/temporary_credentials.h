@@ -30,10 +30,12 @@ struct Issued {
 // Thread: one thread.
 class CredentialCache {
  public:
+  // `deadline` is set while the old credentials are valid, so that requests do not wait long.
+  using Fetch = FunctionRef<Result<Issued>(std::optional<Clock::Steady> deadline)>;
+
   // Calls `fetch` from five minutes before the expiry on, but not in the first half of the
   // lifetime. If that fails, the old credentials serve until they expire.
-  [[nodiscard]] Result<Credentials> get(const Issuer& issuer, Clock::Steady now,
-                                        FunctionRef<Result<Issued>()> fetch);
+  [[nodiscard]] Result<Credentials> get(const Issuer& issuer, Clock::Steady now, Fetch fetch);
   // Call when the store has rejected the credentials. True if the next get() will have newer ones
   // to try; false if these were new.
   bool reject();

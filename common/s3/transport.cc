@@ -32,6 +32,14 @@ Unsigned unsigned_of(const Request& request) {
   return head;
 }
 
+// The refusal of a tunnel is an error that quotes the proxy's status line.
+bool needs_proxy_credentials(const Result<http::Response>& response) {
+  if (response) return response->head.status == 407;
+  const std::string& message = response.error().message;
+  return message.find("proxy: HTTP/1.1 407") != message.npos ||
+         message.find("proxy: HTTP/1.0 407") != message.npos;
+}
+
 }  // namespace
 
 Transport::Transport(std::string bucket, Options options)
@@ -71,9 +79,10 @@ Result<http::Response> Transport::attempt(const Request& request, Unsigned head,
   const std::optional<Issuer>& issuer = settings->issuer;
   Credentials& keys = settings->credentials;
   if (issuer) {
-    const auto issued = temporary_.get(*issuer, steady_clock::now(), [&] {
-      return fetch_credentials(*issuer, settings->ca_file);
-    });
+    const auto issued =
+        temporary_.get(*issuer, steady_clock::now(), [&](std::optional<Clock::Steady> deadline) {
+          return fetch_credentials(*issuer, settings->ca_file, deadline);
+        });
     if (!issued) return issued.error();
     keys = *issued;
   }
@@ -105,13 +114,15 @@ Result<http::Response> Transport::attempt(const Request& request, Unsigned head,
   return *std::move(refusal);
 }
 
-Result<Issued> Transport::fetch_credentials(const Issuer& issuer, const std::string& ca_file) {
+Result<Issued> Transport::fetch_credentials(const Issuer& issuer, const std::string& ca_file,
+                                            std::optional<Clock::Steady> deadline) {
   const auto token = read_token(issuer);
   if (!token) return token.error();
   const http::Request request = request_to(issuer, *token);
   Status taken;
-  const auto response = ask({name_of(issuer), issuer.address, ca_file, issuer.is_sts()}, request,
-                            {.method = request.method, .body = request.body}, taken);
+  const auto response =
+      ask({name_of(issuer), issuer.address, ca_file, issuer.is_sts()}, request,
+          {.method = request.method, .body = request.body, .deadline = deadline}, taken);
   if (!response) return response.error();
   return parse_issued(issuer, *token, *response, SystemClock{}.wall());
 }
@@ -139,6 +150,13 @@ Result<http::Response> Transport::ask(const Target& target, http::Request head,
                     http::ClientOptions{.tls = [context] { return context->newest(); }});
   }
   auto response = exchange(std::move(head), request, taken);
+  if (proxy && needs_proxy_credentials(response)) {
+    return Error{Code::failed_precondition,
+                 target.name + " cannot be reached" + way +
+                     ": status 407. The proxy needs valid credentials: set " +
+                     (target.address.origin.is_tls() ? "HTTPS_PROXY" : "HTTP_PROXY") +
+                     " to http://USER:PASSWORD@HOST:PORT"};
+  }
   if (response) {
     // Without a tunnel, a proxy's own refusal looks like a response of the server.
     const int status = response->head.status;
@@ -197,9 +215,11 @@ Result<http::Response> Transport::exchange(http::Request head, const Request& re
                          .ended = [&] { finish({}); },
                          .failed = [&](const Error& error) { finish(error); },
                          .written = on_written});
-  if (!wait_until([&] { return end || steady_clock::now() - moved_at > options_.silence_max; })) {
-    return cancelled();
-  }
+  const auto is_late = [&] {
+    const auto now = steady_clock::now();
+    return now - moved_at > options_.silence_max || (request.deadline && now > *request.deadline);
+  };
+  if (!wait_until([&] { return end || is_late(); })) return cancelled();
   if (!end) return Error{Code::unavailable, "no answer in time"};
   if (!*end) return end->error();
   return response;

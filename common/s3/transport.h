@@ -35,7 +35,8 @@ struct Request {
   std::function<Status(const http::ResponseHead&, std::string_view)> take{};
   // If it is set, judges a successful response. Code::unavailable leads to another attempt.
   std::function<Status(const http::Response&)> check{};
-  bool creates_object = false;  // so it gets the headers for server-side encryption
+  bool creates_object = false;              // so it gets the headers for server-side encryption
+  std::optional<Clock::Steady> deadline{};  // ends an attempt even while bytes move
 };
 
 // Thread: one thread.
@@ -64,7 +65,8 @@ class Transport {
   };
 
   Result<http::Response> attempt(const Request& request, Unsigned head, Status& taken);
-  Result<Issued> fetch_credentials(const Issuer& issuer, const std::string& ca_file);
+  Result<Issued> fetch_credentials(const Issuer& issuer, const std::string& ca_file,
+                                   std::optional<Clock::Steady> deadline);
   Result<http::Response> ask(const Target& target, http::Request head, const Request& request,
                              Status& taken);
   Result<http::Response> exchange(http::Request head, const Request& request, Status& taken);

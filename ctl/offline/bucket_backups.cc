@@ -1,6 +1,7 @@
 #include "ctl/offline/bucket_backups.h"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <set>
 
@@ -13,6 +14,7 @@
 #include "ctl/offline/bucket_download.h"
 #include "server/backup/archived_changes.h"
 #include "server/backup/bucket/bucket_folder.h"
+#include "server/backup/unfinished_copy.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -120,6 +122,17 @@ std::string prefixes_with_backups(const s3::Location& location) {
   return urls.empty() ? "" : fmt::format("These prefixes have backups: {}", fmt::join(urls, ", "));
 }
 
+std::string prefix_above(const std::filesystem::path& place) {
+  for (const std::filesystem::path& each : {place, place.parent_path()}) {
+    const auto folder = backup::parse_history_folder(each.filename().string() + '/');
+    if (!folder) continue;
+    return fmt::format(
+        "It is only a part of a prefix: name {} instead, and for a restore add --history={}",
+        each.parent_path().string(), folder->history);
+  }
+  return {};
+}
+
 Result<BucketBackups> BucketBackups::open(const std::string& argument) {
   auto prefix = BackupPrefix::open(argument);
   if (!prefix) return prefix.error();
@@ -136,6 +149,7 @@ Result<BucketBackups> BucketBackups::open(const std::string& argument) {
   }
   if (const auto& location = backups.prefix_.location(); others.size() == top->folders.size()) {
     if (location && !others.empty()) backups.elsewhere_ = prefixes_with_backups(*location);
+    if (backups.elsewhere_.empty()) backups.elsewhere_ = prefix_above(backups.prefix_.place_of());
     if (top->files.empty() && !backups.elsewhere_.empty()) return backups.no_backups();
     return backups;
   }
@@ -151,7 +165,28 @@ Result<BucketBackups> BucketBackups::open(const std::string& argument) {
 
 void BucketBackups::add_foreign(backup::ForeignFile file) {
   file.path = prefix_.place_of(file.path.string());
+  if (backup::copy_target(file.path.filename().string()).find(".db") != std::string::npos) {
+    return warnings_.push_back(backup::harmless_leftover(file.path));
+  }
   foreign_.push_back(std::move(file));
+}
+
+// A leftover is a fault only if it shows that the end of the history is missing. Objects that are
+// missing before the end make a gap.
+void BucketBackups::add_stray(const backup::ForeignFile& file, Index last, History& history) {
+  // rclone cuts long names, so only the index at the beginning is read.
+  constexpr std::ptrdiff_t kIndexDigits = 16;
+  const std::string target = backup::copy_target(file.path.filename().string());
+  std::uint64_t index = 0;
+  const auto read = std::from_chars(target.data(), target.data() + target.size(), index, 16);
+  if (read.ptr - target.data() != kIndexDigits) return add_foreign(file);
+  const std::string place = prefix_.place_of(file.path.string());
+  if (Index{index} <= last && !history.listing.snapshots.empty()) {
+    return warnings_.push_back(backup::harmless_leftover(place));
+  }
+  other_.push_back({.path = place, .fault = backup::unfinished_copy_of(target)});
+  history.missing_end =
+      backup::Gap{Index{index}, place + " cannot be read: " + other_.back().fault};
 }
 
 Status BucketBackups::add_history(const backup::HistoryFolder& folder) {
@@ -166,16 +201,18 @@ Status BucketBackups::add_history(const backup::HistoryFolder& folder) {
   if (!content) return content.error();
   History history{folder, {}};
   backup::Point last{};
+  std::vector<backup::ForeignFile> strays;
   for (const backup::ForeignFile& file : content->files) {
     auto object = backup::parse_stored(file.path.string().substr(name.size()));
     if (!object) {
-      add_foreign(file);
+      strays.push_back(file);
       continue;
     }
     object->bytes = file.bytes;
     if (object->end.index >= last.index) last = object->end;
     (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
   }
+  for (const backup::ForeignFile& file : strays) add_stray(file, last.index, history);
   if (!history.listing.snapshots.empty()) {
     ends_.push_back({origin_of(folder), last});
     histories_.push_back(std::move(history));
@@ -236,8 +273,8 @@ Error BucketBackups::no_backups() const {
   std::string text = prefix_.place_of() + " holds no backups of a server";
   if (!elsewhere_.empty()) return {Code::not_found, text + ". " + elsewhere_};
   for (const std::string& warning : warnings_) text += "; " + warning;
-  if (!other_.empty() || !foreign_.empty())
-    text += ". `snapshot ls` lists its files; name one of them";
+  if (!other_.empty()) text += "; " + other_.back().path.string() + ": " + other_.back().fault;
+  if (!foreign_.empty()) text += ". `snapshot ls` lists its files; name one of them";
   return {Code::not_found, text};
 }
 
@@ -360,7 +397,7 @@ Result<backup::Catalog> BucketBackups::download_history(
   if (!found) return found;
   found->folder = prefix_.place_of();
   found->is_from_bucket = true;
-  found->damage = damage_;
+  found->damage = history.missing_end ? history.missing_end : damage_;
   found->ends = ends_;
   found->foreign = foreign_;
   found->leftovers = warnings_;

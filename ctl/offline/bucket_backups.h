@@ -20,6 +20,10 @@ namespace quorate::ctl::offline {
 // A sentence that names the prefixes with backups from `location` down. Empty if there are none.
 [[nodiscard]] std::string prefixes_with_backups(const s3::Location& location);
 
+// A sentence that names the prefix, if `place` is the URL or path of a history's folder, or of a
+// folder in it. Otherwise empty.
+[[nodiscard]] std::string prefix_above(const std::filesystem::path& place);
+
 class BucketBackups {
  public:
   // Lists all objects. Needs no key of age.
@@ -48,10 +52,13 @@ class BucketBackups {
   struct History {
     backup::HistoryFolder folder;
     backup::Listing listing;
+    std::optional<backup::Gap> missing_end{};  // as a leftover of an interrupted copy shows
   };
 
   explicit BucketBackups(BackupPrefix prefix) : prefix_{std::move(prefix)} {}
   Status add_history(const backup::HistoryFolder& folder);
+  // For a file in the history's folder that is no object. `last` is the end of the objects.
+  void add_stray(const backup::ForeignFile& file, Index last, History& history);
   void add_foreign(backup::ForeignFile file);
   [[nodiscard]] Error no_backups() const;
   Result<History*> choose(const std::string& id);
@@ -74,7 +81,7 @@ class BucketBackups {
   std::vector<backup::SnapshotInfo> other_;  // the objects that were set aside
   std::vector<backup::ForeignFile> foreign_;
   std::vector<std::string> warnings_;
-  std::string elsewhere_;              // without histories: the result of prefixes_with_backups()
+  std::string elsewhere_;              // without histories: a sentence on where the backups are
   std::optional<backup::Gap> damage_;  // the newest object that was set aside
 };
 

@@ -209,6 +209,9 @@ Outcome<backup::Wanted> SnapshotRestore::wanted() {
     if (!point) return bad_args("--point: " + point.error().message);
     return std::move(*point);
   }
+  if (backup::parse_point(history_)) {
+    return bad_args("--history: " + history_ + " is a restore point: give it to --point");
+  }
   backup::Wanted wanted{.history = history_, .ignores_gap = ignores_gap_};
   if (revision_ > 0) wanted.revision = Revision{revision_};
   if (!flags().find("time")->was_given) return wanted;
@@ -314,6 +317,7 @@ Status SnapshotRestore::restore(datadir::SnapshotImport request, std::ostream& e
     auto made = ScratchDirectory::create_in(source_.scratch_directory());
     if (!made) return made.error();
     request.place = {trial.emplace(std::move(*made)).path() / "data", {}};
+    request.is_dry_run = true;
   }
   request.revisions_skipped = static_cast<std::int64_t>(revision_bump_);
   request.progress = [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {

@@ -156,6 +156,12 @@ SourceKind source_kind(const std::string& argument) {
 Result<bool> is_folder_of_backups(const std::string& argument) {
   const SourceKind kind = source_kind(argument);
   if (kind == SourceKind::copied_prefix) return true;
+  if (std::error_code ignored; kind == SourceKind::other_directory) {
+    const std::string advice = prefix_above(fs::canonical(argument, ignored));
+    if (!advice.empty()) {
+      return Error{Code::invalid_argument, argument + " holds no backups of a server. " + advice};
+    }
+  }
   if (kind != SourceKind::url) return kind == SourceKind::backup_directory;
   const auto location = s3::parse_location(argument);
   if (!location) return location.error();

@@ -5,6 +5,7 @@
 
 #include "common/clock.h"
 #include "common/log/log_line.h"
+#include "common/pack/age_keys.h"
 
 namespace quorate::ctl {
 namespace {
@@ -43,12 +44,14 @@ Outcome<> apply_environment(const std::vector<Flag>& flags,
     if (!variable.starts_with(kPrefix)) continue;
     const std::string name = variable.substr(0, variable.find('='));
     const std::string value = variable_value(variable);
+    const bool is_secret = pack::has_secret_key(value);
+    const std::string shown = is_secret ? name + "=***" : variable;
     const auto found =
         std::ranges::find(flags, name, [](auto& f) { return variable_name(f.name); });
     if (found == flags.end()) {
       if (std::find(known.begin(), known.end(), name) != known.end()) continue;
       log(err, LogLevel::warn, "unrecognized environment variable",
-          {{"environment-variable", variable}});
+          {{"environment-variable", shown}});
     } else if (found->was_given) {
       log(err, LogLevel::fatal,
           "conflicting environment variable is shadowed by corresponding command-line flag "
@@ -58,7 +61,8 @@ Outcome<> apply_environment(const std::vector<Flag>& flags,
     } else if (!value.empty()) {
       if (const Status set = found->set(value); !set) {
         log(err, LogLevel::warn, "environment variable without effect: it cannot be read",
-            {{"environment-variable", variable}, {"error", set.error().message}});
+            {{"environment-variable", shown},
+             {"error", is_secret ? "it holds a secret key of age" : set.error().message}});
       }
     }
   }

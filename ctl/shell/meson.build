@@ -30,7 +30,7 @@ ctl_shell_lib = static_library(
   'words.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
-  dependencies : [cli_dep, event_loop_dep, fmt_dep, message_json_dep],
+  dependencies : [cli_dep, event_loop_dep, fmt_dep, message_json_dep, pack_dep],
 )
 ctl_shell_dep = declare_dependency(
   link_with : ctl_shell_lib,

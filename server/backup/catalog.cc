@@ -8,38 +8,24 @@
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "common/text/typed_time.h"
+#include "server/backup/unfinished_copy.h"
 
 namespace quorate::backup {
 
 namespace {
 
-// rsync writes the file NAME as .NAME.XXXXXX, and renames it when it is complete. Returns NAME, or
-// an empty string if this is no such file.
-std::string rsync_target(const std::string& name) {
-  constexpr std::size_t kEndingBytes = 7;
-  const bool is_temporary = name.size() > kEndingBytes + 1 && name.front() == '.' &&
-                            name[name.size() - kEndingBytes] == '.';
-  return is_temporary ? name.substr(1, name.size() - kEndingBytes - 1) : std::string{};
-}
-
-void add_leftover(const std::filesystem::path& path, Catalog& catalog) {
-  catalog.leftovers.push_back(path.string() +
-                              " is a leftover of an interrupted rsync, and no restore uses it: "
-                              "run rsync again, and delete this file");
-}
-
 // A leftover is a fault only if it shows that the end of the archive is missing.
 void add_stray_segment(const std::filesystem::path& archive, const DirItem& file,
                        const History& history, Catalog& catalog) {
-  const std::string target = rsync_target(file.name);
+  const std::string target = copy_target(file.name);
   const auto number = segment_number(target);
   std::string fault = "a segment must keep its name and be uncompressed";
   if (number) {
     const bool is_outdated = std::ranges::any_of(history.segments, [&](const Segment& each) {
       return each.number > *number || (each.number == *number && each.bytes >= file.bytes);
     });
-    if (is_outdated) return add_leftover(archive / file.name, catalog);
-    fault = "it is a leftover of an rsync that did not finish " + target + "; run rsync again";
+    if (is_outdated) return catalog.leftovers.push_back(harmless_leftover(archive / file.name));
+    fault = unfinished_copy_of(target);
   }
   catalog.other.push_back({.path = archive / file.name, .fault = std::move(fault)});
 }
@@ -51,7 +37,8 @@ Status find_stray_files(Disk& disk, Catalog& catalog) {
   if (!items) return items.error();
   for (const DirItem& item : *items) {
     const std::filesystem::path path = catalog.folder / item.name;
-    if (rsync_target(item.name).ends_with(".db")) add_leftover(path, catalog);
+    if (copy_target(item.name).ends_with(".db"))
+      catalog.leftovers.push_back(harmless_leftover(path));
     if (item.is_file) continue;
     const auto files = disk.list(path);
     if (!files) continue;  // lost+found, or no directory
@@ -76,7 +63,7 @@ void find_foreign_files(Catalog& catalog) {
     const std::string name = file.path.filename().string();
     const bool is_segment = name.find(kSegmentEnding) != std::string::npos &&
                             file.path.parent_path().filename().string().starts_with("archive-");
-    const bool is_unfinished = name.ends_with(".part") || rsync_target(name).ends_with(".db");
+    const bool is_unfinished = name.ends_with(".part") || copy_target(name).ends_with(".db");
     if (file.bytes > 0 && !is_segment && !is_unfinished) catalog.foreign.push_back(file);
   };
   const auto items = PosixDisk{}.list(catalog.folder);

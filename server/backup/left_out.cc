@@ -36,15 +36,43 @@ std::vector<HistoryEnd> history_ends(const Catalog& catalog) {
   return ends;
 }
 
+// True unless the archive shows that only keys changed from the plan's revision to the next one.
+bool may_change_before_next_revision(const RestorePlan& plan) {
+  PosixDisk disk;
+  bool is_changed = plan.drops_entries;
+  bool is_past = false;
+  const auto end = walk_archive(
+      disk, plan.segments, plan.end,
+      [&](const Point&, const BlockHead& head, std::string_view payload) -> Result<bool> {
+        const Status parsed = parse_entries(payload, [&](const ArchivedEntry& entry) {
+          if (entry.index > plan.end.index && entry.revision_before == plan.end.revision) {
+            is_changed = true;
+          }
+        });
+        if (!parsed) return parsed.error();
+        is_past = head.end.revision > plan.end.revision;
+        return !is_past && !is_changed;
+      });
+  return !end || is_changed || !is_past;
+}
+
 void name_later_changes(const RestorePlan& plan, const Point& last,
                         std::vector<std::string>& warnings) {
+  const auto name_entries = [&](const std::string& end, const char* advice) {
+    warnings.push_back("later log entries are left out, up to " + end +
+                       ". They made no revision, but may have changed authentication, users, "
+                       "roles, leases or v2 keys. " +
+                       advice);
+  };
   if (last.revision > plan.end.revision) {
     warnings.push_back("later changes are left out: this history goes on to " + describe(last));
+    if (plan.stops_at_revision && may_change_before_next_revision(plan)) {
+      name_entries("revision " + std::to_string(plan.end.revision.next().value()),
+                   "With a --time just before that revision, the restore includes them");
+    }
   } else if (last.index > plan.end.index || plan.drops_entries) {
-    warnings.push_back("later log entries are left out, up to " + local_time(last.time) +
-                       ". They made no revision, but may have changed authentication, users, "
-                       "roles, leases or v2 keys. Without --revision, --time and --point, the "
-                       "restore includes them");
+    name_entries(local_time(last.time),
+                 "Without --revision, --time and --point, the restore includes them");
   }
 }
 

@@ -27,6 +27,7 @@ backup_lib = static_library(
   'restore_plan.cc',
   'restore_point.cc',
   'snapshot_label.cc',
+  'unfinished_copy.cc',
   'write_snapshot.cc',
   include_directories : root_inc,
   cpp_args : small_args,

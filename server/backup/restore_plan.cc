@@ -52,7 +52,7 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
         if (before.revision >= *wanted.revision) return false;
         if (head.end.revision < *wanted.revision) return true;
         const Status parsed = parse_entries(payload, [&](const ArchivedEntry& entry) {
-          drops_entries = drops_entries || entry.revision_before >= *wanted.revision;
+          drops_entries = drops_entries || entry.revision_before == *wanted.revision;
         });
         return parsed ? Result<bool>{true} : parsed.error();
       });

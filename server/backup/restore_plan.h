@@ -29,7 +29,7 @@ struct RestorePlan {
   // later revisions than this point's.
   Point end;
   bool stops_at_revision = false;
-  bool drops_entries = false;           // that block has other changes after the wanted revision
+  bool drops_entries = false;           // that block has other changes before the next revision
   std::vector<std::string> warnings{};  // sentences; they name all that is newer (left_out.h)
 };
 

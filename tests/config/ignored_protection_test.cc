@@ -48,14 +48,17 @@ TEST_CASE("with backups, an unknown variable for backups or with a key of age st
                                            "etcd_backup_keep=3",
                                            "QUORATE_BACKUP_KEEP=3",
                                            "QUORATE_DEFAULT_BACKUP_K=3",
+                                           "ETCD_ENCRYPT=true",
+                                           "BACKUP_RECIPIENTS=rec.txt",
                                            "ETCD_AGE=" + kAgeKey,
                                            "BACKUP_RECIPIENTS=" + kAgeKey,
                                            "ECTD_BACKUP_TO=" + kAgeKey};
   for (const std::string& variable : variables) {
     CAPTURE(variable);
-    CHECK(is_refused_with(try_load({kToBucket}, {variable}), "would not be encrypted"));
-    CHECK(is_refused_with(try_backup_file("backup-url: s3://backups/prod", {variable}),
-                          "would not be encrypted"));
+    const char* const words =
+        variable.ends_with("=3") ? "is not a known setting. " : "would not be encrypted";
+    CHECK(is_refused_with(try_load({kToBucket}, {variable}), words));
+    CHECK(is_refused_with(try_backup_file("backup-url: s3://backups/prod", {variable}), words));
     CHECK(try_load({}, {variable}).config.has_value());
   }
   const std::vector<std::string> encrypted{kToBucket, "--backup-recipients=" + kAgeKey};
@@ -63,6 +66,33 @@ TEST_CASE("with backups, an unknown variable for backups or with a key of age st
   CHECK(try_load(encrypted, {"BACKUP_RECIPIENTS=" + kAgeKey}).config.has_value());
   CHECK(try_load(encrypted, {"QUORATE_KEY=" + kAgeKey}).config.has_value());
   CHECK(try_load({"--backup-dir=/backups"}, {"ETCDCTL_AGE=" + kAgeKey}).config.has_value());
+}
+
+TEST_CASE("with only --backup-dir, a refusal promises no encryption") {
+  for (const char* variable : {"ETCD_BACKUP_RETENTION_DAYS=7", "ETCD_BACKUP_KEY=x"}) {
+    CHECK(is_refused_with(try_load({"--backup-dir=/b"}, {variable}), "is not a known setting. "));
+  }
+  CHECK(is_refused_with(try_load({"--backup-dir=/b --backup-recipients=r"}), "Check the quotes"));
+}
+
+TEST_CASE("a wish to encrypt stops a plain upload, unless it is switched off") {
+  const std::string plain = "backup-url: s3://backups/prod\n";
+  for (const char* line : {"encrypt: true", "encryption:\n  enabled: true"}) {
+    CHECK(is_refused_with(try_backup_file(plain + line), "would not be encrypted"));
+    CHECK(try_backup_file(plain + line + "\nbackup-recipients: " + kAgeKey).config.has_value());
+  }
+  for (const char* line :
+       {"encrypt: false", "encrypt:", "encrypt: ''", "encryption:\n  enabled: false"}) {
+    CHECK_MESSAGE(try_backup_file(plain + line).config.has_value(), line);
+  }
+  const Tried harmless =
+      try_load({kToBucket}, {"ETCD_ENCRYPT=False", "ETCD_ENCRYPTION=", "BACKUP_RECIPIENTS=",
+                             "BACKUP_MAIL_RECIPIENTS=ops@a.test", "ETCD_LETSENCRYPT=true"});
+  CHECK(harmless.config.has_value());
+  CHECK_FALSE(warns(harmless, "the backups are not encrypted"));
+  const Tried warned = try_load({kToBucket}, {"AGE_RECIPIENTS_FILE=rec.txt"});
+  CHECK(warned.config.has_value());
+  CHECK(warns(warned, "the backups are not encrypted"));
 }
 
 TEST_CASE("the variables of Kubernetes and of other programs do not stop the start") {

@@ -208,3 +208,27 @@ TEST_CASE("temporary credentials are reused, and replaced once the store rejects
   CHECK(has(bucket.client.put("k", "v").error().message, "temporary credentials"));
   CHECK(agent.requests().size() == 3);
 }
+
+TEST_CASE("a request ends at its deadline, although the server may still respond") {
+  const Listener silent{"127.0.0.1"};
+  s3::Transport transport{
+      "b",
+      {.variables =
+           variables_of({{"AWS_ENDPOINT_URL", "http://127.0.0.1:" + std::to_string(silent.port())},
+                         {"AWS_ACCESS_KEY_ID", "the-id"},
+                         {"AWS_SECRET_ACCESS_KEY", "the-secret"}}),
+       .attempt_count = 1,
+       .silence_max = std::chrono::hours{1}}};
+  const auto sent = transport.send({.method = "GET", .deadline = Clock::Steady{}});
+  CHECK(has(sent.error().message, "no answer in time"));
+}
+
+TEST_CASE("a proxy that wants credentials gets a hint at its variable") {
+  const Environment schemes{{"HTTP_PROXY", "http"}, {"HTTPS_PROXY", "https"}};
+  for (const auto& [variable, scheme] : schemes) {
+    const ScriptedServer proxy{{reply(407)}};
+    Bucket bucket{{}, {{"AWS_ENDPOINT_URL", scheme + "://s.test"}, {variable, proxy.url()}}};
+    const std::string message = bucket.get().error().message;
+    CHECK_MESSAGE(has(message, "credentials: set " + variable), message);
+  }
+}

@@ -20,17 +20,20 @@ s3::Issuer issuer_for(const std::string& role) {
 struct Renewals {
   // The number of the fetch whose credentials serve at this time, or "none".
   std::string at(std::chrono::seconds time) {
-    const auto got = cache.get(issuer, Clock::Steady{time}, [this]() -> Result<s3::Issued> {
+    const auto fetch = [this](std::optional<Clock::Steady> given) -> Result<s3::Issued> {
+      deadline = given;
       ++fetch_count;
       if (is_down) return Error{Code::unavailable, "down"};
       return s3::Issued{{std::to_string(fetch_count), "s"}, lifetime};
-    });
+    };
+    const auto got = cache.get(issuer, Clock::Steady{time}, fetch);
     return got ? got->id : "none";
   }
 
   s3::Issuer issuer = issuer_for("r");
   s3::CredentialCache cache;
   std::chrono::seconds lifetime = 1h;
+  std::optional<Clock::Steady> deadline;  // of the last fetch
   int fetch_count = 0;
   bool is_down = false;
 };
@@ -54,10 +57,12 @@ TEST_CASE("while the issuer is down, the old credentials serve until they expire
   CHECK(renewals.at(0s) == "1");
   renewals.is_down = true;
   CHECK(renewals.at(56min) == "1");
+  CHECK((renewals.deadline == Clock::Steady{56min + 2s}));
   CHECK(renewals.at(56min + 5s) == "1");
   CHECK(renewals.fetch_count == 2);
   CHECK(renewals.at(1h - 1s) == "1");
   CHECK(renewals.at(1h) == "none");
+  CHECK_FALSE(renewals.deadline.has_value());
   renewals.is_down = false;
   CHECK(renewals.at(1h) == "5");
 }

@@ -66,6 +66,18 @@ Selection select_up_to(const Stored& snapshot, const std::vector<Stored>& change
   return std::move(chain.selection);
 }
 
+// The next object shows what follows the wanted revision (left_out.h). An object of another writer
+// may need another secret key, which must not fail the restore. Requires: the selection has
+// changes.
+void add_next_object(const std::vector<Stored>& changes, Selection& selection) {
+  const Stored& last = selection.changes.back();
+  const auto next = std::ranges::find_if(changes, [&](const Stored& each) {
+    return each.writer == last.writer && after_of(each) == last.end.index &&
+           each.end.index > last.end.index;
+  });
+  if (next != changes.end()) selection.changes.push_back(*next);
+}
+
 }  // namespace
 
 std::vector<Span> spans_of(const Listing& listing) {
@@ -94,6 +106,8 @@ std::optional<Selection> select_objects(const Listing& listing, const Wanted& wa
   if (before != nullptr) {
     if (wanted.index) return select_up_to(*before, listing.changes, *wanted.index);
     Chain chain = chain_from(*before, listing.changes, wanted);
+    if (chain.reached.revision == wanted.revision)
+      add_next_object(listing.changes, chain.selection);
     if (exact == nullptr || is_enough(chain.reached, wanted)) return std::move(chain.selection);
   }
   return exact == nullptr ? std::nullopt : std::optional{Selection{*exact, {}}};

@@ -1,6 +1,7 @@
 #include "server/config/load/ignored_protection.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 
 #include "common/pack/age_keys.h"
@@ -46,23 +47,40 @@ std::string_view without_program(std::string_view bare) {
   return bare;
 }
 
+// `value` is that of a variable, or YAML such as "enabled: false".
+bool is_switched_off(std::string_view value) {
+  constexpr std::array<std::string_view, 8> kOff{"",  "false", "no",   "off",
+                                                 "0", "none",  "null", "disabled"};
+  if (!has_part(value, "\n")) value.remove_prefix(value.rfind(':') + 1);
+  return std::ranges::count(kOff, bare_name(value)) > 0;
+}
+
+// The parts also match most typos of "recipients".
+bool hints_at_encryption(std::string_view bare) {
+  constexpr std::array<std::string_view, 4> kParts{"crypt", "key", "recip", "pient"};
+  return std::ranges::any_of(kParts, [&](std::string_view part) { return has_part(bare, part); });
+}
+
 // `name` may be a path in the file.
 void refuse_unknown(const Config& config, const std::string& name, const std::string& value) {
   if (!config.backup.has_place()) return;
-  const auto begins_with_backup = [](const std::string& text) {
-    return without_program(bare_name(text)).starts_with("backup");
+  const auto begins_with = [&](std::string_view word) {
+    return without_program(bare_name(name)).starts_with(word) ||
+           without_program(bare_name(name.substr(name.rfind('/') + 1))).starts_with(word);
   };
   const std::string bare = bare_name(name);
-  const bool is_for_backups = begins_with_backup(name) ||
-                              begins_with_backup(name.substr(name.rfind('/') + 1)) ||
-                              (has_part(bare, "backup") && has_part(bare, "crypt"));
+  const bool is_for_backups =
+      begins_with("backup") || (has_part(bare, "backup") && has_part(bare, "crypt")) ||
+      (uploads_plain(config) && begins_with("encrypt") && !is_switched_off(value));
   // A pod may pass its key on, as in --backup-recipients=$(QUORATE_KEY).
   const bool is_in_effect = std::ranges::count(config.backup.recipients, value) > 0;
   if (!is_for_backups && (!pack::has_key(value) || is_in_effect)) return;
-  refuse(loggable({}, name) + " is not a known setting" +
-         (is_for_backups ? "" : ", but holds a key of age") +
-         (config.backup.recipients.empty() ? ", and the backups would not be encrypted" : "") +
-         ". Correct its name or remove it; --help lists the settings for backups");
+  const std::string sign = loggable({}, name) + " is not a known setting" +
+                           (is_for_backups ? "" : ", but holds a key of age");
+  if (uploads_plain(config) && (pack::has_key(value) || hints_at_encryption(bare))) {
+    refuse_plain(sign);
+  }
+  refuse(sign + ". Correct its name or remove it; --help lists the settings for backups");
 }
 
 // Wrong quotes join two arguments, and an empty variable makes a flag the value of the one before.
@@ -72,7 +90,9 @@ void refuse_swallowed_recipients(const Config& config, const FlagSet& flags) {
     if (name == "backup-recipients") continue;
     if (pack::has_key(value) || has_part(value, "--backup-recipients") ||
         has_part(value, "BACKUP_RECIPIENTS=")) {
-      refuse_plain("the recipients have become part of the value of " + name);
+      const std::string sign = "the recipients have become part of the value of " + name;
+      if (uploads_plain(config)) refuse_plain(sign);
+      refuse(sign + ". Check the quotes; --backup-recipients also needs --backup-url");
     }
   }
 }
@@ -97,9 +117,13 @@ bool is_known_variable(const FlagSet& flags, const std::string& variable) {
 // The variable may belong to a start script or to another program, such as SOPS.
 void check_foreign_variable(const Config& config, const std::string& variable,
                             const std::string& value, const Log& log) {
-  if (!uploads_plain(config) || !pack::has_key(value)) return;
-  if (has_part(bare_name(variable), "backup")) refuse_plain(variable + " has no effect");
-  log.warn("a variable holds a key of age, but the backups are not encrypted",
+  const std::string bare = bare_name(variable);
+  // Recipients with an @ are those of mail.
+  const bool names_recipients = has_part(bare, "recipient") && !is_switched_off(value) &&
+                                !has_part(value, "@") && !is_service_link(variable, value);
+  if (!uploads_plain(config) || !(pack::has_key(value) || names_recipients)) return;
+  if (has_part(bare, "backup")) refuse_plain(variable + " has no effect");
+  log.warn("a variable holds recipients or a key of age, but the backups are not encrypted",
            {{"environment-variable", variable}, {"advice", "Use --backup-recipients."}});
 }
 

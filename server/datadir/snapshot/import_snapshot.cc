@@ -105,7 +105,7 @@ Status Import::run() {
   if (const Status finished = directory_->finish(); !finished) return finished;
   warn_of_leases();
   warn_of_content();
-  warn_of_members();
+  if (!import_.is_dry_run) warn_of_members();
   report_owner();
   log_.info("restored snapshot", {{"path", name()},
                                   {"wal-dir", import_.place.wal.string()},

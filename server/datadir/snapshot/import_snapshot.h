@@ -55,6 +55,7 @@ struct SnapshotImport {
   std::string name{};
   // Applied on top of the snapshot; may be null. Cannot be combined with `at`.
   const LaterChanges* later = nullptr;
+  bool is_dry_run = false;  // no server will start on the directory
 };
 
 // Restores leases, users, roles and alarms too. The members are those of the new cluster. The

@@ -85,3 +85,12 @@ TEST_CASE("an unknown variable is reported, and so is a value that cannot be rea
                    "\"environment-variable\":\"ETCDCTL_FOO=json\"}"));
   CHECK(fixture.says("\"environment-variable\":\"ETCDCTL_HEX=banana\""));
 }
+
+TEST_CASE("a secret key of age in a variable is masked") {
+  Fixture fixture;
+  const std::string key = "AGE-SECRET-KEY-1MADEUP";
+  REQUIRE(fixture.apply({"ETCDCTL_FOO=" + key, "ETCDCTL_HEX=" + key}).has_value());
+  CHECK(fixture.says("ETCDCTL_FOO=***"));
+  CHECK(fixture.says("ETCDCTL_HEX=***"));
+  CHECK(!fixture.says("MADEUP"));
+}

@@ -177,11 +177,12 @@ class CopyTest(FilesCase):
         self.with_segments(["blue"])
         last = pathlib.Path(self.segments()[-1])
         leftover = last.rename(last.with_name(f".{last.name}.Ab3xYz"))
-        self.assertIn("run rsync again", self.check(1))
-        self.assertIn("run rsync again", self.refused())
+        self.assertIn("run the copy again", self.check(1))
+        self.assertIn("run the copy again", self.refused())
         shutil.copy(leftover, last)
         pathlib.Path(self.folder, ".a-20260102T150405Z.db.Ab3xYz").write_bytes(b"half")
-        self.assertEqual(self.check(0).count("leftover of an interrupted rsync"), 2)
+        shutil.copy(last, f"{last}.4fa3bc12.partial")
+        self.assertEqual(self.check(0).count("leftover of an interrupted copy"), 3)
         self.assertEqual(self.restored().get("colour"), "blue")
 
 

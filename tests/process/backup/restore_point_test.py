@@ -77,11 +77,18 @@ class PointTest(PointCase):
 
         live.ask("auth/role/add", {"name": "late"})
         v2(live, "leader", "two")
+        quiet = live.put("colour", "green")
+        self.await_all(live, *sources)
         last = live.put("colour", "red")
+        live.ask("auth/role/add", {"name": "last"})
         self.await_all(live, *sources)
         stop(live)
         for source, point in (*zip(sources, points), (self.copy(), points[0])):
             self.assertIn(f"goes on to revision {last} ", self.left_out(source, f"--point={point}"))
+            for flag, warns in ((f"--revision={revision}", True), (f"--revision={quiet}", False),
+                                (f"--point={point}", False)):
+                self.assertEqual("changed authentication" in self.left_out(source, flag), warns,
+                                 (source, flag))
             back = self.restored(f"--point={point}", source=source)
             self.assertEqual(back.get("colour"), "blue")
             self.assertEqual(v2(back, "leader"), node)
@@ -92,6 +99,7 @@ class PointTest(PointCase):
             for flags, words in (((f"--point={history}-{base}-999",), "another point"),
                                  ((f"--point={history}-998-999",), "lacks its snapshot"),
                                  (("--point=",), "expected a restore point"),
+                                 ((f"--history={point}",), "give it to --point"),
                                  ((f"--point={point}", "--ignore-gap"), "leave out")):
                 self.assertIn(words, self.fails("snapshot", "restore", source, self.identity,
                                                 "--dry-run", *flags))
@@ -148,6 +156,25 @@ class LeftOutTest(PointCase):
                              self.succeeds("snapshot", *words, self.url))
         self.assertEqual(self.trial(copy), self.trial(self.url))
         self.assertIn("copied bucket", self.fails("snapshot", "ls", self.path("copy")))
+
+        own = self.keys("snapshots/")[0].split("/")[1]
+        for prefix in (self.url, os.path.realpath(copy)):
+            for part in (own, f"{own}/snapshots/"):
+                self.assertIn(f"name {prefix} instead, and for a restore add --history={own[-12:]}",
+                              self.fails("snapshot", "restore", f"{prefix}/{part}", "--dry-run"))
+
+        end = pathlib.Path(self.path("copy", self.keys("changes/")[-1]))
+        for name in (f"{end.name}.4fa3bc12.partial", f"{end.name[:-17]}.4fa3bc12.partial",
+                     f".{end.name}.Ab3xYz", f"{end.name}.6eF3b01A"):
+            leftover = end.rename(end.with_name(name))
+            for words in (("status",), ("restore", "--dry-run")):
+                self.assertIn("run the copy again",
+                              self.fails("snapshot", *words, copy, self.identity))
+            self.assertNotIn("as the source", self.left_out(copy, "--ignore-gap"))
+            shutil.copy(leftover, end)
+            self.assertIn("no restore uses it",
+                          self.succeeds("snapshot", "status", copy, self.identity))
+            leftover.unlink()
 
         first = pathlib.Path(self.path("copy", self.keys("changes/")[0]))
         os.truncate(first, 20)

@@ -95,6 +95,7 @@ class RestoringTest(SnapshotCase):
         old = self.cluster("ab")
         self.save(old[0])
         members = self.planned("xyz")
+        self.assertNotIn("a cluster of one", self.restore("s.db", members[0], "--dry-run"))
         self.assertIn("a cluster of one", self.restore("s.db", members[0]))
         members[0].start()
         members[0].await_line("--initial-cluster is ignored")

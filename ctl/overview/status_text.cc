@@ -83,23 +83,29 @@ std::string history_fact(const ClusterState& state) {
   return fmt::format("{}, compacted at {}", text, *state.compact_revision);
 }
 
-// The members share the bucket, so the best view counts.
+// One member may know of a loss before the others, so the worst view counts. A member that has
+// just started, or has no leader, knows little.
 std::string bucket_fact(const ClusterState& state) {
-  const Bucket* best = nullptr;
+  constexpr std::int64_t kStartSeconds = 30;
+  const Bucket* chosen = nullptr;
+  std::pair<bool, std::int64_t> shown_rank;
   bool is_encrypted = true;  // by all members
   for (const MemberState& member : state.members) {
     if (!member.backup || !member.backup->bucket) continue;
     const Bucket& bucket = *member.backup->bucket;
     is_encrypted = is_encrypted && bucket.is_encrypted;
-    if (best == nullptr ||
-        bucket.age_seconds.value_or(INT64_MAX) < best->age_seconds.value_or(INT64_MAX)) {
-      best = &bucket;
+    const bool is_informed = member.has_leader && member.uptime_seconds >= kStartSeconds;
+    const std::int64_t age = bucket.age_seconds.value_or(INT64_MAX);
+    const std::pair rank{is_informed, is_informed ? age : -age};
+    if (chosen == nullptr || rank > shown_rank) {
+      chosen = &bucket;
+      shown_rank = rank;
     }
   }
-  if (best == nullptr) return {};
-  if (!best->age_seconds) return "no known backup in " + shown(best->url);
-  return fmt::format("{} old, revision {}, {}in {}", span_text(*best->age_seconds), best->revision,
-                     is_encrypted ? "encrypted " : "", shown(best->url));
+  if (chosen == nullptr) return {};
+  if (!chosen->age_seconds) return "no known backup in " + shown(chosen->url);
+  return fmt::format("{} old, revision {}, {}in {}", span_text(*chosen->age_seconds),
+                     chosen->revision, is_encrypted ? "encrypted " : "", shown(chosen->url));
 }
 
 std::string backup_fact(const ClusterState& state) {

@@ -54,7 +54,7 @@ std::optional<Clock::Steady> listing_deadline(const UploadState& state, const Vi
 }
 
 // Each member lists once in an epoch. Later it has the uploader's listings, unless the uploader is
-// an earlier release.
+// an earlier release, or a member disputes the claims.
 bool is_listing_due(const UploadState& state, bool is_responsible) {
   if (!state.view || !state.listing.error.empty()) return true;
   if (const auto deadline = listing_deadline(state, *state.view)) {
@@ -63,7 +63,10 @@ bool is_listing_due(const UploadState& state, bool is_responsible) {
   if (is_responsible && has_uploads(state) && is_view_too_old_to_upload(state, *state.view)) {
     return true;
   }
-  return (is_responsible || state.is_in_dispute()) && state.is_evidence_old();
+  const bool has_dispute =
+      state.is_in_dispute() ||
+      (state.is_disputed_by_peer && state.now - state.view->began >= kBusyListInterval);
+  return (is_responsible || has_dispute) && state.is_evidence_old();
 }
 
 bool is_retention_due(const UploadState& state, const View& view) {
@@ -117,19 +120,18 @@ Step upload_step(const UploadState& state, const View& view) {
 Step next_step(const UploadState& state) {
   const Note uploader = uploader_of(state);
   const bool is_chosen = uploader.member == state.policy.member;
-  if (state.listing.is_ready(state.now) &&
-      is_listing_due(state, is_chosen || !uploader.confirms_claims)) {
-    return Step::list;
-  }
-  if (!is_chosen || state.is_barred() || !state.view) return Step::wait;
+  // An earlier release overlooks most losses, but it repairs one that a peer declares.
+  const bool is_responsible = is_chosen || !uploader.confirms_claims;
+  if (state.listing.is_ready(state.now) && is_listing_due(state, is_responsible)) return Step::list;
+  if (!is_responsible || state.is_barred() || !state.view) return Step::wait;
   const View& view = *state.view;
   if (state.progress.history.empty() || !view.is_accepted) {
-    return has_heard_peers(state) ? Step::begin_history : Step::wait;
+    return is_chosen && has_heard_peers(state) ? Step::begin_history : Step::wait;
   }
   if (state.shortfall && state.shortfall->is_confirmed && has_heard_peers(state)) {
     return Step::declare_loss;
   }
-  return upload_step(state, view);
+  return is_chosen ? upload_step(state, view) : Step::wait;
 }
 
 bool needs_round(const UploadState& state) {

@@ -47,6 +47,7 @@ void visit_fields(T& value, Visit visit) {
     visit(23, value.confirms_claims);
     visit(24, value.confirmed_ago);
     visit(25, value.wants_listing);
+    visit(26, value.is_in_dispute);
   }
 }
 

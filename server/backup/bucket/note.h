@@ -63,7 +63,8 @@ struct Note {
   // Earlier releases send none of these.
   bool confirms_claims = false;
   std::optional<Duration> confirmed_ago{};  // when a listing last confirmed `progress`
-  bool wants_listing = false;
+  bool wants_listing = false;               // from the uploader
+  bool is_in_dispute = false;               // the member's last listing did not confirm `progress`
 };
 
 // A protobuf message. Later releases may add fields.

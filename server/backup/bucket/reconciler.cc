@@ -22,6 +22,10 @@ constexpr const char* kBarred =
     "--backup-recipients. Restart it with that flag. To end the encryption, give all members "
     "another prefix in --backup-url";
 
+constexpr const char* kMissing =
+    "uploaded objects are missing from the bucket's listing. If this lasts, check that the cluster "
+    "has a leader, and that all members reach the same bucket";
+
 Clock::Wall time_of(const std::optional<Stored>& snapshot) {
   return snapshot ? snapshot->end.time : Clock::Wall{};
 }
@@ -93,7 +97,7 @@ Reconciler::Report Reconciler::report() const {
   for (const std::string& error :
        {std::string{state_.is_barred() ? kBarred : ""}, state_.listing.error, state_.changes.error,
         state_.snapshots.error, state_.spool_error, state_.member.spool_error,
-        std::string{has_lost ? "uploaded objects are missing from the bucket's listing" : ""},
+        std::string{has_lost ? kMissing : ""},
         std::string{has_gap ? "the archive has a gap, and waits for the next snapshot" : ""}}) {
     if (report.error.empty()) report.error = error;
   }
@@ -147,6 +151,7 @@ void Reconciler::hear(const Note& peer, std::optional<Clock::Steady> asked_at) {
   meet(peer.start);
   state_.peers_applied = std::max(state_.peers_applied, peer.applied);
   state_.is_listing_wanted = state_.is_listing_wanted || peer.wants_listing;
+  state_.is_disputed_by_peer = state_.is_disputed_by_peer || peer.is_in_dispute;
   const Progress before = state_.progress;
   learn(peer.progress);
   const bool has_advanced = !has_same_claims(before, state_.progress);
@@ -339,6 +344,7 @@ bool Reconciler::finish(Job& job, const Result<T>& result) {
 // a listing that lags.
 void Reconciler::list() {
   state_.listing.began = state_.now;
+  state_.is_disputed_by_peer = false;
   listed_peers_ = {std::exchange(late_peer_, {})};
   for (const Note& peer : state_.peers) listed_peers_.push_back(peer.start);
   is_listing_outdated_ = false;

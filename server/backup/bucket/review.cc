@@ -47,7 +47,10 @@ Index first_to_list(const Progress& claims, Index trusted) {
   return std::min(trusted, snapshot_index_of(claims));
 }
 
-Review review(const Progress& claims, Index trusted, const Listing& listing) {
+Review review(const Progress& claims, Index trusted, Listing listing) {
+  const auto is_empty = [](const Stored& object) { return object.bytes == 0; };
+  std::erase_if(listing.snapshots, is_empty);
+  std::erase_if(listing.changes, is_empty);
   Review found{.snapshots = listing.snapshots,
                .is_complete = has_claimed_objects(claims, listing),
                .progress = claims};
@@ -57,10 +60,9 @@ Review review(const Progress& claims, Index trusted, const Listing& listing) {
   }
   add_unclaimed(listing.snapshots, snapshot_index_of(claims), found.unclaimed);
   add_unclaimed(listing.changes, trusted, found.unclaimed);
-  std::vector<Stored> changes = listing.changes;
-  std::ranges::sort(changes, {}, &Stored::after);
+  std::ranges::sort(listing.changes, {}, &Stored::after);
   for (const Stored& each : listing.snapshots) found.progress.add(each);
-  for (const Stored& each : changes) found.progress.add(each);
+  for (const Stored& each : listing.changes) found.progress.add(each);
   return found;
 }
 

@@ -26,7 +26,8 @@ struct Review {
 
 // The index from which review() needs the changes. Those up to `trusted` are the cluster's own.
 [[nodiscard]] Index first_to_list(const Progress& claims, Index trusted);
-[[nodiscard]] Review review(const Progress& claims, Index trusted, const Listing& listing);
+// An empty object counts as missing.
+[[nodiscard]] Review review(const Progress& claims, Index trusted, Listing listing);
 
 // True if a copy of this cluster has written to the history, or this cluster is an earlier copy.
 [[nodiscard]] bool is_foreign(const Review& review, const std::vector<Witness>& witnesses);

@@ -21,6 +21,14 @@ bool is_failing(const UploadState& state) {
          !state.member.spool_error.empty() || !state.spool_error.empty();
 }
 
+// Expired evidence says nothing of later states. If it cannot be renewed, the bucket may be gone.
+std::optional<Restorable> limited(const UploadState& state, Restorable found,
+                                  Clock::Steady expiry) {
+  if (state.now > expiry && !state.listing.error.empty()) return std::nullopt;
+  found.at = std::min(found.at, expiry);
+  return found;
+}
+
 std::optional<Restorable> restorable_by_claims(const UploadState& state) {
   const Progress& claims = state.progress;
   if (!state.confirmed_at || !claims.snapshot || state.is_in_dispute()) return std::nullopt;
@@ -37,8 +45,8 @@ std::optional<Restorable> restorable_by_claims(const UploadState& state) {
   const Clock::Steady by_name =
       std::min(state.now - (state.wall - last.time),
                state.timeline.first_time_beyond(last.index).value_or(state.now));
-  return Restorable{last.revision,
-                    std::min(state.timeline.last_time_at(last.index).value_or(by_name), expiry)};
+  return limited(state, {last.revision, state.timeline.last_time_at(last.index).value_or(by_name)},
+                 expiry);
 }
 
 // Unlike the claims, a listing also shows the changes before a gap. A later listing of another
@@ -50,7 +58,7 @@ std::optional<Restorable> restorable_by_listing(const UploadState& state) {
   const Point& last = view->review.newest->end;
   const auto time = state.timeline.last_time_at(last.index);
   if (!time) return std::nullopt;
-  return Restorable{last.revision, std::min(*time, view->began + kBusyEvidenceLife)};
+  return limited(state, {last.revision, *time}, view->began + kBusyEvidenceLife);
 }
 
 }  // namespace
@@ -60,29 +68,32 @@ bool Job::is_stalled(Clock::Steady now) const {
 }
 
 bool UploadState::is_evidence_old() const {
-  if (view && is_in_dispute()) return now - view->began >= kBusyListInterval;
+  if (view && (is_in_dispute() || is_disputed_by_peer) && now - view->began >= kBusyListInterval) {
+    return true;
+  }
+  if (is_in_dispute()) return false;
   if (!confirmed_at) return !progress.history.empty();
   const bool is_busy = written_at || is_listing_wanted;
   return now - *confirmed_at >= (is_busy ? kBusyListInterval : kIdleListInterval);
 }
 
 Note UploadState::note() const {
-  Note own{
-      .place = policy.place,
-      .member = policy.member,
-      .start = policy.start,
-      .applied = member.applied,
-      .spool_since = policy.is_continuous ? spool.since : std::nullopt,
-      .has_leader = member.has_leader,
-      .is_leader = member.is_leader,
-      .is_encrypting = policy.recipients != 0,
-      .is_continuous = policy.is_continuous,
-      .is_failing = is_failing(*this),
-      .is_snapshotting = snapshots.began.has_value(),
-      .progress = progress,
-      .witnesses = witnesses,
-      .confirms_claims = true,
-      .wants_listing = is_in_dispute() || (written_at && confirmed_at < now - kBusyListInterval)};
+  Note own{.place = policy.place,
+           .member = policy.member,
+           .start = policy.start,
+           .applied = member.applied,
+           .spool_since = policy.is_continuous ? spool.since : std::nullopt,
+           .has_leader = member.has_leader,
+           .is_leader = member.is_leader,
+           .is_encrypting = policy.recipients != 0,
+           .is_continuous = policy.is_continuous,
+           .is_failing = is_failing(*this),
+           .is_snapshotting = snapshots.began.has_value(),
+           .progress = progress,
+           .witnesses = witnesses,
+           .confirms_claims = true,
+           .wants_listing = written_at && confirmed_at < now - kBusyListInterval,
+           .is_in_dispute = is_in_dispute()};
   if (confirmed_at) own.confirmed_ago = std::chrono::ceil<Note::Duration>(now - *confirmed_at);
   return own;
 }

@@ -102,9 +102,10 @@ struct UploadState {
   std::vector<Note> peers{};         // the responses of the last round
   // Since when this member has had a leader, and each round has lacked a response.
   std::optional<Clock::Steady> incomplete_since{};
-  bool is_listing_wanted = false;  // by a peer
-  Index peers_applied{};           // the highest one
-  bool is_informed = false;        // a round has ended since this member found its leader
+  bool is_listing_wanted = false;    // by a peer
+  bool is_disputed_by_peer = false;  // since this member's last listing
+  Index peers_applied{};             // the highest one
+  bool is_informed = false;          // a round has ended since this member found its leader
   Timeline timeline{};
 
   // The work.

@@ -242,10 +242,10 @@ Result<backup::Review> Uploader::review_prefix() {
 }
 
 Result<backup::Review> Uploader::review_history(const Progress& claims, Index trusted) {
-  const auto listing =
+  auto listing =
       listing_bucket_.list(folder_of(claims.history), backup::first_to_list(claims, trusted));
   if (!listing) return listing.error();
-  return backup::review(claims, trusted, *listing);
+  return backup::review(claims, trusted, *std::move(listing));
 }
 
 void Uploader::list(const Progress& claims, Index trusted, Done<backup::Review> done) {

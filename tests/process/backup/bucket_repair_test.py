@@ -42,14 +42,16 @@ class RepairTest(BucketCase):
     def test_the_age_is_zero_only_once_a_hole_in_the_changes_is_repaired(self):
         live = self.single(*self.flags)
         await_safe(live)
-        for value in ("one", "two"):
-            self.await_uploaded(last := live.put("k", value))
-        live.stop()
-        self.store.ask("DELETE", f"/{self.bucket}/{self.keys('/changes/')[-2]}")
-        live.start()
-        await_safe(live)
-        self.assertEqual(hash_of(self.restored(), last), hash_of(live, last))
-        self.assertIn("backups were deleted from the bucket", live.log())
+        for count, method in enumerate(("DELETE", "PUT"), 1):  # the PUT empties the object
+            for value in ("one", "two"):
+                self.await_uploaded(last := live.put("k", value))
+            await_safe(live)
+            live.stop()
+            self.store.ask(method, f"/{self.bucket}/{self.keys('/changes/')[-2]}")
+            live.start()
+            await_safe(live)
+            self.assertEqual(hash_of(self.restored(), last), hash_of(live, last))
+            self.assertEqual(live.log().count("backups were deleted from the bucket"), count)
 
     def test_uploads_go_on_after_the_spool_is_deleted(self):
         live = self.single(*self.flags)

@@ -25,6 +25,7 @@ backup::Listing Bucket::list(const std::string& history, Index from) {
     if (object.stored.after && index < from) continue;
     auto& kind = object.stored.after ? listing.changes : listing.snapshots;
     kind.push_back(object.stored);
+    kind.back().bytes = 1;
     kind.back().age = scheduler_.now() - object.uploaded;
   }
   std::ranges::stable_sort(listing.snapshots, {}, [](const backup::Stored& each) {

@@ -31,6 +31,11 @@ void World::check_age(const Host& host) {
       host.reconciler() != nullptr ? host.reconciler()->report().restorable : std::nullopt;
   if (!report) return;
   ++counts_.checked_ages;
+  const backup::UploadState& state = host.reconciler()->state();
+  const bool has_own_listing = state.view && state.now - state.view->began <= 61s;
+  claim(state.listing.error.empty() || has_own_listing || !state.written_at ||
+            state.now - *state.written_at <= 61s,
+        "a member reports an age although it has had no listing for a minute of writes");
   const auto claimed = std::chrono::duration_cast<Time>(report->at.time_since_epoch());
   // A member that lags hears of later entries only with the next notes.
   const Time slack = host.lagged_at + 5s >= claimed - 1min ? 1min : 4s;

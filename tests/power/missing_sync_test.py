@@ -2,9 +2,10 @@
 """Shows that power_test.py would find a missing fsync: it drops one kind of sync at a time, and
 expects a failure.
 
-    --only NAME    only the faults of this scenario
+    --scenarios A,B    only the faults of these scenarios
 """
 
+import re
 import sys
 from pathlib import Path
 
@@ -14,7 +15,7 @@ from scenarios import SCENARIOS  # noqa: E402
 from series import BrokenPromise, Series  # noqa: E402
 from support.program import arguments  # noqa: E402
 
-CUTS_MAX = 25
+CUTS_MAX = 40
 
 # The scenario, the file system, and the syncs to drop.
 FAULTS = (
@@ -22,9 +23,9 @@ FAULTS = (
     ("save", "xfs", r"sync .*\.part$"),
     ("save", "ext4", r"sync /data/$"),
     ("restore", "ext4", r"sync .*/table\.db$"),
-    ("takeover", "xfs", r"sync .*\.part/table\.db$"),
+    ("takeover", "xfs", r"sync .*/proxy\.quorate\.part$"),
     ("install", "xfs", r"sync .*/received/.*[^/]$"),
-    ("backups", "xfs", r"sync /other/backups/[^/]+$"),
+    ("backups", "xfs", r"sync .*\.changes$"),
 )
 
 
@@ -32,17 +33,18 @@ def finding(series: Series) -> str | None:
     try:
         series.run(CUTS_MAX)
     except BrokenPromise as error:
-        return str(error).splitlines()[0][:300]
+        fatal: list[str] = re.findall(r'"fatal".*?"msg":"([^"]*)', str(error))  # of the server
+        return (fatal[-1] if fatal else str(error))[:300]
     return None
 
 
 def main() -> None:
     frame.enter()
-    options = arguments("ctl", has_seed=True, only="")
+    options = arguments("ctl", has_seed=True, scenarios=",".join(SCENARIOS))
     with frame.booted_rig(options) as (rig, directory):
         missed = []
         for name, file_system, syncs in FAULTS:
-            if options.only not in ("", name) or not frame.can_run(SCENARIOS[name]):
+            if name not in options.scenarios.split(",") or not frame.can_run(SCENARIOS[name]):
                 continue
             rig.dropped_syncs = syncs
             series = Series(rig, SCENARIOS[name], file_system, options.seed, directory)

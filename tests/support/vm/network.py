@@ -15,6 +15,8 @@ def enter_network() -> None:
     add_tap = f"ip tuntap add {TAP} mode tap"
     if not enter_namespaces("--net", probe=add_tap.split()):
         skip("this system allows no network namespace with a tap device")
+    # With a fixed neighbour, a connection does not fail because a slow machine misses ARP.
     for command in (add_tap, "ip link set lo up", f"ip address add {HOST}/24 dev {TAP}",
-                    f"ip link set {TAP} up"):
+                    f"ip link set {TAP} up",
+                    f"ip neighbour add {GUEST} lladdr {GUEST_MAC} dev {TAP} nud permanent"):
         subprocess.run(command.split(), check=True)

@@ -28,7 +28,7 @@ computing_tests = [
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [
-  'own_cluster', 'corruption_sweep',
+  'own_cluster', 'corruption_sweep', 'soak',
   'readme', 'journey', 'in_place', 'catch_up', 'ctl_migrate', 'long_answers', 'ctl_status', 'kill',
   'backup', 'ui_keys', 'ctl_export_etcd', 'ctl_export', 'beside', 'ctl_compare_auth',
   'ctl_replace', 'ctl_mirror', 'containers', 'repair_start', 'ctl_key_flags', 'steady',

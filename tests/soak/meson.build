@@ -5,8 +5,9 @@ test(
   process_python,
   args : soak_args + ['--minutes', '1', '--seed', '6'],
   env : process_env,
-  suite : 'on-demand',
+  suite : 'release',
   timeout : 900,
+  kwargs : schedule.get('soak', {}),
 )
 foreach bug : [
   'stale_read', 'stale_v2_read', 'lost_write', 'repeated_write', 'ignored_condition',

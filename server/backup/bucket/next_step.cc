@@ -54,7 +54,7 @@ std::optional<Clock::Steady> listing_deadline(const UploadState& state, const Vi
 }
 
 // Each member lists once in an epoch. Later it has the uploader's listings, unless the uploader is
-// an earlier release, or a member disputes the claims.
+// an earlier release, or the claims are in doubt.
 bool is_listing_due(const UploadState& state, bool is_responsible) {
   if (!state.view || !state.listing.error.empty()) return true;
   if (const auto deadline = listing_deadline(state, *state.view)) {
@@ -63,10 +63,12 @@ bool is_listing_due(const UploadState& state, bool is_responsible) {
   if (is_responsible && has_uploads(state) && is_view_too_old_to_upload(state, *state.view)) {
     return true;
   }
-  const bool has_dispute =
-      state.is_in_dispute() ||
-      (state.is_disputed_by_peer && state.now - state.view->began >= kBusyListInterval);
-  return (is_responsible || has_dispute) && state.is_evidence_old();
+  const bool lacks_age = state.progress.snapshot && !restorable(state);
+  if ((state.is_in_dispute() || state.is_disputed_by_peer || lacks_age) &&
+      state.now - state.view->began >= kBusyListInterval) {
+    return true;
+  }
+  return is_responsible && !state.is_in_dispute() && state.is_evidence_old();
 }
 
 bool is_retention_due(const UploadState& state, const View& view) {

@@ -41,12 +41,9 @@ std::optional<Restorable> restorable_by_claims(const UploadState& state) {
   if (state.written_at) {
     expiry = std::clamp(*state.written_at, *state.confirmed_at + kBusyEvidenceLife, expiry);
   }
-  // A member that has started since, and cannot list the bucket, has only the writer's clock.
-  const Clock::Steady by_name =
-      std::min(state.now - (state.wall - last.time),
-               state.timeline.first_time_beyond(last.index).value_or(state.now));
-  return limited(state, {last.revision, state.timeline.last_time_at(last.index).value_or(by_name)},
-                 expiry);
+  // The time in an object's name is no substitute, because the writer's clock may be ahead.
+  const auto time = state.timeline.last_time_at(last.index);
+  return time ? limited(state, {last.revision, *time}, expiry) : std::nullopt;
 }
 
 // Unlike the claims, a listing also shows the changes before a gap. A later listing of another
@@ -68,10 +65,6 @@ bool Job::is_stalled(Clock::Steady now) const {
 }
 
 bool UploadState::is_evidence_old() const {
-  if (view && (is_in_dispute() || is_disputed_by_peer) && now - view->began >= kBusyListInterval) {
-    return true;
-  }
-  if (is_in_dispute()) return false;
   if (!confirmed_at) return !progress.history.empty();
   const bool is_busy = written_at || is_listing_wanted;
   return now - *confirmed_at >= (is_busy ? kBusyListInterval : kIdleListInterval);

@@ -121,7 +121,7 @@ struct UploadState {
   [[nodiscard]] bool is_barred() const { return progress.is_encrypted && policy.recipients == 0; }
   // True if this member's last listing did not confirm the claims.
   [[nodiscard]] bool is_in_dispute() const { return shortfall || (view && !view->is_accepted); }
-  // True if a listing is due, after the interval that applies.
+  // True if the claims need a new listing, after the interval that applies.
   [[nodiscard]] bool is_evidence_old() const;
   [[nodiscard]] Note note() const;
 };

@@ -127,8 +127,8 @@ Result<std::vector<Url>> open_entrances(const config::Config& config, ClusterId 
     if (!open.empty()) return open;
   }
   error.message = "it cannot change the members: " + error.message +
-                  ". It needs the root role, as `member add` does: see --root-password-file, "
-                  "--join-user, --join-cert and --join-cacert";
+                  ". If the other members are reachable, check its credentials. It needs the root "
+                  "role: see --root-password-file, --join-user, --join-cert and --join-cacert";
   return error;
 }
 

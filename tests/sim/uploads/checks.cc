@@ -44,10 +44,10 @@ void World::check_age(const Host& host) {
         return !each.deleted || may_be_unnoticed(*each.deleted, claimed, slack);
       });
   const Index needed = last_change_before(claimed - slack);
-  // For a state from before its start, a member has only the writer's timestamp.
-  const bool is_true =
-      newest != nullptr && newest->stored.end.revision >= report->revision &&
-      (newest->stored.end.index >= needed || claimed <= newest->made + skew_max_ + slack);
+  // For a state from before its start, a member has only the times in the listing.
+  const bool is_true = newest != nullptr && newest->stored.end.revision >= report->revision &&
+                       (newest->stored.end.index >= needed ||
+                        claimed <= std::min(newest->made + skew_max_, newest->uploaded) + slack);
   if (is_true) return;
   throw Failure{fmt::format(
       "at {} ms, m{} reports revision {} as of {} ms, which needs index {}; the bucket restores {}",

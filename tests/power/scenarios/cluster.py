@@ -1,5 +1,6 @@
 """One member of three loses power. The other two run outside the machine."""
 
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from ledger import ask_patiently
@@ -11,6 +12,8 @@ from trigger import Steps
 
 # The leader compacts its log in steps of a thousand entries.
 _ENTRIES_PAST_THE_LOG = 1100
+# The leader keeps its log for a follower that it has heard within two election timeouts.
+_SECONDS_UNTIL_INACTIVE = 2.5
 _ANY_PUT = {"key": "AA=="}
 _HEARTBEAT = "--heartbeat-interval=200"  # each costs CPU time in the machine
 _NOT_A_WAL_APPEND = r"^(?!sync .*\.wal$)"
@@ -50,6 +53,7 @@ class Install(_InCluster):
 
     def prepare(self) -> None:
         self.member.shut_down()
+        time.sleep(_SECONDS_UNTIL_INACTIVE)
         self.ledger.write(self.others[0], 30)
         self.ledger.compact(self.others[0])
         with ThreadPoolExecutor(16) as pool:
@@ -57,8 +61,10 @@ class Install(_InCluster):
                           range(_ENTRIES_PAST_THE_LOG)))
 
     def work(self) -> None:
-        self.member.launch()
-        self.member.await_logged("applied snapshot")
+        self.member.run()
+        while "applied snapshot" not in self.member.log_of_this_start():  # the leader was slow
+            self.prepare()
+            self.member.run()
         self.ledger.write(self.member, 6)
 
 

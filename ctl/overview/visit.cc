@@ -31,6 +31,12 @@ bool is_of_read_replica(const quoratepb::OverviewResponse& overview) {
   });
 }
 
+// A refusal of the user says nothing against the member.
+bool is_members_fault(const Error& error) {
+  return error.code == Code::deadline_exceeded || error.code == Code::unavailable ||
+         error.code == Code::unknown;
+}
+
 }  // namespace
 
 template <class Request, class Response>
@@ -42,6 +48,9 @@ void Visit::ask(rpc::Method<Request, Response> method, const Request& request,
       read_if_led();
     } else if (!std::is_same_v<Response, quoratepb::OverviewResponse>) {
       error_ = result.error();
+      // The metrics alone may name a leader, although the member responds to no call.
+      constexpr bool kIsStatus = std::is_same_v<Response, etcdserverpb::StatusResponse>;
+      if (kIsStatus && is_members_fault(result.error())) serves = false;
     }
   };
   round_.call(client_->core(), method, request, take, kFailingFast);
@@ -74,9 +83,7 @@ void Visit::read_if_led() {
   request.set_key("health");
   request.set_count_only(true);
   const auto take = [this](const Result<etcdserverpb::RangeResponse>& read) {
-    // A refusal of the user says nothing against the member.
-    serves = read || (read.error().code != Code::deadline_exceeded &&
-                      read.error().code != Code::unavailable && read.error().code != Code::unknown);
+    serves = read || !is_members_fault(read.error());
   };
   round_.call(client_->core(), rpc::kRange, request, take, kFailingFast);
 }

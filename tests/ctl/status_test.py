@@ -14,6 +14,7 @@ import signal
 import socket
 import socketserver
 import threading
+import urllib.request
 from pathlib import Path
 
 from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, needs_etcd, wait_for
@@ -33,6 +34,26 @@ class Listener(socketserver.ThreadingTCPServer):
                     self.request.sendall(bytes([0, 0, 0, 4, 0, 0, 0, 0, 0]))  # empty SETTINGS
                     while data := self.request.recv(65536):
                         self.server.heard += data
+
+
+class MetricsOnly(socketserver.ThreadingTCPServer):
+    """Passes on a member's /metrics, and responds to no gRPC call."""
+    daemon_threads = True
+
+    def __init__(self, member):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.member = member
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self):
+            with contextlib.suppress(ConnectionError):
+                if self.request.recv(65536).startswith(b"GET /metrics"):
+                    with urllib.request.urlopen(f"{self.server.member.url}/metrics") as page:
+                        body = page.read()
+                    self.request.sendall(
+                        b"HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body))
+                while self.request.recv(65536):
+                    pass
 
 
 class StatusCase(ClusterCase):
@@ -111,6 +132,17 @@ class OfBothServers:
         self.report(endpoints(members[2], members[0]), "--command-timeout=1s",
                     kinds=["unreachable"], status=1)
         self.assertIn("no response in time", self.text)
+
+    def test_metrics_alone_do_not_make_a_member_healthy(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        follower = next(each for each in members if each is not leader_of(members))
+        relay = self.enterContext(MetricsOnly(follower))
+        threading.Thread(target=relay.serve_forever, daemon=True).start()
+        self.addCleanup(relay.shutdown)
+        follower.stop()
+        follower.start(f"--advertise-client-urls=http://127.0.0.1:{relay.server_address[1]}")
+        self.report(endpoints(leader_of(members)), "--command-timeout=2s", kinds=["cut-off"],
+                    status=1)
 
     def test_copies_with_the_same_ids_are_separate_clusters(self):
         """The ids come from the peer URL, which a cluster of one never dials."""

@@ -2,12 +2,14 @@
 
 import argparse
 import contextlib
+import shlex
 import shutil
 import signal
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
+from typing import NoReturn
 
 from rig import Programs, Rig
 from scenarios.scenario import Scenario
@@ -29,15 +31,35 @@ def can_run(kind: type[Scenario]) -> bool:
     return True
 
 
+def refuse(problem: str) -> NoReturn:
+    """Ends the program as argparse does after a wrong argument."""
+    print(f"{Path(sys.argv[0]).name}: error: {problem}", file=sys.stderr)
+    sys.exit(2)
+
+
+def chosen(option: str, text: str, known: Collection[str]) -> list[str]:
+    """Returns the names in a list with commas."""
+    names = text.split(",")
+    for name in names:
+        if name not in known:
+            refuse(f"{option}: '{name}' is not one of {', '.join(known)}")
+    return names
+
+
 @contextlib.contextmanager
 def booted_rig(options: argparse.Namespace) -> Iterator[tuple[Rig, Path]]:
     """Yields the rig and a directory, which stays if the block fails."""
+    for path in (options.server, options.ctl):
+        if not shutil.which(path):
+            refuse(f"{path} is not an executable file")
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that qemu is killed
     directory = Path(tempfile.mkdtemp(prefix="quorate-power-"))
     try:
         yield Rig(Programs(options.server, options.ctl), directory), directory
-    except BaseException:
+    except BaseException as error:
         print(f"kept {directory}; the disk images there are as the last cut left them")
-        print("to repeat:", *sys.argv, "--seed", options.seed, flush=True)
+        print("to repeat:", shlex.join(sys.argv), "--seed", options.seed, flush=True)
+        if isinstance(error, KeyboardInterrupt):
+            sys.exit("interrupted")
         raise
     shutil.rmtree(directory)

@@ -41,10 +41,11 @@ def finding(series: Series) -> str | None:
 def main() -> None:
     frame.enter()
     options = arguments("ctl", has_seed=True, scenarios=",".join(SCENARIOS))
+    names = frame.chosen("--scenarios", options.scenarios, SCENARIOS)
     with frame.booted_rig(options) as (rig, directory):
         missed = []
         for name, file_system, syncs in FAULTS:
-            if name not in options.scenarios.split(",") or not frame.can_run(SCENARIOS[name]):
+            if name not in names or not frame.can_run(SCENARIOS[name]):
                 continue
             rig.dropped_syncs = syncs
             series = Series(rig, SCENARIOS[name], file_system, options.seed, directory)

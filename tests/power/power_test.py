@@ -2,7 +2,8 @@
 """Cuts the power of a virtual machine. Every acknowledged write is there afterwards, the member
 starts again by itself, and a command that exited with 0 has left complete files.
 
-    --cuts N           for each scenario on each file system
+    --cuts N           for each scenario on each file system (default: 5). The first cut comes
+                       right after the work, so only later ones can interrupt it.
     --scenarios A,B    writes, checkpoint, install, restore, takeover, rollback, repair, save,
                        backups
     --file-systems A   ext4, xfs
@@ -48,12 +49,15 @@ def main() -> None:
     frame.enter()
     options = arguments("ctl", has_seed=True, cuts=5, scenarios=",".join(SCENARIOS), drop="",
                         **{"file-systems": ",".join(MKFS)})
-    kinds = [SCENARIOS[name] for name in options.scenarios.split(",")]
+    kinds = [SCENARIOS[name] for name in frame.chosen("--scenarios", options.scenarios, SCENARIOS)]
+    file_systems = frame.chosen("--file-systems", options.file_systems, MKFS)
+    if options.cuts < 1:
+        frame.refuse("--cuts: needs at least 1")
     with frame.booted_rig(options) as (rig, directory):
         rig.dropped_syncs = options.drop
         every = [Series(rig, kind, file_system, options.seed, directory)
                  for kind in filter(frame.can_run, kinds)
-                 for file_system in options.file_systems.split(",")]
+                 for file_system in file_systems]
         failed = [series.name for series in every if not passes(series, options.cuts)]
         print(sum(series.cuts.total() for series in every), "cuts")
         if failed:

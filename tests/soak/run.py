@@ -9,6 +9,7 @@ import argparse
 import os
 import random
 import resource
+import shlex
 import shutil
 import signal
 import sys
@@ -33,18 +34,29 @@ TIMELINE_LINES = 60
 
 
 def program(path: str) -> str:
+    if not (os.path.isfile(path) and os.access(path, os.X_OK)):
+        raise argparse.ArgumentTypeError(f"{path} is not an executable file")
     return os.path.abspath(path)
+
+
+def positive(text: str) -> float:
+    if not float(text) > 0:
+        raise argparse.ArgumentTypeError(f"{text} is not greater than 0")
+    return float(text)
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
     add = parser.add_argument
-    add("--minutes", type=float, default=10, help="the last round is finished (default: 10)")
-    add("--seed", type=int, default=random.SystemRandom().randrange(1 << 30))
-    add("--server", required=True, type=program, help="scripts/soak builds the default")
-    add("--ctl", required=True, type=program, help="scripts/soak builds the default")
+    add("--minutes", type=positive, default=10,
+        help="how long to run; a round that has begun is finished (default: 10)")
+    add("--seed", type=int, default=random.SystemRandom().randrange(1 << 30),
+        help="chooses the plan of the faults (default: random)")
+    add("--server", required=True, type=program,
+        help="the quorate to test; without it, scripts/soak builds both programs")
+    add("--ctl", required=True, type=program, help="the quoratectl to test; needed with --server")
     add("--old", type=program, help="an older server, for the upgrade and for rollbacks")
-    add("--rate", type=float, default=1, help="multiplies the pace of the clients")
+    add("--rate", type=positive, default=1, help="multiplies the pace of the clients")
     add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
         help="leaves out some of: " + ", ".join(KINDS))
     add("--keep", action="store_true", help="keeps the timeline and the logs of a run that passes")
@@ -97,20 +109,23 @@ def keep_evidence(deployment: Deployment, failure: BaseException) -> None:
     timeline, directory = deployment.timeline, deployment.directory
     for machine in deployment.machines:
         machine.signal(signal.SIGSTOP)
-    timeline.note(f"FAILED: {failure!r:.200}")
+    is_interrupted = isinstance(failure, KeyboardInterrupt)
+    timeline.note("interrupted" if is_interrupted else f"FAILED: {failure!r:.200}")
     for machine in deployment.members():
         machine.keep_disk(directory / f"{machine.name}.disk")
     print(*timeline.path.read_text().splitlines()[-TIMELINE_LINES:], sep="\n")
-    if not isinstance(failure, Violation):
-        traceback.print_exception(failure, file=sys.stdout)
-    print(f"FAILED: {failure}\nkept: {directory}")
+    if not is_interrupted:
+        if not isinstance(failure, Violation):
+            traceback.print_exception(failure, file=sys.stdout)
+        print(f"FAILED: {failure}")
+    print(f"kept: {directory}, with the whole timeline, NAME.log and NAME.disk")
 
 
 def main() -> int:
     options = parse_arguments()
     isolate()
     seed = [] if "--seed" in sys.argv else ["--seed", str(options.seed)]
-    replay = " ".join(["scripts/soak", *sys.argv[1:], *seed])
+    replay = shlex.join(["scripts/soak", *sys.argv[1:], *seed])
     print("seed", options.seed, flush=True)
     directory = Path(tempfile.mkdtemp(prefix="quorate-soak-"))
     tempfile.tempdir = os.environ["TMPDIR"] = str(directory)

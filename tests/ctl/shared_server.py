@@ -8,6 +8,7 @@ Without --server, the server is the etcd that QUORATE_PEERS names.
 import argparse
 import os
 import random
+import shlex
 import sys
 import tempfile
 import unittest
@@ -52,5 +53,5 @@ def main():
     _, rest = parser.parse_known_args(namespace=options)
     if not options.server:
         require("etcd")
-    print("to repeat:", *sys.argv, "--seed", options.seed, flush=True)
+    print("to repeat:", shlex.join(sys.argv), "--seed", options.seed, flush=True)
     unittest.main(module="__main__", argv=[sys.argv[0], *rest], warnings="ignore")

@@ -113,7 +113,10 @@ def disk_error(_: Deployment, victims: list[Machine], rng: random.Random) -> Ite
     with contextlib.ExitStack() as stack:
         for machine in victims:
             stack.enter_context(machine.may_exit())
+            machine.disk_errors_until = math.inf
         yield from _setting(victims, rng.choice(["syncs_fail", "writes_fail", "reads_fail"]), 1)
+        for machine in victims:
+            machine.disk_errors_until = time.monotonic()
         time.sleep(5)  # a server that has met the error may still be exiting
 
 

@@ -9,7 +9,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import cluster_network
@@ -21,7 +21,8 @@ NETWORKS = {"others": 1, "clients": 2}
 RESTART_SECONDS = 1
 STOP_SECONDS = 20  # then SIGKILL follows SIGTERM, as under systemd
 SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
-CRASHES = (-signal.SIGSEGV, -signal.SIGBUS, -signal.SIGFPE, -signal.SIGILL)
+CRASHES = (-signal.SIGSEGV, -signal.SIGBUS, -signal.SIGFPE, -signal.SIGILL, -signal.SIGABRT)
+WAKING_SECONDS = 3  # after a pause, until all threads have surely run again
 
 
 @dataclass(eq=False)
@@ -33,6 +34,9 @@ class Life:
     has_data: bool  # at its start
     is_told_to_end: bool = False
     ended: float | None = None
+    begun: float = field(default_factory=time.monotonic)
+    last_running: float = 0  # when it was last seen alive and not paused
+    paused_until: float = 0
 
     def was_cut_short(self) -> bool:
         return self.process.poll() not in (None, 0, -signal.SIGTERM)
@@ -52,7 +56,9 @@ class Machine(cluster_network.Machine):
         self.audit_log = Path(self._disk, "audit.jsonl")
         self.is_replica = False
         self.is_in_service = False
+        self.is_established = False  # it was a member in the last calm, and has no reason to leave
         self.life: Life | None = None
+        self.disk_errors_until = 0.0
         self.full_times: list[list[float]] = []  # from when until when the disk was full
         self._excuses: set[object] = set()
         self._holds = 0
@@ -91,6 +97,8 @@ class Machine(cluster_network.Machine):
             life, now = self.life, time.monotonic()
             if life and life.ended is None:
                 if life.process.poll() is None:
+                    if now > life.paused_until:
+                        life.last_running = now
                     return
                 life.ended = now
                 self._judge_exit(life)
@@ -106,7 +114,11 @@ class Machine(cluster_network.Machine):
             file.seek(life.log_offset)
             log = file.read().decode(errors="replace")
         status = life.process.returncode
-        is_bug = status in CRASHES or any(sign in log for sign in SIGNS_OF_BUGS)
+        # A failed write or fsync aborts the server. Its log does not always say so.
+        is_documented = (status == -signal.SIGABRT and life.begun < self.disk_errors_until
+                         and life.last_running < self.disk_errors_until + STOP_SECONDS)
+        is_bug = status in CRASHES and not is_documented
+        is_bug = is_bug or any(sign in log for sign in SIGNS_OF_BUGS)
         if not life.is_told_to_end:
             self._timeline.note(f"{self.name} exits with status {status}")
         cannot_begin = not life.has_data and "No space left on device" in log[-300:]
@@ -115,6 +127,10 @@ class Machine(cluster_network.Machine):
 
     def signal(self, number: int) -> None:
         if life := self.life:
+            if number == signal.SIGSTOP:
+                life.paused_until = math.inf
+            elif number == signal.SIGCONT:
+                life.paused_until = time.monotonic() + WAKING_SECONDS
             life.process.send_signal(number)
 
     @contextlib.contextmanager
@@ -138,7 +154,9 @@ class Machine(cluster_network.Machine):
 
     @contextlib.contextmanager
     def may_exit(self) -> Iterator[None]:
-        """Any other exit that the driver has not asked for fails the run."""
+        """Any other exit that the driver has not asked for fails the run. The member may also
+        leave the cluster: it is removed, or it repairs itself."""
+        self.is_established = False
         excuse = object()
         self._excuses.add(excuse)
         yield
@@ -157,6 +175,7 @@ class Machine(cluster_network.Machine):
         super().free_disk()
 
     def wipe(self) -> None:
+        self.is_established = False
         with self.down(signal.SIGKILL):
             shutil.rmtree(self.directory, ignore_errors=True)
 

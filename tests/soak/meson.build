@@ -13,7 +13,9 @@ foreach bug : [
   'stale_read', 'stale_v2_read', 'lost_write', 'repeated_write', 'ignored_condition',
   'missed_event', 'repeated_event', 'lock_without_waiting', 'lost_keep_alive', 'different_hash',
   'ready_without_leader', 'healthy_without_quorum', 'age_stays_zero', 'corrupt_backups',
-  'lost_audit_lines', 'lasting_partition', 'leaked_connections', 'crash',
+  'lost_audit_lines', 'lasting_partition', 'leaked_connections', 'crash', 'lock_without_key',
+  'ready_without_reads', 'healthy_without_member', 'restore_without_v2', 'restore_without_auth',
+  'unaudited_deletes', 'steady_growth', 'abort_at_stop',
 ]
   test(
     'soak_finds_' + bug,

@@ -1,14 +1,18 @@
 """Planted bugs, which show that each check can fail. Most act as a relay that lies: they change a
 request or a response between a client and the real server."""
 
+import contextlib
 import itertools
 import signal
+import sqlite3
+import sys
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
 from unittest import mock
 
-from soak.checks import audit, backups, recovery, status
+from soak import rounds, storm, violation
+from soak.checks import audit, backups, recovery, resources
 from soak.clients.connections import Grpc, Http
 from soak.deployment import Deployment, Json
 from soak.faults import dropping
@@ -110,6 +114,12 @@ def lock_without_waiting(_: Deployment) -> None:
     _relay(Grpc, "call", lie)
 
 
+@found_by("locks")
+def lock_without_key(_: Deployment) -> None:
+    _relay(Grpc, "call", lambda call, method, request:
+           {"key": b"lock/0"} if method == "Lock/Lock" else call(method, request))
+
+
 @found_by("leases")
 def lost_keep_alive(_: Deployment) -> None:
     _relay(Grpc, "stream", lambda stream, method, request:
@@ -131,9 +141,23 @@ def ready_without_leader(deployment: Deployment) -> None:
     _cut_off_replica(deployment)
 
 
+@found_by("readyz")
+def ready_without_reads(_: Deployment) -> None:
+    mock.patch.object(violation, "LASTING_SECONDS", 5).start()
+    _rewrite_paths("probe?serializable", "probe?serializable=wrong&wrong")
+
+
+@found_by("status")
+def healthy_without_member(deployment: Deployment) -> None:
+    mock.patch.object(violation, "LASTING_SECONDS", 5).start()
+    report = deployment.status()
+    mock.patch.object(deployment, "status", return_value=report | {
+        "health": "healthy", "members": report["members"][1:]}).start()
+
+
 @found_by("status")
 def healthy_without_quorum(deployment: Deployment) -> None:
-    mock.patch.object(status, "LASTING_SECONDS", 5).start()
+    mock.patch.object(violation, "LASTING_SECONDS", 5).start()
     mock.patch.object(deployment, "status", return_value=deployment.status()
                       | {"health": "healthy"}).start()
     for machine in deployment.voters()[:2]:
@@ -152,6 +176,32 @@ def corrupt_backups(deployment: Deployment) -> None:
         for key in deployment.store.keys("backups"):
             deployment.store.ask("PUT", f"/backups/{key}", body=b"corrupt")
     deployment.timeline.repeat(overwrite, 1)
+
+
+def _change_restores(deployment: Deployment, statement: str) -> None:
+    def lie(restore: Callable[..., None], *words: Any) -> None:
+        restore(*words)
+        path = deployment.directory / "restored" / "member" / "table.db"
+        with contextlib.closing(sqlite3.connect(path)) as backend, backend:
+            backend.execute(statement)
+    _relay(backups.BackupCheck, "_restore", lie)
+
+
+@found_by("backups")
+def restore_without_v2(deployment: Deployment) -> None:
+    _change_restores(deployment, "DELETE FROM v2_nodes")
+
+
+@found_by("backups")
+def restore_without_auth(deployment: Deployment) -> None:
+    _change_restores(deployment, "DELETE FROM auth")
+
+
+@found_by("audit")
+def unaudited_deletes(_: Deployment) -> None:
+    mock.patch.object(audit, "WAIT_SECONDS", 3).start()
+    _relay(audit.AuditCheck, "_take", lambda take, name, data:
+           take(name, data.replace(b'"operation":"delete"', b'"operation":"get"')))
 
 
 @found_by("audit")
@@ -175,6 +225,22 @@ def leaked_connections(deployment: Deployment) -> None:
         connection = Http(deployment.machines[0], deployment.pki)
         _kept.extend([connection, connection.begin("GET", "/kv/nothing?watch")])
     deployment.timeline.repeat(leak, 0.1)
+
+
+@found_by("resources")
+def steady_growth(deployment: Deployment) -> None:
+    """Short rounds give many samples, and the fixed margin does not apply."""
+    for module in (rounds, storm):
+        mock.patch.object(module, "STORM_SECONDS", 0).start()
+    resources.GROWTH_MAX["descriptors"] = sys.maxsize
+    deployment.long_lived = deployment.machines[0]
+    leaked_connections(deployment)
+
+
+@found_by("exits")
+def abort_at_stop(deployment: Deployment) -> None:
+    with deployment.machines[0].down(signal.SIGABRT):
+        pass
 
 
 @found_by("exits")

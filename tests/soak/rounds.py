@@ -51,7 +51,7 @@ class Rounds:
                               AuditCheck(deployment))
         self._clients = [client(connection, deployment, self._checks, f"{seed} {number}")
                          for number, (client, connection) in enumerate(CLIENTS)]
-        self._backups = BackupCheck(deployment, history)
+        self._backups = BackupCheck(deployment, history, self._checks.v2, seed)
         self.resources = ResourceCheck(deployment)
         self._storms = Storms(deployment, [kind for kind in kinds if kind in FAULTS], seed)
         self._operations = shuffled_forever([kind for kind in kinds if kind in OPERATIONS],
@@ -74,7 +74,7 @@ class Rounds:
         repeat(self._checks.registers.verify, 0.5)
         repeat(self._checks.leases.verify, 0.5)
         repeat(functools.partial(check_status, deployment), 3)
-        repeat(self._backups.verify, 17)
+        repeat(self._backups.verify_at_random_moment, 0)
         self._calm()
 
     def run(self, seconds: float) -> None:
@@ -88,6 +88,7 @@ class Rounds:
             is_old = number == 1 and self.deployment.old_server
             self._round(number, upgrade if is_old else OPERATIONS.get(next(self._operations, "")))
         self._backups.verify()
+        self.resources.verify_level()
 
     def _round(self, number: int, operation: Operation | None) -> None:
         name = operation.__name__ if operation else "none"

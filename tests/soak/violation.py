@@ -4,7 +4,10 @@ import os
 import time
 from collections.abc import Callable
 
+from soak.timeline import Timeline
 from support.waiting import Wrong
+
+LASTING_SECONDS = 20
 
 
 class Violation(Wrong):
@@ -29,3 +32,15 @@ def await_no_problem(check: str, problem: Callable[[], str | None], seconds: flo
         if seconds < 0:
             raise Violation(check, f"after {now - begun:.0f} s, {found}")
         time.sleep(pause)
+
+
+def refuse_lasting(check: str, timeline: Timeline, contradiction: Callable[[], str | None]) -> None:
+    """Call this when a request has failed after a good report. A fault may have begun between the
+    two, and a busy machine may let one request time out. So the faults freeze, and the check fails
+    only if the contradiction lasts."""
+    with timeline.freeze:
+        deadline = time.monotonic() + LASTING_SECONDS
+        while (found := contradiction()) is not None:
+            if time.monotonic() > deadline:
+                raise Violation(check, f"for {LASTING_SECONDS} s, {found}")
+            time.sleep(0.5)

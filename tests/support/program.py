@@ -3,6 +3,7 @@
 import argparse
 import os
 import random
+import shlex
 import subprocess
 import sys
 
@@ -29,7 +30,7 @@ def arguments(*programs, has_seed=False, **defaults):
         parser.add_argument(f"--{name}", type=type(default), default=default)
     parsed = parser.parse_args()
     if has_seed:
-        print("to repeat:", *sys.argv, "--seed", parsed.seed, flush=True)
+        print("to repeat:", shlex.join(sys.argv), "--seed", parsed.seed, flush=True)
     return parsed
 
 

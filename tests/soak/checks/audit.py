@@ -7,10 +7,10 @@ import json
 import os
 import time
 from dataclasses import dataclass
-from typing import BinaryIO
+from typing import BinaryIO, NamedTuple
 
 from soak.clients.connections import Connection
-from soak.deployment import Deployment
+from soak.deployment import Deployment, Json
 from soak.machine import Life, Machine
 from soak.violation import await_no_problem
 
@@ -19,12 +19,33 @@ WAIT_SECONDS = 30
 ROTATION_BYTES = 200_000
 
 
+class Line(NamedTuple):
+    """What identifies a write in the audit log."""
+
+    operation: str
+    key: str = ""
+    number: int = 0  # the revision, v2's index, or the lease
+
+    @staticmethod
+    def of(fields: Json) -> "Line | None":
+        """None for a line that no client expects."""
+        operation, within = fields["operation"], fields.get("within")
+        if fields["result"] != "ok":
+            return None
+        if operation in ("lease_grant", "lease_revoke", "lock", "campaign"):
+            return Line(operation, number=int(fields["lease"], 16))
+        if operation == "delete" and within in ("unlock", "resign"):
+            return Line(within, fields["key"])
+        if operation in ("put", "delete") and within in (None, "txn"):
+            return Line(operation, fields["key"], fields.get("revision", fields.get("index", 0)))
+        return None
+
+
 @dataclass(frozen=True)
 class Expected:
     machine: Machine
     life: Life
-    key: str
-    number: int  # the revision, or v2's index
+    line: Line
     acknowledged: float
 
 
@@ -33,15 +54,15 @@ class AuditCheck:
         self._deployment = deployment
         self._new: collections.deque[Expected] = collections.deque()
         self._last_write: dict[Life, float] = {}
-        self._lines: set[tuple[str, str, int]] = set()
+        self._lines: set[tuple[str, Line]] = set()
         self._lost: collections.Counter[str] = collections.Counter()
         self._files: dict[tuple[str, int], BinaryIO] = {}  # by member and inode
 
-    def expect(self, connection: Connection, key: str, number: int) -> None:
+    def expect(self, connection: Connection, line: Line) -> None:
         life, now = connection.life, time.monotonic()
         if life and life is connection.machine.life:  # else it is unknown which process took it
             self._last_write[life] = now
-            self._new.append(Expected(connection.machine, life, key, number, now))
+            self._new.append(Expected(connection.machine, life, line, now))
 
     def verify(self) -> None:
         """Checks the writes so far. Requires that no fault is under way."""
@@ -54,14 +75,14 @@ class AuditCheck:
             if not missing:
                 return None
             first = missing[0]
-            return (f"{len(missing)} acknowledged writes have no line; the first is {first.key} at "
-                    f"{first.number} on {first.machine.name}")
+            return (f"{len(missing)} acknowledged writes have no line; the first is {first.line} "
+                    f"on {first.machine.name}")
         await_no_problem("audit", problem, WAIT_SECONDS)
 
     def _is_accounted_for(self, write: Expected) -> bool:
         name, life, count = write.machine.name, write.life, self._deployment.timeline.count
-        if (name, write.key, write.number) in self._lines:
-            self._lines.remove((name, write.key, write.number))
+        if (name, write.line) in self._lines:
+            self._lines.remove((name, write.line))
             count("audit lines")
         elif life.ended and self._was_unwritten_at_exit(write):
             count("audit lines lost at an exit")
@@ -78,9 +99,10 @@ class AuditCheck:
                     if begin - LAST_SECONDS < write.acknowledged < end + LAST_SECONDS), default=0)
 
     def _was_unwritten_at_exit(self, write: Expected) -> bool:
-        last = self._last_write[write.life] - LAST_SECONDS
-        return (write.life.was_cut_short() and write.acknowledged > last
-                or self._full_until(write) > last)
+        """A gap gets its mark only together with a later line."""
+        life = write.life
+        return (life.was_cut_short() and write.acknowledged > life.last_running - LAST_SECONDS
+                or self._full_until(write) > self._last_write[life] - LAST_SECONDS)
 
     def _read(self, machine: Machine) -> None:
         """Copies the new lines to the run's directory. Deletes a large log, as logrotate would."""
@@ -111,5 +133,5 @@ class AuditCheck:
                 continue
             if line["operation"] == "lines_lost":
                 self._lost[name] += line["lost"]
-            elif line["operation"] == "put" and line["result"] == "ok":
-                self._lines.add((name, line["key"], line.get("revision") or line.get("index")))
+            elif write := Line.of(line):
+                self._lines.add((name, write))

@@ -1,20 +1,32 @@
 """A restore from the bucket has everything that is older than the age which any member reports, and
-its keys are those of the history at its revision."""
+its keys are those of the history at its revision. It has v2's keys too, and authentication is
+on."""
 
 import contextlib
 import json
+import random
 import shutil
 import sqlite3
 import threading
 import time
+from typing import NamedTuple
 
 from soak.checks.history import History, Version, fingerprint
+from soak.checks.v2 import V2Check
 from soak.deployment import BUCKET, Deployment
 from soak.violation import Violation, await_no_problem
 
 # The age is in whole seconds, and a follower needs two election timeouts to miss its leader.
 SLACK_SECONDS = 5
 ATTEMPTS = 3  # retention may delete an object during a restore
+PAUSE_SECONDS_MAX = 34
+
+
+class Restored(NamedTuple):
+    revision: int
+    keys: dict[str, Version]
+    v2_keys: dict[str, Version]  # with indexes as revisions
+    has_auth: bool
 
 
 def reported_ages(deployment: Deployment) -> dict[str, int]:
@@ -25,10 +37,15 @@ def reported_ages(deployment: Deployment) -> dict[str, int]:
 
 
 class BackupCheck:
-    def __init__(self, deployment: Deployment, history: History) -> None:
-        self._deployment, self._history = deployment, history
+    def __init__(self, deployment: Deployment, history: History, v2: V2Check, seed: int) -> None:
+        self._deployment, self._history, self._v2 = deployment, history, v2
+        self._rng = random.Random(f"{seed} restores")
         self._target = deployment.directory / "restored"
         self._lock = threading.Lock()
+
+    def verify_at_random_moment(self) -> None:
+        time.sleep(self._rng.uniform(0, PAUSE_SECONDS_MAX))
+        self.verify()
 
     def verify(self) -> None:
         with self._lock:
@@ -39,16 +56,20 @@ class BackupCheck:
         ages = reported_ages(self._deployment)
         if not ages:
             return
-        promised = self._history.floor_at(asked - min(ages.values()) - SLACK_SECONDS)
+        moment = asked - min(ages.values()) - SLACK_SECONDS
+        promised = self._history.floor_at(moment)
         self._restore(ages)
-        revision, state = self._restored_state()
+        revision, keys, v2_keys, has_auth = self._restored_state()
         if revision < promised:
             raise Violation("backups", f"the ages {ages} promise revision {promised}, but the "
                             f"restore has {revision}")
         await_no_problem("backups", lambda: None if self._history.head >= revision else
                          f"the restore has revision {revision}, but the cluster has not", 300)
-        if difference := self._history.difference(state, revision):
+        if difference := (self._history.difference(keys, revision)
+                          or self._v2.difference(v2_keys, moment)):
             raise Violation("backups", f"in the restore, {difference}")
+        if revision > 1 and not has_auth:  # it was on before the first write
+            raise Violation("backups", "in the restore, authentication is off")
         self._deployment.timeline.count("restores")
 
     def _restore(self, ages: dict[str, int]) -> None:
@@ -75,9 +96,14 @@ class BackupCheck:
             (span["to"]["revision"] for span in history["spans"]), default=0))
         return [f"--history={newest['history']}"]
 
-    def _restored_state(self) -> tuple[int, dict[str, Version]]:
+    def _restored_state(self) -> Restored:
         with contextlib.closing(sqlite3.connect(self._target / "member" / "table.db")) as backend:
             revision, = backend.execute("SELECT coalesce(max(main), 1) FROM revisions").fetchone()
             rows = backend.execute("SELECT key, mod_revision, value FROM latest")
-            return revision, {key.decode(): Version(changed, fingerprint(value or b""))
-                              for key, changed, value in rows}
+            keys = {key.decode(): Version(changed, fingerprint(value or b""))
+                    for key, changed, value in rows}
+            rows = backend.execute("SELECT key, modified_index, value FROM v2")
+            v2_keys = {key: Version(index, fingerprint((value or "").encode()))
+                       for key, index, value in rows}
+            auth = backend.execute("SELECT value FROM auth WHERE key = 'authEnabled'").fetchone()
+            return Restored(revision, keys, v2_keys, auth == (b"\1",))

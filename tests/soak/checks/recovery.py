@@ -45,6 +45,8 @@ def await_recovery(deployment: Deployment) -> None:
             deployment.timeline.note(f"not healthy yet: {found:.300}")
         return found
     await_no_problem("recovery", problem, RECOVERY_SECONDS, pause=1.5)
+    for machine in deployment.members():
+        machine.is_established = True
 
 
 def _compare_members(deployment: Deployment, history: History) -> str | None:

@@ -3,6 +3,7 @@ a server may use only a bounded amount more than after its first round. One samp
 
 import contextlib
 import os
+import statistics
 
 from soak.deployment import Deployment
 from soak.machine import Life, Machine
@@ -10,6 +11,8 @@ from soak.violation import Violation
 
 GROWTH_MAX = {"MB of memory": 100, "descriptors": 60, "threads": 10, "files": 60,
               "MB of files": 100}
+LATE_GROWTH_MAX = {"MB of memory": 30, "descriptors": 30, "threads": 4, "files": 20,
+                   "MB of files": 50}
 
 Usage = dict[str, int]
 
@@ -43,6 +46,21 @@ class ResourceCheck:
                 if len(samples) > 1 and min(each[what] for each in samples[-2:]) > first + growth:
                     raise Violation("resources", f"{machine.name} has grown from {first} {what} to "
                                     f"{[each[what] for each in samples[-10:]]}")
+
+    def verify_level(self) -> None:
+        """The long-lived voter has stopped growing: not all of the last third of its samples are
+        clearly above the median of the middle third."""
+        machine = self._deployment.long_lived
+        if not (machine and machine.life):
+            return
+        samples = self._samples[machine.life]
+        if (third := len(samples) // 3) < 2:
+            print(f"skipped: whether {machine.name} levels off, which needs 6 samples", flush=True)
+            return
+        for what, growth in LATE_GROWTH_MAX.items():
+            values = [each[what] for each in samples]
+            if min(values[-third:]) > statistics.median(values[-2 * third:-third]) + growth:
+                raise Violation("resources", f"{machine.name} still grows: {values} {what}")
 
     def summary(self) -> str:
         samples = max(self._samples.values(), key=len)

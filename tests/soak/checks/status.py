@@ -1,16 +1,11 @@
-"""Whenever `status` says healthy, a write works on each member. A fault may begin between the two,
-and a busy machine may let one write time out. So after a failed write the faults freeze, and only a
-contradiction that lasts is a violation."""
+"""Whenever `status` says healthy, it shows each member, and a write works on each."""
 
 import contextlib
-import time
 
 from soak.clients.connections import Failed, Grpc
-from soak.deployment import Deployment
+from soak.deployment import Deployment, Json
 from soak.machine import Machine
-from soak.violation import Violation
-
-LASTING_SECONDS = 20
+from soak.violation import refuse_lasting
 
 
 def write_problem(deployment: Deployment, machine: Machine) -> str | None:
@@ -18,29 +13,30 @@ def write_problem(deployment: Deployment, machine: Machine) -> str | None:
         try:
             connection.call("KV/Put", {"key": b"probe"})
         except Failed as failure:
-            return str(failure)
+            return f"a write fails on {failure}"
     return None
 
 
-def _contradiction(deployment: Deployment, suspects: list[Machine]) -> dict[Machine, str]:
-    """The suspects that take no write, although a healthy report shows that they serve."""
-    status = deployment.status()
-    if status["health"] != "healthy":
-        return {}
-    deployment.timeline.count("healthy reports of status")
-    shown = {member["name"]: member for member in status["members"] if "error" not in member}
-    return {machine: problem for machine in suspects
-            if machine.name in shown and (machine.is_replica or not shown[machine.name]["learner"])
-            and (problem := write_problem(deployment, machine))}
+def _problem(deployment: Deployment, machine: Machine, shown: Json | None) -> str | None:
+    """A machine that joins or leaves must take a write only if the report shows that it serves."""
+    if shown is None:
+        return f"it omits {machine.name}" if machine.is_established else None
+    serves = "error" not in shown and (machine.is_replica or not shown["learner"])
+    return write_problem(deployment, machine) if serves or machine.is_established else None
 
 
 def check_status(deployment: Deployment) -> None:
-    if not (problems := _contradiction(deployment, deployment.members())):
-        return
-    with deployment.timeline.freeze:
-        deadline = time.monotonic() + LASTING_SECONDS
-        while problems := _contradiction(deployment, list(problems)):
-            if time.monotonic() > deadline:
-                raise Violation("status", f"status says healthy for {LASTING_SECONDS} s, but "
-                                f"writes fail: {list(problems.values())}")
-            time.sleep(0.5)
+    suspects = deployment.members()
+
+    def contradiction() -> str | None:
+        status = deployment.status()
+        if status["health"] != "healthy":
+            return None
+        deployment.timeline.count("healthy reports of status")
+        shown = {member["name"]: member for member in status["members"]}
+        problems = {machine: problem for machine in suspects
+                    if (problem := _problem(deployment, machine, shown.get(machine.name)))}
+        suspects[:] = problems
+        return f"status says healthy, but {'; '.join(problems.values())}" if problems else None
+    if contradiction():
+        refuse_lasting("status", deployment.timeline, contradiction)

@@ -2,8 +2,9 @@
 it replaces. So no response may go back, and the writes of a key must form one chain."""
 
 import threading
+import time
 
-from soak.checks.history import fingerprint
+from soak.checks.history import Version, fingerprint
 from soak.checks.registers import require
 from soak.deployment import Json
 from soak.timeline import Timeline
@@ -15,6 +16,7 @@ class V2Check:
         self._floors: dict[str, int] = {}
         self._indexes: dict[tuple[str, str], int | None] = {}  # of the values that may be applied
         self._values: dict[int, str] = {}
+        self._seen: dict[tuple[str, int], float] = {}  # when a client first saw each index
         self._successors: dict[tuple[str, int], int] = {}
         self._lock = threading.RLock()
 
@@ -42,9 +44,22 @@ class V2Check:
                 require(self._values.setdefault(index, value) == value,
                         f"{where} with {value}, but it was {self._values[index]}")
                 self._indexes[key, value] = index
+                self._seen.setdefault((key, index), time.monotonic())
                 self._floors[key] = max(index, self.floor(key))
         self._count("v2 values")
         return index
+
+    def difference(self, state: dict[str, Version], moment: float) -> str | None:
+        """Each key must have a written value, and none older than a client saw before `moment`."""
+        with self._lock:
+            for key, (index, value) in state.items():
+                if (self._indexes.get((key, value or ""), -1) not in (None, index)
+                        or self._values.get(index, value) != value):
+                    return f"v2's {key} has {value} at index {index}, which was not written there"
+            for (key, index), seen in self._seen.items():
+                if seen < moment and (found := state.get(key, Version()).revision) < index:
+                    return f"v2's {key} has index {found}, but the age promises {index}"
+        return None
 
     def acknowledge(self, source: str, key: str, floor: int, if_index: int, response: Json) -> int:
         previous = self.observe(source, key, floor, response.get("prevNode"))

@@ -2,6 +2,7 @@
 
 import time
 
+from soak.checks.audit import Line
 from soak.checks.leases import PREFIX, Lease
 from soak.clients.client import Client
 from soak.clients.connections import Connection
@@ -24,10 +25,11 @@ class LeaseClient(Client):
     def _grant(self, connection: Connection) -> None:
         asked = time.monotonic()
         granted = connection.call("Lease/LeaseGrant", {"TTL": TTL_SECONDS})
+        self.checks.audit.expect(connection, Line("lease_grant", number=granted["ID"]))
         lease = Lease(granted["ID"], f"{PREFIX}{granted['ID']:x}")
         lease.promise(str(connection), asked, granted["TTL"])
         put = connection.call("KV/Put", {"key": lease.key.encode(), "lease": lease.id})
-        self.checks.audit.expect(connection, lease.key, put["header"]["revision"])
+        self.checks.audit.expect(connection, Line("put", lease.key, put["header"]["revision"]))
         self.checks.leases.add(lease)
         self._lease = lease
 

@@ -4,6 +4,7 @@ import itertools
 import json
 import random
 
+from soak.checks.audit import Line
 from soak.checks.history import Version, fingerprint
 from soak.checks.registers import PREFIX, Write
 from soak.clients.client import Client
@@ -45,7 +46,7 @@ class RegisterClient(Client):
         has_succeeded, revision = self.put(connection, write, value)
         if has_succeeded:
             self.checks.registers.acknowledge(write, revision)
-            self.checks.audit.expect(connection, key, revision)
+            self.checks.audit.expect(connection, Line("put", key, revision))
         else:
             self.checks.registers.refuse(write, revision)
 
@@ -66,7 +67,10 @@ class RegisterClient(Client):
             request["compare"] = [{"key": put["key"], "target": "MOD", "result": "EQUAL",
                                    "mod_revision": write.if_revision}]
         response = connection.call("KV/Txn", request)
-        return response.get("succeeded", False), response["header"]["revision"]
+        revision = response["header"]["revision"]
+        if write.deleted and response["responses"][1]["response_delete_range"].get("deleted"):
+            self.checks.audit.expect(connection, Line("delete", write.deleted, revision))
+        return response.get("succeeded", False), revision
 
 
 class PlainRegisterClient(RegisterClient):

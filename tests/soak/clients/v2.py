@@ -3,6 +3,7 @@
 import base64
 import json
 
+from soak.checks.audit import Line
 from soak.checks.history import fingerprint
 from soak.clients.client import Client
 from soak.clients.connections import Connection, Http
@@ -43,7 +44,7 @@ class V2Client(Client):
                             (200, 201, 412), b"value=" + value)
         if "node" in response:
             index = check.acknowledge(str(connection), key, floor, if_index, response)
-            self.checks.audit.expect(connection, key, index)
+            self.checks.audit.expect(connection, Line("put", key, index))
         else:
             check.refuse(key, fingerprint(value))
 

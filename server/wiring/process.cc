@@ -24,9 +24,11 @@ void say_last_in_log(std::string_view sentence) {
   say_fatal(*running, sentence);
 }
 
-// Waits in the thread that crashed while the log's threads write their queued lines.
+// Waits in the thread that crashed while the log's threads write their queued lines. The handler
+// stays in place meanwhile, because a failed disk makes several threads abort at once.
 void finish_log(int signal) {
   running->sink->finish();
+  std::signal(signal, SIG_DFL);
   ::raise(signal);  // delivered when this handler returns, with the default action
 }
 
@@ -94,7 +96,6 @@ void report_fatal_to_log(const config::Loaded& loaded) {
   set_last_speaker(&say_last_in_log);
   struct sigaction action {};
   action.sa_handler = &finish_log;
-  action.sa_flags = static_cast<int>(SA_RESETHAND);
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL}) {
     struct sigaction present {};
     ::sigaction(signal, nullptr, &present);

@@ -6,11 +6,13 @@ that nobody reads, a busy service manager.
 """
 
 import contextlib
+import ctypes
 import fcntl
 import glob
 import http.client
 import json
 import os
+import pathlib
 import resource
 import signal
 import socket
@@ -177,6 +179,30 @@ class Logs(unittest.TestCase):
             last = server.all_lines()[-1]
             self.assertEqual(last["level"], "fatal")
             self.assertRegex(last["msg"], "^writing the (log|table) failed: ")
+
+    def test_two_threads_that_abort_at_once_lose_no_line(self):
+        def no_core():
+            resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+
+        def blocks_abort(thread):
+            with open(f"/proc/{thread}/status", encoding="ascii") as status:
+                mask = next(line for line in status if line.startswith("SigBlk:")).split()[1]
+            return int(mask, 16) >> (signal.SIGABRT - 1) & 1
+
+        read_end, write_end = small_pipe()
+        many = dict(list(self.MANY.items())[:5])
+        with Server(stderr=write_end, environment=many, preexec_fn=no_core) as server:
+            os.close(write_end)
+            pid = server.await_ready().process.pid
+            for name in ("wal", "store"):
+                thread = next(int(task.name) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
+                              if (task / "comm").read_text() == f"{name}\n")
+                self.assertEqual(ctypes.CDLL(None).tgkill(pid, thread, signal.SIGABRT), 0)
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    wait_for("the thread handles the signal", lambda: blocks_abort(thread))
+            with open(read_end, encoding="utf-8") as reader:
+                self.assertIn("ready to serve client requests", reader.read())
+            self.assertEqual(server.process.wait(WAIT_SECONDS), -signal.SIGABRT)
 
     def test_a_log_file_has_each_line_at_once(self):
         with tempfile.NamedTemporaryFile() as log:

@@ -135,14 +135,12 @@ class OfBothServers:
 
     def test_metrics_alone_do_not_make_a_member_healthy(self):
         members = self.cluster(["m1", "m2", "m3"])
-        follower = next(each for each in members if each is not leader_of(members))
-        relay = self.enterContext(MetricsOnly(follower))
+        relay = self.enterContext(MetricsOnly(members[1]))
         threading.Thread(target=relay.serve_forever, daemon=True).start()
         self.addCleanup(relay.shutdown)
-        follower.stop()
-        follower.start(f"--advertise-client-urls=http://127.0.0.1:{relay.server_address[1]}")
-        self.report(endpoints(leader_of(members)), "--command-timeout=2s", kinds=["cut-off"],
-                    status=1)
+        members[1].stop()
+        members[1].start(f"--advertise-client-urls=http://127.0.0.1:{relay.server_address[1]}")
+        self.report(endpoints(members[0]), "--command-timeout=2s", kinds=["cut-off"], status=1)
 
     def test_copies_with_the_same_ids_are_separate_clusters(self):
         """The ids come from the peer URL, which a cluster of one never dials."""

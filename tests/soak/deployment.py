@@ -58,6 +58,7 @@ class Deployment:
         self.machines = [Machine(old_server or server, directory, name, Hardware(library, name),
                                  timeline) for name in NAMES]
         for machine in self.machines:
+            machine.old_program = old_server
             self._configure(machine)
 
     def _configure(self, machine: Machine) -> None:

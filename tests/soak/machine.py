@@ -3,6 +3,7 @@
 import contextlib
 import math
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -22,6 +23,7 @@ RESTART_SECONDS = 1
 STOP_SECONDS = 20  # then SIGKILL follows SIGTERM, as under systemd
 SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
 CRASHES = (-signal.SIGSEGV, -signal.SIGBUS, -signal.SIGFPE, -signal.SIGILL, -signal.SIGABRT)
+FAILED_WRITE = re.compile(r'"fatal".*(Input/output error|disk I/O error)')
 WAKING_SECONDS = 3  # after a pause, until all threads have surely run again
 
 
@@ -32,6 +34,7 @@ class Life:
     process: subprocess.Popen[bytes]
     log_offset: int
     has_data: bool  # at its start
+    is_old_release: bool
     is_told_to_end: bool = False
     ended: float | None = None
     begun: float = field(default_factory=time.monotonic)
@@ -54,6 +57,7 @@ class Machine(cluster_network.Machine):
         self.host = f"{name}.test"
         self.url, self.peer_url = f"https://{self.host}:2379", f"https://{name}.peer.test:2380"
         self.audit_log = Path(self._disk, "audit.jsonl")
+        self.old_program: str | None = None
         self.is_replica = False
         self.is_in_service = False
         self.is_established = False  # it was a member in the last calm, and has no reason to leave
@@ -107,15 +111,17 @@ class Machine(cluster_network.Machine):
                 offset = os.path.getsize(self.log_file) if life else 0
                 has_data = os.path.exists(self.backend)
                 self.spawn()
-                self.life = Life(self.process, offset, has_data)
+                self.life = Life(self.process, offset, has_data, self.program == self.old_program)
 
     def _judge_exit(self, life: Life) -> None:
         with open(self.log_file, "rb") as file:
             file.seek(life.log_offset)
             log = file.read().decode(errors="replace")
         status = life.process.returncode
-        # A failed write or fsync aborts the server. Its log does not always say so.
-        is_documented = (status == -signal.SIGABRT and life.begun < self.disk_errors_until
+        # An earlier release loses the cause if two threads abort at once.
+        has_cause = life.is_old_release or bool(FAILED_WRITE.search(log))
+        is_documented = (status == -signal.SIGABRT and has_cause
+                         and life.begun < self.disk_errors_until
                          and life.last_running < self.disk_errors_until + STOP_SECONDS)
         is_bug = status in CRASHES and not is_documented
         is_bug = is_bug or any(sign in log for sign in SIGNS_OF_BUGS)

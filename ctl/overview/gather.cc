@@ -153,8 +153,10 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   member.has_leader = status.leader() != 0;
   member.is_leader = status.leader() == member.id;
   member.is_learner = status.islearner();
-  member.is_damaged = std::ranges::any_of(
-      status.errors(), [](const std::string& error) { return mentions(error, client::kDamaged); });
+  for (const std::string& error : status.errors()) {
+    if (mentions(error, client::kDamaged)) member.is_damaged = true;
+    if (mentions(error, client::kDiskFailsReads)) member.has_read_errors = true;
+  }
   member.size = status.dbsize();
   member.size_in_use = status.dbsizeinuse();
   if (status.dbsizequota() != 0) member.quota = status.dbsizequota();

@@ -287,6 +287,10 @@ void Judge::check_member(const MemberState& member) {
             ? "Its log says what it has found. Start it with --join and an empty data directory."
             : "Its log says what it has found. Replace it with `quoratectl member replace`. If it "
               "is the only member, put the damaged key again and compact, or restore a snapshot.");
+  } else if (member.has_read_errors) {
+    add(Health::warning, "disk", name + " cannot read its disk.",
+        "Look for I/O errors in the kernel's log. The member is ready again once it has read all "
+        "of its data.");
   }
   if (!has_quorum_) return;
   if (member.is_starting) {

@@ -78,6 +78,10 @@ struct Backend::State {
 
   void verified(const Verification& found) {
     if (found.outcome == Verification::Outcome::intact) has_failed_read = false;
+    // The member is not ready until it knows.
+    if (found.outcome == Verification::Outcome::unknown && has_failed_read) {
+      verifier.request(std::chrono::seconds{1});
+    }
     if (!found.has_failed() || !on_damage) return;
     on_damage({.finding = "verifying the table failed: " + found.finding,
                .is_confirmed = found.outcome == Verification::Outcome::corrupt});

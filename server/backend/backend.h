@@ -78,8 +78,7 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   // Called on the main thread whenever a read, a write or a verification finds the file corrupt.
   // After a write, the backend writes nothing more; without this callback it ends the process.
   void on_damage(std::function<void(const Corruption&)> callback);
-  // True from an I/O error in a read until a verification has read the whole file.
-  [[nodiscard]] bool has_failed_read() const;
+  [[nodiscard]] bool has_failed_read() const override;
 
   void write(replica::BackendBatch batch,
              Callback<void(const replica::BackendWritten&)> written) override;

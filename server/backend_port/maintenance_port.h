@@ -33,6 +33,8 @@ class MaintenancePort {
   // Returns the free pages to the file system, in slices between other work. Calls back on the main
   // thread once the pages that are free now are returned, and the replica knows the new size.
   virtual void defragment(Callback<void(Status)> done) = 0;
+  // True from an I/O error in a read until a verification has read the whole file.
+  [[nodiscard]] virtual bool has_failed_read() const { return false; }
   // Like BackendPort::read_resident(), for use by one other thread while this backend exists.
   [[nodiscard]] virtual mvcc::ReadResident resident_reader() {
     return [](auto /*numbers*/, auto /*rows*/, auto /*bytes_max*/) {};

@@ -56,9 +56,10 @@ class CheckHandler : public net::Responder {
         });
   }
   // Why clients should use other members now; empty if there is no such reason.
-  [[nodiscard]] std::string phase_error() const {
-    if (services_.phase == Phase::serving) return {};
-    return (services_.phase == Phase::starting ? still_starting() : replica::stopped()).message;
+  [[nodiscard]] std::string read_error() const {
+    if (services_.phase == Phase::starting) return still_starting().message;
+    if (services_.phase == Phase::stopping) return replica::stopped().message;
+    return std::string{services_.maintenance.has_failed_read() ? kUnreadable : ""};
   }
   [[nodiscard]] const replica::Alarms& alarms() const { return services_.replica.state().alarms(); }
   [[nodiscard]] bool asks(std::string_view name, std::string_view value = {}) const {
@@ -82,7 +83,7 @@ class HealthHandler final : public CheckHandler {
     // Liveness probes ask for a serializable read. They must pass: a restart repairs nothing.
     if (services_.is_damaged && !asks("exclude", "CORRUPT")) return respond(std::string{kDamaged});
     if (!services_.has_leader()) return respond("RAFT NO LEADER");
-    if (const std::string error = phase_error(); !error.empty())
+    if (const std::string error = read_error(); !error.empty())
       return respond("RANGE ERROR:" + error);
     check_linearizable_read([this](const std::string& error) {
       respond(error.empty() ? error : "RANGE ERROR:" + error);
@@ -96,7 +97,7 @@ class HealthHandler final : public CheckHandler {
     const replica::Config& config = services_.replica.config();
     if (services_.phase != Phase::starting || !config.is_read_replica) return {};
     const auto* const self = services_.replica.state().members().find(config.id);
-    return self == nullptr || self->is_learner ? "RANGE ERROR:" + phase_error() : "";
+    return self == nullptr || self->is_learner ? "RANGE ERROR:" + read_error() : "";
   }
 
   // The name of the first raised alarm that the query does not exclude; empty if there is none.
@@ -134,8 +135,8 @@ class ProbeHandler final : public CheckHandler {
     while (next_ < checks_.size()) {
       const std::string& check = checks_[next_++];
       if (asks("exclude", check)) continue;
-      if (type_ == "readyz" && check.ends_with("_read") && services_.phase != Phase::serving) {
-        note(check, phase_error());
+      if (type_ == "readyz" && check.ends_with("_read") && !read_error().empty()) {
+        note(check, read_error());
         continue;
       }
       if (check == "linearizable_read") {

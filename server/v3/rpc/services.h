@@ -60,6 +60,8 @@ struct V2Users {
 
 // What the health checks and the status say while Services::is_damaged.
 inline constexpr std::string_view kDamaged = "this member's data is damaged; see its log";
+// What they say while MaintenancePort::has_failed_read().
+inline constexpr std::string_view kUnreadable = "this member's disk fails reads with an I/O error";
 
 // Thread: main. Outlives the calls.
 struct Services {

@@ -2,6 +2,7 @@
 """A value in which the disk has flipped a bit is never served, sent to a member or backed up.
 Neither is a backend that lacks rows."""
 
+import contextlib
 import glob
 import os
 import pathlib
@@ -159,11 +160,8 @@ class FlippedBit(MemberCase):
         member.sqlite(ACCEPT)
         self.assertIn("only the last copy", self.refusal(member))
 
-    def test_a_server_outlasts_read_errors(self):
-        member = self.single()
-        revision = member.put_megabytes(6)  # more than the writer's cache holds
-        member.stop()
-        member.start()
+    @contextlib.contextmanager
+    def failing_reads(self, member):
         with subprocess.Popen(["strace", "-f", "-o", os.devnull, "-p", str(member.process.pid),
                                "-P", member.backend, "-e", "trace=pread64",
                                "-e", "inject=pread64:error=EIO"],
@@ -171,12 +169,33 @@ class FlippedBit(MemberCase):
             try:
                 if "attached" not in failing.stderr.readline():
                     self.skipTest("strace cannot attach")
-                member.ask("kv/compaction", {"revision": revision})
-                member.await_line("cannot be read; writes to it wait")
+                yield
             finally:
                 failing.terminate()
+
+    def test_a_member_is_not_healthy_while_its_reads_fail(self):
+        member = self.single()
+        member.put_megabytes(6)
+        member.stop()
+        member.start()
+        status = ("--endpoints", member.url, "status")
+        with self.failing_reads(member):
+            self.assertRaisesRegex(Wrong, "disk I/O error", member.ask, "maintenance/hashkv", {})
+            self.assertFalse(member.is_ready())
+            self.assertIn("cannot read its disk", ctl(*status).stdout)
+        wait_for("it is ready", member.is_ready)
+        self.assertIn("is healthy", ctl(*status).stdout)
+
+    def test_a_server_outlasts_read_errors(self):
+        member = self.single()
+        revision = member.put_megabytes(6)  # more than the writer's cache holds
+        member.stop()
+        member.start()
+        with self.failing_reads(member):
+            member.ask("kv/compaction", {"revision": revision})
+            member.await_line("cannot be read; writes to it wait")
         member.await_line("can be written again")
-        self.assertTrue(member.is_ready())
+        wait_for("it is ready", member.is_ready)
         self.assertNotIn("damaged", member.log())
 
     def test_the_rows_of_an_earlier_release_get_checksums_in_the_background(self):

@@ -68,11 +68,8 @@ endif
 # For the folders that every HTTP request passes. Files compiled as one soon reach g++'s limit on
 # inlining, and then even moving a string is a call.
 hot_args = cpp.get_supported_arguments('--param=inline-unit-growth=150')
-# The static programs (scripts/package) must stay small. This is for the folders that set the server
-# up, or that leave most of their work to SQLite and the disk.
-small_args = get_option('b_lto') ? ['-Os'] : []
 # For the folders that no request passes. -O1 compiles in two thirds of the time.
-cold_args = small_args
+cold_args = []
 if not get_option('b_lto') and get_option('optimization') in ['2', '3']
   cold_args = ['-O1']
 endif

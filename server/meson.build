@@ -67,7 +67,6 @@ quorate = executable(
   'wiring/tasks/sampler.cc',
   'wiring/tasks/uploader.cc',
   include_directories : root_inc,
-  cpp_args : small_args,
   dependencies : [
     found_dep,
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, membership_dep,

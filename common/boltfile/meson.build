@@ -12,7 +12,7 @@ boltfile_lib = static_library(
   'trailer.cc',
   'tree_shape.cc',
   include_directories : root_inc,
-  cpp_args : mapped_args + small_args,
+  cpp_args : mapped_args,
   dependencies : [common_dep, openssl_dep],
 )
 boltfile_dep = declare_dependency(link_with : boltfile_lib, dependencies : common_dep)

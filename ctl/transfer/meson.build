@@ -19,7 +19,6 @@ ctl_transfer_lib = static_library(
   'yaml_reader.cc',
   'yaml_scalar.cc',
   include_directories : root_inc,
-  cpp_args : small_args,
   dependencies : [ctl_v3_dep, fmt_dep, json_dep, libyaml_dep, pack_dep],
 )
 ctl_transfer_dep = declare_dependency(

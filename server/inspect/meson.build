@@ -7,7 +7,6 @@ inspect_lib = static_library(
   'usage_tally.cc',
   'usage_walk.cc',
   include_directories : root_inc,
-  cpp_args : small_args,
   dependencies : [common_dep, mvcc_dep],
 )
 inspect_dep = declare_dependency(link_with : inspect_lib, dependencies : [common_dep, mvcc_dep])

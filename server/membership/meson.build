@@ -9,7 +9,6 @@ membership_lib = static_library(
   'reconfiguration.cc',
   'running_cluster.cc',
   include_directories : root_inc,
-  cpp_args : small_args,
   dependencies : [common_dep, fmt_dep, openssl_dep],
 )
 membership_dep = declare_dependency(link_with : membership_lib, dependencies : [common_dep])

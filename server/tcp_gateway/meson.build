@@ -5,7 +5,6 @@ tcp_gateway_lib = static_library(
   'splice.cc',
   'targets.cc',
   include_directories : root_inc,
-  cpp_args : small_args,
   dependencies : [dial_dep, net_dep],
 )
 tcp_gateway_dep = declare_dependency(

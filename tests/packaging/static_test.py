@@ -28,7 +28,7 @@ DOMAIN = "cluster.test"
 ADDRESSES = {f"{name}.{DOMAIN}": f"127.0.0.{number}" for number, name in enumerate("abc", 1)}
 IN_HOSTS, *IN_DNS = ADDRESSES
 CLIENT_TLS = ("--cacert=ca.crt", "--cert=member.crt", "--key=member.key")
-IMAGE_BYTES_MAX = 20_000_000
+IMAGE_BYTES_MAX = 30_000_000
 
 
 def await_ready(case, server, log):

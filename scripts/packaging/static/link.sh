@@ -1,8 +1,8 @@
-# Sourced by scripts/package: links all programs into one static file.
+# Sourced by scripts/package and scripts/bench: links all programs into one static file.
 # shellcheck shell=bash disable=SC2154  # scripts/setup.sh sets root
 
 # link_static FILE
-# The file has a build of its own, which optimises at link time. That makes it smaller.
+# The file has a build of its own, which optimises at link time.
 link_static() {
   local built=$root/build/static/build output
   output=$(realpath "$1")

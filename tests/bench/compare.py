@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 
 import cluster_rows
+import cost_rows
 import detail
 import figures_pages
 import machine
@@ -48,7 +49,10 @@ def parse_options() -> argparse.Namespace:
     add("--etcd", metavar="PATH", help="the etcd to compare with; default: Debian's")
     add("--etcdctl", metavar="PATH", help="default: the one beside that etcd, or else Debian's")
     add("--baseline", metavar="PATH", help="compare with this quorate instead, on the chief rows")
-    add("--only", metavar="WORDS", help="the rows with these words in their name or section")
+    add("--only", metavar="WORDS", action="append",
+        help="the rows with these words in their name or section; may be repeated")
+    add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
+    add("--random-pods", action="store_true", help="pods whose values do not compress")
     add("--sizes", action="store_true", help="reads and lists at three sizes of the store instead")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
@@ -57,11 +61,14 @@ def parse_options() -> argparse.Namespace:
     add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
     add("--from", dest="saved", type=Path, metavar="JSON", help="show these earlier results")
     for name in ("quorate", "quoratectl", "load"):
-        add(f"--{name}", metavar="PATH", required=True, help="default: the one in build/release")
+        add(f"--{name}", metavar="PATH", required=True, help="default: built from the sources")
     add("--dir", type=Path, required=True, help="for data and results; default: build/bench")
     options = parser.parse_args()
-    if options.write and (options.quick or options.baseline):
-        parser.error("--write needs a full comparison with etcd: leave out --quick and --baseline")
+    if options.write and (options.quick or options.baseline or options.random_pods):
+        parser.error("--write needs a full comparison with etcd: "
+                     "leave out --quick, --baseline and --random-pods")
+    if options.runs is not None and options.runs < 1:
+        parser.error("--runs must be at least 1")
     if options.write and options.sizes and options.only:
         parser.error("--write needs all sizes: leave out --only")
     if options.gigabytes < 0.001:
@@ -111,10 +118,12 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
 
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
-    usual = cluster_rows.SCENARIOS + server_rows.SCENARIOS + pod_rows.SCENARIOS + detail.SCENARIOS
+    usual = (cluster_rows.SCENARIOS + server_rows.SCENARIOS + pod_rows.SCENARIOS
+             + cost_rows.SCENARIOS + detail.SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
-            steps = [s for s in scenario.steps if options.only in f"{scenario.section}: {s.name}"]
+            steps = [step for step in scenario.steps
+                     if any(words in f"{scenario.section}: {step.name}" for words in options.only)]
         elif options.sizes:
             steps = list(scenario.steps)
         elif options.baseline and not options.all:
@@ -124,9 +133,10 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
             steps = list(scenario.steps) if scenario.is_published or is_detail else []
         if steps and (has_v2 or not scenario.needs_v2):
             repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
-            wanted.append(dataclasses.replace(scenario, steps=steps, repetitions=repetitions))
+            wanted.append(dataclasses.replace(scenario, steps=steps,
+                                              repetitions=options.runs or repetitions))
     if not wanted:
-        sys.exit(f'no row that both servers can run has "{options.only}" in its name: '
+        sys.exit(f'no row that both servers can run has {" or ".join(options.only)} in its name: '
                  "docs/performance.md lists the rows")
     return wanted
 
@@ -184,7 +194,8 @@ def compare(options: argparse.Namespace) -> None:
                      "and there is none: leave out --only")
     effort = (Effort(time=0.25, size=0.1) if options.quick
               else Effort(time=0.6) if options.baseline else Effort())
-    effort = dataclasses.replace(effort, gigabytes=options.gigabytes)
+    effort = dataclasses.replace(effort, gigabytes=options.gigabytes,
+                                 has_random_pods=options.random_pods)
     file = directory / time.strftime("results-%Y%m%d-%H%M%S.json")
     with tempfile.TemporaryDirectory(prefix="data-", dir=directory) as data:
         runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)

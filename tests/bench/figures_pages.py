@@ -15,7 +15,8 @@ ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "do
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
              "pause after kill -9 of the leader", "memory of a member")
 # It also shows these rows of Kubernetes' load.
-POD_HEADLINES = ("updates of 15 kB pods", pod_rows.PROCESSOR, pod_rows.LISTED, pod_rows.WRITTEN)
+POD_HEADLINES = ("updates of 15 kB pods", "processor time, 25 s of 300 updates a second",
+                 "pods listed, in pages of 500", "bytes written for each byte of a new pod")
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡"}
 FOOTNOTES = {

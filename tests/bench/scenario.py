@@ -29,6 +29,7 @@ class Effort:
     time: float = 1
     size: float = 1
     gigabytes: float = 10  # of the one store whose size is an option
+    has_random_pods: bool = False
 
 
 @dataclass(frozen=True)

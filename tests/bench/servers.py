@@ -4,9 +4,9 @@ import contextlib
 import http.client
 import json
 import os
-import re
 import shutil
 import ssl
+import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -99,11 +99,6 @@ class Member(Server):
         # The id of another process's CPU clock, as clock_getcpuclockid(3) makes it on Linux.
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
-    def written_bytes(self) -> int:
-        """The bytes that the process has sent to the disk, or left in the page cache for it."""
-        counts = Path(f"/proc/{self.process.pid}/io").read_text(encoding="ascii")
-        return int(re.findall(r"^write_bytes: (\d+)", counts, re.MULTILINE)[0])
-
     def file_bytes(self) -> int:
         """The disk space of the data directory."""
         total = 0
@@ -174,4 +169,17 @@ class Cluster:
             time.sleep(0.1)
             if self.cpu_seconds() - before < 0.015:
                 break
-        os.sync()
+        self._sync()
+
+    def _sync(self) -> None:
+        subprocess.run(["sync", "--file-system", self.directory], check=True, timeout=TIMEOUT)
+
+    def device_bytes(self) -> int:
+        """All bytes that anybody has written to the block device, with the file system's journal.
+        `write_bytes` of /proc/PID/io would count a whole large folio for a small write."""
+        self._sync()
+        device = self.directory.stat().st_dev
+        counts = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
+        if not counts.exists():
+            raise Failure(f"{self.directory} has no block device: give --dir on ext4 or XFS")
+        return int(counts.read_text(encoding="ascii").split()[6]) * 512

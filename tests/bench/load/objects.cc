@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstring>
 
 #include "common/wire.h"
 #include "tests/bench/load/calls.h"
@@ -55,10 +56,12 @@ std::uint64_t revision_of(std::string_view response) {
   return field_of(field_of(response, 1).bytes, 3).value;
 }
 
-Objects::Objects(std::string_view resource, std::uint64_t count, std::size_t value_bytes)
+Objects::Objects(std::string_view resource, std::uint64_t count, std::size_t value_bytes,
+                 Values values)
     : revisions(count),
       prefix_{"/registry/" + std::string{resource} + "/namespace-"},
-      value_{shared_text(value_bytes)} {}
+      value_{shared_text(value_bytes)},
+      values_{values} {}
 
 std::string Objects::key(std::uint64_t number) const {
   return prefix_ + padded(number / kObjectsOfNamespace, kNumberDigits - 2) + "/worker-7d9c5b6f4-" +
@@ -66,6 +69,13 @@ std::string Objects::key(std::uint64_t number) const {
 }
 
 std::string_view Objects::next_value(std::uint64_t number) {
+  if (values_ == Values::random) {
+    for (std::size_t at = 0; at < value_.size(); at += sizeof(std::uint64_t)) {
+      const std::uint64_t bits = rng_.next();
+      std::memcpy(value_.data() + at, &bits, std::min(sizeof bits, value_.size() - at));
+    }
+    return value_;
+  }
   Rng own{number};
   bool is_own = false;
   for (std::size_t at = 0; at + kFieldBytes <= value_.size(); at += kFieldDistance) {

@@ -26,14 +26,18 @@ struct Object {
 
 class Objects {
  public:
-  Objects(std::string_view resource, std::uint64_t count, std::size_t value_bytes);
+  enum class Values { text, random };
+
+  Objects(std::string_view resource, std::uint64_t count, std::size_t value_bytes,
+          Values values = Values::text);
 
   [[nodiscard]] std::uint64_t count() const { return revisions.size(); }
   [[nodiscard]] std::size_t value_bytes() const { return value_.size(); }
   // The keys sort as their numbers do.
   [[nodiscard]] std::string key(std::uint64_t number) const;
   // All values share their text, but for 16 of every 256 bytes. Half of these fields belong to the
-  // object, and the others change with each call. The next call overwrites the result.
+  // object, and the others change with each call. Random values share nothing, and do not compress.
+  // The next call overwrites the result.
   [[nodiscard]] std::string_view next_value(std::uint64_t number);
 
   // Fills `revisions` from the server, and returns the store's revision.
@@ -44,6 +48,7 @@ class Objects {
  private:
   std::string prefix_;
   std::string value_;
+  Values values_;
   Rng rng_{random_seed()};
 };
 

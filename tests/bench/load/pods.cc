@@ -29,6 +29,8 @@ using namespace std::chrono_literals;
 struct Options {
   std::uint64_t pods = 8000;
   std::size_t value_bytes = 15'000;
+  bool is_random = false;
+  std::uint64_t nodes = 5000;
   std::size_t clients = 120;
   double seconds = 10;
   double rate = 0;
@@ -36,11 +38,13 @@ struct Options {
   double report_seconds = 0;
   std::uint64_t limit = 500;
   double pause_seconds = 0;
+
+  [[nodiscard]] Objects::Values values() const {
+    return is_random ? Objects::Values::random : Objects::Values::text;
+  }
 };
 
-// Each node renews its lease object every ten seconds.
-constexpr std::uint64_t kNodes = 5000;
-constexpr double kNodeLeaseRate = 500;
+constexpr double kNodeLeaseSeconds = 10;  // between two renewals of a node's lease object
 constexpr std::size_t kNodeLeaseBytes = 480;
 constexpr std::size_t kWatchers = 3;
 // At full speed, the updates wait if the slowest watcher lacks this many events.
@@ -50,7 +54,7 @@ constexpr auto kLastEventTimeout = 60s;
 
 void create_pods(const std::string& endpoint, const Options& options) {
   Loop loop;
-  Objects pods{"pods", options.pods, options.value_bytes};
+  Objects pods{"pods", options.pods, options.value_bytes, options.values()};
   Updates updates{loop, endpoint, pods, Updates::Order::in_turn, options.clients};
   const auto begin = Steady::now();
   loop.run_until([&] {
@@ -65,9 +69,10 @@ class UpdateLoad {
  public:
   UpdateLoad(const std::string& endpoint, const Options& options)
       : options_{options},
-        pods_{"pods", options.pods, options.value_bytes},
+        pods_{"pods", options.pods, options.value_bytes, options.values()},
+        nodes_{"leases", options.nodes, kNodeLeaseBytes, options.values()},
         updates_{loop_, endpoint, pods_, Updates::Order::random, options.clients},
-        renewals_{loop_, endpoint, nodes_, Updates::Order::in_turn, kNodes / 10},
+        renewals_{loop_, endpoint, nodes_, Updates::Order::in_turn, options.nodes / 10 + 1},
         compactions_{
             loop_,
             endpoint,
@@ -79,13 +84,13 @@ class UpdateLoad {
     }
     // The time counts from when a renewal was due.
     renewals_.on_done([this](std::uint64_t number) {
-      latencies_.push_back(seconds_since(begin_) - static_cast<double>(number) / kNodeLeaseRate);
+      latencies_.push_back(seconds_since(begin_) - static_cast<double>(number) / lease_rate());
     });
   }
 
   void run() {
     begin_ = Steady::now();
-    const auto tick = duration_of(1 / kNodeLeaseRate);
+    const auto tick = duration_of(tick_seconds());
     for (auto next = begin_ + tick; seconds_since(begin_) < options_.seconds; next += tick) {
       loop_.run_until([this] { return begin_due(), false; }, next);
     }
@@ -102,14 +107,21 @@ class UpdateLoad {
   }
 
  private:
+  [[nodiscard]] double lease_rate() const {
+    return static_cast<double>(options_.nodes) / kNodeLeaseSeconds;
+  }
+  [[nodiscard]] double tick_seconds() const { return 0.5 / lease_rate(); }
+
   void begin_due() {
     const double now = seconds_since(begin_);
     const auto due = [now](double rate) { return static_cast<std::uint64_t>(now * rate) + 1; };
-    updates_.begin_until(options_.rate > 0 ? due(options_.rate)
-                                           : slowest().events() + kEventsAheadMax);
-    renewals_.begin_until(due(kNodeLeaseRate));
+    // Updates are one tick out of step with the renewals, or each would share a renewal's sync.
+    const auto updates = static_cast<std::uint64_t>((now + tick_seconds()) * options_.rate);
+    updates_.begin_until(options_.rate > 0 ? updates : slowest().events() + kEventsAheadMax);
+    renewals_.begin_until(due(lease_rate()));
     if (options_.compact_seconds > 0 && slowest().revision() > compacted_) {
-      compactions_.set_limit(due(1 / options_.compact_seconds));
+      // One at a time: a second compaction at the same revision would be refused.
+      compactions_.set_limit(std::min(due(1 / options_.compact_seconds), compactions_.done() + 1));
     }
     if (options_.report_seconds > 0 && now >= (reports_ + 1) * options_.report_seconds) {
       ++reports_;
@@ -146,7 +158,7 @@ class UpdateLoad {
   const Options& options_;
   Loop loop_;
   Objects pods_;
-  Objects nodes_{"leases", kNodes, kNodeLeaseBytes};
+  Objects nodes_;
   Updates updates_;
   Updates renewals_;
   Calls compactions_;
@@ -245,6 +257,7 @@ void add_pods(CLI::App& app, Run& run) {
     command->option_defaults()->always_capture_default();
     command->add_option("--pods", options->pods)->check(CLI::PositiveNumber);
     command->add_option("--value-bytes", options->value_bytes);
+    command->add_flag("--random", options->is_random, "values that do not compress");
     command->callback(
         [&run, options, job] { run.job = [&run, options, job] { job(run.endpoint, *options); }; });
     return command;
@@ -256,6 +269,8 @@ void add_pods(CLI::App& app, Run& run) {
                        UpdateLoad{to, how}.run();
                      });
   update->add_option("--clients", options->clients);
+  update->add_option("--nodes", options->nodes, "each renews its lease every 10 s")
+      ->check(CLI::PositiveNumber);
   update->add_option("--seconds", options->seconds);
   update->add_option("--rate", options->rate, "updates a second; 0: as many as possible");
   update->add_option("--compact-seconds", options->compact_seconds, "0: no compactions");

@@ -1,0 +1,92 @@
+"""What Kubernetes' load costs at a fixed rate: CPU time, and bytes at the block device."""
+
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from pod_rows import FIXED_RATE, USUAL
+from results import OVERLOADED, Sample
+from scenario import Bench, Scenario, Step
+from servers import Cluster, Failure
+
+SECTION = "cost of Kubernetes' load"
+LISTED = "CPU time for a listed pod"
+WRITTEN = "bytes written for each byte of a new pod"
+# The members have settled if the device gets less than SETTLED_BYTES in SETTLED_SECONDS. That is
+# longer than a backend may lag behind its WAL.
+SETTLED_BYTES, SETTLED_SECONDS = 200_000, 3
+
+
+def settled_device_bytes(cluster: Cluster) -> int:
+    """Waits until the backends have written everything."""
+    before = cluster.device_bytes()
+    for _ in range(20):
+        time.sleep(SETTLED_SECONDS)
+        now = cluster.device_bytes()
+        if now - before < SETTLED_BYTES:
+            return now
+        before = now
+    raise Failure("the device is busy without a load: give --dir a device of its own")
+
+
+@dataclass(frozen=True)
+class Load:
+    """Its figures are sums of the three members, scaled to one minute."""
+
+    name: str
+    nodes: int
+    updates_per_second: int
+    compact_seconds: int  # 0: never
+    seconds: int
+
+    @property
+    def cpu_row(self) -> str:
+        return f"{self.name}: CPU time a minute"
+
+    @property
+    def disk_row(self) -> str:
+        return f"{self.name}: disk writes a minute"
+
+    def measure(self, bench: Bench) -> Iterator[Sample]:
+        before = settled_device_bytes(bench.cluster)
+        got = USUAL.load(bench, "update-pods", f"--nodes={self.nodes}",
+                         f"--rate={self.updates_per_second}", bench.seconds(self.seconds),
+                         f"--compact-seconds={self.compact_seconds * bench.effort.time}")
+        written = settled_device_bytes(bench.cluster) - before
+        minutes = self.seconds * bench.effort.time / 60
+        note = OVERLOADED if got["per_second"] < 0.9 * self.updates_per_second else ""
+        yield Sample(self.cpu_row, got.cpu_seconds / minutes, "s", note)
+        yield Sample(self.disk_row, written / 1e6 / minutes, "MB", note)
+
+
+QUIET = Load("quiet cluster", nodes=200, updates_per_second=2, compact_seconds=0, seconds=40)
+STEADY = Load("steady load", nodes=5000, updates_per_second=FIXED_RATE, compact_seconds=10,
+              seconds=20)
+
+
+def age(bench: Bench) -> None:
+    """After several compactions the files have free pages, as those of a real cluster do."""
+    USUAL.load(bench, "update-pods", f"--rate={STEADY.updates_per_second}", bench.seconds(8),
+               f"--compact-seconds={2 * bench.effort.time}")
+
+
+def measure_written(bench: Bench) -> Iterator[Sample]:
+    before = bench.cluster.device_bytes()
+    USUAL.create(bench)
+    written = (settled_device_bytes(bench.cluster) - before) / len(bench.cluster.members)
+    yield Sample(WRITTEN, written / (bench.size(USUAL.count) * USUAL.value_bytes), "bytes")
+
+
+def measure_lists(bench: Bench) -> Iterator[Sample]:
+    got = USUAL.load(bench, "list-pods", "--limit=500", bench.seconds(2))
+    yield Sample(LISTED, got.cpu_seconds / got["all"] * 1e6, "µs")
+
+
+SCENARIOS = [
+    # The median of two runs is their mean, so it includes rare work such as a checkpoint.
+    Scenario(SECTION, 3, [Step(load.name, load.measure) for load in (QUIET, STEADY)], age,
+             repetitions=2, has_tls=True, budget_seconds=330),
+    # The first step that runs creates the pods.
+    Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
+             repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),
+]

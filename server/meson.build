@@ -50,6 +50,7 @@ quorate = executable(
   'wiring/inspector.cc',
   'wiring/notify.cc',
   'wiring/process.cc',
+  'wiring/rollout_poll.cc',
   'wiring/server.cc',
   'wiring/snapshots.cc',
   'wiring/state_log.cc',

@@ -7,6 +7,7 @@ membership_lib = static_library(
   'member_json.cc',
   'members.cc',
   'reconfiguration.cc',
+  'rollout.cc',
   'running_cluster.cc',
   include_directories : root_inc,
   dependencies : [common_dep, fmt_dep, openssl_dep],

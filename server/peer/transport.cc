@@ -105,6 +105,10 @@ void Transport::ask_condition(MemberId member, Callback<void(std::string_view)> 
   ask_briefly(member, {.target = "/members/condition"}, std::move(done));
 }
 
+void Transport::ask_readiness(MemberId member, Callback<void(std::string_view)> done) {
+  ask_briefly(member, {.target = "/members/readiness"}, std::move(done));
+}
+
 void Transport::ask_briefly(MemberId member, http::Request request,
                             Callback<void(std::string_view)> done) {
   Peer* const peer = find(member);

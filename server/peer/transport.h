@@ -48,6 +48,8 @@ class Transport final : public replica::PeerPort, private Reports {
 
   // Like exchange_notes(), for GET /members/condition (server/v3/services/inspect/condition.h).
   void ask_condition(MemberId member, Callback<void(std::string_view)> done);
+  // The same for GET /members/readiness (server/v3/handlers/peer_handlers.h).
+  void ask_readiness(MemberId member, Callback<void(std::string_view)> done);
 
   struct PeerState {
     MemberId id;

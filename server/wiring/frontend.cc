@@ -47,6 +47,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
                        runtime.timers},
       inspector_{runtime, listeners, cluster},
+      rollout_poll_{runtime.loop.event_loop(), cluster.transport(), replica_, runtime.log},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,
@@ -119,6 +120,7 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend,
     });
   };
   sources.variables = [this, &transport] { return debug_variables(replica_, transport); };
+  sources.check_peers = [this](RolloutPoll::Done done) { rollout_poll_.ask(std::move(done)); };
   sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
     const config::HttpConfig& served = runtime_.config.http;
     if (served.enable_console && ui::is_console_path(head.path)) {

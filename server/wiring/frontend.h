@@ -21,6 +21,7 @@
 #include "server/wiring/auditing.h"
 #include "server/wiring/cluster.h"
 #include "server/wiring/inspector.h"
+#include "server/wiring/rollout_poll.h"
 #include "server/wiring/storage.h"
 
 namespace quorate {
@@ -74,6 +75,7 @@ class Frontend {
   http::ResponseBudget response_budget_;
   http::RequestBudget request_budget_{response_budget_.bytes_max()};
   Inspector inspector_;
+  RolloutPoll rollout_poll_;
   v3::Services services_;
   std::optional<v3::CallAuditor> auditor_;
   v2::Context v2_context_;  // exists even without --enable-v2, because v2 users guard snapshots

@@ -6,6 +6,7 @@ test(
     'ids_test.cc',
     'members_test.cc',
     'reconfiguration_test.cc',
+    'rollout_test.cc',
     dependencies : [test_dep, membership_dep],
   ),
 )

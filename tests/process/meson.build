@@ -112,6 +112,7 @@ process_tests = {
   'cluster/one_down' : {'timeout' : 300},
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/rolling_restart' : {},
+  'cluster/rollout' : {},
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},

@@ -122,9 +122,10 @@ class HealthHandler final : public CheckHandler {
 // /livez, /readyz and their single checks.
 class ProbeHandler final : public CheckHandler {
  public:
-  ProbeHandler(Services& services, metrics::Server& counters, net::ExchangePtr exchange,
+  ProbeHandler(Services& services, const HandlerSources& sources, net::ExchangePtr exchange,
                std::string query, std::string type, std::vector<std::string> checks)
-      : CheckHandler{services, counters, std::move(exchange), std::move(query)},
+      : CheckHandler{services, sources.health, std::move(exchange), std::move(query)},
+        sources_{sources},
         type_{std::move(type)},
         checks_{std::move(checks)} {}
 
@@ -147,7 +148,24 @@ class ProbeHandler final : public CheckHandler {
       }
       note(check, check_now(check));
     }
+    // A parameter, because etcd and earlier releases ignore it, while they refuse an unknown path.
+    if (type_ == "readyz" && asks("include", "peers")) return check_peers();
     respond();
+  }
+
+  void check_peers() {
+    using membership::RolloutCheck;
+    if (services_.rollout_check == RolloutCheck::passed) {
+      note("peers", {});
+      return respond();
+    }
+    services_.rollout_check = RolloutCheck::held;
+    if (has_failed_) return respond();
+    sources_.check_peers([this, self = net::ResponderPtr{this}](const std::string& error) {
+      if (error.empty()) services_.rollout_check = RolloutCheck::passed;
+      note("peers", error);
+      respond();
+    });
   }
 
   // The error of a check that needs no waiting; empty if it passes. A serializable read always
@@ -179,6 +197,7 @@ class ProbeHandler final : public CheckHandler {
     exchange_->respond(200, headers, (asks("verbose") ? lines_ : std::string{}) + "ok\n");
   }
 
+  const HandlerSources& sources_;
   std::string type_;  // livez, readyz
   std::vector<std::string> checks_;
   std::size_t next_ = 0;
@@ -270,8 +289,8 @@ net::ResponderPtr open_status_handler(Services& services, const HandlerSources& 
     return new HealthHandler{services, sources.health, std::move(exchange), std::move(query)};
   }
   const std::string type{head.path.substr(1, head.path.find('/', 1) - 1)};
-  return new ProbeHandler{services,         sources.health, std::move(exchange),
-                          std::move(query), type,           checks_of(head.path)};
+  return new ProbeHandler{services,         sources, std::move(exchange),
+                          std::move(query), type,    checks_of(head.path)};
 }
 
 }  // namespace quorate::v3

@@ -22,6 +22,10 @@ struct HandlerSources {
   metrics::Server& health;
   // The JSON of /debug/vars.
   std::function<std::string()> variables;
+  // Asks the other voters, and calls back with the reason to hold a rolling update, or with an
+  // empty text (server/membership/rollout.h). The default suits a member without peers.
+  std::function<void(std::function<void(const std::string&)>)> check_peers =
+      [](const std::function<void(const std::string&)>& done) { done({}); };
   // Opens the handlers of other folders, or returns null if none serves the path. May be unset.
   std::function<net::ResponderPtr(const net::RequestHead&, net::ExchangePtr)> more{};
 };

@@ -42,6 +42,11 @@ bool awaits_downgrade(const replica::Replica& replica) {
   return downgrade.is_enabled && downgrade.target != replica.cluster_version();
 }
 
+std::string_view readiness_of(const Services& services) {
+  if (services.phase != Phase::serving || services.is_damaged) return kMemberUnfit;
+  return services.rollout_check == membership::RolloutCheck::held ? kMemberHeld : kMemberReady;
+}
+
 }  // namespace
 
 net::ResponderPtr PeerHandlers::open(const net::RequestHead& head, net::ExchangePtr exchange) {
@@ -56,7 +61,7 @@ net::ResponderPtr PeerHandlers::open(const net::RequestHead& head, net::Exchange
         json::Object{}.add("OK", true).add("Now", rfc3339(clock_.wall())).line());
   }
   if (*path != "/version" && *path != "/members" && *path != "/members/condition" &&
-      *path != "/downgrade/enabled") {
+      *path != "/members/readiness" && *path != "/downgrade/enabled") {
     return http::open_text_handler(std::move(exchange), 404, "404 page not found\n");
   }
   if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
@@ -67,6 +72,10 @@ net::ResponderPtr PeerHandlers::open(const net::RequestHead& head, net::Exchange
   if (*path == "/members/condition") {
     return http::open_handler(std::move(exchange), 200, {{"content-type", "application/protobuf"}},
                               condition_of(services_).SerializeAsString());
+  }
+  if (*path == "/members/readiness") {
+    return http::open_handler(std::move(exchange), 200, {http::kPlainText},
+                              std::string{readiness_of(services_)});
   }
   if (*path == "/version") {
     return http::open_handler(std::move(exchange), 200, {kJson}, version_body(services_));

@@ -1,12 +1,19 @@
-// Serves /members, /members/condition, /version and /raft/probing on the peer port. A joining
-// member asks for the member list and the version before it takes part.
+// Serves /members, /members/condition, /members/readiness, /version and /raft/probing on the peer
+// port. A joining member asks for the member list and the version before it takes part.
 #pragma once
+
+#include <string_view>
 
 #include "common/clock.h"
 #include "server/net/http.h"
 #include "server/v3/rpc/services.h"
 
 namespace quorate::v3 {
+
+// The responses of /members/readiness, for another member's /readyz?include=peers.
+inline constexpr std::string_view kMemberUnfit = "unfit";  // it starts, stops, or has corrupt data
+inline constexpr std::string_view kMemberHeld = "held";    // it has not passed that probe yet
+inline constexpr std::string_view kMemberReady = "ready";
 
 // Thread: main. Outlives the connections.
 class PeerHandlers final : public net::Application {

@@ -11,6 +11,7 @@
 #include "server/backend_port/maintenance_port.h"
 #include "server/http/request_budget.h"
 #include "server/http/response_budget.h"
+#include "server/membership/rollout.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/replica.h"
 #include "server/v3/rpc/call.h"
@@ -86,6 +87,7 @@ struct Services {
   bool is_stopped = false;           // the member is about to exit, and refuses all calls
   bool is_removed = false;           // it exits because its cluster has removed it
   bool has_root_password = false;    // authentication may be turned on while the member starts
+  membership::RolloutCheck rollout_check{};  // of /readyz?include=peers
 
   // Call with the leader's response to each call that has passed the gate.
   template <class Value>

@@ -11,11 +11,43 @@ namespace quorate::ctl {
 namespace {
 
 constexpr std::string_view kPrefix = "ETCDCTL_";
+constexpr std::string_view kDefaultPrefix = "QUORATECTL_DEFAULT_";
 
 void log(std::ostream& err, LogLevel level, const LogMessage& message, LogFields fields) {
   err << log_line(LogFormat::json, LogTime::microseconds, SystemClock{}.wall(), level, message,
                   fields)
       << '\n';
+}
+
+std::string loggable(const std::string& variable) {
+  const bool is_secret = pack::has_secret_key(variable_value(variable));
+  return is_secret ? variable.substr(0, variable.find('=')) + "=***" : variable;
+}
+
+void set_or_warn(const Flag& flag, const std::string& variable, std::ostream& err) {
+  const std::string value = variable_value(variable);
+  if (value.empty()) return;
+  const Status set = flag.set(value);
+  if (set) return;
+  log(err, LogLevel::warn, "environment variable without effect: it cannot be read",
+      {{"environment-variable", loggable(variable)},
+       {"error",
+        pack::has_secret_key(value) ? "it holds a secret key of age" : set.error().message}});
+}
+
+void apply_defaults(const std::vector<Flag>& flags, const std::vector<std::string>& variables,
+                    std::ostream& err) {
+  const auto find_set = [&](const std::string& name) {
+    return std::ranges::find_if(variables, [&](const std::string& variable) {
+      return variable.starts_with(name + '=') && !variable_value(variable).empty();
+    });
+  };
+  for (const Flag& flag : flags) {
+    const std::string name = variable_name(flag.name);
+    if (flag.was_given || find_set(name) != variables.end()) continue;
+    const auto found = find_set(std::string{kDefaultPrefix} + name.substr(kPrefix.size()));
+    if (found != variables.end()) set_or_warn(flag, *found, err);
+  }
 }
 
 }  // namespace
@@ -43,29 +75,23 @@ Outcome<> apply_environment(const std::vector<Flag>& flags,
   for (const std::string& variable : variables) {
     if (!variable.starts_with(kPrefix)) continue;
     const std::string name = variable.substr(0, variable.find('='));
-    const std::string value = variable_value(variable);
-    const bool is_secret = pack::has_secret_key(value);
-    const std::string shown = is_secret ? name + "=***" : variable;
     const auto found =
         std::ranges::find(flags, name, [](auto& f) { return variable_name(f.name); });
     if (found == flags.end()) {
       if (std::find(known.begin(), known.end(), name) != known.end()) continue;
       log(err, LogLevel::warn, "unrecognized environment variable",
-          {{"environment-variable", shown}});
+          {{"environment-variable", loggable(variable)}});
     } else if (found->was_given) {
       log(err, LogLevel::fatal,
           "conflicting environment variable is shadowed by corresponding command-line flag "
           "(either unset environment variable or disable flag))",
           {{"environment-variable", name}});
       return Failure{kExitError, {}};
-    } else if (!value.empty()) {
-      if (const Status set = found->set(value); !set) {
-        log(err, LogLevel::warn, "environment variable without effect: it cannot be read",
-            {{"environment-variable", shown},
-             {"error", is_secret ? "it holds a secret key of age" : set.error().message}});
-      }
+    } else {
+      set_or_warn(*found, variable, err);
     }
   }
+  apply_defaults(flags, variables, err);
   return boost::system::in_place_value;
 }
 

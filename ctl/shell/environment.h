@@ -22,6 +22,9 @@ namespace quorate::ctl {
 // also on the command line, because either value could be meant. Warns on `err` of an ETCDCTL_
 // variable that matches no flag and is not in `known`. Also warns of a value that cannot be parsed,
 // and ignores that value. Each of `variables` is "NAME=value".
+//
+// A flag that has neither takes QUORATECTL_DEFAULT_ENDPOINTS and so on. These conflict with
+// nothing, so a container may preset them.
 Outcome<> apply_environment(const std::vector<Flag>& flags,
                             const std::vector<std::string>& variables,
                             const std::vector<std::string>& known, std::ostream& err);

@@ -27,6 +27,7 @@ std::vector<std::string> endpoints_of(const Request& request) {
   std::string list = setting(request, "endpoints", "ETCDCTL_ENDPOINTS");
   if (list.empty()) list = setting(request, "endpoint", "ETCDCTL_ENDPOINT");
   if (list.empty()) list = setting(request, "peers", "ETCDCTL_PEERS");
+  if (list.empty()) list = request.invocation.variable("QUORATECTL_DEFAULT_ENDPOINTS");
   std::vector<std::string> endpoints;
   for (const std::string& text : split_commas(list.empty() ? kDefaultEndpoints : list)) {
     std::string endpoint{trimmed(text)};

@@ -94,3 +94,16 @@ TEST_CASE("a secret key of age in a variable is masked") {
   CHECK(fixture.says("ETCDCTL_HEX=***"));
   CHECK(!fixture.says("MADEUP"));
 }
+
+TEST_CASE("a preset default yields to the flag and to the flag's variable") {
+  Fixture fixture;
+  REQUIRE(fixture.set.parse({"--endpoints=flag:1"}).has_value());
+  REQUIRE(fixture
+              .apply({"QUORATECTL_DEFAULT_ENDPOINTS=preset:1", "QUORATECTL_DEFAULT_USER=preset",
+                      "ETCDCTL_USER=own", "QUORATECTL_DEFAULT_DIAL_TIMEOUT=7s"})
+              .has_value());
+  CHECK(fixture.flags.endpoints == std::vector<std::string>{"flag:1"});
+  CHECK(fixture.flags.user == "own");
+  CHECK(fixture.flags.dial_timeout == std::chrono::seconds{7});
+  CHECK(fixture.err.str().empty());
+}

@@ -127,6 +127,18 @@ class RootPassword(MemberCase):
                 self.assert_closed(member.start(self.flag()))
                 member.kill()
 
+    def test_v2_stays_open_with_a_warning_if_guests_have_used_it(self):
+        member = self.single()
+        with contextlib.closing(member.new_connection()) as connection:
+            connection.request("PUT", "/v2/keys/key?value=1")
+            self.assertEqual(connection.getresponse().status, 201)
+        member.stop()
+        self.assert_closed(member.start(self.flag()))
+        member.await_line("does not cover")
+        self.assertTrue(member.responds("/v2/keys/key"))
+        member.stop()
+        self.assertFalse(member.start(self.flag(), "--enable-v2=false").responds("/v2/keys/key"))
+
     def test_a_store_with_users_stays_as_it_is(self):
         member = self.single()
         member.ask("auth/user/add", {"name": "root", "password": "own"})

@@ -10,6 +10,7 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels:
+      app.kubernetes.io/instance: plain_manifest
       app.kubernetes.io/name: quorate
 ---
 apiVersion: v1
@@ -39,10 +40,29 @@ metadata:
 spec:
   type: ClusterIP
   selector:
+    app.kubernetes.io/instance: plain_manifest
     app.kubernetes.io/name: quorate
   ports:
     - name: client
       port: 2379
+      targetPort: client  # by name, so that it also fits the old pods while the number changes
+---
+# --join uses this name. quorate-members also lists the pods of the chart's releases, because it
+# must go on naming the pods of an earlier file while an update replaces them.
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate-join
+  labels:
+    app.kubernetes.io/name: quorate
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/instance: plain_manifest
+    app.kubernetes.io/name: quorate
+  ports:
+    - {name: client, port: 2379}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -54,17 +74,20 @@ spec:
   serviceName: quorate-members
   replicas: 3
   podManagementPolicy: Parallel  # no member is ready before the others run
+  minReadySeconds: 15
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate
   template:
     metadata:
       labels:
+        app.kubernetes.io/instance: plain_manifest
         app.kubernetes.io/name: quorate
     spec:
-      serviceAccountName: default
+      serviceAccountName: "default"
       automountServiceAccountToken: false
       enableServiceLinks: false
+      terminationGracePeriodSeconds: 30
       securityContext:
         fsGroup: 101
         fsGroupChangePolicy: OnRootMismatch
@@ -102,10 +125,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - name: ETCDCTL_ENDPOINTS  # for quoratectl in the pod
+            - name: QUORATECTL_DEFAULT_ENDPOINTS  # for quoratectl in the pod
               value: http://$(POD_NAME).quorate-members.$(NAMESPACE).svc:2379
           args:
-            - --join=http://quorate-members.$(NAMESPACE).svc:2379,http://quorate-0.quorate-members.$(NAMESPACE).svc:2379,http://quorate-1.quorate-members.$(NAMESPACE).svc:2379,http://quorate-2.quorate-members.$(NAMESPACE).svc:2379
+            - --join=http://quorate-join.$(NAMESPACE).svc:2379,http://quorate-0.quorate-members.$(NAMESPACE).svc:2379,http://quorate-1.quorate-members.$(NAMESPACE).svc:2379,http://quorate-2.quorate-members.$(NAMESPACE).svc:2379
             - --bootstrap-expect=3
             - --initial-cluster-token=quorate.$(NAMESPACE)
             - --name=$(POD_NAME)
@@ -120,15 +143,15 @@ spec:
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
           livenessProbe:
-            httpGet: {path: /livez, port: metrics}
+            httpGet: {path: "/livez", port: metrics}
             failureThreshold: 6
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
+            httpGet: {path: "/readyz?include=peers", port: metrics}
             periodSeconds: 2
             timeoutSeconds: 5
           startupProbe:
-            httpGet: {path: /livez, port: metrics}
+            httpGet: {path: "/livez", port: metrics}
             failureThreshold: 300
             periodSeconds: 2
           volumeMounts:

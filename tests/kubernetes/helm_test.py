@@ -3,7 +3,9 @@
 standard "restricted". The pods are real members (kubelet.py), and must lose no write.
 
     helm_test.py --source DIR --server PROGRAM --ctl PROGRAM [--kubernetes DIR] [--logs DIR]
-                 [STEP...]
+                 [--old-server PROGRAM] [STEP...]
+
+--old-server is the server of the first chart's release. Without it, that chart runs this server.
 
 Needs root, and helm, etcd and MinIO as scripts/test provides them. Without --kubernetes, micromamba
 installs the programs from conda-forge into build/kubernetes. All else runs in namespaces that reach
@@ -25,6 +27,8 @@ import threading
 import time
 from pathlib import Path
 
+import yaml
+
 TESTS = Path(__file__).resolve().parent.parent
 sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme")]
 
@@ -39,6 +43,8 @@ from support.etcd import require  # noqa: E402
 from support.program import skip  # noqa: E402
 
 BEFORE_THE_CHART = "e9a2fd61"  # a commit with the statefulset.yaml that people have installed
+FIRST_CHART = "75b2e983"  # a commit with the chart that people have installed
+DNS_CACHE_SECONDS = 6  # long enough for an update that does not wait to outrun it
 LOAD = {"key": text("load/"), "range_end": text("load0")}
 
 
@@ -58,7 +64,9 @@ class Client:
         self.acknowledged = []
 
     def send(self, name, path, body, token=""):
-        host = f"{name}.{self._domain}"
+        # A service leads to a pod's address, whatever DNS has.
+        pod = self._kubelet.pods().get(name)
+        host = pod.address if pod and not self._tls else f"{name}.{self._domain}"
         connection = (http.client.HTTPSConnection(host, 2379, timeout=10, context=self._tls)
                       if self._tls else http.client.HTTPConnection(host, 2379, timeout=10))
         with contextlib.closing(connection):
@@ -105,6 +113,22 @@ class Client:
             is_over.set()
             writer.join()
 
+    @contextlib.contextmanager
+    def keeping_the_quorum(self):
+        """After the end of each pod, the others take a write before its successor starts."""
+        def write():
+            key = text(f"load/{next(self._numbers)}")
+            wait_for("the other pods have a quorum", lambda: any(
+                self.attempt(name, "kv/put", {"key": key})
+                for name, pod in self._kubelet.pods().items() if pod.is_ready), pause=0.2)
+            self.acknowledged.append(key)
+        earlier, self._kubelet.after_stop = self._kubelet.after_stop, write
+        try:
+            with self.writing():
+                yield
+        finally:
+            self._kubelet.after_stop = earlier
+
     def check(self, prefix, count):
         """These pods are the voters, and each has every write. Returns the members' ids."""
         names = [f"{prefix}-{number}" for number in range(count)]
@@ -128,6 +152,7 @@ class Client:
 class Operator:
     def __init__(self, args, folder):
         self.args, self.folder = args, folder
+        self.synced = {}
         self.manual = Manual(args.source, "docs/helm.md")
         cluster_network.make_networks()
         store = Member(args.server, folder, "--unsafe-no-fsync")
@@ -137,7 +162,8 @@ class Operator:
         variables = {"ETCDCTL_DIAL_TIMEOUT": "60s", "ETCDCTL_COMMAND_TIMEOUT": "60s",
                      **dict(re.findall(r"(QUORATE_\w+)=(\S+)", recipe))}
         self.kubelet = Kubelet(
-            self.api, {"quorate": args.server, "quoratectl": args.ctl, "etcd": require("etcd")},
+            self.api, {"quorate": args.server, "quoratectl": args.ctl, "etcd": require("etcd"),
+                       "old": args.old_server or args.server},
             variables, folder, args.logs)
         programs = folder / "bin"
         programs.mkdir()
@@ -163,8 +189,33 @@ class Operator:
     def follow(self, begin):
         return self.run(self.manual.block(begin))
 
+    def refuse(self, script, words):
+        refusal = self.run(f"! {script}")
+        expect(words in refusal, f"{script} does not say {words}: {refusal}")
+
+    def sync(self, *flags):
+        """Does what Argo CD does: renders, applies in waves, and prunes."""
+        rendered = self.run("helm template quorate scripts/packaging/chart --no-hooks "
+                            f"--values values.yaml {' '.join(flags)}")
+        objects = {f"{each['kind']}/{each['metadata']['name']}": each
+                   for each in yaml.safe_load_all(rendered) if each}
+
+        def option(each, name):
+            return each["metadata"].get("annotations", {}).get(f"argocd.argoproj.io/{name}", "")
+        for wave in sorted({int(option(each, "sync-wave") or 0) for each in objects.values()}):
+            (self.folder / "wave.yaml").write_text(yaml.safe_dump_all(
+                each for each in objects.values() if int(option(each, "sync-wave") or 0) == wave))
+            self.run("kubectl apply -f wave.yaml")
+        for name, each in self.synced.items():
+            if name not in objects and "Prune=false" not in option(each, "sync-options"):
+                self.run(f"kubectl delete {name}")
+        self.synced = objects
+
     def enter(self, namespace):
         wait_for("the earlier pods have ended", lambda: not self.kubelet.pods(), WAIT_SECONDS)
+        # Only the readiness probe protects an update.
+        (self.folder / "values.yaml").write_text("minReadySeconds: 0\n")
+        self.synced = {}
         self.run(f"kubectl create namespace {namespace}\n"
                  f"kubectl label ns {namespace} pod-security.kubernetes.io/enforce=restricted\n"
                  f"kubectl config set-context --current --namespace={namespace}\n"
@@ -210,9 +261,138 @@ class Operator:
         expect(client.check("quorate", 3) == before, "the new release has other members")
         self.run("helm uninstall quorate --wait")
 
+    def first_install_with_a_wrong_image(self):
+        self.enter("wrong")
+        notes = self.run("helm install quorate scripts/packaging/chart --set image.repository=none")
+        expect("kubectl delete pod -n wrong -l " in notes, notes)
+        wait_for("the pods exist", lambda: len(self.kubelet.pods()) == 3, WAIT_SECONDS)
+        self.follow("helm upgrade quorate ")
+        self.client("quorate-headless", "wrong").check("quorate", 3)
+        self.run("helm uninstall quorate --wait")
+
+    def ten_updates_beside_a_dns_cache(self):
+        self.enter("rolling")
+        client = self.client("quorate-headless", "rolling")
+        self.run("deploy")
+        before = client.check("quorate", 3)
+        self.kubelet.dns.cache_seconds = DNS_CACHE_SECONDS
+        with client.keeping_the_quorum():
+            for number in map(str, range(10)):
+                self.run(f"deploy --set-string podLabels.update={number}")
+                self.await_update(client, lambda pod: pod.labels.get("update") == number)
+        self.kubelet.dns.cache_seconds = 0
+        expect(client.check("quorate", 3) == before, "an update has replaced a member")
+        self.run("helm uninstall quorate --wait")
+
+    def await_update(self, client, is_new):
+        wait_for("all pods are new", lambda: sum(map(is_new, self.kubelet.pods().values())) == 3,
+                 WAIT_SECONDS, pause=0.5)
+        return client.check("quorate", 3)
+
+    def upgrade_from_the_first_chart_and_roll_back(self):
+        self.enter("earlier")
+        client = self.client("quorate-headless", "earlier", password="secret")
+        self.run(f"mkdir first; git -C {self.args.source} archive {FIRST_CHART}:scripts/packaging"
+                 "/chart | tar -x -C first\n"
+                 "helm install quorate first --wait --set image.repository=localhost/old "
+                 "--set auth.rbac.create=true,auth.rbac.rootPassword=secret")
+        before = client.check("quorate", 3)
+        for script in ("helm upgrade quorate scripts/packaging/chart --reuse-values --wait "
+                       "--set image.repository=localhost/quorate,minReadySeconds=0",
+                       "helm rollback quorate 1 --wait"):
+            old = set(self.kubelet.pods().values())
+            with client.keeping_the_quorum():
+                self.run(script)
+                after = self.await_update(client, lambda pod: pod not in old)
+            expect(after == before, f"{script} has replaced a member")
+        self.run("helm uninstall quorate --wait")
+
+    def no_change_takes_the_cluster_down(self):
+        self.enter("guarded")
+        client = self.client("quorate-headless", "guarded")
+        self.run("deploy --set replicaCount=1")
+        self.run("helm rollback quorate 1 --wait\ndeploy")
+        before, pods = client.check("quorate", 3), self.kubelet.pods()
+        for value, words in (("replicaCount=1", "for quorate-1 and quorate-2 first"),
+                             ("replicaCount=2", "for quorate-2 first"),
+                             ("fullnameOverride=a", "Set fullnameOverride=quorate"),
+                             ("selectorLabels.a=b", "Set selectorLabels"),
+                             ("service.headlessName=a", "Set service.headlessName"),
+                             ("service.peerPort=2480", "cannot change"),
+                             ("auth.peerTls.enabled=true,auth.peerTls.existingSecret=a",
+                              "cannot change"),
+                             ("extraArgs[0]=--force-new-cluster", "all members are ready")):
+            self.refuse(f"deploy --set '{value}'", words)
+        self.refuse("helm rollback quorate 1 --timeout=10s", "scale-down-first")
+        self.run("helm rollback quorate")
+        wait_for("only the same pods run", lambda: self.kubelet.pods() == pods, WAIT_SECONDS)
+        with client.keeping_the_quorum():
+            self.run("deploy --set image.repository=none --wait=false")
+            wait_for("the update has begun", lambda: self.kubelet.pods() != pods, WAIT_SECONDS)
+            self.run("deploy")
+        expect(client.check("quorate", 3) == before, "a member is replaced")
+        self.lose_the_majority(client, before["quorate-0"])
+        self.run("helm uninstall quorate --wait")
+
+    def lose_the_majority(self, client, survivor):
+        self.run("kubectl delete pvc data-quorate-1 data-quorate-2 --wait=false\n"
+                 "kubectl delete pod quorate-1 quorate-2")
+        self.run(self.manual.block("stop() ") + self.manual.block("stop\n"))
+        expect(client.check("quorate", 3)["quorate-0"] == survivor, "the survivor is replaced")
+
+    def restore_a_file(self):
+        self.enter("file")
+        client = self.client("quorate-headless", "file")
+        self.run("deploy")
+        with client.writing():
+            before = client.check("quorate", 3)
+        self.run("kubectl exec quorate-0 -- quoratectl --endpoints=localhost:2379 snapshot save - "
+                 ">backup.db 2>/dev/null")
+        self.follow("deploy --set replicaCount=0\n")
+        self.follow("deploy --set replicaCount=0 --set restore.from=-")
+        expect(client.check("quorate", 3) != before, "the old members are back")
+        self.run("helm uninstall quorate --wait")
+
+    def as_argo_cd_runs_it(self):
+        self.enter("argo")
+        client = self.client("quorate-headless", "argo")
+        self.sync()
+        with client.writing():
+            before, pods = client.check("quorate", 3), self.kubelet.pods()
+        try:
+            self.sync("--set=fullnameOverride=a")
+            raise AssertionError("the sync has changed the name")
+        except Wrong as refusal:
+            expect("immutable" in str(refusal), refusal)
+
+        self.make_certificates("quorate-headless.argo.svc.cluster.local")
+        self.run("kubectl create secret generic peers --from-file=peers")
+        with client.keeping_the_quorum():
+            self.sync("--set=auth.peerTls.enabled=true,auth.peerTls.existingSecret=peers")
+            wait_for("the update stops at the first pod", lambda: (
+                "quorate-1 cannot dial this member" in pods["quorate-2"].log.read_text()
+                and self.kubelet.pods().get("quorate-2") not in (None, pods["quorate-2"])),
+                WAIT_SECONDS, pause=0.5)
+        with client.keeping_the_quorum():
+            self.sync()
+            expect(client.check("quorate", 3) == before, "the revert has replaced a member")
+        expect(self.kubelet.pods()["quorate-1"] is pods["quorate-1"], "the update has gone on")
+
+        self.run("kubectl exec quorate-0 -- quoratectl snapshot save - >backup.db 2>/dev/null")
+        self.sync("--set=replicaCount=0")
+        self.run("kubectl delete pvc --all")
+        self.sync("--set=replicaCount=0,restore.from=-,image.repository=none")
+        self.sync("--set=replicaCount=0,restore.from=-")
+        job, = wait_for("the second job runs", lambda: [
+            name for name, pod in self.kubelet.pods().items() if pod.is_ready], WAIT_SECONDS)
+        self.run(f"kubectl attach -i pod/{job} <backup.db\n"
+                 "kubectl wait --for=condition=Complete --timeout=5m job --all")
+        self.sync()
+        client.check("quorate", 3)
+        self.run("kubectl delete statefulset quorate")
+
     def one_member_grows_and_is_closed(self):
         self.enter("small")
-        (self.folder / "values.yaml").write_text("{}")
         client = self.client("quorate-headless", "small")
         self.run("deploy --set replicaCount=1")
         with client.writing():
@@ -236,6 +416,7 @@ class Operator:
         with contextlib.suppress(OSError):
             stranger.send("quorate-0", "auth/status", {})
             raise Wrong("a client without a certificate gets a response")
+        self.run("helm rollback quorate 2\nkubectl get secret quorate")
         self.run("helm uninstall quorate --wait")
 
     def closed_release(self):
@@ -249,7 +430,8 @@ class Operator:
                 "AWS_ENDPOINT_URL": f"http://{HOST}:{bucket.port}"}
         self.variables |= keys
         (self.folder / "bucket.env").write_text("".join(f"{k}={v}\n" for k, v in keys.items()))
-        (self.folder / "values.yaml").write_text(self.manual.block("# values.yaml"))
+        with (self.folder / "values.yaml").open("a") as values:
+            values.write(self.manual.block("# values.yaml"))
         self.follow("openssl rand")
         self.follow("deploy\n")
         client = self.client("quorate-headless", "closed", tls=tls,
@@ -289,7 +471,7 @@ class Operator:
                  lambda: f'"revision": {revision},' in self.run(trial), WAIT_SECONDS, pause=2)
         before = client.check("quorate", 3)
         self.follow("deploy --set replicaCount=0\n")
-        self.follow("deploy --set replicaCount=0 --set restore")
+        self.follow("deploy --set replicaCount=0 --set restore.from=s3")
         after = client.check("quorate", 3)
         expect(not set(before.values()) & set(after.values()), "the old members are back")
         with client.writing():
@@ -300,8 +482,8 @@ class Operator:
         self.run(f"helm install shop {TESTS}/kubernetes/etcd_chart --wait")
         client = self.client("shop-etcd-headless", "moving")
         before = client.check("shop-etcd", 3)
-        refusal = self.run("! helm upgrade shop scripts/packaging/chart --set nameOverride=etcd")
-        expect("Forbidden" in refusal, f"another selector is not refused: {refusal}")
+        self.refuse("helm upgrade shop scripts/packaging/chart --set nameOverride=etcd",
+                    "Set selectorLabels")
         with client.writing():
             status = self.follow("cat >move.yaml")
         expect(len(re.findall(r"\| shop-etcd-\d .*\| quorate ", status)) == 3, status)
@@ -316,7 +498,8 @@ class Operator:
                  f"kubectl apply -f old.yaml\n{await_pods}")
         client = self.client("quorate-members", "plain")
         before, pods = client.check("quorate", 3), self.kubelet.pods()
-        with client.writing():
+        with client.keeping_the_quorum():
+            self.run(Manual(self.args.source, "docs/containers.md").block("kubectl label pod"))
             self.run(f"kubectl apply -f {manifest}\n{await_pods}")
         expect(client.check("quorate", 3) == before, "the new manifest has replaced a member")
         expect(not set(pods.values()) & set(self.kubelet.pods().values()), "an old pod is left")
@@ -324,7 +507,12 @@ class Operator:
 
     def run_steps(self):
         self.run("helm lint --strict scripts/packaging/chart")
-        for step in (self.default_release, self.one_member_grows_and_is_closed, self.closed_release,
+        for step in (self.default_release, self.first_install_with_a_wrong_image,
+                     self.ten_updates_beside_a_dns_cache,
+                     self.upgrade_from_the_first_chart_and_roll_back,
+                     self.no_change_takes_the_cluster_down, self.restore_a_file,
+                     self.as_argo_cd_runs_it, self.one_member_grows_and_is_closed,
+                     self.closed_release,
                      self.move_from_etcd, self.apply_the_manifest_over_the_earlier_one):
             if not self.args.steps or step.__name__ in self.args.steps:
                 begin = time.monotonic()
@@ -351,8 +539,9 @@ def main():
     def absolute(path):
         return Path(path).absolute()
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    for name in ("source", "server", "ctl", "kubernetes", "logs"):
-        parser.add_argument(f"--{name}", type=absolute, required=name not in ("kubernetes", "logs"))
+    for name in ("source", "server", "ctl", "kubernetes", "logs", "old-server"):
+        parser.add_argument(f"--{name}", type=absolute,
+                            required=name in ("source", "server", "ctl"))
     parser.add_argument("steps", nargs="*", metavar="STEP")
     args = parser.parse_args()
     require("etcd")

@@ -2,7 +2,8 @@
 
 The stand-in runs each pod as a process: with an address of its own, the user and the read-only root
 of its security context, and its variables, secrets and volumes. It reports the pod's probes to the
-API server. A real kubelet would change the kernel's settings and control groups.
+API server. A real kubelet would change the kernel's settings and control groups. It also stands in
+for a DNS server with a cache, and for the scheduler's anti-affinity across all nodes.
 """
 
 import base64
@@ -10,6 +11,7 @@ import contextlib
 import http.client
 import itertools
 import json
+import os
 import re
 import shlex
 import shutil
@@ -30,8 +32,10 @@ RESTART_SECONDS = 3
 HOST = "10.9.1.254"  # the test's own address on the pods' bridge
 ADDRESSES = (f"10.9.1.{number}" for number in itertools.count(1))
 CONTROLLERS = "statefulset,job,disruption,garbagecollector,pvc-protection,serviceaccount"
-# Stands in for `kubectl exec [-i] POD -- COMMAND`, which needs a kubelet.
+# Stands in for `kubectl exec [-i] POD -- COMMAND` and `kubectl attach -i pod/POD`, which need a
+# kubelet.
 KUBECTL = """#!/bin/sh
+[ "$1" != attach ] || exec cat >{folder}/${{3#pod/}}.stdin
 [ "$1" = exec ] || exec {kubectl} "$@"
 while [ "$1" != -- ]; do pod=$1; shift; done
 shift
@@ -96,7 +100,7 @@ class Pod:
         self._kubelet, self._spec = kubelet, manifest["spec"]
         self._metadata = manifest["metadata"]
         self._container, = self._spec["containers"]
-        self.name = self._metadata["name"]
+        self.name, self.labels = self._metadata["name"], self._metadata.get("labels", {})
         self._objects = f"/api/v1/namespaces/{self._metadata['namespace']}"
         self._folder = kubelet.folder / self._metadata["uid"]
         self.log = kubelet.logs / f"{self._metadata['namespace']}-{self.name}.log"
@@ -104,6 +108,7 @@ class Pod:
         self.is_ready = False
         self.start_count = 0
         self._process = self._holder = self._reported = self._started = None
+        self._program = re.search(r"(\w+)(:[^/]*)?$", self._container["image"])[1]
 
     # ---- What the container sees
 
@@ -148,7 +153,7 @@ class Pod:
         mounts = [(path, path) for path in ("/usr", "/lib", "/lib64", "/etc", "/dev", "/proc")]
         mounts += [(program, f"/programs/{name}") for name, program in self._kubelet.image.items()]
         mounts += [(sources[each["name"]], each["mountPath"])
-                   for each in self._container["volumeMounts"]]
+                   for each in self._container.get("volumeMounts", [])]
         (root / "programs").mkdir()
         for name in self._kubelet.image:
             (root / "programs" / name).touch()
@@ -172,9 +177,19 @@ class Pod:
                              "link set eth0 up\nlink set lo up\n")
         return [*enter, shutil.which("chroot")], root
 
+    def _has_node(self):
+        rules = self._spec.get("affinity", {}).get("podAntiAffinity", {}).get(
+            "requiredDuringSchedulingIgnoredDuringExecution", [])
+        return not any(rule["labelSelector"]["matchLabels"].items() <= pod.labels.items()
+                       for rule in rules if rule["topologyKey"] == "kubernetes.io/os"
+                       for pod in self._kubelet.pods().values())
+
     def _prepare(self):
-        """Returns False while a volume is missing."""
-        sources = {volume["name"]: self._source_of(volume) for volume in self._spec["volumes"]}
+        """Returns False while a node, the image or a volume is missing."""
+        if not self._has_node() or self._program not in self._kubelet.image:
+            return False
+        sources = {volume["name"]: self._source_of(volume)
+                   for volume in self._spec.get("volumes", [])}
         if None in sources.values():
             return False
         chroot, root = self._make_namespaces(sources)
@@ -185,12 +200,15 @@ class Pod:
                   "--chdir=" + self._container.get("workingDir", "/"),
                   *map("=".join, variables.items())]
         (self._kubelet.folder / f"{self.name}.exec").write_text(f'exec {shlex.join(inside)} "$@"')
-        program = re.search(r"(\w+)(:[^/]*)?$", self._container["image"])[1]
-        words = [*self._container.get("command", [program]), *self._container.get("args", [])]
+        words = [*self._container.get("command", [self._program]), *self._container.get("args", [])]
         self._command = [*inside, *(expanded(word, variables) for word in words)]
+        if self._container.get("stdin"):
+            pipe = self._kubelet.folder / f"{self.name}.stdin"
+            os.mkfifo(pipe)
+            self._command = ["sh", "-c", 'exec "$@" <"$0"', pipe, *self._command]
         if "subdomain" in self._spec:
             domain = f"{self._spec['subdomain']}.{self._metadata['namespace']}.svc"
-            self._kubelet.hosts.set(self.address, [
+            self._kubelet.dns.add(self, [
                 f"{host}{domain}{end}" for end in (".cluster.local", "")
                 for host in (f"{self.name}.", "")])
         return True
@@ -240,7 +258,34 @@ class Pod:
             self._process.wait(GRACE_SECONDS)
             self._holder.kill()
             self._holder.wait()
-            self._kubelet.hosts.set(self.address, [])
+            self._kubelet.dns.remove(self)
+
+
+class Dns:
+    """For `cache_seconds` after a pod has ended, its names lead to its address and to no other."""
+
+    def __init__(self, folder):
+        self.cache_seconds = 0
+        self._hosts = Hosts(folder)
+        self._cached = {}  # pod: until when
+        self._waiting = {}  # pod: its names
+
+    def add(self, pod, names):
+        self._waiting[pod] = names
+        self.update()
+
+    def remove(self, pod):
+        if self._waiting.pop(pod, None) is None:
+            self._cached[pod] = time.monotonic() + self.cache_seconds
+        self.update()
+
+    def update(self):
+        for pod in [pod for pod, end in self._cached.items() if end <= time.monotonic()]:
+            del self._cached[pod]
+            self._hosts.set(pod.address, [])
+        for pod in list(self._waiting):
+            if all(old.name != pod.name for old in self._cached):
+                self._hosts.set(pod.address, self._waiting.pop(pod))
 
 
 def expanded(text, variables):
@@ -253,7 +298,8 @@ class Kubelet:
     def __init__(self, api, image, image_variables, folder, logs):
         self.api, self.image, self.image_variables = api, image, image_variables
         self.folder, self.logs = folder, logs
-        self.hosts = Hosts(folder)
+        self.dns = Dns(folder)
+        self.after_stop = lambda: None  # no pod starts, and DNS does not change, while this runs
         self.fault = None
         self._pods = {}  # by uid
         threading.Thread(target=self._run, daemon=True).start()
@@ -272,6 +318,8 @@ class Kubelet:
                 for uid in self._pods.keys() - wanted.keys():
                     self._pods[uid].stop()
                     del self._pods[uid]
+                    self.after_stop()
+                self.dns.update()
                 for uid, manifest in wanted.items():
                     if uid not in self._pods:
                         self._pods[uid] = Pod(self, manifest)

@@ -16,5 +16,5 @@ test(
     '--server', quorate, '--ctl', quoratectl,
   ],
   suite : 'on-demand',
-  timeout : 1800,
+  timeout : 3600,
 )

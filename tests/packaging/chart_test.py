@@ -34,6 +34,7 @@ EVERYTHING = {
     "auditLog": {"enabled": True, "reads": True},
     "metrics": {"serviceMonitor": {"enabled": True}, "prometheusRule": {"enabled": True}},
 }
+RESTORE = {"replicaCount": 0, "restore": {"from": "s3://b/a"}}
 
 
 def helm(*words, values=None):
@@ -43,6 +44,21 @@ def helm(*words, values=None):
 
 def variables(**values):
     return [{"name": name, "value": value} for name, value in values.items()]
+
+
+def blanked(values, blank, kept):
+    """Returns the values with `blank` in the place of each, except for the names in `kept`."""
+    return {name: blanked(value, blank, kept) if isinstance(value, dict) and value else blank
+            for name, value in values.items() if name not in kept}
+
+
+def restore_job(objects):
+    job, = (each for name, each in objects.items() if name.startswith("Job/shop-quorate-restore-"))
+    return job
+
+
+def restore_pod(objects):
+    return restore_job(objects)["spec"]["template"]["spec"]
 
 
 class Chart(unittest.TestCase):
@@ -118,14 +134,54 @@ class Chart(unittest.TestCase):
         self.assertEqual(template["spec"]["storageClassName"], "")
         self.assertEqual(objects["PersistentVolumeClaim/data-shop-quorate-0"]["spec"],
                          template["spec"])
-        self.assertNotIn("metadata", objects["Job/shop-quorate-restore-1"]["spec"]["template"])
+        self.assertEqual(restore_job(objects)["spec"]["template"]["metadata"],
+                         {"labels": {"quorate/restore": "shop-quorate"}})
 
-    def test_a_restore_gets_its_point(self):
+    def test_no_tool_prunes_the_restored_claim_or_the_password(self):
+        objects = self.render(EVERYTHING | RESTORE)
+        for name in ("PersistentVolumeClaim/data-shop-quorate-0", "Secret/shop-quorate"):
+            annotations = objects[name]["metadata"]["annotations"]
+            self.assertEqual(annotations["helm.sh/resource-policy"], "keep")
+            self.assertIn("Prune=false", annotations["argocd.argoproj.io/sync-options"])
+            self.assertEqual(annotations["kustomize.toolkit.fluxcd.io/prune"], "disabled")
+
+    def test_a_restore_has_the_settings_of_the_members(self):
+        objects = self.render(EVERYTHING | RESTORE | {
+            "commonLabels": {"team": "a"}, "podAnnotations": {"role": "b"},
+            "podLabels": {"identity": "c", "app.kubernetes.io/name": "quorate"},
+            "serviceAccount": {"create": True}, "tolerations": [{"operator": "Exists"}],
+            "extraEnvVars": variables(AWS_ROLE_SESSION_NAME="$(NAMESPACE)")})
+        self.assertEqual(restore_job(objects)["spec"]["template"]["metadata"], {
+            "labels": {"team": "a", "identity": "c", "quorate/restore": "shop-quorate"},
+            "annotations": {"role": "b"}})
+        job, members = restore_pod(objects), self.pod(objects)
+        for field in members.keys() - {"affinity", "containers", "volumes"}:
+            self.assertEqual(job[field], members[field])
+        self.assertEqual(job["volumes"][1:], members["volumes"])
+        container, = job["containers"]
+        for field in ("image", "envFrom", "resources", "securityContext", "volumeMounts"):
+            self.assertEqual(container[field], self.member(objects)[field])
+        self.assertEqual([each["name"] for each in container["env"]],
+                         ["POD_NAME", "NAMESPACE", "AWS_ROLE_SESSION_NAME"])
+
+    def test_a_restore_takes_a_file_from_a_volume_or_from_standard_input(self):
+        values = {"replicaCount": 0, "restore": {"from": "/old/last.db"}}
+        self.assert_refused(values, "is a path in the pod")
+        job, = restore_pod(self.render(values | {
+            "extraVolumeMounts": [{"name": "old", "mountPath": "/old"}]}))["containers"]
+        self.assertEqual(job["args"][0], "/old/last.db")
+        job, = restore_pod(self.render(values | {"restore": {"from": "-"}}))["containers"]
+        self.assertEqual((job["args"][0], job["stdin"], job["stdinOnce"]), ("-", True, True))
+
+    def test_a_restore_gets_its_point_and_a_new_job_in_the_same_revision(self):
+        names = set()
         for point in ("", "3f9a0c12e4b1-1207-58340", "3f9a0c12e4b1-1207-r58311"):
             objects = self.render({"replicaCount": 0,
                                    "restore": {"from": "s3://b/a", "point": point}})
-            job, = self.pod(objects, "Job/shop-quorate-restore-1")["containers"]
+            job, = restore_pod(objects)["containers"]
             self.assertEqual(job["args"][2:], [f"--point={point}"] if point else [])
+            names.add(restore_job(objects)["metadata"]["name"])
+        self.assertEqual(len(names), 3)
 
     def test_the_global_storage_classes_rank_as_in_the_charts_of_bitnami(self):
         for shared, own, expected in (({"storageClass": "a", "defaultStorageClass": "c"}, "b", "a"),
@@ -141,7 +197,7 @@ class Chart(unittest.TestCase):
             "replicaCount": 0, "restore": {"from": "s3://b/a"},
             "global": {"imageRegistry": "mirror:5000", "imagePullSecrets": [{"name": "a"}, "b"]},
             "image": {"registry": "own", "repository": "t/q", "tag": "v1", "pullSecrets": ["a"]}})
-        for pod in (self.pod(objects), self.pod(objects, "Job/shop-quorate-restore-1")):
+        for pod in (self.pod(objects), restore_pod(objects)):
             self.assertEqual(pod["containers"][0]["image"], "mirror:5000/t/q:v1")
             self.assertEqual(pod["imagePullSecrets"], [{"name": "a"}, {"name": "b"}])
         self.assertEqual(self.member(self.render({"image": {"registry": "own"}}))["image"],
@@ -205,6 +261,132 @@ class Chart(unittest.TestCase):
              "extraEnvVars": [{"name": "ETCD_DATA_DIR", "value": "/data"}]},
             "an image of etcd", "number of revisions", "must differ", "replicaCount=0",
             "volumePermissions.enabled=false", "ETCD_DATA_DIR")
+        self.assert_refused(
+            {"readinessProbe": {"enabled": False},
+             "extraArgs": ["--listen-client-urls=http://127.0.0.1:2379", "--read-replica"]},
+            "readinessProbe.enabled=true", "would close the port", "all pods of the chart vote")
+        self.render({"replicaCount": 1, "readinessProbe": {"enabled": False},
+                     "extraArgs": ["--listen-client-urls=http://[::]:2379,unix://q:0"]})
+
+    def test_an_update_waits_for_the_peers_and_quoratectl_takes_flags(self):
+        member = self.member(self.render(EVERYTHING))
+        self.assertEqual(member["readinessProbe"]["httpGet"]["path"], "/readyz?include=peers")
+        self.assertEqual([each["name"] for each in member["env"][2:]],
+                         [f"QUORATECTL_DEFAULT_{name}"
+                          for name in ("ENDPOINTS", "CACERT", "CERT", "KEY")])
+
+    def test_other_names_change_an_immutable_object_that_comes_first(self):
+        def fixed(values):
+            return self.render(values)["ConfigMap/shop-quorate-fixed-names"]
+        usual = fixed({})
+        self.assertTrue(usual["immutable"])
+        self.assertEqual(usual["metadata"]["annotations"], {"argocd.argoproj.io/sync-wave": "-1"})
+        self.assertEqual(fixed(EVERYTHING | {"commonLabels": {"a": "b"}})["data"], usual["data"])
+        for values in ({"nameOverride": "a"}, {"fullnameOverride": "a"},
+                       {"selectorLabels": {"a": "b"}}, {"service": {"headlessName": "a"}}):
+            self.assertNotEqual(fixed(values)["data"], usual["data"])
+
+    def test_values_that_are_null_or_empty_have_their_defaults(self):
+        defaults = yaml.safe_load((CHART / "values.yaml").read_text())
+        # For these, values.yaml gives "empty" or "null" a meaning.
+        kept = {"clusterDomain", "autoCompactionRetention", "podAntiAffinityPreset", "resources"}
+        contexts = {"podSecurityContext", "containerSecurityContext"}
+        turned_on = {"backup": {"url": "s3://b/a"}, "networkPolicy": {"enabled": True},
+                     "auth": {"peerTls": {"enabled": True, "existingSecret": "peers"}},
+                     "metrics": {"serviceMonitor": {"enabled": True}}}
+        flags = ["--set=backup.url=s3://b/a,networkPolicy.enabled=true,auth.peerTls.enabled=true",
+                 "--set=auth.peerTls.existingSecret=peers,metrics.serviceMonitor.enabled=true"]
+        expected = self.render(turned_on)
+        for blank in (None, ""):
+            self.assertEqual(self.render(blanked(defaults, blank, kept | contexts), flags=flags),
+                             expected)
+        self.assertEqual(self.render(dict.fromkeys(defaults.keys() - kept)), self.render({}))
+        self.assertEqual(self.render({
+            "podLabels": {"a": None}, "extraArgs": ["", None], "tolerations": [None],
+            "extraEnvVars": variables(ETCD_NAME="", ETCD_DATA_DIR=None)}), self.render({}))
+        context = self.pod(self.render({"podSecurityContext": {"fsGroup": None}}))
+        self.assertNotIn("fsGroup", context["securityContext"])
+
+    def test_templates_of_helm_are_expanded_and_those_of_other_tools_stay(self):
+        vault = '{{ with secret "a" }}{{ .Data.b }}{{ end }}'
+        objects = self.render({
+            "extraEnvVars": variables(ETCD_CORS="https://{{ .Release.Name }}.example.com"),
+            "extraArgs": ["--host-whitelist={{ .Release.Namespace }}"],
+            "backup": {"existingSecret": '{{ include "quorate.fullname" . }}-bucket'},
+            "auth": {"rbac": {"create": True, "rootPassword": "{{ .Values"}},
+            "podAnnotations": {"vault": vault, "size": "{{ .Values.persistence.size }}"}})
+        member = self.member(objects)
+        self.assertEqual(member["env"][-1]["value"], "https://shop.example.com")
+        self.assertEqual(member["args"][-1], "--host-whitelist=prod")
+        self.assertEqual(member["envFrom"], [{"secretRef": {"name": "shop-quorate-bucket"}}])
+        pod = objects["StatefulSet/shop-quorate"]["spec"]["template"]
+        self.assertEqual(pod["metadata"]["annotations"], {"vault": vault, "size": "8Gi"})
+
+    def test_the_usual_values_of_other_charts_take_effect(self):
+        objects = self.render(EVERYTHING | {
+            "commonLabels": {"team": "a", "app.kubernetes.io/name": "b"},
+            "terminationGracePeriodSeconds": 60,
+            "serviceAccount": {"create": True, "annotations": {"role": "c"}},
+            "service": {"type": "LoadBalancer", "loadBalancerSourceRanges": ["192.0.2.0/24"],
+                        "clientPortNameOverride": "tcp-c", "peerPortNameOverride": "tcp-p",
+                        "metricsPortNameOverride": "http-m"}})
+        selector = {"app.kubernetes.io/name": "quorate", "app.kubernetes.io/instance": "shop"}
+        pods, service = (objects[f"{kind}/shop-quorate"]["spec"]
+                         for kind in ("StatefulSet", "Service"))
+        for each in (*objects.values(), pods["template"]):
+            self.assertEqual(each["metadata"]["labels"], selector | {"team": "a"})
+        self.assertEqual((pods["selector"]["matchLabels"], service["selector"]), (selector,) * 2)
+        self.assertEqual(pods["volumeClaimTemplates"][0]["metadata"], {"name": "data"})
+        self.assertEqual(self.pod(objects)["terminationGracePeriodSeconds"], 60)
+        self.assertEqual(self.pod(objects)["serviceAccountName"], "shop-quorate")
+        self.assertEqual(objects["ServiceAccount/shop-quorate"]["metadata"]["annotations"],
+                         {"role": "c"})
+        self.assertEqual(service["loadBalancerSourceRanges"], ["192.0.2.0/24"])
+        ports = service["ports"] + objects["Service/shop-quorate-headless"]["spec"]["ports"]
+        self.assertEqual([each["name"] for each in ports], ["tcp-c", "tcp-c", "tcp-p", "http-m"])
+        self.assertEqual(objects["ServiceMonitor/shop-quorate"]["spec"]["endpoints"][0]["port"],
+                         "http-m")
+        self.assertEqual(self.pod(self.render({"serviceAccountName": "own"}))["serviceAccountName"],
+                         "own")
+
+    def test_the_network_policy_leaves_the_peer_port_to_the_members(self):
+        for allows_all in (True, False):
+            policy = self.render({"networkPolicy": {"enabled": True, "allowExternal": allows_all}})[
+                "NetworkPolicy/shop-quorate"]["spec"]
+            members, metrics, clients = policy["ingress"]
+            self.assertEqual(members, {"from": [{"podSelector": policy["podSelector"]}]})
+            self.assertEqual(metrics, {"ports": [{"port": "metrics"}]})
+            self.assertEqual(clients["ports"], [{"port": "client"}])
+            self.assertEqual("from" not in clients, allows_all)
+        self.assert_refused({"networkPolicy": {"allowExternal": False},
+                             "serviceAccount": {"annotations": {"role": "a"}}},
+                            "networkPolicy.enabled=true", "serviceAccount.create=true")
+
+    def test_the_plain_manifest_leads_no_client_to_a_release_of_the_chart(self):
+        labels = self.render({})["StatefulSet/shop-quorate"]["spec"]["selector"]["matchLabels"]
+        objects = {f"{each['kind']}/{each['metadata']['name']}": each["spec"]["selector"]
+                   for each in yaml.safe_load_all((PACKAGING / "statefulset.yaml").read_text())}
+        for selector in (objects["Service/quorate"], objects["Service/quorate-join"],
+                         objects["PodDisruptionBudget/quorate"]["matchLabels"]):
+            self.assertFalse(selector.items() <= labels.items())
+        self.assertEqual(objects["StatefulSet/quorate"]["matchLabels"],
+                         {"app.kubernetes.io/name": "quorate"}, "a selector cannot change")
+
+    def test_a_parent_keeps_the_names_of_its_own_library(self):
+        parent = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(CHART, parent / "charts/quorate")
+        name = '"common.names.fullname"'
+        for path, content in (
+                ("Chart.yaml", "{apiVersion: v2, name: p, version: 1.0.0}"),
+                ("templates/own.yaml", "kind: Own\nmetadata:\n name: {{ include " + name + " . }}"),
+                ("charts/common/Chart.yaml",
+                 "{apiVersion: v2, name: common, version: 1.0.0, type: library}"),
+                ("charts/common/templates/lib/chart/_names.tpl",
+                 "{{ define " + name + " }}orders{{ end }}")):
+            (parent / path).parent.mkdir(parents=True, exist_ok=True)
+            (parent / path).write_text(content)
+        self.assertLessEqual({"Own/orders", "StatefulSet/shop-quorate"},
+                             self.render({}, parent).keys())
 
     def test_a_parent_finds_its_etcd_under_the_former_names(self):
         parent = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -229,11 +411,12 @@ class Chart(unittest.TestCase):
             "autoCompactionMode": "revision", "autoCompactionRetention": 1000000,
             "extraEnvVars": [{"name": "ETCD_ELECTION_TIMEOUT", "value": "2500"}]}}, parent)
         self.assertEqual(sorted(objects),
-                         ["Client/shop-etcd", "Secret/shop-etcd", "Service/shop-etcd",
-                          "Service/shop-etcd-headless", "StatefulSet/shop-etcd"])
+                         ["Client/shop-etcd", "ConfigMap/shop-etcd-fixed-names", "Secret/shop-etcd",
+                          "Service/shop-etcd", "Service/shop-etcd-headless",
+                          "StatefulSet/shop-etcd"])
         self.assertEqual(objects["Secret/shop-etcd"]["data"], {"etcd-root-password": "c2VjcmV0"})
         self.assertEqual(objects["Service/shop-etcd"]["spec"]["ports"],
-                         [{"name": "client", "port": 2479}])
+                         [{"name": "client", "port": 2479, "targetPort": "client"}])
         member = self.member(objects, "shop-etcd")
         self.assertLessEqual({"--auto-compaction-retention=1000000",
                               "--listen-client-urls=http://0.0.0.0:2479"}, set(member["args"]))

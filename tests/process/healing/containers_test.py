@@ -249,11 +249,12 @@ class Containers(MemberCase):
         objects = {(each["kind"], each["metadata"]["name"]): each["spec"]
                    for each in yaml.safe_load_all(packaged("statefulset.yaml"))}
         pods = objects["StatefulSet", "quorate"]
-        service = objects["Service", pods["serviceName"]]
         # The names below exist, and all pods start, only with these settings.
-        self.assertEqual(service["clusterIP"], "None")
-        self.assertTrue(service["publishNotReadyAddresses"])
-        self.assertEqual(service["selector"], pods["template"]["metadata"]["labels"])
+        for service in (objects["Service", name] for name in (pods["serviceName"], "quorate-join")):
+            self.assertEqual(service["clusterIP"], "None")
+            self.assertTrue(service["publishNotReadyAddresses"])
+            self.assertLessEqual(service["selector"].items(),
+                                 pods["template"]["metadata"]["labels"].items())
         self.assertEqual((pods["podManagementPolicy"], pods["replicas"]), ("Parallel", 3))
         spec, = pods["template"]["spec"]["containers"]
         self.assertEqual([each["mountPath"] for each in spec["volumeMounts"]], [VOLUME])
@@ -265,7 +266,8 @@ class Containers(MemberCase):
                       for each in spec["env"] if "valueFrom" in each}
             arguments = [re.sub(r"\$\((\w+)\)", lambda found: values[found[1]], argument)
                          for argument in spec["args"]]
-            return Container(self, name, arguments, [f"{name}.{domain}", domain])
+            return Container(self, name, arguments,
+                             [f"{name}.{domain}", f"quorate-join.{NAMESPACE}.svc"])
         containers = [pod(f"quorate-{number}") for number in range(4)]
         ports = {each["name"]: each["containerPort"] for each in spec["ports"]}
         probes = (spec[kind]["httpGet"] for kind in ("livenessProbe", "readinessProbe"))

@@ -65,7 +65,27 @@ metrics.prometheusRule needs metrics.serviceMonitor.enabled=true, which names th
 restore.from needs replicaCount=0 and a volume. After the restore, set restore.from="" and raise replicaCount.
 {{- end }}
 
+{{- if hasPrefix "/" ($v.restore.from | default "") }}
+{{- $isMounted := false }}
+{{- range $v.extraVolumeMounts }}
+{{- $isMounted = or $isMounted (hasPrefix (print (clean .mountPath) "/") (print $v.restore.from "/")) }}
+{{- end }}
+{{- if not $isMounted }}
+restore.from={{ $v.restore.from }} is a path in the pod. Mount its volume with extraVolumes and extraVolumeMounts, or send a local file with restore.from=-.
+{{- end }}
+{{- end }}
+{{- if and (gt (int $v.replicaCount) 1) (not $v.readinessProbe.enabled) }}
+Without its readiness probe, an update would stop all members at once. Set readinessProbe.enabled=true.
+{{- end }}
+{{- if and $v.serviceAccount.annotations (not $v.serviceAccount.create) }}
+serviceAccount.annotations needs serviceAccount.create=true.
+{{- end }}
+{{- if and (not $v.networkPolicy.enabled) (or $v.networkPolicy.extraIngress (not $v.networkPolicy.allowExternal)) }}
+networkPolicy has settings, but the ports would be open. Set networkPolicy.enabled=true.
+{{- end }}
+
 {{ include "quorate.extraMistakes" . }}
+{{ include "quorate.upgradeMistakes" . }}
 
 {{- /* Other charts of etcd have these switches. They may be given as long as they are off. */}}
 {{- range $name, $given := dict "client" $v.client "auth.client" $v.auth.client "peer" $v.peer "auth.peer" $v.auth.peer }}

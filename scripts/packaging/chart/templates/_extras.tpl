@@ -28,6 +28,10 @@ setting for a protection.
 {{- $tls := hasPrefix "ETCD_PEER_" .name | ternary "peerTls" "tls" }}
 {{- if or .isTaken (has .name (list "ETCD_CONFIG_FILE" "ETCD_INITIAL_CLUSTER")) }}
 {{ .where }}, which contradicts the chart's flags. Remove it, and use the chart's values.
+{{- else if and (eq .name "ETCD_LISTEN_CLIENT_URLS") (not (regexMatch (printf `%s://(0\.0\.0\.0|\[::\]|\$\(\w+\)|\[\$\(\w+\)\])?:%v\b` (include "quorate.clientScheme" $) $v.service.port) .value)) }}
+{{ .where }}, which would close the port of the service. Keep {{ include "quorate.clientScheme" $ }}://0.0.0.0:{{ $v.service.port }} in its list.
+{{- else if and $isOn (eq .name "ETCD_READ_REPLICA") }}
+{{ .where }}, but all pods of the chart vote. Remove it.
 {{- else if and $isOn (regexMatch "^ETCD_(PEER_)?(CLIENT_)?(CERT_.*|(KEY|TRUSTED_CA|CRL)_FILE|AUTO_TLS)$" .name) (not (get $v.auth $tls).enabled) }}
 {{ .where }}, but TLS would be off. Use auth.{{ $tls }}.
 

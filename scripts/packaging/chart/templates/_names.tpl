@@ -10,14 +10,6 @@
 {{- .Values.fullnameOverride | default $usual | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
-{{- /*
-APISIX calls this template of its former etcd chart to find the secret with root's password. All
-charts of a release share their templates, so it must follow the usual rule for any chart.
-*/}}
-{{- define "common.names.fullname" -}}
-{{ include "quorate.fullname" . }}
-{{- end }}
-
 {{- define "quorate.headlessName" -}}
 {{ .Values.service.headlessName | default (printf "%s-headless" (include "quorate.fullname" .)) }}
 {{- end }}
@@ -31,13 +23,41 @@ charts of a release share their templates, so it must follow the usual rule for 
 {{ if .Values.auth.tls.enabled }}https{{ else }}http{{ end }}
 {{- end }}
 
+{{- define "quorate.peerScheme" -}}
+{{ if .Values.auth.peerTls.enabled }}https{{ else }}http{{ end }}
+{{- end }}
+
 {{- define "quorate.clientUrl" -}}
 {{ include "quorate.clientScheme" . }}://$(POD_NAME).{{ include "quorate.domain" . }}:{{ .Values.service.port }}
 {{- end }}
 
-{{- define "quorate.labels" -}}
+{{- define "quorate.selector" -}}
 {{- $usual := dict "app.kubernetes.io/name" (include "quorate.name" .) "app.kubernetes.io/instance" .Release.Name }}
 {{- .Values.selectorLabels | default $usual | toYaml }}
+{{- end }}
+
+{{- /* Takes the root, and further labels. None of them can replace a label of the selector. */}}
+{{- define "quorate.labelsWith" -}}
+{{- $root := first . }}
+{{- mergeOverwrite (dict) $root.Values.commonLabels (last .) (include "quorate.selector" $root | fromYaml) | toYaml }}
+{{- end }}
+
+{{- define "quorate.labels" -}}
+{{ include "quorate.labelsWith" (list . dict) }}
+{{- end }}
+
+{{- /* The annotations of an object that must outlive its place in the chart, whatever tool applies it. */}}
+{{- define "quorate.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+argocd.argoproj.io/compare-options: IgnoreExtraneous
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end }}
+
+{{- define "quorate.serviceAccountName" -}}
+{{- $usual := .Values.serviceAccount.create | default false | ternary (include "quorate.fullname" .) "default" }}
+{{- $older := ne (toString .Values.serviceAccountName) "default" | ternary .Values.serviceAccountName "" }}
+{{- coalesce .Values.serviceAccount.name $older $usual }}
 {{- end }}
 
 {{- /* The label `job` in Prometheus. The alerts and the dashboard look for "quorate" in it. */}}
@@ -54,4 +74,9 @@ quorate/{{ .Release.Namespace }}/{{ include "quorate.fullname" . }}
 
 {{- define "quorate.rootSecretKey" -}}
 {{ .Values.auth.rbac.existingSecretPasswordKey | default "etcd-root-password" }}
+{{- end }}
+
+{{- /* The ConfigMap of fixed-names.yaml. No value changes its name. */}}
+{{- define "quorate.fixedNamesMap" -}}
+{{ .Release.Name }}-{{ .Chart.Name | kebabcase }}-fixed-names
 {{- end }}

@@ -5,14 +5,15 @@ The account is always named. Otherwise a StatefulSet that is taken over keeps th
 former chart, which the upgrade deletes.
 */}}
 {{- define "quorate.pod" -}}
-serviceAccountName: {{ .Values.serviceAccountName | default "default" }}
+serviceAccountName: {{ include "quorate.serviceAccountName" . | quote }}
 automountServiceAccountToken: false
 enableServiceLinks: false
+terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
 {{- if .Values.podSecurityContext.enabled }}
 securityContext: {{- include "quorate.securityContext" (list . .Values.podSecurityContext) | nindent 2 }}
 {{- end }}
 {{- $pullSecrets := list }}
-{{- range concat (.Values.image.pullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
+{{- range concat .Values.image.pullSecrets ((.Values.global).imagePullSecrets | default list | compact) }}
 {{- if kindIs "map" . }}{{ $pullSecrets = append $pullSecrets .name }}{{ else }}{{ $pullSecrets = append $pullSecrets . }}{{ end }}
 {{- end }}
 {{- with uniq $pullSecrets }}
@@ -58,6 +59,28 @@ securityContext: {{- include "quorate.securityContext" (list . .Values.container
 envFrom:
   - secretRef: {name: {{ quote . }}}
 {{- end }}
+workingDir: /var/lib/quorate  # quoratectl in the pod keeps its temporary files here
+{{- end }}
+
+{{- define "quorate.volumeMounts" -}}
+- {name: data, mountPath: /var/lib/quorate}
+{{- range $folder, $_ := include "quorate.secrets" . | fromYaml }}
+- {name: {{ $folder }}, mountPath: /run/secrets/{{ $folder }}, readOnly: true}
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- /* All but the data's. */}}
+{{- define "quorate.volumes" -}}
+{{- range $folder, $secret := include "quorate.secrets" . | fromYaml }}
+- name: {{ $folder }}
+  secret: {{- toYaml $secret | nindent 4 }}
+{{- end }}
+{{- with .Values.extraVolumes }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{- define "quorate.claim" -}}
@@ -69,4 +92,12 @@ resources:
 storageClassName: {{ eq . "-" | ternary "" . | quote }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Takes the root and the job's kind. Its pod lacks the selector, so that no service leads to it. */}}
+{{- define "quorate.jobLabels" -}}
+{{- $root := first . }}
+{{- $labels := include "quorate.labelsWith" (list $root $root.Values.podLabels) | fromYaml }}
+{{- range include "quorate.selector" $root | fromYaml | keys }}{{ $_ := unset $labels . }}{{ end }}
+{{- set $labels (print "quorate/" (last .)) (include "quorate.fullname" $root) | toYaml }}
 {{- end }}

@@ -3,7 +3,7 @@
 {{- $name := include "quorate.fullname" . }}
 {{- $domain := include "quorate.domain" . }}
 {{- $scheme := include "quorate.clientScheme" . }}
-{{- $peerScheme := .Values.auth.peerTls.enabled | ternary "https" "http" }}
+{{- $peerScheme := include "quorate.peerScheme" . }}
 {{- $service := .Values.service }}
 {{- /*
 No cluster forms without the first three pods, whose volumes may hold one already. The flags are the
@@ -25,7 +25,7 @@ same for three members and more, so scaling restarts no pod.
 --initial-advertise-peer-urls={{ $peerScheme }}://$(POD_NAME).{{ $domain }}:{{ $service.peerPort }}
 --listen-metrics-urls=http://0.0.0.0:{{ $service.metricsPort }}
 {{- with include "quorate.retention" . }}
---auto-compaction-mode={{ $.Values.autoCompactionMode | default "periodic" }}
+--auto-compaction-mode={{ $.Values.autoCompactionMode }}
 --auto-compaction-retention={{ . }}
 {{- end }}
 {{- if include "quorate.rootSecret" . }}

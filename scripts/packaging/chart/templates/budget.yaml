@@ -1,3 +1,4 @@
+{{- include "quorate.settle" . -}}
 {{- if .Values.pdb.create -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -7,5 +8,5 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "quorate.labels" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
 {{- end }}

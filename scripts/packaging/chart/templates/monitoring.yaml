@@ -1,3 +1,4 @@
+{{- include "quorate.settle" . -}}
 {{- $job := include "quorate.job" . }}
 {{- with .Values.metrics.serviceMonitor }}
 {{- if .enabled }}
@@ -5,13 +6,13 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ include "quorate.fullname" $ }}
-  labels: {{- merge (include "quorate.labels" $ | fromYaml) .labels | toYaml | nindent 4 }}
+  labels: {{- include "quorate.labelsWith" (list $ .labels) | nindent 4 }}
 spec:
   selector:
-    matchLabels: {{- include "quorate.labels" $ | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" $ | nindent 6 }}
   endpoints:
     # Only the headless service has this port, and it also lists the members that are not ready.
-    - port: metrics
+    - port: {{ $.Values.service.metricsPortNameOverride | default "metrics" }}
       interval: {{ .interval }}
       relabelings:
         - {action: replace, targetLabel: job, replacement: {{ quote $job }}}
@@ -24,7 +25,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "quorate.fullname" $ }}
-  labels: {{- merge (include "quorate.labels" $ | fromYaml) .labels | toYaml | nindent 4 }}
+  labels: {{- include "quorate.labelsWith" (list $ .labels) | nindent 4 }}
 {{- /* Each release watches only its own members, or two releases would raise every alert twice. */}}
 spec: {{- $.Files.Get "files/alerts.yaml" | replace `job=~".*quorate.*"` (printf "job=%q" $job) | trim | nindent 2 }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "quorate.settle" . -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,11 +8,11 @@ spec:
   # The members find each other through this name, so it must list them before they are ready.
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "quorate.labels" . | nindent 4 }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
-    - {name: client, port: {{ .Values.service.port }}}
-    - {name: peer, port: {{ .Values.service.peerPort }}}
-    - {name: metrics, port: {{ .Values.service.metricsPort }}}
+    - {name: {{ .Values.service.clientPortNameOverride | default "client" }}, port: {{ .Values.service.port }}}
+    - {name: {{ .Values.service.peerPortNameOverride | default "peer" }}, port: {{ .Values.service.peerPort }}}
+    - {name: {{ .Values.service.metricsPortNameOverride | default "metrics" }}, port: {{ .Values.service.metricsPort }}}
 ---
 # Clients use this service. It leads only to members that are ready.
 apiVersion: v1
@@ -24,10 +25,14 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  selector: {{- include "quorate.labels" . | nindent 4 }}
+  {{- if and (eq .Values.service.type "LoadBalancer") .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson .Values.service.loadBalancerSourceRanges }}
+  {{- end }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
-    - name: client
+    - name: {{ .Values.service.clientPortNameOverride | default "client" }}
       port: {{ .Values.service.port }}
+      targetPort: client  # by name, so that it also fits the old pods while the number changes
       {{- if and (ne .Values.service.type "ClusterIP") .Values.service.nodePorts.clientPort }}
       nodePort: {{ int .Values.service.nodePorts.clientPort }}
       {{- end }}

@@ -1,5 +1,5 @@
-{{- include "quorate.checks" . }}
-{{- $secrets := include "quorate.secrets" . | fromYaml -}}
+{{- include "quorate.settle" . }}
+{{- include "quorate.checks" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -9,12 +9,18 @@ spec:
   serviceName: {{ include "quorate.headlessName" . }}
   replicas: {{ int .Values.replicaCount }}
   podManagementPolicy: Parallel  # no member is ready before the others run
+  minReadySeconds: {{ int .Values.minReadySeconds }}
   selector:
-    matchLabels: {{- include "quorate.labels" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "quorate.labels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+      labels: {{- include "quorate.labelsWith" (list . .Values.podLabels) | nindent 8 }}
+      {{- $annotations := deepCopy .Values.podAnnotations }}
+      {{- /* A cloud reads the account's annotations only when it admits a pod. */}}
+      {{- with .Values.serviceAccount.annotations }}
+      {{- $_ := set $annotations "checksum/service-account" (toJson . | sha256sum) }}
+      {{- end }}
+      {{- with $annotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
@@ -26,14 +32,14 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: {{- include "quorate.labels" . | nindent 18 }}
+                matchLabels: {{- include "quorate.selector" . | nindent 18 }}
           {{- else }}
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: {{- include "quorate.labels" . | nindent 20 }}
+                  matchLabels: {{- include "quorate.selector" . | nindent 20 }}
           {{- end }}
       {{- end }}
       {{- with .Values.topologySpreadConstraints }}
@@ -42,62 +48,50 @@ spec:
       containers:
         - name: quorate
           {{- include "quorate.container" . | nindent 10 }}
-          workingDir: /var/lib/quorate  # quoratectl in the pod keeps its temporary files here
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - name: ETCDCTL_ENDPOINTS  # for quoratectl in the pod
+            - name: QUORATECTL_DEFAULT_ENDPOINTS  # for quoratectl in the pod
               value: {{ include "quorate.clientUrl" . }}
             {{- with .Values.auth.tls }}
             {{- if and .enabled .caFilename }}
-            - {name: ETCDCTL_CACERT, value: /run/secrets/tls/ca.crt}
+            - {name: QUORATECTL_DEFAULT_CACERT, value: /run/secrets/tls/ca.crt}
             {{- end }}
             {{- if .clientCertAuth }}
-            - {name: ETCDCTL_CERT, value: /run/secrets/tls/tls.crt}
-            - {name: ETCDCTL_KEY, value: /run/secrets/tls/tls.key}
+            - {name: QUORATECTL_DEFAULT_CERT, value: /run/secrets/tls/tls.crt}
+            - {name: QUORATECTL_DEFAULT_KEY, value: /run/secrets/tls/tls.key}
             {{- end }}
             {{- end }}
             {{- with .Values.extraEnvVars }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           args:
-            {{- concat (include "quorate.flags" . | splitList "\n") (.Values.extraArgs | default list) | toYaml | nindent 12 }}
+            {{- concat (include "quorate.flags" . | splitList "\n") .Values.extraArgs | toYaml | nindent 12 }}
           ports:
             - {name: client, containerPort: {{ .Values.service.port }}}
             - {name: peer, containerPort: {{ .Values.service.peerPort }}}
             - {name: metrics, containerPort: {{ .Values.service.metricsPort }}}
-          {{- range $probe, $path := dict "startupProbe" "/livez" "livenessProbe" "/livez" "readinessProbe" "/readyz" }}
+          {{- range $probe, $path := dict "startupProbe" "/livez" "livenessProbe" "/livez" "readinessProbe" "/readyz?include=peers" }}
           {{- $settings := get $.Values $probe }}
           {{- if $settings.enabled }}
           {{ $probe }}:
-            httpGet: {path: {{ $path }}, port: metrics}
+            httpGet: {path: {{ quote $path }}, port: metrics}
             {{- range $field, $number := omit $settings "enabled" }}
+            {{- if toString $number }}
             {{ $field }}: {{ int $number }}
             {{- end }}
+            {{- end }}
           {{- end }}
           {{- end }}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/quorate}
-            {{- range $folder, $_ := $secrets }}
-            - {name: {{ $folder }}, mountPath: /run/secrets/{{ $folder }}, readOnly: true}
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      {{- if or $secrets .Values.extraVolumes (not .Values.persistence.enabled) }}
-      volumes:
-        {{- if not .Values.persistence.enabled }}
-        - {name: data, emptyDir: {}}
-        {{- end }}
-        {{- range $folder, $secret := $secrets }}
-        - name: {{ $folder }}
-          secret: {{- toYaml $secret | nindent 12 }}
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+          volumeMounts: {{- include "quorate.volumeMounts" . | nindent 12 }}
+      {{- $volumes := include "quorate.volumes" . | trim }}
+      {{- if not .Values.persistence.enabled }}
+      {{- $volumes = print "- {name: data, emptyDir: {}}\n" $volumes | trim }}
+      {{- end }}
+      {{- with $volumes }}
+      volumes: {{- nindent 8 . }}
       {{- end }}
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:

@@ -11,7 +11,7 @@
 namespace quorate::v3 {
 
 // The responses of /members/readiness, for another member's /readyz?include=peers.
-inline constexpr std::string_view kMemberUnfit = "unfit";  // it starts, stops, or has corrupt data
+inline constexpr std::string_view kMemberUnfit = "unfit";  // it starts, stops, or has a bad disk
 inline constexpr std::string_view kMemberHeld = "held";    // it has not passed that probe yet
 inline constexpr std::string_view kMemberReady = "ready";
 

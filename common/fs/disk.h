@@ -34,6 +34,9 @@ class DiskFile {
   virtual Status sync() = 0;
   // Grows the file to this size with zeros that it need not write. Code::unimplemented: it cannot.
   virtual Status allocate(std::uint64_t /*bytes*/) { return Error{Code::unimplemented, {}}; }
+  // The smallest write for which neither the kernel nor the device has to read older data: 512 or
+  // 4096. Offset, size and address of such a write are multiples of it.
+  [[nodiscard]] virtual std::size_t block_bytes() const { return 4096; }
 };
 
 // Held while the object lives.

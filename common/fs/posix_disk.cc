@@ -4,8 +4,10 @@
 #include <cerrno>
 #include <cstdint>
 #include <fcntl.h>
+#include <fstream>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -40,22 +42,41 @@ Result<Descriptor> open_descriptor(const fs::path& path, int flags) {
   return fd;
 }
 
-// The alignment that O_DIRECT needs, on disks with large sectors too.
-constexpr std::uintptr_t kDirectBytes = 4096;
+// The smallest write that the file's device takes without a penalty, or 0 if that is unknown. It is
+// at least the physical sector (the kernel's Documentation/ABI/stable/sysfs-block). O_DIRECT would
+// accept logical sectors, but the device would read and rewrite the physical sector for each.
+std::size_t minimum_io_bytes(const Descriptor& file) {
+  struct ::stat status {};
+  if (::fstat(file.get(), &status) != 0) return 0;
+  const std::string device = "/sys/dev/block/" + std::to_string(major(status.st_dev)) + ":" +
+                             std::to_string(minor(status.st_dev));
+  for (const char* queue : {"/queue", "/../queue"}) {  // a partition uses its disk's queue
+    std::size_t bytes = 0;
+    if (std::ifstream{device + queue + "/minimum_io_size"} >> bytes) return bytes;
+  }
+  return 0;
+}
 
-bool is_whole_pages(std::uint64_t offset, std::string_view bytes) {
-  return offset % kDirectBytes == 0 && bytes.size() % kDirectBytes == 0 &&
-         reinterpret_cast<std::uintptr_t>(bytes.data()) % kDirectBytes == 0;
+bool is_aligned(std::uint64_t offset, std::string_view bytes, std::size_t block_bytes) {
+  return offset % block_bytes == 0 && bytes.size() % block_bytes == 0 &&
+         reinterpret_cast<std::uintptr_t>(bytes.data()) % block_bytes == 0;
 }
 
 class PosixFile final : public DiskFile {
  public:
   PosixFile(Descriptor fd, fs::path path) : fd_{std::move(fd)}, path_{std::move(path)} {}
 
-  // After this call, writes of whole pages bypass the page cache, since nobody reads them again. A
+  // After this call, writes of whole blocks bypass the page cache, since nobody reads them again. A
   // write and its sync take 160 instead of 210 us, and 34 instead of 55 us of processor time
   // (measured). File systems without O_DIRECT keep using the page cache.
-  void write_directly() { direct_ = Descriptor::open(path_, O_RDWR | O_DIRECT); }
+  void write_directly() {
+    direct_ = Descriptor::open(path_, O_RDWR | O_DIRECT);
+    has_small_sectors_ = minimum_io_bytes(fd_) == kSmallSectorBytes;
+  }
+
+  [[nodiscard]] std::size_t block_bytes() const override {
+    return direct_.is_open() && has_small_sectors_ ? kSmallSectorBytes : DiskFile::block_bytes();
+  }
 
   Result<std::size_t> read(std::uint64_t offset, std::span<char> into) override {
     const auto size = read_all_at(fd_.get(), offset, into);
@@ -64,7 +85,7 @@ class PosixFile final : public DiskFile {
   }
 
   Status write(std::uint64_t offset, std::string_view bytes) override {
-    if (direct_.is_open() && is_whole_pages(offset, bytes)) {
+    if (direct_.is_open() && is_aligned(offset, bytes, block_bytes())) {
       if (write_all_at(direct_.get(), offset, bytes)) return {};
       if (errno != EINVAL) return failure("writing", path_, errno);
       direct_.close();  // the file system needs another alignment; write all the bytes again
@@ -86,8 +107,11 @@ class PosixFile final : public DiskFile {
   }
 
  private:
+  static constexpr std::size_t kSmallSectorBytes = 512;
+
   Descriptor fd_;
   Descriptor direct_;  // the same file
+  bool has_small_sectors_ = false;
   fs::path path_;
 };
 

@@ -1,4 +1,4 @@
-// Puts one group of records into sectors, ready to be written as whole pages.
+// Puts one group of records into sectors, ready to be written as whole blocks of the disk.
 #pragma once
 
 #include <array>
@@ -10,15 +10,17 @@
 
 namespace quorate::wal {
 
-// The kernel writes whole pages. To write part of a page of a recycled segment that is no longer
-// cached, it must read the page first (measured: 188 us a write, against 130 us for a whole page).
+// The largest block of a disk, and the unit of the page cache. To write part of a page of a
+// recycled segment that is no longer cached, the kernel must read the page first (measured: 188 us
+// a write, against 130 us for a whole page).
 inline constexpr std::size_t kPageBytes = 4096;
 
 // Thread: wal thread. The buffer is aligned to pages and kept from group to group.
 class GroupBuilder final : public ByteSink {
  public:
-  // Begins a group. `before` are the sectors already written on the page where it begins; they
-  // are written again, unchanged. Requires: whole sectors, less than a page.
+  // Begins a group. `before` are the sectors already written on the page where it begins; those
+  // in the group's first block are written again, unchanged. Requires: whole sectors, less than a
+  // page.
   void begin(std::string_view before);
   void append(std::string_view bytes) override;
   // Completes the group for segment `sequence`. Returns its crc, which continues from `chain`.

@@ -43,6 +43,7 @@ class UnsyncedDisk final : public Disk {
     }
     Status sync() override { return {}; }
     Status allocate(std::uint64_t bytes) override { return file_->allocate(bytes); }
+    [[nodiscard]] std::size_t block_bytes() const override { return file_->block_bytes(); }
 
    private:
     std::unique_ptr<DiskFile> file_;

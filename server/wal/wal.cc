@@ -209,6 +209,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
 
   void tick() {
     if (is_closing || has_failed) return;
+    writer->tick();
     if (reading_thread != nullptr) post_read([this] { reader.tick(); });
     if (is_out_of_space && !std::exchange(flush_is_posted, true)) post<&State::flush>();
     if (writer->exceeds_limit()) return shrink();

@@ -40,7 +40,7 @@ struct Options {
   std::filesystem::path dir;
   std::uint64_t segment_bytes_max = 64'000'000;  // more only for a batch that does not fit
   // Segments start small, so that a little-used log takes little space. The first segment has this
-  // size, and each new one is twice as large as the last, up to the maximum.
+  // size. They double while they fill quickly, up to the maximum.
   std::uint64_t segment_bytes_first = 256 * 1024;
   Sync sync = Sync::on;
 };

@@ -9,9 +9,13 @@ namespace {
 
 // A quiet log's segments and spare files are at most this many times as large as the first segment.
 constexpr std::uint64_t kQuietSegments = 4;
+// A larger segment has to be filled with zeros first, and one of the same size can be recycled. So
+// segments grow only until one lasts about twice this many seconds. A log that counts as quiet
+// (wal.cc) is too slow to grow beyond kQuietSegments, where it would shrink and grow by turns.
+constexpr int kGrowthTicks = 15;
 
-std::uint64_t round_up_to_page(std::uint64_t bytes) {
-  return (bytes + kPageBytes - 1) / kPageBytes * kPageBytes;
+std::uint64_t round_up(std::uint64_t bytes, std::uint64_t unit) {
+  return (bytes + unit - 1) / unit * unit;
 }
 
 std::uint64_t round_down_to_page(std::uint64_t bytes) {
@@ -49,10 +53,17 @@ std::uint64_t Writer::first_segment_bytes() const {
   return std::min(largest_segment_bytes(), round_down_to_page(options_.segment_bytes_first));
 }
 
+std::uint64_t Writer::quiet_segment_bytes() const {
+  return kQuietSegments * first_segment_bytes();
+}
+
 std::uint64_t Writer::next_segment_bytes() const {
   const auto first = first_segment_bytes();
   if (segments_.empty()) return first;
-  return std::clamp(2 * round_down_to_page(segments_.back().bytes), first, largest_segment_bytes());
+  const auto newest = round_down_to_page(segments_.back().bytes);
+  const auto next =
+      is_growing_ ? 2 * newest : std::clamp(quiet_segment_bytes(), newest, 2 * newest);
+  return std::clamp(next, first, largest_segment_bytes());
 }
 
 // A spare becomes a segment when it is renamed, which happens after its head is durable. So after a
@@ -84,6 +95,8 @@ Status Writer::begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed) {
   file_ = std::move(*file);
   offset_ = kSectorBytes;
   chain_ = chain;
+  growth_ticks_ = kGrowthTicks;
+  is_growing_ = false;
   page_ = builder_.last_page();
   return {};
 }
@@ -111,8 +124,9 @@ bool Writer::has_capacity(Batches batches) const {
 
 Status Writer::make_space(Batches batches) {
   if (has_capacity(batches)) return {};
+  if (growth_ticks_ > 0) is_growing_ = true;
   const auto needed =
-      std::max(first_segment_bytes(), round_up_to_page(kSectorBytes + group_bytes(batches)));
+      std::max(first_segment_bytes(), round_up(kSectorBytes + group_bytes(batches), kPageBytes));
   return begin_segment(std::max(next_segment_bytes(), needed), needed);
 }
 
@@ -126,8 +140,12 @@ Result<WriteStats> Writer::write(Batches batches) {
   const auto bytes = builder_.sectors() * kSectorBytes;
   ENSURE(offset_ + bytes <= segments_.back().bytes);
 
+  const std::size_t block = file_->block_bytes();
+  const std::size_t before = page_.size() % block;
+  const auto blocks =
+      builder_.pages().substr(page_.size() - before, round_up(before + bytes, block));
   const auto start = clock_.now();
-  if (auto written = file_->write(offset_ - page_.size(), builder_.pages()); !written) {
+  if (auto written = file_->write(offset_ - before, blocks); !written) {
     return written.error();
   }
   const auto written_at = clock_.now();
@@ -135,6 +153,7 @@ Result<WriteStats> Writer::write(Batches batches) {
   const auto synced_at = clock_.now();
 
   offset_ += bytes;
+  if (growth_ticks_ > 0 && is_half_full()) is_growing_ = true;
   preallocator_.note_write(bytes);
   page_ = builder_.last_page();
   return WriteStats{.appends = static_cast<std::uint32_t>(batches.size()),
@@ -192,13 +211,15 @@ bool Writer::exceeds_limit() const {
 }
 
 bool Writer::has_space_to_give() const {
-  return has_file_above(kQuietSegments * first_segment_bytes());
+  return has_file_above(quiet_segment_bytes());
 }
 
 Status Writer::shrink() {
+  growth_ticks_ = 0;
+  is_growing_ = false;
+  if (auto removed = preallocator_.remove_larger(quiet_segment_bytes()); !removed) return removed;
+  if (segments_.back().bytes <= quiet_segment_bytes()) return {};
   const auto bytes = first_segment_bytes();
-  if (auto removed = preallocator_.remove_larger(kQuietSegments * bytes); !removed) return removed;
-  if (segments_.back().bytes <= kQuietSegments * bytes) return {};
   for (bool is_ready = false; !is_ready;) {
     const auto prepared = preallocator_.prepare(bytes);
     if (!prepared) return {};  // the disk is full; nothing has changed, and the log goes on
@@ -208,8 +229,7 @@ Status Writer::shrink() {
 }
 
 bool Writer::wants_spare() const {
-  const auto& newest = segments_.back();
-  return 2 * offset_ > newest.bytes && newest.sequence != spare_failed_in_ &&
+  return is_half_full() && segments_.back().sequence != spare_failed_in_ &&
          !preallocator_.has(next_segment_bytes());
 }
 

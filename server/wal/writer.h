@@ -65,6 +65,9 @@ class Writer {
   // segments. Requires: has_useless_segment().
   Status recycle_oldest();
 
+  // Call about once a second.
+  void tick() { growth_ticks_ -= growth_ticks_ > 0 ? 1 : 0; }
+
   // See Wal::limit_segments().
   void limit_segments(std::uint64_t bytes_max) { limit_bytes_ = bytes_max; }
   // True if the newest segment or a spare is much larger than that limit. Call shrink() then.
@@ -87,7 +90,9 @@ class Writer {
   Status begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed);
   [[nodiscard]] std::uint64_t largest_segment_bytes() const;
   [[nodiscard]] std::uint64_t first_segment_bytes() const;
+  [[nodiscard]] std::uint64_t quiet_segment_bytes() const;
   [[nodiscard]] std::uint64_t next_segment_bytes() const;
+  [[nodiscard]] bool is_half_full() const { return 2 * offset_ > segments_.back().bytes; }
   [[nodiscard]] bool has_file_above(std::uint64_t bytes) const;
   void follow(const raft::Persist& batch);
   [[nodiscard]] bool is_wanted(Index last) const { return kept_after_ && last > *kept_after_; }
@@ -114,6 +119,9 @@ class Writer {
   std::string page_;
   GroupBuilder builder_;
   std::uint32_t spare_failed_in_ = 0;  // segment
+  // The next segment is twice as large if the newest becomes half full within this many ticks.
+  int growth_ticks_ = 0;
+  bool is_growing_ = false;
 };
 
 }  // namespace quorate::wal

@@ -1,5 +1,6 @@
 #include "common/fs/posix_disk.h"
 
+#include <array>
 #include <cstdlib>
 #include <fcntl.h>
 #include <string>
@@ -53,6 +54,24 @@ TEST_CASE("a read returns the written bytes, and fewer at the end of the file") 
   CHECK((*file)->write(0, "no").has_error());
   REQUIRE(disk.open(path, Disk::Access::create).has_value());
   CHECK(disk.list(temp.path())->front().bytes == 0);  // empty again
+}
+
+TEST_CASE("a write of one block leaves its neighbours alone, and a reader sees it") {
+  const TempDir temp;
+  PosixDisk disk;
+  const auto path = temp.path() / "f";
+  std::string expected(std::size_t{3} * 4096, 'o');
+  REQUIRE(disk.open(path, Disk::Access::create).value()->write(0, expected).has_value());
+  const auto file = disk.open(path, Disk::Access::read_write).value();
+  const std::size_t block = file->block_bytes();
+  REQUIRE((block == 512 || block == 4096));
+  alignas(4096) std::array<char, 8192> source{};
+  source.fill('n');
+  REQUIRE(file->write(block, {source.data() + block, block}).has_value());
+  REQUIRE(file->sync().has_value());
+  std::string found(expected.size(), '\0');
+  REQUIRE(file->read(0, found).value() == found.size());
+  CHECK(found == expected.replace(block, block, block, 'n'));
 }
 
 TEST_CASE("a directory lists by name and tells files from the rest") {

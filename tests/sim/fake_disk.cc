@@ -43,6 +43,7 @@ class FakeDisk::File final : public DiskFile {
     }
     return disk_.sync(*inode_);
   }
+  [[nodiscard]] std::size_t block_bytes() const override { return disk_.block_bytes_; }
 
  private:
   [[nodiscard]] bool is_alive() const { return epoch_ == disk_.epoch_; }
@@ -184,6 +185,7 @@ Status FakeDisk::write(Inode& inode, std::uint64_t offset, std::string_view byte
     return Error{Code::resource_exhausted, "writing: No space left on device"};
   }
   write_sectors(inode, offset, bytes, false);
+  written_bytes_ += bytes.size();
   return {};
 }
 

@@ -38,6 +38,7 @@ class FakeDisk final : public quorate::Disk {
   void stop_failing() { fail_at_ = 0; }
   void set_capacity(std::uint64_t bytes) { capacity_ = bytes; }
   [[nodiscard]] std::uint64_t used() const;
+  void set_block_bytes(std::size_t bytes) { block_bytes_ = bytes; }  // see DiskFile
 
   // The power fails and comes back. Any part of the unsynced data may survive. Open files and locks
   // become invalid.
@@ -49,6 +50,7 @@ class FakeDisk final : public quorate::Disk {
 
   [[nodiscard]] std::uint64_t operations() const { return operations_; }  // asked for so far
   [[nodiscard]] std::uint64_t syncs() const { return syncs_; }  // of files and directories
+  [[nodiscard]] std::uint64_t written_bytes() const { return written_bytes_; }
   [[nodiscard]] bool has(const std::string& path) const { return entries_.contains(path); }
   [[nodiscard]] std::string bytes(const std::string& path) const;
   // Creates the file or replaces what is in it, durably.
@@ -84,6 +86,8 @@ class FakeDisk final : public quorate::Disk {
   Rng rng_;
   std::uint64_t operations_ = 0;
   std::uint64_t syncs_ = 0;
+  std::uint64_t written_bytes_ = 0;
+  std::size_t block_bytes_ = 4096;
   std::uint64_t fail_at_ = 0;  // 0 = never
   Failing failing_ = Failing::once;
   std::uint64_t capacity_ = ~std::uint64_t{0};

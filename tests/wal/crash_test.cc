@@ -33,8 +33,9 @@ class Life {
   }
 
  private:
-  // Power may fail again while the log opens.
+  // Power may fail again while the log opens. The files may have moved to another kind of disk.
   void start() {
+    host_.disk.set_block_bytes(rng_.chance(1, 2) ? 512 : 4096);
     while (true) {
       if (rng_.chance(1, 3)) {
         host_.disk.fail_at(1 + rng_.below(40), sim::FakeDisk::Failing::from_then_on);
@@ -97,6 +98,7 @@ class Life {
     const auto steps = 1 + rng_.below(60);
     for (std::uint64_t i = 0; i < steps && host_.stopped.empty(); ++i) {
       do_step();
+      for (auto ticks = rng_.chance(1, 10) ? rng_.below(20) : 0; ticks > 0; --ticks) wal_->tick();
       // The log's thread and the main thread run at their own pace.
       while (rng_.chance(2, 3) && !host_.worker.is_idle()) host_.worker.run_one();
       while (rng_.chance(2, 3) && !host_.executor.is_idle()) host_.executor.run_one();

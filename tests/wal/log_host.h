@@ -27,6 +27,7 @@ struct LogHost {
     // The parent directory is there, as the server makes it.
     REQUIRE(disk.make_dir("/data").has_value());
     REQUIRE(disk.sync_dir("/").has_value());
+    disk.set_block_bytes(512);
     options.dir = kDir;
     options.segment_bytes_first = 8 * 1024;
     options.segment_bytes_max = 32 * 1024;

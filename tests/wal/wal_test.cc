@@ -220,6 +220,47 @@ TEST_CASE("segments double in size up to the maximum; only a larger batch gets a
   CHECK(host.reopen().entries.size() == 50);
 }
 
+TEST_CASE("a write covers only the disk blocks of its group") {
+  for (const std::size_t block : {512U, 4096U}) {
+    CAPTURE(block);
+    LogHost host;
+    host.options.segment_bytes_first = 32 * 1024;
+    host.disk.set_block_bytes(block);
+    auto wal = host.create();
+    const auto before = host.disk.written_bytes();
+    // Groups of two sectors follow the head, so the fourth and the eighth cross a page boundary.
+    for (std::uint64_t i = 1; i <= 8; ++i) {
+      host.append(*wal, entries({entry(1, i, std::string(600, 'x'))}));
+    }
+    CHECK(host.disk.written_bytes() - before == (block == 512 ? 16 : 10) * block);
+    host.cut_power();
+    CHECK(host.open().contents.entries.size() == 8);
+  }
+}
+
+TEST_CASE("a slow log recycles its segments, and writes no more zeros") {
+  // A log counts as quiet below a tenth of its first segment in a second.
+  for (const int writes_per_second : {1, 4, 20}) {
+    CAPTURE(writes_per_second);
+    LogHost host;
+    host.options.segment_bytes_max = 64 << 20;
+    auto wal = host.create();
+    std::uint64_t last = 0;
+    const auto bytes_per_write = [&](int seconds) {
+      const auto before = host.disk.written_bytes();
+      for (int second = 0; second < seconds; ++second) {
+        for (int i = 0; i < writes_per_second; ++i) host.append(*wal, entries({entry(1, ++last)}));
+        wal->release(Index{last});
+        wal->tick();
+        host.run();
+      }
+      return (host.disk.written_bytes() - before) / seconds / writes_per_second;
+    };
+    bytes_per_write(200);
+    CHECK(bytes_per_write(300) < 512 * 5 / 4);  // a sector, and the heads of the segments
+  }
+}
+
 TEST_CASE("released segments are dropped, later ones stay, and the space is used again") {
   LogHost host;
   auto wal = host.create();

@@ -36,6 +36,11 @@ def revision_of(member):
     return int(member.status()["header"]["revision"])
 
 
+def snapshots_with_keys(member):
+    """A member that starts late gets a snapshot of the empty store."""
+    return [line for line in member.lines("applied snapshot") if line["current-rev"] > 1]
+
+
 def takes_puts(member):
     with contextlib.suppress(Wrong):
         return member.put("after", "1")
@@ -77,11 +82,11 @@ class OwnDisk(MemberCase):
 
     def test_a_follower_replays_more_entries_than_its_disk_holds(self):
         follower = self.follower_after_full_disk(55, compact_every=5)
-        self.assertFalse(follower.lines("applied snapshot"))
+        self.assertFalse(snapshots_with_keys(follower))
 
     def test_a_follower_gets_a_snapshot_instead_of_a_history_that_it_cannot_hold(self):
         follower = self.follower_after_full_disk(100, compact_every=100)
-        self.assertTrue(follower.lines("applied snapshot"))
+        self.assertTrue(snapshots_with_keys(follower))
 
     def restart_with_backlog(self, sql):
         """The sqlite3 shell keeps the changes from moving on while it runs `sql`."""

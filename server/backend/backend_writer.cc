@@ -28,6 +28,10 @@ constexpr std::size_t kLongBacklog = 8;
 constexpr int kSlicesPerFullDisk = 8;
 // How long the writer waits for readers to leave the write-ahead file.
 constexpr std::chrono::milliseconds kReaderTimeout{50};
+// The cache is larger during a transaction. If a changed page leaves it early and changes again,
+// SQLite rereads and rewrites all later frames at the commit, with two system calls for each.
+constexpr const char* kSmallCache = "PRAGMA cache_size = -2048";
+constexpr const char* kLargeCache = "PRAGMA cache_size = -8192";
 
 std::string upsert(const char* table) {
   return std::string{"INSERT INTO "} + table +
@@ -94,7 +98,7 @@ BackendWriter::BackendWriter(const Options& options, MappedRows* mapped)
   }
   // NORMAL syncs only at checkpoints. Commits that a power cut loses are replayed from the log.
   database_.execute(options.syncs ? "PRAGMA synchronous = NORMAL" : "PRAGMA synchronous = OFF");
-  database_.execute("PRAGMA cache_size = -2048");
+  database_.execute(kSmallCache);
   // Debian's SQLite overwrites what is deleted with zeros, which writes each empty page once more.
   database_.execute("PRAGMA secure_delete = FAST");
   page_bytes_ = static_cast<std::size_t>(database_.number("PRAGMA page_size"));
@@ -331,6 +335,7 @@ replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
 }
 
 Manifest BackendWriter::begin_changes() {
+  database_.execute(kLargeCache);
   rows_->begin();
   Manifest manifest = manifest_ ? *manifest_ : begin_manifest(database_);
   if (manifest.last_row == RowNumber{}) manifest.origin = origin_;
@@ -340,6 +345,7 @@ Manifest BackendWriter::begin_changes() {
 void BackendWriter::commit(Transaction& transaction, Manifest manifest) {
   rows_->commit(transaction, manifest);
   manifest_ = manifest;
+  database_.execute(kSmallCache);
 }
 
 // SQLite's check of a large file would keep this thread from writing for too long.

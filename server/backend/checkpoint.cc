@@ -1,34 +1,36 @@
 #include "server/backend/checkpoint.h"
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <exception>
 #include <fcntl.h>
 #include <functional>
-#include <set>
 #include <string>
 #include <thread>
 #include <utility>
 
 #include <sqlite3.h>
 
-#include "common/byte_order.h"
 #include "common/ensure.h"
+#include "common/fs/descriptor.h"
 #include "server/backend/sqlite/gathered_writes.h"
 
 namespace quorate::backend {
 namespace {
 
+constexpr std::size_t kSliceBytes = 128 * 1024;
+
 // Lets the writer act just before SQLite syncs one of its files, and measures those syncs.
-// Replaces the file's xSync method while this object lives. Thread: the connection's thread.
+// Replaces the file's methods while this object lives. Thread: the connection's thread.
 class SyncHook {
  public:
   // `before` runs inside SQLite: it must not use `database`, and an exception from it fails the
-  // sync.
-  SyncHook(Database& database, DatabaseFile which, std::function<void()> before = {})
-      : hook_{database, which, *this}, before_{std::move(before)} {
+  // sync. `written` gets the slices that SQLite writes.
+  SyncHook(Database& database, DatabaseFile which, std::function<void()> before = {},
+           Slices* written = nullptr)
+      : hook_{database, which, *this}, before_{std::move(before)}, written_{written} {
     hook_.methods().xSync = sync;
+    if (written != nullptr) hook_.methods().xWrite = write;
   }
 
   [[nodiscard]] bool has_synced() const { return has_synced_; }
@@ -37,9 +39,11 @@ class SyncHook {
 
  private:
   static int sync(sqlite3_file* file, int flags);
+  static int write(sqlite3_file* file, const void* bytes, int size, sqlite3_int64 offset);
 
   FileHook<SyncHook> hook_;
   std::function<void()> before_;
+  Slices* written_;
   bool has_synced_ = false;
   std::chrono::nanoseconds sync_time_{};
 };
@@ -58,7 +62,15 @@ int SyncHook::sync(sqlite3_file* file, int flags) {
   return code;
 }
 
-constexpr std::size_t kSliceBytes = 128 * 1024;
+int SyncHook::write(sqlite3_file* file, const void* bytes, int size, sqlite3_int64 offset) {
+  SyncHook& hook = FileHook<SyncHook>::owner_of(file);
+  const auto begin = static_cast<std::size_t>(offset);
+  const std::size_t end = begin + static_cast<std::size_t>(size);
+  for (std::size_t at = begin / kSliceBytes; at * kSliceBytes < end; ++at)
+    hook.written_->insert(at);
+  return hook.hook_.call_original<&sqlite3_io_methods::xWrite>(bytes, size, offset);
+}
+
 // A slice without dirty pages takes a microsecond or two. A slower slice was written to the disk,
 // and is followed by a pause.
 constexpr std::chrono::microseconds kWritten{50};
@@ -66,8 +78,6 @@ constexpr std::chrono::microseconds kWritten{50};
 constexpr std::chrono::microseconds kTimePerHeldPage{50};
 
 using Clock = std::chrono::steady_clock;
-
-using Slices = std::set<std::size_t>;
 
 // Asks the kernel to write the dirty pages of these slices. This is only a hint: the later sync
 // makes them durable.
@@ -97,19 +107,6 @@ Slices unsynced_slices(const WriteAhead& pages) {
   return slices;
 }
 
-// The slices of the main file to which the frames from `first` on belong. Trying every slice would
-// take longer the larger the file is.
-Slices copied_slices(int write_ahead, const WriteAhead& pages, std::size_t first) {
-  Slices slices;
-  std::array<char, sizeof(std::uint32_t)> number{};
-  for (std::size_t frame = first; frame < pages.end; ++frame) {
-    if (read_all_at(write_ahead, frame_offset(pages, frame), number) != number.size()) break;
-    const std::size_t page = get_big_endian<std::uint32_t>(number.data());
-    if (page > 0) slices.insert((page - 1) * pages.page_bytes / kSliceBytes);
-  }
-  return slices;
-}
-
 // Returns how long the sync took.
 std::chrono::nanoseconds sync(Database& database, DatabaseFile which) {
   sqlite3_file* const file = file_of(database, which);
@@ -123,8 +120,8 @@ std::chrono::nanoseconds sync(Database& database, DatabaseFile which) {
 
 }  // namespace
 
-// The write-ahead file has a header, and then a frame for each page. A frame's header begins with
-// the page's number in the main file (https://sqlite.org/fileformat2.html, section 4.1).
+// The write-ahead file has a header, and then a frame for each page
+// (https://sqlite.org/fileformat2.html, section 4.1).
 std::size_t write_ahead_offset(std::size_t frame, std::size_t page_bytes) {
   constexpr std::size_t kFileHeaderBytes = 32;
   constexpr std::size_t kFrameHeaderBytes = 24;
@@ -146,9 +143,9 @@ GentleCheckpoint::GentleCheckpoint(Database& database, const KeptFile& backend,
     : database_{database},
       backend_{backend},
       pages_{pages},
-      deadline_{Clock::now() + time_to_spread},
-      write_ahead_{Descriptor::open(database.path() + "-wal", O_RDONLY)} {
-  write_back(write_ahead_.get(), unsynced_slices(pages_), deadline_);
+      deadline_{Clock::now() + time_to_spread} {
+  const Descriptor write_ahead = Descriptor::open(database.path() + "-wal", O_RDONLY);
+  write_back(write_ahead.get(), unsynced_slices(pages_), deadline_);
 }
 
 bool GentleCheckpoint::copy(FunctionRef<void()> copied) {
@@ -157,7 +154,7 @@ bool GentleCheckpoint::copy(FunctionRef<void()> copied) {
     write_back_copied(pages_.settled);
   };
   const SyncHook write_ahead{database_, DatabaseFile::write_ahead};
-  const SyncHook main_file{database_, DatabaseFile::main, before_sync};
+  const SyncHook main_file{database_, DatabaseFile::main, before_sync, &copied_};
   GatheredWrites gathered{database_, DatabaseFile::main, pages_.page_bytes};
   const bool is_complete = database_.checkpoint();
   ENSURE(gathered.is_empty());
@@ -178,8 +175,7 @@ std::chrono::nanoseconds GentleCheckpoint::finish() {
 void GentleCheckpoint::write_back_copied(std::size_t first_frame) const {
   // A snapshot may have held up gigabytes, which need time of their own.
   const auto backlog = static_cast<std::int64_t>(pages_.synced - first_frame) * kTimePerHeldPage;
-  write_back(backend_.descriptor(), copied_slices(write_ahead_.get(), pages_, first_frame),
-             deadline_ + backlog);
+  write_back(backend_.descriptor(), copied_, deadline_ + backlog);
 }
 
 }  // namespace quorate::backend

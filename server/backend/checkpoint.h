@@ -3,8 +3,8 @@
 
 #include <chrono>
 #include <cstddef>
+#include <set>
 
-#include "common/fs/descriptor.h"
 #include "common/function_ref.h"
 #include "server/backend/sqlite/kept_file.h"
 #include "server/backend/sqlite/sqlite.h"
@@ -19,6 +19,9 @@ struct WriteAhead {
   std::size_t synced = 0;   // the end at the last checkpoint
   std::size_t end = 0;
 };
+
+// Parts of a file that are written to the disk one at a time, by their numbers.
+using Slices = std::set<std::size_t>;
 
 // Where the frame with this number, from 0, begins in the write-ahead file.
 [[nodiscard]] std::size_t write_ahead_offset(std::size_t frame, std::size_t page_bytes);
@@ -53,7 +56,7 @@ class GentleCheckpoint {
   const KeptFile& backend_;
   WriteAhead pages_;
   std::chrono::steady_clock::time_point deadline_;
-  Descriptor write_ahead_;
+  Slices copied_;            // of the main file
   bool is_durable_ = false;  // the main file, with all commits
   std::chrono::nanoseconds sync_time_{};
 };

@@ -75,8 +75,15 @@ using std::chrono::milliseconds;
 constexpr int kIdleTicks = 5;
 constexpr int kLongIdleTicks = 60;
 // A trickle of writes gets a checkpoint after this many ticks, so that a slow disk shows in time,
-// and so that table.db is recent if somebody has to restore from that file alone.
-constexpr int kUnsyncedTicksMax = 2;
+// and so that table.db is recent if somebody has to restore from that file alone. The first limit
+// holds once the writes pause.
+constexpr int kUnsyncedTicksMin = 2;
+constexpr int kUnsyncedTicksMax = 4;
+// Each commit rewrites some 30 kB of bookkeeping pages. Batches of this size are worth that.
+constexpr std::size_t kDeferredBytesMax = std::size_t{1} << 20;
+// A transaction takes no more batches once it has this size, so that its pages stay in SQLite's
+// cache until the commit (kLargeCache in backend_writer.cc).
+constexpr std::size_t kTransactionBytesMax = std::size_t{2} << 20;
 constexpr std::size_t kDefragmentCallersMax = 1024;
 constexpr unsigned kTicksPerAttemptMax = 32;
 // The time in each second that may be spent on returning free pages.
@@ -98,6 +105,12 @@ constexpr milliseconds kCheckpointSpread{300};
 constexpr milliseconds kPause{500};
 constexpr int kFailuresPerWarning = 20;
 
+std::size_t stored_bytes(const replica::BackendBatch& batch) {
+  std::size_t bytes = batch.v2_store.bytes;
+  for (const mvcc::Row* row : batch.rows) bytes += row->footprint();
+  return bytes;
+}
+
 }  // namespace
 
 WriterThread::WriterThread(const Options& options, MappedRows& mapped, Executor& executor, Log log)
@@ -117,7 +130,7 @@ WriterThread::WriterThread(const Options& options, MappedRows& mapped, Executor&
 
 WriterThread::~WriterThread() {
   is_closing_ = true;
-  thread_.post([this] { insist([&] { rest(); }); });
+  post([this] { insist([&] { rest(); }); });
   thread_.stop();
 }
 
@@ -125,7 +138,7 @@ WriterThread::~WriterThread() {
 
 void WriterThread::run(FunctionRef<void(BackendWriter&)> work) {
   std::promise<void> done;
-  thread_.post([&] {
+  post([&] {
     try {
       work(*writer_);
       done.set_value();
@@ -136,20 +149,40 @@ void WriterThread::run(FunctionRef<void(BackendWriter&)> work) {
   done.get_future().get();
 }
 
+void WriterThread::post(Callback<void()> work) {
+  if (deferred_bytes_) commit_waiting();
+  thread_.post(std::move(work));
+}
+
 void WriterThread::write(replica::BackendBatch batch, Written written) {
   idle_ticks_ = 0;
-  bool was_empty;
+  const bool may_wait = batch.may_wait;
+  if (may_wait) {
+    deferred_bytes_ = deferred_bytes_.value_or(0) + std::max(stored_bytes(batch), batch.log_bytes);
+  }
   {
     const std::lock_guard lock{mutex_};
-    was_empty = waiting_.batches.empty();
     waiting_.batches.push_back(std::move(batch));
     waiting_.callbacks.push_back(std::move(written));
   }
-  if (was_empty) thread_.post([this] { write_waiting(); });
+  if (may_wait && deferred_bytes_ < kDeferredBytesMax) {
+    if (prompt_commits_ == 0) return;
+    --prompt_commits_;
+  }
+  commit_waiting();
+}
+
+void WriterThread::commit_waiting() {
+  deferred_bytes_.reset();
+  {
+    const std::lock_guard lock{mutex_};
+    if (waiting_.batches.empty() || std::exchange(waiting_.is_posted, true)) return;
+  }
+  thread_.post([this] { write_waiting(); });
 }
 
 void WriterThread::drop(mvcc::RowSet rows, Written done) {
-  thread_.post([this, rest = Dropping{std::move(rows), std::move(done)}]() mutable {
+  post([this, rest = Dropping{std::move(rows), std::move(done)}]() mutable {
     drop_slice(std::move(rest));
   });
 }
@@ -184,9 +217,7 @@ void WriterThread::defragment(Callback<void(Status)> done) {
 void WriterThread::begin_defragment() {
   served_callers_ = defragment_callers_.size();
   log_.info("starting defragment");
-  thread_.post([this] {
-    insist([&] { defragment_slice({writer_->empty_pages(), Clock::now()}); });
-  });
+  post([this] { insist([&] { defragment_slice({writer_->empty_pages(), Clock::now()}); }); });
 }
 
 void WriterThread::defragmented(std::chrono::nanoseconds took) {
@@ -208,6 +239,11 @@ void WriterThread::on_damage(Damaged callback) {
 }
 
 void WriterThread::tick() {
+  if (deferred_bytes_) {
+    commit_waiting();
+  } else if (prompt_commits_ < kPromptCommitsMax) {
+    ++prompt_commits_;
+  }
   const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
   // After a long idle time little work is left, and waking the thread costs as much as the work.
   if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0) return;
@@ -305,14 +341,14 @@ void WriterThread::write_waiting() {
   }
   ENSURE(now.callbacks.size() == now.batches.size());
   // A transaction needs its size on the disk twice, before the WAL can release any of it.
+  const std::size_t bytes_max = std::min(options_.checkpoint_bytes, kTransactionBytesMax);
   Waiting part;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < now.batches.size(); ++i) {
-    bytes += now.batches[i].v2_store.bytes;
-    for (const mvcc::Row* row : now.batches[i].rows) bytes += row->footprint();
+    bytes += stored_bytes(now.batches[i]);
     part.batches.push_back(std::move(now.batches[i]));
     part.callbacks.push_back(std::move(now.callbacks[i]));
-    if (bytes < options_.checkpoint_bytes && i + 1 < now.batches.size()) continue;
+    if (bytes < bytes_max && i + 1 < now.batches.size()) continue;
     if (!write_together(std::exchange(part, {}))) return;
     bytes = 0;
   }
@@ -322,6 +358,7 @@ bool WriterThread::write_together(Waiting part) {
   replica::BackendWritten state;
   if (!insist_on_space([&] { state = writer_->write(part.batches); })) return false;
   unsynced_commits_.push_back(state.commit_time);
+  has_new_commit_ = true;
   executor_.post([callbacks = std::move(part.callbacks), state]() mutable {
     for (auto& callback : callbacks) callback(state);
   });
@@ -357,10 +394,12 @@ void WriterThread::keep_house(Pace pace) {
   if (has_given_up_) return;
   reserve_.keep();
   writer_->tick(pace);
+  const int ticks_max =
+      std::exchange(has_new_commit_, false) ? kUnsyncedTicksMax : kUnsyncedTicksMin;
   insist([&] {
     give_back(pace == Pace::idle ? kIdleHousekeeping : kBusyHousekeeping);
     finish_checkpoint();
-    if (!unsynced_commits_.empty() && ++unsynced_ticks_ >= kUnsyncedTicksMax) checkpoint();
+    if (!unsynced_commits_.empty() && ++unsynced_ticks_ >= ticks_max) checkpoint();
     if (pace == Pace::idle) rest();
   });
   if (!has_given_up_ && Clock::now() >= check_due_) check_rows(pace);

@@ -39,9 +39,10 @@ class WriterThread {
   [[nodiscard]] BackendWriter& writer() { return *writer_; }
   // Runs `work` on the thread and waits for it. Rethrows its exceptions.
   void run(FunctionRef<void(BackendWriter&)> work);
-  void post(Callback<void()> work) { thread_.post(std::move(work)); }
+  void post(Callback<void()> work);  // `work` runs after all earlier batches are written
 
-  // Batches that arrive during a transaction are committed together, up to checkpoint_bytes.
+  // Batches that arrive during a transaction are committed together. A batch that may wait is
+  // committed with the next tick at the latest.
   void write(replica::BackendBatch batch, Written written);
   // Deletes rows in slices between batches.
   void drop(mvcc::RowSet rows, Written done);
@@ -66,6 +67,7 @@ class WriterThread {
   struct Waiting {
     std::vector<replica::BackendBatch> batches;
     std::vector<Written> callbacks;
+    bool is_posted = false;  // write_waiting() will take them
   };
   struct Dropping {
     mvcc::RowSet rows;
@@ -76,6 +78,7 @@ class WriterThread {
     std::chrono::steady_clock::time_point begun;
   };
 
+  void commit_waiting();
   void begin_defragment();
   void defragmented(std::chrono::nanoseconds took);
 
@@ -115,7 +118,8 @@ class WriterThread {
   // since the first of them.
   std::vector<std::chrono::nanoseconds> unsynced_commits_;
   int unsynced_ticks_ = 0;
-  Damaged on_damage_;  // the writer's side
+  bool has_new_commit_ = false;  // the writer's side; since the last tick
+  Damaged on_damage_;            // the writer's side
   // The writer's side: when the check of the rows goes on, and the checksums that it has added.
   std::chrono::steady_clock::time_point check_due_;
   std::size_t filled_rows_ = 0;
@@ -135,7 +139,11 @@ class WriterThread {
   std::size_t served_callers_ = 0;
   bool is_keeping_house_ = false;
   int idle_ticks_ = 0;
-  WorkerThread thread_{"store"};  // last: stops before the other members are destroyed
+  // After a pause, this many commits do not wait. A tick without a waiting batch restores one.
+  static constexpr int kPromptCommitsMax = 20;
+  int prompt_commits_ = kPromptCommitsMax;
+  std::optional<std::size_t> deferred_bytes_;  // of the batches that wait for the next tick
+  WorkerThread thread_{"store"};               // last: stops before the other members are destroyed
 };
 
 }  // namespace quorate::backend

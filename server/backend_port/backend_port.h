@@ -58,6 +58,8 @@ struct BackendBatch {
   Term term;                  // of that entry
   std::size_t log_bytes = 0;  // of the entries since the previous batch
   std::vector<mvcc::TimeChange> times{};
+  // Nobody waits for the commit. It may come up to a second later, together with other batches.
+  bool may_wait = false;
   // For the archive. The backend does not read these fields.
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch

@@ -1,6 +1,8 @@
 #include "server/backend/backend.h"
 
+#include <deque>
 #include <optional>
+#include <thread>
 
 #include <doctest/doctest.h>
 
@@ -150,6 +152,58 @@ TEST_CASE("a trickle of writes becomes durable, and each transaction is reported
   CHECK(durable > Index{});
   CHECK(reported == durable.value());
   CHECK(commits == reported);
+}
+
+TEST_CASE("in a stream of batches that may wait, each commit has a reason") {
+  const TempDir dir;
+  std::deque<std::vector<mvcc::RowPtr>> rows;
+  std::optional<Fixture> f{std::in_place, dir};
+  const auto write = [&](std::size_t bytes, bool may_wait) {
+    rows.push_back(
+        {put_row(static_cast<std::int64_t>(rows.size()) + 1, "k", std::string(bytes, 'v'))});
+    auto batch = batch_of(rows.back(), rows.size());
+    batch.may_wait = may_wait;
+    f->file.write(std::move(batch), [](const BackendWritten&) {});
+  };
+  const auto stored = [&] {
+    return Database{dir.file("table.db"), Database::Access::read}.number(
+        "SELECT count(*) FROM revisions");
+  };
+  const auto await_stored = [&](std::int64_t count) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{20};
+    while (stored() < count && std::chrono::steady_clock::now() < deadline) {
+      std::this_thread::yield();
+    }
+    REQUIRE(stored() == count);
+  };
+  // The first batches after a pause do not wait.
+  for (std::int64_t count = 1; count <= 20; ++count) {
+    write(1, true);
+    await_stored(count);
+  }
+  for (int i = 0; i < 50; ++i) {
+    write(1, true);
+    REQUIRE(stored() == 20);
+  }
+  SUBCASE("a tick") {
+    f->file.tick();
+  }
+  SUBCASE("a batch that may not wait") {
+    write(1, false);
+  }
+  SUBCASE("many bytes") {
+    write(std::size_t{1} << 20, true);
+  }
+  SUBCASE("a hash") {
+    f->file.sum_rows(Revision{1}, [](const Result<std::uint32_t>&) {});
+  }
+  SUBCASE("a compaction") {
+    f->file.drop({}, [](const BackendWritten&) {});
+  }
+  SUBCASE("the end") {
+    f.reset();
+  }
+  await_stored(static_cast<std::int64_t>(rows.size()));
 }
 
 TEST_CASE("large writes become durable at once, and small ones after some idle seconds") {

@@ -48,6 +48,9 @@ TEST_CASE(
     "a commit and a checkpoint take far fewer writes than pages, and others see them at once") {
   SmallCache file;
   file.writer.execute("PRAGMA cache_size = 2000");
+  file.writer.execute(kFill);
+  file.writer.execute("DELETE FROM t");
+  REQUIRE(file.writer.checkpoint());  // the file has its size
   const std::int64_t before = write_calls();
   {
     Transaction transaction{file.writer, Transaction::Kind::write};
@@ -60,6 +63,17 @@ TEST_CASE(
   REQUIRE(file.writer.checkpoint());
   CHECK(file.rows_like("a%a") == 300);
   CHECK(write_calls() - before < file.writer.number("PRAGMA page_count") / 5);
+}
+
+TEST_CASE("a checkpoint writes the pages that extend the file one by one") {
+  SmallCache file;
+  file.writer.execute(kFill);
+  const std::int64_t before = write_calls();
+  GatheredWrites gathered{file.writer, DatabaseFile::main, kTestPageBytes};
+  REQUIRE(file.writer.checkpoint());
+  CHECK(gathered.is_empty());
+  CHECK(write_calls() - before >= file.writer.number("PRAGMA page_count") - 1);
+  CHECK(file.rows_like("a%a") == 300);
 }
 
 TEST_CASE("a transaction may read and change pages that have left its cache, or be rolled back") {

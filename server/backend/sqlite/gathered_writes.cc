@@ -29,6 +29,10 @@ GatheredWrites::GatheredWrites(Database& database, DatabaseFile which, std::size
   hook_.methods().xTruncate = after_flush<&Methods::xTruncate, sqlite3_int64>;
   hook_.methods().xFileSize = after_flush<&Methods::xFileSize, sqlite3_int64*>;
   buffer_.reserve(kGatheredBytesMax);
+  if (which != DatabaseFile::main) return;  // the main file is always open
+  sqlite3_int64 file_bytes = 0;
+  if (hook_.call_original<&Methods::xFileSize>(&file_bytes) != SQLITE_OK) return;
+  gathered_end_ = static_cast<std::uint64_t>(file_bytes);
 }
 
 template <auto Method, class... Args>
@@ -69,7 +73,7 @@ int GatheredWrites::write(std::string_view bytes, std::uint64_t offset) {
   const bool may_begin = is_at_frame(offset);
   const bool is_full =
       may_begin && buffer_.size() + std::max(bytes.size(), frame_bytes_) > kGatheredBytesMax;
-  if (is_full || offset != offset_ + buffer_.size()) {
+  if (is_full || offset != offset_ + buffer_.size() || offset >= gathered_end_) {
     if (const int code = flush(); code != SQLITE_OK) return code;
   }
   if (!is_gathering_ || (buffer_.empty() && !may_begin)) {

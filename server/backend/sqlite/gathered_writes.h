@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <string>
 
 #include "server/backend/sqlite/file_hook.h"
@@ -19,6 +20,10 @@ class GatheredWrites {
   // For the main file: create it around a checkpoint. The end of its copying empties the buffer. A
   // checkpoint that meets a reader's lock has no sync that could report a failed write, so its
   // writes pass unchanged.
+  //
+  // Pages that extend the main file are written one by one. A longer write would make a large folio
+  // in the page cache. Each later change of a page would then count with the whole folio in
+  // `write_bytes` of /proc/PID/io: three times the true bytes were measured.
   GatheredWrites(Database& database, DatabaseFile which, std::size_t page_bytes);
 
   [[nodiscard]] bool is_empty() const { return buffer_.empty(); }
@@ -40,6 +45,7 @@ class GatheredWrites {
   std::size_t frame_bytes_;  // 0 for the main file
   std::string buffer_;
   std::uint64_t offset_ = 0;  // of the buffer
+  std::uint64_t gathered_end_ = std::numeric_limits<std::uint64_t>::max();
   bool is_gathering_ = true;
 };
 

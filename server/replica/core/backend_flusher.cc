@@ -72,9 +72,10 @@ std::size_t BackendFlusher::step_bytes() const {
 }
 
 // A transaction costs as much as a hundred rows, and the log already makes the rows durable. So
-// rows wait for the next tick, or until there are many. Entries that changed nothing, such as
-// repeated attempts to take a lock, wait longer. But they too need a write, because the log is kept
-// until the backend records them as applied.
+// rows wait for the next tick, or until there are many. The archive gets the batch then, and the
+// backend may gather more. Entries that changed nothing, such as repeated attempts to take a lock,
+// wait longer. But they too need a write, because the log is kept until the backend records them
+// as applied.
 void BackendFlusher::end_turn() {
   const StateMachine& state = core_.state;
   const BackendBatch& batch = core_.state.batch();
@@ -92,6 +93,7 @@ void BackendFlusher::end_turn() {
                       batch.rows.size() >= kRowsPerWrite ||
                       core_.state.store().cache().unflushed_bytes() >= kBytesPerWrite;
   if (!is_due) return;
+  core_.state.batch().may_wait = !is_only_busy_tree && !is_short_of_space();
   write([] {});
 }
 

@@ -105,6 +105,39 @@ class Activity(ConsoleCase):
         self.sees_no_dialog()
         self.assertEqual(self.value("when/key"), b"1")
 
+    def test_the_forms_of_a_time_also_at_the_end_of_summer_time(self):
+        self.tab.send("Emulation.setTimezoneOverride", timezoneId="Europe/Berlin")
+        self.open("activity")
+        moment, repeated = 1_798_117_500, 1_792_888_200  # 2026-12-24T13:05Z, 2026-10-25T00:30Z
+
+        def with_times(script):
+            return self.tab.run(
+                f"import('./data/times.js').then(({{parseTime, printTime}}) => {script})"
+                ".catch((error) => error.message)")
+
+        def parsed(typed):
+            return with_times(f"parseTime({json.dumps(typed)}, {moment + 86_400})")
+        for typed in ("2026-12-24 14:05", "2026-12-24 15:05:00 +0200", '"2026-12-24T13:05:00.5Z"',
+                      "2026-12-24 14:05:00 +0100 CET", "Thu, 24 Dec 2026 13:05:00 GMT",
+                      "Thu Dec 24 14:05:00 CET 2026", "Thu Dec 24 01:05:00 PM UTC 2026",
+                      "20261224T130500Z", f"{moment}", f"@{moment}", "Yesterday 14:05",
+                      "a day ago", "23 h 60 min ago", "1d"):
+            self.assertEqual(parsed(typed), moment, typed)
+        for typed in ("", "17", "3 months ago", "25:05", "2:05 PM", "2026-12-24 2:05 PM"):
+            self.assertIsNone(parsed(typed), typed)
+        for second in (repeated, repeated + 3600):
+            self.assertEqual(parsed(with_times(f"printTime({second})")), second)
+        self.assertEqual(parsed("Sun Oct 25 02:30:00 CEST 2026"), repeated)
+        self.assertIn("occurred twice", parsed("2026-10-25 02:30"))
+        self.assertIn("skipped", parsed("2026-03-29 02:30"))
+
+    def test_a_phone_shows_the_whole_key(self):
+        self.put("phone/" + "production/" * 8 + "host")
+        self.tab.resize(360, 700)
+        self.open("activity", folder="phone/")
+        self.tab.sees(".feed li a", "host")
+        self.assertEqual(self.tab.each(".feed li a", "(a) => a.scrollWidth - a.clientWidth"), [0])
+
     def test_the_busiest_prefixes_and_clients(self):
         is_over, client = threading.Event(), self.member.another_connection()
 

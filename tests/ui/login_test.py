@@ -106,6 +106,17 @@ class Login(ConsoleCase):
         self.tab.sees(".toast", "Put back 1 key")
         self.assertEqual(self.stored("app/web/session")["lease"], shared)
 
+    def test_an_idle_page_does_not_repeat_a_refused_read(self):
+        def sent(path):
+            self.tab.run("0")  # receives the last events
+            return sum(url.endswith(path) for url, _ in self.tab.requests)
+        self.open("cluster")
+        self.log_in("ann")
+        self.tab.sees(".leases", "No permission")
+        refused, beats = sent("lease/leases"), sent("inspect/overview")
+        self.tab.wait("the card has had its turn", lambda: sent("inspect/overview") > beats + 4)
+        self.assertEqual(sent("lease/leases"), refused)
+
     def test_a_user_without_roles_is_told_so(self):
         self.open("keys")
         self.log_in("nobody")

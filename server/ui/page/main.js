@@ -1,7 +1,7 @@
 // Starts the console, and shows the view that the address names.
 import {AccessView} from './access/view.js';
 import {ActivityView} from './activity/view.js';
-import {onLoginNeeded} from './api/gateway.js';
+import {forgetRefusals, onLoginNeeded} from './api/gateway.js';
 import {pulse, startPulse} from './api/pulse.js';
 import {ClusterView} from './cluster/view.js';
 import {parseRoute} from './data/route.js';
@@ -33,6 +33,7 @@ function navigate() {
 }
 
 onLoginNeeded(askForLogin);
+for (const act of ['click', 'hashchange']) addEventListener(act, forgetRefusals, {capture: true});
 addEventListener('hashchange', navigate);
 pulse.events.addEventListener('beat', showFrame);
 startPulse();

@@ -4,6 +4,8 @@ const TIMEOUT_MS = 30_000;
 // Other calls fail at once while the member has no leader. If they waited, they would use up the
 // six connections that a browser opens to a server.
 const WITHOUT_LEADER = /^(kv\/range|watch|inspect\/(list|overview|activity))$/;
+// The page repeats these reads, and each refusal is a line in the audit log.
+const REPEATED = /^(kv\/range|inspect\/(list|usage|history)|lease\/(leases|timetolive))$/;
 const STORAGE_KEY = 'quorate-login';
 
 /** @typedef {{user: string, token: string}} Login */
@@ -14,6 +16,8 @@ let login = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? 'null');
 let askForLogin;
 /** @type {Promise<void> | null} */
 let asking = null;
+/** @type {Map<string, ApiError>} The refused reads, by path and request. None is sent again. */
+let refusals = new Map();
 
 export class ApiError extends Error {
   /** @param {string} message  @param {number} code of gRPC; 0 if the server did not respond */
@@ -32,9 +36,15 @@ export class ApiError extends Error {
 /** @returns {string | null} null without a login */
 export const currentUser = () => login?.user ?? null;
 
+/** Call when the permissions may have changed, or when the user acts. */
+export function forgetRefusals() {
+  refusals = new Map();
+}
+
 /** @param {Login | null} given */
 export function setLogin(given) {
   login = given;
+  forgetRefusals();
   sessionStorage.setItem(STORAGE_KEY, JSON.stringify(given));
 }
 
@@ -126,9 +136,13 @@ export async function call(path, request, options = {}) {
   for (;;) {
     await asking;
     const used = login;
+    const known = refusals;
+    const read = REPEATED.test(path) ? `${path} ${JSON.stringify(request)}` : '';
+    if (known.has(read)) throw known.get(read);
     try {
       return await callOnce(path, request, options);
     } catch (error) {
+      if (read && error instanceof ApiError && error.isDenied) known.set(read, error);
       if (!(error instanceof ApiError && error.needsLogin)) throw error;
       if (used === login) asking ??= askForLogin().finally(() => (asking = null));
     }

@@ -2,7 +2,7 @@
 // ranges only to watch them, and to disable buttons that would fail.
 import {covers, merged, prefixRange, rangeOf} from '../data/ranges.js';
 import {readAuthStatus, readRole, readUser} from './accounts.js';
-import {currentUser} from './gateway.js';
+import {currentUser, forgetRefusals} from './gateway.js';
 
 /** @typedef {import('../data/ranges.js').Range} Range */
 
@@ -11,6 +11,7 @@ const ALL = [prefixRange('')];
 const OF_ROOT = {readable: ALL, writable: ALL, isRoot: true};
 
 let rights = OF_ROOT;
+let authStatus = '';
 let readAt = -Infinity;
 let reading = Promise.resolve();
 
@@ -33,7 +34,10 @@ export const mayWriteAny = () => rights.writable.length > 0;
 /** @param {string} user */
 async function rightsOf(user) {
   const options = {timeoutMs: 2000};
-  if (!(await readAuthStatus(options)).isEnabled) return OF_ROOT;
+  const status = await readAuthStatus(options);
+  if (JSON.stringify(status) !== authStatus) forgetRefusals();
+  authStatus = JSON.stringify(status);
+  if (!status.isEnabled) return OF_ROOT;
   const {roles} = await readUser(user, options);
   if (roles.includes('root')) return OF_ROOT;
   const found = await Promise.all(roles.map((role) => readRole(role, options)));

@@ -36,7 +36,7 @@ export function duration(seconds) {
 }
 
 /** @param {string} unit "s", "m", "h" or "d" */
-export const secondsOf = (unit) => ({m: 60, h: 3600, d: 86400}[unit] ?? 1);
+const secondsOf = (unit) => ({m: 60, h: 3600, d: 86400}[unit] ?? 1);
 
 /** @param {string} typed "90", "90s", "5m", "2h" or "7d"  @returns {number} seconds */
 export function parseDuration(typed) {

@@ -73,8 +73,11 @@ async function planAndConfirm(kind, path, revision, onChange) {
   const plan = await planPutBack(kind === 'key' ? keyRange(path) : prefixRange(path), revision);
   const [time] = await readTimes([revision]);
   const goal = `revision ${count(revision)}${time ? ` of ${printTime(time)}` : ''}`;
-  if (!plan) throw new Error(`No key is here, now or at ${goal}.`);
-  if (plan.length === 0) throw new Error(`Nothing differs from ${goal}.`);
+  // People paste the time or the revision of a mistake, but that state includes the mistake.
+  const advice = kind === 'key' ? '' :
+    ' To take back a change, name the revision or the second before it.';
+  if (!plan) throw new Error(`No key is here, now or at ${goal}.${advice}`);
+  if (plan.length === 0) throw new Error(`Nothing differs from ${goal}.${advice}`);
   const lost = plan.filter((step) => step.hasLostLease);
   const alsoLost = h('input', {type: 'checkbox'});
   const chosen = () => plan.filter((step) => alsoLost.checked || !step.hasLostLease);
@@ -116,11 +119,14 @@ export const confirmPutBack = (...all) => planAndConfirm(...all).catch((error) =
 
 /** @param {string} typed a revision or a time */
 async function revisionOf(typed) {
-  const digits = typed.replace(/[\s,]/g, '');
-  if (/^[1-9]\d{0,14}$/.test(digits)) return Number(digits);
   // The times of revisions are those of the member's clock.
-  const now = (await readOverview()).time;
+  const {time: now, revision: newest} = await readOverview();
   const time = parseTime(typed, now);
+  // A number that is no revision of this store may be Unix seconds.
+  const digits = typed.replace(/[\s,]/g, '');
+  if (/^[1-9]\d{0,14}$/.test(digits) && (time === null || Number(digits) <= newest)) {
+    return Number(digits);
+  }
   if (time !== null && time > now) throw new Error(`${printTime(time)} lies in the future.`);
   if (time !== null) return revisionAt(time);
   throw new Error(`Write a revision, or a time such as “10 minutes ago” or “${printTime(now)}”.`);

@@ -32,9 +32,10 @@ export function timeText(time) {
     return h('span.time.muted', {title: 'This member does not know when the revision was made.'},
       'time unknown');
   }
-  const [day, clock] = printTime(time).split(' ');
+  const [day, ...clock] = printTime(time).split(' ');
   const datetime = new Date(time * 1000).toISOString().replace('.000', '');
-  return h('time.time', {datetime, title: datetime}, h('span.day', {}, `${day} `), clock);
+  return h('time.time', {datetime, title: datetime}, h('span.day', {}, `${day} `),
+    clock.join(' '));
 }
 
 /** @param {unknown} error  @returns {string} a sentence */

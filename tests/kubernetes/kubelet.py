@@ -247,9 +247,13 @@ class Pod:
         report = {"phase": phase, "conditions": [{"type": "Ready", "status": str(self.is_ready)}]}
         if report != self._reported:
             self._reported = report
+            # minReadySeconds counts from this time.
+            now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+            condition = report["conditions"][0] | {"lastTransitionTime": now}
             with contextlib.suppress(Wrong):  # another pod has this name by now
                 self._kubelet.api.ask("PATCH", f"{self._objects}/pods/{self.name}/status", {
-                    "metadata": {"uid": self._metadata["uid"]}, "status": report})
+                    "metadata": {"uid": self._metadata["uid"]},
+                    "status": report | {"conditions": [condition]}})
 
     def stop(self):
         self.is_ready = False

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <thread>
+#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -51,6 +52,8 @@ class LogFile final : public LogOutput {
     const int access = is_fifo ? O_RDWR : O_WRONLY;
     Descriptor file = Descriptor::open(path_, access | O_APPEND | flags, mode_);
     if (!file.is_open() || ::fstat(file.get(), &opened_) != 0) return false;
+    // A power cut must not take the end of a rotated file and keep the lines of the next one.
+    if (file_.is_open()) ::fdatasync(file_.get());
     file_ = std::move(file);
     writer_.begin_file(is_regular() && ends_inside_line(path_, opened_.st_size));
     has_waited_ = false;

@@ -3,10 +3,13 @@
 #include <unistd.h>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "common/log/log_file.h"
 #include "common/text/appender.h"
 #include "common/text/rfc3339.h"
 #include "server/audit/fields.h"
+#include "server/audit/run_output.h"
 
 namespace quorate::audit {
 namespace {
@@ -19,10 +22,24 @@ constexpr LogQueue::Options kQueueOptions{.thread_name = "audit",
 // The names of keys and users are not for everybody on the machine.
 constexpr mode_t kFileMode = 0640;
 
+bool is_standard_output(const std::string& name) {
+  return name == "stdout" || name == "-" || name == "stderr";
+}
+
 Result<std::unique_ptr<LogOutput>> open_output(const std::string& name) {
-  if (name == "stdout" || name == "-") return make_standard_output(STDOUT_FILENO);
-  if (name == "stderr") return make_standard_output(STDERR_FILENO);
-  return open_log_file(name, kFileMode);
+  if (!is_standard_output(name)) return open_log_file(name, kFileMode);
+  return make_standard_output(name == "stderr" ? STDERR_FILENO : STDOUT_FILENO);
+}
+
+// The end of a line about the audit log itself.
+std::string mark_ending(std::string_view operation, const Fields& fields) {
+  return fmt::format(R"(,"via":"server","operation":"{}"{}}})", operation, fields.json()) + '\n';
+}
+
+Fields run_fields(Index last) {
+  Fields fields;
+  fields.number("raft_index", static_cast<std::int64_t>(last.value())).text("result", "ok");
+  return fields;
 }
 
 void append_unless_empty(std::string_view name, std::string_view text, Appender& out) {
@@ -60,6 +77,12 @@ void AuditLog::Opening::append_to(std::string& line) {
                  << "Z\"" << member_;
 }
 
+std::string AuditLog::Opening::line_with(std::string_view ending) {
+  std::string line;
+  append_to(line);
+  return line.append(ending);
+}
+
 Result<std::unique_ptr<AuditLog>> AuditLog::open(const Settings& settings, const Clock& clock) {
   auto output = open_output(settings.output);
   if (!output) return output.error();
@@ -69,15 +92,30 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(const Settings& settings, const
 AuditLog::AuditLog(const Settings& settings, const Clock& clock, std::unique_ptr<LogOutput> output)
     : has_reads_{settings.has_reads},
       opening_{clock, settings.member_name},
-      queue_{std::move(output),
-             [opening = opening_](std::uint64_t lost) mutable {
-               std::string line;
-               opening.append_to(line);
-               Appender{line} << R"(,"via":"server","operation":"lines_lost","lost":)" << lost
-                              << "}\n";
-               return line;
-             },
-             kQueueOptions} {}
+      path_{is_standard_output(settings.output) ? "" : settings.output},
+      output_{std::move(output)} {}
+
+void AuditLog::start(Index last) {
+  Fields fields = run_fields(last);
+  fields.text("previous_run", previous_run_in(path_, mark_ending("stop", run_fields(last))));
+  auto output = std::make_unique<RunOutput>(
+      std::move(output_), path_, opening_.line_with(mark_ending("start", fields)),
+      [opening = opening_]() mutable {
+        return opening.line_with(mark_ending("lines_lost", Fields{}.flag("truncated", true)));
+      });
+  queue_.emplace(
+      std::move(output),
+      [opening = opening_](std::uint64_t lost) mutable {
+        const auto count = static_cast<std::int64_t>(lost);
+        return opening.line_with(mark_ending("lines_lost", Fields{}.number("lost", count)));
+      },
+      kQueueOptions);
+  queue_->reopen();  // writes the start line
+}
+
+void AuditLog::stop(Index last) {
+  queue_->push(RunOutput::kStopLevel, opening_.line_with(mark_ending("stop", run_fields(last))));
+}
 
 void AuditLog::write(const Actor& actor, const Line& line) {
   line_.clear();
@@ -98,7 +136,7 @@ void AuditLog::write(const Actor& actor, const Line& line) {
     if (!line.error.empty()) append_text("error", without_url_secrets(line.error), out);
     out << "}\n";
   }
-  queue_.append(line_);
+  queue_->append(line_);
 }
 
 }  // namespace quorate::audit

@@ -1,12 +1,13 @@
 // The audit log: a line of JSON for each change, refusal and login. docs/audit.md has the fields.
 //
 // The main thread formats a line and appends it to a queue. The queue's thread writes the lines, so
-// a full or slow disk loses lines and holds up nobody.
+// a full or slow disk loses lines and holds up nobody. run_output.h explains the marks of gaps.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -55,10 +56,15 @@ class AuditLog {
 
   // False if a read gets a line only when it is refused.
   [[nodiscard]] bool has_reads() const { return has_reads_; }
+  // Call these two once each, with the index of the last entry in the Raft log. Only a process that
+  // holds the data directory may write: a second one must leave the file of the first alone.
+  void start(Index last);
+  void stop(Index last);
+  // Requires: start() was called.
   void write(const Actor& actor, const Line& line);
 
-  void reopen() { queue_.reopen(); }
-  [[nodiscard]] std::uint64_t lost_lines() const { return queue_.dropped(); }
+  void reopen() { queue_->reopen(); }
+  [[nodiscard]] std::uint64_t lost_lines() const { return queue_ ? queue_->dropped() : 0; }
 
  private:
   // Writes the time and the member, with which every line begins.
@@ -66,6 +72,7 @@ class AuditLog {
    public:
     Opening(const Clock& clock, std::string_view member_name);
     void append_to(std::string& line);
+    [[nodiscard]] std::string line_with(std::string_view ending);
 
    private:
     const Clock& clock_;
@@ -76,8 +83,10 @@ class AuditLog {
 
   const bool has_reads_;
   Opening opening_;
-  std::string line_;  // keeps its memory for the next line
-  LogQueue queue_;
+  std::string line_;                   // keeps its memory for the next line
+  const std::string path_;             // empty for a standard output
+  std::unique_ptr<LogOutput> output_;  // until start()
+  std::optional<LogQueue> queue_;      // from start() on
 };
 
 }  // namespace quorate::audit

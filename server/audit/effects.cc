@@ -103,6 +103,7 @@ bool Effects::branch(const TxnRequest& txn, const mvcc::TxnOutcome& outcome, Rev
 
 bool Effects::attempted(const TxnRequest& txn, Verdict verdict, std::string_view error) {
   Attempt state{verdict, error};
+  if (verdict == Verdict::refused) note_writes(txn, state);
   attempt(txn, state);
   if (state.lines > kAttemptLinesMax) {
     const auto omitted = static_cast<std::int64_t>(state.lines - kAttemptLinesMax);
@@ -114,6 +115,18 @@ bool Effects::attempted(const TxnRequest& txn, Verdict verdict, std::string_view
   return state.lines > 0;
 }
 
+void Effects::note_writes(const TxnRequest& txn, Attempt& state) {
+  for (const auto* ops : {&txn.success(), &txn.failure()}) {
+    for (const auto& op : *ops) {
+      if (state.written.size() >= kAttemptLinesMax) return;
+      const auto& removal = op.request_delete_range();
+      if (op.has_request_txn()) note_writes(op.request_txn(), state);
+      if (op.has_request_put()) state.written.emplace(op.request_put().key(), std::string_view{});
+      if (op.has_request_delete_range()) state.written.emplace(removal.key(), removal.range_end());
+    }
+  }
+}
+
 void Effects::attempt(const TxnRequest& txn, Attempt& state) {
   const auto add = [&](std::string_view operation, std::string_view key, std::string_view end) {
     if (++state.lines > kAttemptLinesMax) return;
@@ -122,10 +135,12 @@ void Effects::attempt(const TxnRequest& txn, Attempt& state) {
            .verdict = state.verdict,
            .error = state.error});
   };
-  const bool names_reads = state.verdict == Verdict::refused;
-  for (const auto& compare : txn.compare()) {
-    if (names_reads) add("compare", compare.key(), compare.range_end());
-  }
+  const auto add_read = [&](std::string_view operation, const auto& read) {
+    if (state.verdict != Verdict::refused) return;
+    if (state.written.contains({read.key(), read.range_end()})) return;
+    add(operation, read.key(), read.range_end());
+  };
+  for (const auto& compare : txn.compare()) add_read("compare", compare);
   for (const auto* ops : {&txn.success(), &txn.failure()}) {
     for (const auto& op : *ops) {
       if (op.has_request_txn()) {
@@ -134,8 +149,8 @@ void Effects::attempt(const TxnRequest& txn, Attempt& state) {
         add("put", op.request_put().key(), {});
       } else if (op.has_request_delete_range()) {
         add("delete", op.request_delete_range().key(), op.request_delete_range().range_end());
-      } else if (names_reads) {
-        add("get", op.request_range().key(), op.request_range().range_end());
+      } else {
+        add_read("get", op.request_range());
       }
     }
   }

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "server/audit/audit_log.h"
 #include "server/audit/fields.h"
@@ -24,7 +26,8 @@ class Effects {
   // The same for a transaction. Its reads get lines only if the log has reads.
   bool carried_out(const etcdserverpb::TxnRequest& txn, const mvcc::TxnOutcome& outcome);
   // Writes a line for each write in any branch of a transaction that was not carried out. A refusal
-  // also names the reads, because any key may be its cause. Returns false if it writes no line.
+  // also names the other keys that it reads, because any key may be its cause. Returns false if it
+  // writes no line.
   bool attempted(const etcdserverpb::TxnRequest& txn, Verdict verdict, std::string_view error);
 
  private:
@@ -32,6 +35,7 @@ class Effects {
     Verdict verdict;
     std::string_view error;
     std::size_t lines = 0;
+    std::set<std::pair<std::string_view, std::string_view>> written{};  // keys and range ends
   };
   enum class Change : bool { none, made };
 
@@ -39,6 +43,7 @@ class Effects {
   void removed(const etcdserverpb::DeleteRangeRequest& request, const mvcc::DeleteOutcome& outcome);
   void revoked(LeaseId lease, const replica::Applied& result);
   bool branch(const etcdserverpb::TxnRequest& txn, const mvcc::TxnOutcome& outcome, Revision at);
+  static void note_writes(const etcdserverpb::TxnRequest& txn, Attempt& state);
   void attempt(const etcdserverpb::TxnRequest& txn, Attempt& state);
   void succeeded(std::string_view operation, const Fields& fields, Revision at, Change change);
   void write(Line line);

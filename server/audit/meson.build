@@ -5,6 +5,7 @@ audit_lib = static_library(
   'effects.cc',
   'fields.cc',
   'own_changes.cc',
+  'run_output.cc',
   'verdict.cc',
   cpp_args : hot_args,
   include_directories : root_inc,

@@ -17,8 +17,8 @@ bool is_among(const Error& error, const std::array<Error, size>& errors) {
 
 bool is_refusal(const Error& error) {
   static const std::array refusals{auth::permission_denied(), auth::invalid_token(),
-                                   auth::user_empty(), auth::wrong_password(),
-                                   auth::no_password_user()};
+                                   auth::user_empty(),        auth::wrong_password(),
+                                   auth::no_password_user(),  auth::old_revision()};
   return error.code == Code::permission_denied || is_among(error, refusals);
 }
 

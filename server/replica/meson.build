@@ -15,6 +15,7 @@ replica_lib = static_library(
   'apply/conf_state_json.cc',
   'core/election_log.cc',
   'propose/held_proposals.cc',
+  'propose/late_commands.cc',
   'corrupt/hash_tally.cc',
   'corrupt/history_check.cc',
   'read/history_read.cc',

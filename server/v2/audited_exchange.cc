@@ -1,6 +1,10 @@
 #include "server/v2/audited_exchange.h"
 
 #include <utility>
+#include <variant>
+
+#include "server/replica/core/proposer.h"
+#include "server/v2store/namespaces.h"
 
 namespace quorate::v2 {
 
@@ -29,8 +33,23 @@ void AuditedExchange::applied(const v2store::Event& event) {
   responded(200);
 }
 
+// The callback has copies, so that the connection can go.
+void AuditedExchange::await_late(replica::Proposer& proposer) const {
+  if (is_read_) return;
+  proposer.if_applied_later(
+      proposal_, [&log = log_, address = address_, user = user_, certificate = certificate_,
+                  operation = operation_](const replica::Command& /*command*/,
+                                          const Result<replica::Applied>& result) {
+        if (!result) return;
+        const auto& outcome = std::get<replica::V2Outcome>(result->outcome);
+        if (!outcome || !outcome->event || !outcome->event->key.starts_with(v2store::kKeys)) return;
+        log.write({"v2", address, user, certificate},
+                  {.operation = operation, .fields = audit::fields_of(*outcome->event).json()});
+      });
+}
+
 void AuditedExchange::client_left() {
-  if (is_proposed_ && !has_line_) write_line({Code::cancelled, "the client has gone"});
+  if (proposal_ != RequestId{} && !has_line_) write_line({Code::cancelled, "the client has gone"});
 }
 
 void AuditedExchange::respond(int status, const net::HeaderLines& headers, std::string body) {

@@ -13,6 +13,10 @@
 #include "server/http/forwarding_exchange.h"
 #include "server/v2/context.h"
 
+namespace quorate::replica {
+class Proposer;
+}
+
 namespace quorate::v2 {
 
 // Thread: main.
@@ -34,9 +38,11 @@ class AuditedExchange final : public http::ForwardingExchange {
   void set_target_user(std::string name) { target_user_ = std::move(name); }
   // Requires: the error quotes no value.
   void set_error(Error error) { error_ = std::move(error); }
-  void set_proposed() { is_proposed_ = true; }
+  void set_proposed(RequestId id) { proposal_ = id; }
   // Writes the line of a change at once, because its response may never be sent.
   void applied(const v2store::Event& event);
+  // Call when the proposal for a key has failed. If it is applied after all, it gets a second line.
+  void await_late(replica::Proposer& proposer) const;
   void client_left();
 
   void respond(int status, const net::HeaderLines& headers, std::string body) override;
@@ -55,8 +61,8 @@ class AuditedExchange final : public http::ForwardingExchange {
   std::string_view operation_;
   audit::Fields fields_;
   Error error_{Code::ok, {}};
+  RequestId proposal_;  // the latest one
   bool is_unknown_user_ = false;
-  bool is_proposed_ = false;
   bool has_line_ = false;
   bool is_unknown_ = false;  // the line says so; a success gets one more line
 };

@@ -62,7 +62,7 @@ void BodyCall::own_last_proposal() {
   // A refused proposal has already ended the call. last_proposed() may then belong to another call.
   if (!exchange_->is_open()) return;
   proposal_ = context_.replica.proposer().last_proposed();
-  if (AuditedExchange* const line = audit()) line->set_proposed();
+  if (AuditedExchange* const line = audit()) line->set_proposed(proposal_);
 }
 
 void BodyCall::withdraw_proposal() {

@@ -152,6 +152,7 @@ class KeyCall final : public BodyCall {
   void finish_with(const Result<replica::V2Outcome>& result) {
     AuditedExchange* const line = audit();
     if (line != nullptr && result && *result && (*result)->event) line->applied(*(*result)->event);
+    if (line != nullptr && !result) line->await_late(context().replica.proposer());
     if (!exchange().is_open()) return;
     if (!result) return fail(result.error().message);
     const auto& outcome = *result;

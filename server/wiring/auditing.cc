@@ -27,10 +27,25 @@ void Auditing::count_lost_lines() {
   if (lost == lost_lines_.value()) return;
   lost_lines_.add(lost - lost_lines_.value());
   const Clock::Steady now = runtime_.clock.now();
+  lost_at_ = now;
   if (warned_at_ && now - *warned_at_ < std::chrono::minutes{1}) return;
   warned_at_ = now;
   runtime_.log.warn("the audit log loses lines; check that its disk has space and keeps up",
                     {{"audit-log", runtime_.config.log.audit_output}, {"lost-so-far", lost}});
+}
+
+std::uint64_t Auditing::lines_lost_lately() {
+  constexpr std::chrono::minutes kLately{30};  // as in the alert QuorateAuditLinesLost
+  count_lost_lines();
+  return lost_at_ && runtime_.clock.now() - *lost_at_ < kLately ? lost_lines_.value() : 0;
+}
+
+void Auditing::start(Index last) const {
+  if (log_ != nullptr) log_->start(last);
+}
+
+void Auditing::stop(Index last) const {
+  if (log_ != nullptr) log_->stop(last);
 }
 
 }  // namespace quorate

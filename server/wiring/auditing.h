@@ -25,6 +25,12 @@ class Auditing {
 
   // Updates the metric, and warns of lost lines. Call each second, and before a scrape.
   void count_lost_lines();
+  // The lines lost since the start, or 0 if the last half hour has lost none.
+  [[nodiscard]] std::uint64_t lines_lost_lately();
+
+  // The first and the last line of a run. `last`: the index of the last entry in the Raft log.
+  void start(Index last) const;
+  void stop(Index last) const;
 
  private:
   Runtime& runtime_;
@@ -32,6 +38,7 @@ class Auditing {
   std::unique_ptr<audit::AuditLog> log_;
   std::optional<audit::OwnChanges> own_changes_;
   std::optional<Clock::Steady> warned_at_;
+  std::optional<Clock::Steady> lost_at_;
 };
 
 }  // namespace quorate

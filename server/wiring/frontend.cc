@@ -46,7 +46,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
           password_options(runtime.config), runtime.secrets, password_worker_, runtime.loop)},
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
                        runtime.timers},
-      inspector_{runtime, listeners, cluster},
+      inspector_{runtime, listeners, cluster, auditing},
       rollout_poll_{runtime.loop.event_loop(), cluster.transport(), replica_, runtime.log},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,

@@ -51,10 +51,12 @@ void fill_bucket(const config::BackupConfig& config, const Uploader::Report& rep
 
 }  // namespace
 
-Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster)
+Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster,
+                     Auditing& auditing)
     : runtime_{runtime},
       listeners_{listeners},
       cluster_{cluster},
+      auditing_{auditing},
       backend_path_{data_layout(runtime.config.member).backend.string()},
       started_{runtime.clock.now()},
       poll_{runtime.loop.event_loop(), cluster.transport()},
@@ -119,6 +121,7 @@ void Inspector::describe(quoratepb::OverviewResponse& response) const {
       member.set_silent_ms(static_cast<std::uint64_t>(contact.silent.count()));
     }
   }
+  response.set_audit_lines_lost(auditing_.lines_lost_lately());
   response.set_client_connections(static_cast<std::int64_t>(listeners_.clients.connections()));
   fill_backup(runtime_.config.backup, cluster_.backups().report(), *response.mutable_backup());
   if (const Uploader* const uploader = cluster_.backups().uploader()) {

@@ -12,6 +12,7 @@
 #include "server/runtime/listening.h"
 #include "server/runtime/runtime.h"
 #include "server/v3/rpc/inspection.h"
+#include "server/wiring/auditing.h"
 #include "server/wiring/cluster.h"
 #include "server/wiring/condition_poll.h"
 
@@ -21,7 +22,7 @@ namespace quorate {
 class Inspector final : public v3::Inspection {
  public:
   // The arguments must outlive this inspector.
-  Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster);
+  Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster, Auditing& auditing);
 
   // Ends the threads. Call before the storage closes. Requires: the loop is stopped.
   void close();
@@ -41,6 +42,7 @@ class Inspector final : public v3::Inspection {
   Runtime& runtime_;
   const Listeners& listeners_;
   Cluster& cluster_;
+  Auditing& auditing_;
   const std::string backend_path_;
   const Clock::Steady started_;
   ConditionPoll poll_;

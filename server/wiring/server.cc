@@ -103,6 +103,7 @@ struct Server::Parts {
 Server::Parts::Parts(const config::Config& config, const Clock& clock, Log log,
                      const OutputSink& sink)
     : log_sink{sink}, runtime{config, clock, std::move(log)} {
+  auditing.start(cluster.replica().node().last_index());
   cluster.replica().proposer().set_listener(auditing.own_changes());
   set_constant_metrics(config, storage.data().identity.member, runtime.metrics.server);
   runtime.loop.at_turn_end([this] { cluster.end_turn(); });
@@ -123,6 +124,7 @@ Server::Parts::~Parts() {
   if (!saves_index) cluster.remove_index();
   if (saves_index && !is_hurried) cluster.save_index();
   runtime.loop.discard();
+  auditing.stop(cluster.replica().node().last_index());
 }
 
 void Server::Parts::start() {

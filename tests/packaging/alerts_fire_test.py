@@ -217,6 +217,11 @@ class Alerts(bucket_case.BucketCase):
         set_alarm(member, "DEACTIVATE", "CORRUPT")
         self.all_clear()
 
+    def test_the_audit_log_loses_lines(self):
+        member = self.watch(self.three("--audit-log=/dev/full"))[0]
+        self.fires("AuditLinesLost", meanwhile=lambda: tries_a_put(member))
+        self.all_clear()
+
     def test_the_backup_directory_goes_away(self):
         folder = Path(self.path("backups"))
         self.watch(self.three(f"--backup-dir={folder}", "--backup-continuous",

@@ -12,9 +12,10 @@ from plain_client import request
 _marks = itertools.count()
 
 
-def parsed(data):
-    """The whole lines. Each must be JSON in UTF-8."""
-    return [json.loads(line.decode()) for line in data.split(b"\n")[:-1]]
+def parsed(data, without=("start", "stop")):
+    """The whole lines, except for some operations. Each must be JSON in UTF-8."""
+    lines = (json.loads(line.decode()) for line in data.split(b"\n")[:-1])
+    return [line for line in lines if line["operation"] not in without]
 
 
 def lines_in(path):

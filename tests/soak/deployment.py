@@ -149,6 +149,10 @@ class Deployment:
         done = self.ctl("status", "-w", "json", "--command-timeout=5s")  # for a busy machine
         status: Json = json.loads(done.stdout) if done.stdout else {
             "health": "failing", "members": [], "findings": [{"problem": done.stderr}]}
+        # The warning of lost audit lines outlasts a full disk by half an hour.
+        kinds = {each.get("kind") for each in status["findings"] if each.get("level") != "remark"}
+        if kinds == {"audit"}:
+            status["health"] = "healthy"
         return status
 
     def remove(self) -> None:

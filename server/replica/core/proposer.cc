@@ -75,6 +75,10 @@ void Proposer::propose(auth::Identity who, Request request, std::string_view wir
   admit(std::move(header), std::move(request), wire, std::move(done), repeat);
 }
 
+void Proposer::propose(Request request, std::string_view wire, CommandDone done) {
+  propose(auth::Identity{}, std::move(request), wire, std::move(done));
+}
+
 void Proposer::admit(CommandHeader header, Request request, std::string_view wire, CommandDone done,
                      Repeat repeat) {
   Quota& quota = parts_.quota;
@@ -112,11 +116,15 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   propose_if_full();
 }
 
-CommandDone Proposer::reported(OwnChangeListener::Cause cause, CommandDone done) const {
+CommandDone Proposer::reported(OwnChangeListener::Cause cause, CommandDone done) {
   if (listener_ == nullptr) return done;
-  return [this, cause, done = std::move(done)](const Command& command,
-                                               Result<Applied> result) mutable {
+  const auto report = [this, cause](const Command& command, const Result<Applied>& result) {
     if (result) listener_->applied(cause, command.request, *result);
+  };
+  return [this, report, done = std::move(done)](const Command& command,
+                                                Result<Applied> result) mutable {
+    report(command, result);
+    if (!result) if_applied_later(command.header.id, report);
     done(command, std::move(result));
   };
 }
@@ -163,6 +171,12 @@ void Proposer::enqueue(RequestId id, raft::Proposal proposal, Repeat repeat) {
   queue_.add({id, deadline, std::move(proposal), repeat, core_.consensus.node().term()});
 }
 
+std::optional<PendingCommands::Entry> Proposer::take_pending(const SharedBytes& data) {
+  auto entry = pending_.take(data);
+  if (!entry) entry = late_.take(data);
+  return entry;
+}
+
 void Proposer::withdraw(RequestId id) {
   core_.thread.check();
   const RequestId proposal = parts_.members.withdraw(id);
@@ -173,7 +187,10 @@ void Proposer::withdraw(RequestId id) {
 // The queue expires first, so that no proposal leaves after its caller was told of a timeout.
 void Proposer::tick() {
   expire_queued();
-  const std::size_t expired = pending_.expire(core_.ticks.now(), timed_out());
+  const std::size_t expired =
+      pending_.expire(core_.ticks.now(), timed_out(), [this](const Command& command) {
+        if (listener_ != nullptr) late_.add(command, core_.consensus.node().term());
+      });
   core_.state.counters().proposals_failed += expired;
   resend();
 }
@@ -193,6 +210,7 @@ void Proposer::fail(RequestId id, const Error& error) {
 void Proposer::stop(const Error& error) {
   static_cast<void>(queue_.take_all());
   sent_.clear();
+  late_.clear();
   pending_.fail_all(error);
 }
 
@@ -279,6 +297,7 @@ void Proposer::settle_sent() {
   // The log lacks the applied entry while a snapshot waits to be installed.
   const auto applied = core_.consensus.node().term_of(parts_.apply_loop.applied());
   SentProposals::Settled settled = sent_.settle(applied.value_or(Term{}));
+  late_.settle(applied.value_or(Term{}));
   queue_.put_back(std::move(settled.lost));
   for (const RequestId id : settled.unknown) fail(id, leader_failed());
   for (const RequestId id : settled.withdrawn) fail(id, withdrawn());

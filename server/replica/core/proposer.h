@@ -12,6 +12,7 @@
 #include "server/replica/core/own_changes.h"
 #include "server/replica/propose/batching.h"
 #include "server/replica/propose/held_proposals.h"
+#include "server/replica/propose/late_commands.h"
 #include "server/replica/propose/proposal_queue.h"
 #include "server/replica/propose/sent_proposals.h"
 #include "server/replica/propose/taken_batches.h"
@@ -44,9 +45,7 @@ class Proposer {
   void propose(auth::Identity who, Request request, std::string_view wire, CommandDone done,
                Repeat repeat = Repeat::if_lost);
   // Proposes as an anonymous client.
-  void propose(Request request, std::string_view wire, CommandDone done) {
-    propose(auth::Identity{}, std::move(request), wire, std::move(done));
-  }
+  void propose(Request request, std::string_view wire, CommandDone done);
   template <class Message>
   void propose_own(auth::Identity who, Message request, CommandDone done,
                    Repeat repeat = Repeat::if_lost) {
@@ -67,7 +66,9 @@ class Proposer {
   void set_listener(OwnChangeListener* listener) { listener_ = listener; }
   [[nodiscard]] OwnChangeListener* listener() const { return listener_; }
   // Returns a callback that tells the listener of a success, and then calls `done`.
-  [[nodiscard]] CommandDone reported(OwnChangeListener::Cause cause, CommandDone done) const;
+  [[nodiscard]] CommandDone reported(OwnChangeListener::Cause cause, CommandDone done);
+  // Call when a command has failed. With a listener, `done` gets the result of a late commit.
+  void if_applied_later(RequestId id, CommandDone done) { late_.follow(id, std::move(done)); }
 
   // ---- For the other parts of the replica
 
@@ -96,9 +97,7 @@ class Proposer {
   // Takes the proposals that another member has forwarded.
   void take_forwarded(raft::Message message);
   // Removes and returns the command of a committed entry, if its caller waits here.
-  [[nodiscard]] std::optional<PendingCommands::Entry> take_pending(const SharedBytes& data) {
-    return pending_.take(data);
-  }
+  [[nodiscard]] std::optional<PendingCommands::Entry> take_pending(const SharedBytes& data);
 
   void write_began() { batching_.write_began(); }  // of the log
   void write_ended();
@@ -136,6 +135,7 @@ class Proposer {
   Core core_;
   Parts parts_;
   PendingCommands pending_;
+  LateCommands late_;
   ProposalQueue queue_;
   SentProposals sent_;
   std::uint64_t process_;  // see Pin

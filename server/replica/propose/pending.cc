@@ -51,10 +51,12 @@ std::optional<PendingCommands::Entry> PendingCommands::take(Waiting& waiting) {
   return entry;
 }
 
-std::size_t PendingCommands::expire(std::uint64_t tick, const Error& error) {
+std::size_t PendingCommands::expire(std::uint64_t tick, const Error& error,
+                                    Callback<void(const Command&)> expiring) {
   std::size_t count = 0;
   for (; !waiting_.empty() && waiting_.front().deadline_tick <= tick; ++count) {
     auto entry = take(waiting_.front());
+    if (expiring) expiring(entry->command);
     entry->done(entry->command, error);
   }
   return count;

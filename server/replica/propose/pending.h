@@ -30,8 +30,9 @@ class PendingCommands {
   // The same for the command whose data equals these bytes of a log entry.
   [[nodiscard]] std::optional<Entry> take(const SharedBytes& data);
   // Fails the commands whose deadline has passed. Those that Raft has got may still be applied.
-  // Returns their number.
-  std::size_t expire(std::uint64_t tick, const Error& error);
+  // Returns their number. `expiring` sees each command before its callback runs.
+  std::size_t expire(std::uint64_t tick, const Error& error,
+                     Callback<void(const Command&)> expiring = {});
   void fail_all(const Error& error);
   [[nodiscard]] bool contains(RequestId id) { return find(id) != nullptr; }
   [[nodiscard]] std::size_t size() const { return size_; }

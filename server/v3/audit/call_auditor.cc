@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "server/audit/effects.h"
+#include "server/auth/errors.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/services.h"
 #include "server/v3/services/check.h"
@@ -28,6 +29,30 @@ audit::Actor claimant(const Services& services, const CallContext& caller, std::
   actor.is_unknown_user = !exists && !name.empty();
   return actor;
 }
+
+// Writes the lines of a change that is applied after its call has timed out. It has copies, so that
+// the call and its connection can go.
+struct LateChange {
+  void operator()(const replica::Command& command, const Result<replica::Applied>& result) const {
+    if (!result) return;
+    const audit::Actor actor{way, address, user, certificate};
+    if (audit::Effects{*log, actor, operation}.applied(command.request, *result)) return;
+    if (std::holds_alternative<replica::TxnPtr>(command.request)) return;
+    audit::Line line{.operation = operation, .fields = fields.json(), .target_user = target_user};
+    const bool is_put = std::holds_alternative<replica::PutView>(command.request);
+    (is_put ? line.revision : line.at_revision) = result->revision;
+    log->write(actor, line);
+  }
+
+  audit::AuditLog* log;
+  std::string_view way;        // a literal
+  std::string_view operation;  // of the auditor's rule
+  std::string address;
+  std::string user;
+  std::string certificate;
+  audit::Fields fields;
+  std::string target_user;
+};
 
 class AuditedCall final : public CallAudit {
  public:
@@ -70,10 +95,12 @@ class AuditedCall final : public CallAudit {
     is_logged_ = false;
     return [this, call = CallPtr{&call_}, done = std::move(done)](
                const replica::Command& command, Result<replica::Applied> result) mutable {
-      if (result) applied(command.request, *result);
+      result ? applied(command.request, *result) : await_late(command.header.id);
       done(command, std::move(result));
     };
   }
+
+  void will_be_repeated() override { is_logged_ = true; }
 
   void ended(const Error& end) override {
     has_ended_ = true;
@@ -88,8 +115,24 @@ class AuditedCall final : public CallAudit {
   [[nodiscard]] bool is_wanted() const { return kind_ != AuditKind::read || log_.has_reads(); }
 
   [[nodiscard]] Verdict verdict_of(const Error& end) const {
+    if (end == auth::user_not_found() && is_caller_unknown()) return Verdict::refused;
     const bool may_change = kind_ == AuditKind::change || kind_ == AuditKind::wait;
     return audit::verdict_of(end, audit::Doubt{may_change && !is_logged_});
+  }
+
+  // A signed token or a certificate may name a user that does not exist.
+  [[nodiscard]] bool is_caller_unknown() const {
+    const auto who = caller_of(services_, call_);
+    return who && !who->is_nobody() &&
+           services_.replica.access().store().find_user(who->username) == nullptr;
+  }
+
+  void await_late(RequestId id) {
+    if (kind_ != AuditKind::change && kind_ != AuditKind::wait) return;
+    const audit::Actor who = actor();
+    services_.replica.proposer().if_applied_later(
+        id, LateChange{&log_, who.via, operation_, std::string{who.address}, user_,
+                       std::string{who.certificate}, fields_, target_user_});
   }
 
   // A login is not made in the name of the token that it may carry.
@@ -163,11 +206,14 @@ std::unique_ptr<CallAudit> CallAuditor::begin(const Method& method, Call& call,
 }
 
 void CallAuditor::refused(const CallContext& caller, const Refusal& refusal) {
-  log_.write(claimant(services_, caller, refusal.user),
-             {.operation = refusal.operation,
-              .fields = audit::Fields{}.text("path", refusal.path).text("key", refusal.key).json(),
-              .verdict = Verdict::refused,
-              .error = refusal.error});
+  const auto who = caller_of(services_, caller);
+  const bool is_identified = who && refusal.operation != "login";
+  log_.write(
+      is_identified ? actor_of(caller, who->username) : claimant(services_, caller, refusal.user),
+      {.operation = refusal.operation,
+       .fields = audit::Fields{}.text("path", refusal.path).text("key", refusal.key).json(),
+       .verdict = Verdict::refused,
+       .error = refusal.error});
 }
 
 }  // namespace quorate::v3

@@ -35,7 +35,9 @@ class Operation::UnaryStep final : public GatewayCall {
         bytes, [reply = std::move(reply)]() mutable { return reply.take_message(); }, pass_on);
   }
   void fail(const Error& error) override {
-    if (is_open()) conclude(error, [&] { operation_.fail(error); });
+    if (!is_open()) return;
+    if (audit != nullptr && operation_.restarts_after(error)) audit->will_be_repeated();
+    conclude(error, [&] { operation_.fail(error); });
   }
   void send_frames(std::vector<std::string> /*chunks*/, std::size_t /*messages*/) override {}
   void finish() override {}
@@ -190,14 +192,22 @@ void Operation::call(std::string_view path, std::string_view message,
 
 // Users or roles have changed since the login, or authentication was enabled. The call had no
 // effect, and this member knows the change by now. A signed token stays out of date.
-void Operation::fail(const Error& error) {
+bool Operation::is_outdated_login(const Error& error) const {
   const bool is_unchecked = basic_ && caller_.password_user.is_nobody();
-  const bool is_outdated =
-      error == auth::old_revision() || (is_unchecked && error == auth::user_empty());
-  if (!is_outdated) return report(error);
+  return error == auth::old_revision() || (is_unchecked && error == auth::user_empty());
+}
+
+bool Operation::restarts_after(const Error& error) const {
   constexpr int kRestartsMax = 4;
-  if (restarts_++ < kRestartsMax) return log_in();
-  report(caller_.token.empty() ? error : auth::invalid_token());
+  return restarts_ < kRestartsMax && is_outdated_login(error);
+}
+
+void Operation::fail(const Error& error) {
+  if (restarts_after(error)) {
+    ++restarts_;
+    return log_in();
+  }
+  report(is_outdated_login(error) && !caller_.token.empty() ? auth::invalid_token() : error);
 }
 
 net::ResponderPtr open_operation(Accepted&& accepted) {

@@ -46,6 +46,7 @@ class Operation : public net::Responder {
   void call(std::string_view path, std::string_view message, Callback<void(std::string)> done);
   // Logs in again and restarts if that may help; otherwise reports the error.
   void fail(const Error& error);
+  [[nodiscard]] bool restarts_after(const Error& error) const;
 
   [[nodiscard]] const Route& route_of(std::string_view path) const;
   [[nodiscard]] Services& services() const { return context_.services; }
@@ -60,6 +61,7 @@ class Operation : public net::Responder {
  private:
   class UnaryStep;
   [[nodiscard]] bool is_waited_for() const;
+  [[nodiscard]] bool is_outdated_login(const Error& error) const;
   void refuse_body(const Problem& problem);
   void log_in();
   void count_wrong_password() const;

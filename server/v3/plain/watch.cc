@@ -98,6 +98,7 @@ class EventStream final : public Operation {
       if (!is_open()) return;
       const CallPtr self{this};
       const net::ResponderPtr stream{&stream_};
+      if (audit != nullptr && stream_.restarts_after(error)) audit->will_be_repeated();
       close(error);
       stream_.keep_alive_.disarm();
       stream_.call_ = nullptr;
@@ -136,7 +137,7 @@ class EventStream final : public Operation {
     const Status permitted = check_caller(services(), call, [&](const auto& may, const auto& who) {
       return may.watch(who, request_.range_begin(), request_.range_end());
     });
-    if (!permitted && call.audit != nullptr) {
+    if (!permitted && call.audit != nullptr && !restarts_after(permitted.error())) {
       call.audit->watches(request_.range_begin(), request_.range_end(), permitted);
     }
     if (!permitted) return permitted.error();

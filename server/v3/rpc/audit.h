@@ -31,6 +31,8 @@ class CallAudit {
   virtual void added(MemberId member) = 0;
   // Returns the callback to give to a proposal of this call, in place of `done`.
   [[nodiscard]] virtual replica::CommandDone follow(replica::CommandDone done) = 0;
+  // The call fails without an effect, and the server repeats it. Only the last attempt gets a line.
+  virtual void will_be_repeated() = 0;
   // `end` has the code ok for a success.
   virtual void ended(const Error& end) = 0;
 };

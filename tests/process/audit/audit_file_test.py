@@ -79,13 +79,13 @@ class LogrotateTest(AuditCase):
                           for key in keys_of(lines_in(path))], keys)
         self.assertEqual(metric(member, LOST), 0)
 
-    def test_the_file_begins_anew_after_copytruncate(self):
+    def test_the_file_begins_with_a_mark_after_copytruncate(self):
         member = self.single()
         member.put("before", "1")
         member.audit.wait_for(key="before")
         self.rotate(member, "copytruncate")
         member.put("after", "1")
-        self.assertEqual(keys_of(member.audit.take()), ["after"])
+        self.assert_lines(member, {"operation": "lines_lost", "truncated": True}, {"key": "after"})
         self.assertEqual(keys_of(lines_in(member.audit.path + ".1")), ["before"])
 
 
@@ -162,6 +162,66 @@ class FileTest(AuditCase):
         self.assertEqual((len(keys_of(lines)), count_lost(lines)), (sent - lost, lost))
         overflow()
         self.assertEqual(member.stop(), -signal.SIGTERM)
+
+
+class GapTest(AuditCase):
+    def story(self, member):
+        """The file so far: keys, and what each start says of the run before it."""
+        lines = parsed(pathlib.Path(member.audit.path).read_bytes(), without=())
+        return " ".join(line.get("key") or line.get("previous_run") or line["operation"]
+                        for line in lines)
+
+    def run_once(self, member, key, *flags):
+        member.start(*flags).put(key, "1")
+        member.stop()
+
+    def stopped(self):
+        member = self.member("a")
+        member.forms([member])
+        self.run_once(member, "a")
+        return member
+
+    def test_a_start_tells_a_stop_from_a_kill(self):
+        member = self.stopped()
+        member.start().put("b", "1")
+        member.audit.wait_for(key="b")
+        member.kill()
+        self.run_once(member, "c")
+        self.assertEqual(self.story(member), "unknown a stop complete b incomplete c stop")
+
+    def test_a_start_notices_a_lost_end_as_after_a_power_cut(self):
+        member = self.stopped()
+        path = pathlib.Path(member.audit.path)
+        path.write_bytes(path.read_bytes().splitlines(keepends=True)[0])
+        self.run_once(member, "b")
+        self.assertEqual(self.story(member), "unknown incomplete b stop")
+
+    def test_a_start_notices_a_run_that_has_written_nothing(self):
+        member = self.stopped()
+        self.run_once(member, "full", "--audit-log=/dev/full")
+        self.run_once(member, "b")
+        self.run_once(member, "off", "--audit-log=")
+        self.run_once(member, "c")
+        self.assertEqual(self.story(member), "unknown a stop incomplete b stop incomplete c stop")
+
+    def test_the_start_line_waits_for_space_and_comes_before_the_count(self):
+        member = self.stopped()
+        os.remove(member.audit.path)
+        os.symlink("/dev/full", member.audit.path)
+        member.start().put("lost", "1")
+        wait_for("the line is lost", lambda: metric(member, LOST) == 1)
+        os.remove(member.audit.path)
+        member.put("b", "1")
+        member.audit.wait_for(key="b")
+        self.assertEqual(self.story(member), "unknown lines_lost b")
+        self.assertEqual(count_lost(lines_in(member.audit.path)), 1)
+
+    def test_a_second_process_leaves_the_file_alone(self):
+        member = self.single()
+        member.put("a", "1")
+        member.audit.wait_for(key="a")
+        second = subprocess.run(member.command(), capture_output=True, check=False, timeout=60)
+        self.assertEqual((second.returncode, self.story(member)), (1, "unknown a"))
 
 
 class ServerLogTest(MemberCase):

@@ -255,6 +255,25 @@ class AccessTest(LinesCase):
             {"operation": "request", "path": "/v3/kv/put"})))
         self.assert_no_secret(member, ann)
 
+    def test_each_request_with_the_jwt_of_a_deleted_user_has_one_refusal(self):
+        key = pathlib.Path(self.path("jwt.key"))
+        key.write_text("k" * 64)
+        member = self.single(f"--auth-token=jwt,sign-method=HS256,priv-key={key}")
+        enable_v3(member)
+        ann = token(member, "ann", "pw")
+        call(member, "auth/user/delete", {"name": "ann"}, token(member, "root", "three"))
+        member.audit.take()
+        for method, path in (("GET", "a"), ("GET", "a/"), ("GET", "a?watch"), ("DELETE", "a")):
+            request(member, method, f"/kv/{path}", authorization=ann)
+        request(member, "PUT", "/kv/a", "1", authorization=ann, if_match='"2"')
+        request(member, "PUT", "/kv/a", "1", authorization=ann, origin="http://other.example")
+        call(member, "kv/range", {"key": text("a")}, ann)
+        call(member, "auth/user/list", {}, ann)
+        call(member, "maintenance/snapshot", {}, ann)
+        self.assert_lines(member, *(
+            {"operation": operation, "user": "ann", "result": "refused"} for operation in (
+                "get", "get", "watch", "delete", "put", "request", "get", "user_list", "snapshot")))
+
     def test_a_password_in_the_place_of_a_name_reaches_no_log(self):
         member = self.single()
         enable_v2(member)
@@ -407,6 +426,29 @@ class ClusterTest(LinesCase):
         leader.audit.wait_for(operation="put", key="/old", result="unknown")
         self.assertFalse([line for line in lines_in(leader.audit.path)
                           if line.get("key") in ("late", "/old") and line["result"] != "unknown"])
+
+    def test_a_write_that_commits_after_its_timeout_gets_its_revision(self):
+        members = self.cluster("ab", "--election-timeout=1500")
+        leader = leader_of(members)
+        client, other = self.grpc(leader), members[members[0] is leader]
+        client.call("KV/Put", {"key": b"gone"})
+        with paused(other.process):
+            calls = [client.begin("KV/Put", {"key": b"put"}),
+                     client.begin("KV/DeleteRange", {"key": b"gone"}),
+                     client.begin("KV/Txn", {"success": [{"request_put": {"key": b"txn"}}]})]
+            self.enterContext(contextlib.closing(begin(leader, "PUT", "/v2/keys/old", "value=1")))
+            for key in ("put", "gone", "txn", "/old"):
+                leader.audit.wait_for(key=key, result="unknown")
+        del calls
+        wait_for("a write succeeds", lambda: "error" not in call(
+            leader, "kv/put", {"key": text("after")}))
+        lines = [line for line in leader.audit.take() if line["result"] == "ok"]
+        # A leader that steps down early leaves some of the writes out of its log.
+        revisions = [line["revision"] for line in lines if "revision" in line]
+        self.assertEqual(revisions, list(range(2, int(leader.status()["header"]["revision"]) + 1)))
+        has_old = send(leader.port, "GET", "/v2/keys/old")[0] == 200
+        self.assertEqual([line["via"] for line in lines if line.get("key") == "/old"],
+                         ["v2"] * has_old)
 
     def test_a_write_whose_client_has_gone_gets_its_revision_later(self):
         members = self.cluster("ab", "--election-timeout=3000")

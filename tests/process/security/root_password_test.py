@@ -162,7 +162,7 @@ class RootPassword(MemberCase):
         lines = map(json.loads, Path(self.path("audit")).read_text(encoding="utf-8").splitlines())
         self.assertEqual(
             [(each["via"], each["operation"], each.get("target_user"), each.get("role"))
-             for each in lines],
+             for each in lines if each["operation"] not in ("start", "stop")],
             [("server", "role_add", None, MARKER), ("server", "user_add", "root", None),
              ("server", "role_add", None, "root"), ("server", "user_grant_role", "root", "root"),
              ("server", "auth_enable", None, None), ("server", "role_delete", None, MARKER)])

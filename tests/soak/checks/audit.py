@@ -1,6 +1,6 @@
 """Each acknowledged write has a line in the audit log of the member that took it, or a `lines_lost`
-line counts it. The manual allows one exception: the last lines of a server that could not finish
-writing, because it was killed or its disk was full. The check also rotates the logs."""
+line counts it. A server that was killed or had a full disk cannot count its last lines; then a
+later `start` line must admit the gap. The check also rotates the logs."""
 
 import collections
 import json
@@ -12,7 +12,7 @@ from typing import BinaryIO, NamedTuple
 from soak.clients.connections import Connection
 from soak.deployment import Deployment, Json
 from soak.machine import Life, Machine
-from soak.violation import await_no_problem
+from soak.violation import Violation, await_no_problem
 
 LAST_SECONDS = 3  # the manual says milliseconds
 WAIT_SECONDS = 30
@@ -56,6 +56,9 @@ class AuditCheck:
         self._last_write: dict[Life, float] = {}
         self._lines: set[tuple[str, Line]] = set()
         self._lost: collections.Counter[str] = collections.Counter()
+        # When this check first read the latest `start` that admits a gap, by member.
+        self._marked: dict[str, float] = {}
+        self._last_operation: dict[str, str] = {}
         self._files: dict[tuple[str, int], BinaryIO] = {}  # by member and inode
 
     def expect(self, connection: Connection, line: Line) -> None:
@@ -84,8 +87,9 @@ class AuditCheck:
         if (name, write.line) in self._lines:
             self._lines.remove((name, write.line))
             count("audit lines")
-        elif life.ended and self._was_unwritten_at_exit(write):
-            count("audit lines lost at an exit")
+        elif (life.ended and self._was_unwritten_at_exit(write)
+              and self._marked.get(name, 0) > life.ended):
+            count("audit lines lost at a marked exit")
         elif self._lost[name] > 0 and self._full_until(write):
             self._lost[name] -= 1
             count("audit lines in marked gaps")
@@ -99,7 +103,7 @@ class AuditCheck:
                     if begin - LAST_SECONDS < write.acknowledged < end + LAST_SECONDS), default=0)
 
     def _was_unwritten_at_exit(self, write: Expected) -> bool:
-        """A gap gets its mark only together with a later line."""
+        """A gap gets its count only together with a later line."""
         life = write.life
         return (life.was_cut_short() and write.acknowledged > life.last_running - LAST_SECONDS
                 or self._full_until(write) > self._last_write[life] - LAST_SECONDS)
@@ -133,5 +137,14 @@ class AuditCheck:
                 continue
             if line["operation"] == "lines_lost":
                 self._lost[name] += line["lost"]
+            elif line["operation"] == "start":
+                self._note_start(name, line["previous_run"])
             elif write := Line.of(line):
                 self._lines.add((name, write))
+            self._last_operation[name] = line["operation"]
+
+    def _note_start(self, name: str, previous_run: str) -> None:
+        if previous_run != "complete":
+            self._marked[name] = time.monotonic()
+        elif self._last_operation.get(name) != "stop":
+            raise Violation("audit", f"{name} calls a run complete that has no `stop` line")

@@ -139,6 +139,13 @@ groups:
             the member {{ $labels.server_id }}.
           runbook: docs/recovery.md#members-have-different-data
 
+      - alert: QuorateAuditLinesLost
+        expr: increase(quorate_audit_lines_lost_total{job=~".*quorate.*"}[30m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The audit log of {{ $labels.instance }} has lost lines.
+          runbook: docs/recovery.md#the-audit-log-loses-lines
+
   # These stay silent for a member that makes no such backups.
   - name: quorate-backups
     rules:

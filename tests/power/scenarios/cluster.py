@@ -1,6 +1,5 @@
 """One member of three loses power. The other two run outside the machine."""
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 from ledger import ask_patiently
@@ -13,7 +12,7 @@ from trigger import Steps
 # The leader compacts its log in steps of a thousand entries.
 _ENTRIES_PAST_THE_LOG = 1100
 # The leader keeps its log for a follower that it has heard within two election timeouts.
-_SECONDS_UNTIL_INACTIVE = 2.5
+_INACTIVE_MILLISECONDS = 2500
 _ANY_PUT = {"key": "AA=="}
 _HEARTBEAT = "--heartbeat-interval=200"  # each costs CPU time in the machine
 _NOT_A_WAL_APPEND = r"^(?!sync .*\.wal$)"
@@ -53,12 +52,17 @@ class Install(_InCluster):
 
     def prepare(self) -> None:
         self.member.shut_down()
-        time.sleep(_SECONDS_UNTIL_INACTIVE)
+        wait_for("the leader counts the member as inactive", self._is_inactive, pause=0.2)
         self.ledger.write(self.others[0], 30)
         self.ledger.compact(self.others[0])
         with ThreadPoolExecutor(16) as pool:
             list(pool.map(lambda _: ask_patiently(self.others[0], "kv/put", _ANY_PUT),
                           range(_ENTRIES_PAST_THE_LOG)))
+
+    def _is_inactive(self) -> bool:
+        views = (ask_patiently(each, "inspect/overview", {})["members"] for each in self.others)
+        return any(int(member.get("silent_ms", 0)) > _INACTIVE_MILLISECONDS
+                   for view in views for member in view if member.get("name") == "m")
 
     def work(self) -> None:
         self.member.run()

@@ -50,6 +50,7 @@ common_lib = static_library(
   'fs/temp_file.cc',
   'fs/text_file.cc',
   'sys/bus_guard.cc',
+  'sys/resources.cc',
   include_directories : root_inc,
   dependencies : [boost_dep, fmt_dep, json_dep, resolv_dep, threads_dep],
 )

@@ -10,6 +10,7 @@
 #include "common/clock.h"
 #include "common/parse_message.h"
 #include "common/sys/resolved_url.h"
+#include "common/sys/resources.h"
 #include "common/sys/service_lookup.h"
 #include "server/bootstrap/repair/repair.h"
 #include "server/bootstrap/start.h"
@@ -33,6 +34,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   out.args.assign(argv, argv + argc);
   for (char** each = environ; *each != nullptr; ++each) out.environment.emplace_back(*each);
   out.file_descriptors_max = quorate::config::raise_file_descriptors_max();
+  out.resources = quorate::usable_resources();
   out.host_name = quorate::config::host_name();
   out.default_host = quorate::config::default_host;
   out.has_data = [](const quorate::config::MemberConfig& member) {
@@ -75,6 +77,7 @@ std::unique_ptr<quorate::Server> open_server(const quorate::config::Loaded& load
 }
 
 int run_server(const quorate::config::Loaded& loaded, const quorate::Clock& clock, char** argv) {
+  quorate::say_budgets(loaded.config, loaded.log);
   quorate::repair::finish_moving(loaded.config, quorate::data_layout(loaded.config.member),
                                  loaded.log);
   try {
@@ -123,6 +126,7 @@ int report(const quorate::config::ConfigError& error) {
 
 int main(int argc, char** argv) {
   quorate::open_standard_files();
+  quorate::follow_program_name(argc, argv);
   quorate::ignore_notices();
   quorate::end_at_once_on_request();
   quorate::print_no_parse_errors();

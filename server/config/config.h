@@ -5,6 +5,8 @@
 // A comment names the flag where it is not the field's own name with dashes.
 #pragma once
 
+#include "common/sys/resources.h"
+#include "server/config/budgets.h"
 #include "server/config/cluster_config.h"
 #include "server/config/feature_gates.h"
 #include "server/config/network_config.h"
@@ -40,6 +42,9 @@ struct Config {
   TracingConfig tracing;
 
   FeatureGates features;
+
+  Resources resources;
+  Budgets budgets;  // load() derives them from `resources`
 };
 
 }  // namespace quorate::config

@@ -27,6 +27,7 @@ config_lib = static_library(
   'srv_records.cc',
   'start_lines.cc',
   'flags/whole_number.cc',
+  'budgets.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
   dependencies : [cli_dep, fmt_dep, membership_dep, pack_dep, s3_dep, yaml_dep],

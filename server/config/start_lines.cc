@@ -1,7 +1,6 @@
 #include "server/config/start_lines.h"
 
 #include <filesystem>
-#include <thread>
 
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
@@ -22,7 +21,6 @@ void say_settings(const Config& c, DataState data, const Log& log) {
   const std::string member_dir = (std::filesystem::path{c.member.data_dir} / "member").string();
   const std::string_view system = kPlatform.substr(0, kPlatform.find('/'));
   const std::string_view processor = kPlatform.substr(system.size() + 1);
-  const std::uint32_t processors = std::thread::hardware_concurrency();
   log.info(
       "starting an etcd server",
       {{"etcd-version", kApiVersion},
@@ -31,8 +29,8 @@ void say_settings(const Config& c, DataState data, const Log& log) {
        {"go-version", kGoVersion},
        {"go-os", system},
        {"go-arch", processor},
-       {"max-cpu-set", processors},
-       {"max-cpu-available", processors},
+       {"max-cpu-set", c.resources.cpus},
+       {"max-cpu-available", c.resources.cpus},
        {"member-initialized", data == DataState::present},
        {"name", c.member.name},
        {"data-dir", c.member.data_dir},

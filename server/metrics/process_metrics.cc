@@ -7,10 +7,10 @@
 #include <sstream>
 #include <string>
 #include <sys/resource.h>
-#include <thread>
 #include <unistd.h>
 
 #include "common/sys/heap.h"
+#include "common/sys/resources.h"
 #include "common/version.h"
 #include "server/metrics/text.h"
 
@@ -167,14 +167,14 @@ void add_nothing(Families& families) {
 }
 
 void add_environment(Families& families) {
+  static const unsigned cpus = usable_resources().cpus;
   families.add(MetricType::gauge, "go_info", "Information about the Go environment.",
                {.labels = {{"version", std::string{kGoVersion}}}, .value = 1});
   families.gauge("go_gc_gomemlimit_bytes",
                  "Memory limit of the Go runtime; the largest number stands for none.",
                  number(std::numeric_limits<std::int64_t>::max()));
   families.gauge("go_sched_gomaxprocs_threads",
-                 "Number of threads that can run at a time, one for each processor.",
-                 number(std::thread::hardware_concurrency()));
+                 "Number of threads that can run at a time, one for each processor.", number(cpus));
 }
 
 std::vector<std::string_view> words(std::string_view text) {

@@ -107,8 +107,7 @@ Listeners::Listeners(Runtime& runtime, const Listeners& bound) : Listeners{runti
   monitors.share(bound.monitors);
 }
 
-Listeners::Listeners(Runtime& runtime)
-    : Listeners{runtime, connection_limits(runtime.config.limits)} {
+Listeners::Listeners(Runtime& runtime) : Listeners{runtime, connection_limits(runtime.config)} {
   const config::Config& config = runtime.config;
   const auto& urls = config.listen;
   peer_tls = make_tls(config, config.peer_tls, urls.peer_urls, "peer", peer_certificate);

@@ -1,7 +1,6 @@
 #include "server/runtime/part_settings.h"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "common/version.h"
@@ -15,10 +14,11 @@ namespace {
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
-std::size_t reader_count(const config::StorageConfig& storage) {
+std::size_t reader_count(const config::Config& config) {
+  const config::StorageConfig& storage = config.storage;
   if (storage.reader_threads > 0) return static_cast<std::size_t>(storage.reader_threads);
   // They mostly wait for the disk.
-  return std::clamp<std::size_t>(std::size_t{2} * std::thread::hardware_concurrency(), 2, 8);
+  return std::clamp<std::size_t>(std::size_t{2} * config.resources.cpus, 2, 8);
 }
 
 std::size_t learners_max(const config::ClusterConfig& cluster) {
@@ -37,8 +37,11 @@ constexpr std::size_t kDescriptorsKept = 150;
 
 }  // namespace
 
-net::Limits connection_limits(const config::ClientLimits& limits) {
+net::Limits connection_limits(const config::Config& config) {
+  const config::ClientLimits& limits = config.limits;
   net::Limits out;
+  out.all_streams_max = config.budgets.streams;
+  out.socket_unsent_bytes_max = static_cast<int>(config.budgets.socket_unsent);
   out.connections_max = config::file_descriptors_max() - kDescriptorsKept;
   out.handshake_timeout = limit_of(limits.handshake_timeout);
   out.header_timeout = limit_of(limits.header_timeout);
@@ -51,9 +54,10 @@ net::Limits connection_limits(const config::ClientLimits& limits) {
   return out;
 }
 
-std::size_t client_threads(const config::ClientLimits& limits) {
+std::size_t client_threads(const config::Config& config) {
+  const config::ClientLimits& limits = config.limits;
   if (limits.client_threads >= 0) return static_cast<std::size_t>(limits.client_threads);
-  return std::clamp(std::thread::hardware_concurrency(), 2u, 6u) - 2;
+  return std::clamp(config.resources.cpus, 2u, 6u) - 2;
 }
 
 // A row of the backend holds at most a billion bytes (https://sqlite.org/limits.html). A larger
@@ -74,6 +78,8 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.raft.election_ticks = static_cast<std::uint32_t>(config.raft.election_ticks());
   out.raft.pre_vote = config.raft.pre_vote;
   out.raft.has_failover = true;
+  out.raft.inflight_bytes_max = config.budgets.inflight;
+  out.raft.uncommitted_bytes_max = config.budgets.proposals;
   // The new member may be an etcd, and old entries may be of a version that it cannot apply.
   out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;
@@ -92,6 +98,9 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.read_retry_ticks = std::max(1u, ticks_of(milliseconds{500}));
   out.request_bytes_max = request_bytes_max(config.limits);
   out.cache_bytes_max = config.storage.value_cache_bytes;
+  out.unflushed_bytes_max = config.budgets.backlog;
+  out.watch_bytes_max = config.budgets.watches;
+  out.event_bytes_max = config.budgets.events;
   out.quota_bytes = config.storage.quota_backend_bytes;
   out.election_timeout = duration_cast<milliseconds>(config.raft.election_timeout);
   out.lease_ttl_min = lease::shortest_ttl(
@@ -110,7 +119,7 @@ datadir::Settings data_settings(const config::Config& config) {
           .wal_segment_bytes = config.storage.wal_segment_bytes,
           .syncs = !config.storage.unsafe_no_fsync,
           .is_left_alone = config.cluster.force_new_cluster,
-          .readers = reader_count(config.storage),
+          .readers = reader_count(config),
           .quota_bytes = config.storage.quota_backend_bytes,
           .name = config.member.name,
           .peer_urls = config.cluster.advertise_peer_urls,
@@ -119,6 +128,25 @@ datadir::Settings data_settings(const config::Config& config) {
           .cluster_token = config.cluster.initial_cluster_token,
           .learners_max = learners_max(config.cluster),
           .has_join = config.join.is_given()};
+}
+
+void say_budgets(const config::Config& config, const Log& log) {
+  const config::Budgets& budgets = config.budgets;
+  log.info("memory budgets and threads",
+           {{"usable-memory-bytes", config.resources.memory_bytes},
+            {"usable-cpus", config.resources.cpus},
+            {"client-memory-bytes", config.limits.client_memory_bytes},
+            {"value-cache-bytes", config.storage.value_cache_bytes},
+            {"wal-segment-bytes", config.storage.wal_segment_bytes},
+            {"proposal-bytes", budgets.proposals},
+            {"backlog-bytes", budgets.backlog},
+            {"inflight-bytes", budgets.inflight},
+            {"watch-bytes", budgets.watches},
+            {"event-bytes", budgets.events},
+            {"archive-bytes", budgets.archive},
+            {"streams", budgets.streams},
+            {"client-threads", client_threads(config)},
+            {"reader-threads", reader_count(config)}});
 }
 
 }  // namespace quorate

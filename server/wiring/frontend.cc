@@ -142,7 +142,7 @@ void Frontend::open() {
       std::clamp<std::size_t>(listeners_.limits.connections_max / 64, 4, 128));
   listeners_.clients.delay_prefaces();
   listeners_.clients.admit_probes(v3::is_monitor_path);
-  listeners_.clients.open(client_routes_, client_threads(runtime_.config.limits));
+  listeners_.clients.open(client_routes_, client_threads(runtime_.config));
   listeners_.monitors.open(metrics_handlers_);
   listeners_.peers.open(peer_routes_);
   for (const Url& url : runtime_.config.listen.peer_urls) {

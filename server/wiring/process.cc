@@ -11,6 +11,7 @@
 
 #include "common/stop_process.h"
 #include "common/text/go_text.h"
+#include "server/config/flags/help.h"
 
 namespace quorate {
 namespace {
@@ -42,6 +43,22 @@ void open_standard_files() {
   for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     // open() returns the lowest number that is free: this one, because those below are taken.
     if (::fcntl(file, F_GETFD) < 0 && ::open("/dev/null", O_RDWR) < 0) ::open("/", O_PATH);
+  }
+}
+
+void follow_program_name(int& argc, char**& argv) {
+  if (argc < 2) return;
+  const std::string name = config::program_name(argv[1]);
+  if (name == "etcd" || name == "quorate") {
+    // No exec: on a machine with etcd, that would start etcd.
+    --argc;
+    ++argv;
+  } else if (name == "etcdctl" || name == "etcdutl" || name == "quoratectl" ||
+             name == "quorate-wal-dump") {
+    ::execvp(argv[1], argv + 1);
+    const std::string why = go_errno(errno);
+    print_reason("cannot run " + go_quoted(argv[1]) + ": " + why);
+    ::_exit(config::kExitRefused);
   }
 }
 

@@ -20,6 +20,7 @@ test(
     'log_sampler_test.cc',
     'log_sink_test.cc',
     'printable_test.cc',
+    'resources_test.cc',
     'rfc3339_test.cc',
     'rng_test.cc',
     'rotating_file_test.cc',

@@ -3,6 +3,7 @@ test(
   executable(
     'config_test',
     '../common/child_process.cc',
+    'budgets_test.cc',
     'doubts_test.cc',
     'effects_test.cc',
     'environment_test.cc',

@@ -41,12 +41,13 @@ class StderrToFile {
 }  // namespace
 
 Tried try_load(const std::vector<std::string>& args, const std::vector<std::string>& environment,
-               DataState data) {
+               DataState data, const Resources& resources) {
   static const FakeClock clock;
   Surroundings around;
   around.args = {"quorate"};
   around.args.insert(around.args.end(), args.begin(), args.end());
   around.environment = environment;
+  around.resources = resources;
   around.file_descriptors_max = 1024;
   around.default_host = [] { return Result<std::string>{"192.0.2.7"}; };
   around.has_data = [=](const MemberConfig&) { return data == DataState::present; };

@@ -19,7 +19,7 @@ struct Tried {
 // A member with data does not look at --initial-cluster any more.
 Tried try_load(const std::vector<std::string>& args,
                const std::vector<std::string>& environment = {},
-               DataState data = DataState::present);
+               DataState data = DataState::present, const Resources& resources = {});
 
 // True if a warning of the log has this text.
 bool warns(const Tried& tried, const std::string& text);

@@ -221,6 +221,12 @@ class Image(unittest.TestCase):
         self.inside("/usr/local/bin/etcdctl", "snapshot", "save", "/var/lib/quorate/saved.db")
         self.inside("/usr/local/bin/etcdutl", "snapshot", "status", "/var/lib/quorate/saved.db")
 
+    def test_the_entry_point_takes_a_command_that_begins_with_a_program(self):
+        self.start("quorate", "etcd", "--data-dir", "/var/lib/quorate/other")
+        self.inside("quorate", "/usr/local/bin/etcdctl", "put", "key", "value")
+        self.assertEqual(self.inside("quorate", "quoratectl", "get", "key"), "key\nvalue\n")
+        self.assertEqual((self.folder / "rootfs/etcd-data").stat().st_uid, 100)
+
     def test_the_image_is_small_and_has_the_public_authorities(self):
         root = self.unpack()
         authorities = (root / "etc/ssl/certs/ca-certificates.crt").read_text()

@@ -161,3 +161,19 @@ TEST_CASE("a follower whose backend stands still takes no more entries, until it
   send();
   CHECK(member.replica->store().revision() == Revision{6});
 }
+
+TEST_CASE("a follower refuses writes while too many bytes of them wait for the leader") {
+  HandMember::Options options = one_of_three();
+  options.config.raft.uncommitted_bytes_max = 10'000;
+  HandMember member{options};
+  follow(member);
+  const auto put = [&] {
+    auto response = member.put("k", std::string(4'000, 'v'));
+    member.run();
+    return response;
+  };
+  for (int i = 0; i < 3; ++i) CHECK(put()->error() == "none yet");
+  CHECK(put()->error() == "etcdserver: too many requests");
+  send_entries(member, take_forwarded(member));
+  CHECK(put()->error() == "none yet");
+}

@@ -11,6 +11,7 @@ namespace quorate::config {
 std::vector<std::string> changed_settings(Config config) {
   Config usual;
   set_default_urls(usual);
+  fit_to(config.resources, usual, FlagSet{usual});
   const std::vector<Flag> usual_flags = flag_table(usual);
   const std::vector<Flag> flags = flag_table(config);
   std::vector<std::string> changed;

@@ -20,6 +20,9 @@ enum class Source : std::uint8_t { command_line, file };
 // off if --v2-deprecation asks for that.
 void drop_defaults(Config& config, const FlagSet& flags, Source source);
 
+// Derives the memory budgets. A flag that was given keeps its value.
+void fit_to(const Resources& resources, Config& config, const FlagSet& flags);
+
 // Call after check(). Advertises the machine's address instead of localhost if the server listens
 // on 0.0.0.0. Derives the initial cluster and the data directory from the member's name, and
 // replaces each 0 that stands for a default.

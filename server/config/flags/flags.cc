@@ -175,7 +175,7 @@ Flags limit_flags(Config& c) {
        g},
       {"client-memory-bytes", &l.client_memory_bytes,
        "Memory budget, in bytes, for the responses in flight to all clients. Further responses "
-       "wait.",
+       "wait. The default is at most a quarter of the memory limit.",
        g},
       renamed("experimental-watch-progress-notify-interval",
               {"watch-progress-notify-interval", &c.http.watch_progress_notify_interval,

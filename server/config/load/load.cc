@@ -115,6 +115,7 @@ std::vector<Doubt> read_file(Loaded& to, const std::string& path, const Surround
   FlagSet values{to.config};
   const auto ignored = apply_file(values, path);
   drop_defaults(to.config, values, Source::file);
+  fit_to(around.resources, to.config, values);
   auto doubts = switch_log(to, values, around);
   for (const IgnoredKey& each : ignored) {
     to.log.warn("ignored a key of the configuration file",
@@ -148,6 +149,7 @@ std::vector<Doubt> read_values(Loaded& to, Surroundings around) {
   }
   apply_environment(flags, around.environment, to.log);
   drop_defaults(to.config, flags, Source::command_line);
+  fit_to(around.resources, to.config, flags);
   check_protection(to.config, flags, around.environment, to.log);
   return switch_log(to, flags, around);
 }

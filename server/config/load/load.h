@@ -23,6 +23,7 @@ struct Surroundings {
   std::vector<std::string> args;         // args[0] is the program
   std::vector<std::string> environment;  // "NAME=value"
   std::uint64_t file_descriptors_max = 0;
+  Resources resources;
   std::string host_name;
   // The machine's address on its default route (machine.h).
   std::function<Result<std::string>()> default_host;

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <list>
+#include <netinet/tcp.h>
 #include <optional>
 #include <system_error>
 #include <unistd.h>
@@ -27,11 +28,14 @@ constexpr std::size_t kAcceptsPerTurn = 64;
 // For the rest of a probe's request.
 constexpr std::chrono::seconds kProbeGrace{1};
 
-void set_options(const Endpoint& from, StreamSocket& socket) {
+void set_options(const Endpoint& from, StreamSocket& socket, const Limits& limits) {
   if (from.protocol().family() == AF_UNIX) return;
   error_code ignored;
   socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
   socket.set_option(asio::socket_base::keep_alive{true}, ignored);
+  if (const int bytes = limits.socket_unsent_bytes_max; bytes > 0) {
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
+  }
 }
 
 struct Listener {
@@ -117,7 +121,7 @@ struct Port::State {
   void take(StreamSocket socket, const Endpoint& from, const Accepts& accepts,
             ConnectionThread* thread) {
     admission.entered();
-    set_options(from, socket);
+    set_options(from, socket, context.limits);
     Peer peer;
     peer.address = name_of(from);
     if (thread == nullptr) {

@@ -12,6 +12,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <openssl/ssl.h>
 
+#include "common/sys/resources.h"
 #include "common/sys/worker_thread.h"
 #include "common/tls/handshake.h"
 #include "common/tls/owned.h"
@@ -53,7 +54,7 @@ struct OwnedContext {
         client_rules{settings.client_rules},
         context{ssl::context::tls_server} {
     // Half of the processors stay free for the clients that are connected already.
-    const unsigned count = std::clamp(std::thread::hardware_concurrency() / 2, 1u, 4u);
+    const unsigned count = std::clamp(usable_resources().cpus / 2, 1u, 4u);
     while (handshake_threads.size() < count) handshake_threads.emplace_back("handshakes");
   }
   std::mutex renewal;  // a connection and the monitor of the files may renew at the same time

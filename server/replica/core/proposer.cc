@@ -54,7 +54,8 @@ Proposer::Proposer(const Core& core, Parts parts)
       parts_{parts},
       sent_{[this](RequestId id) { return pending_.contains(id) || parts_.members.is_awaited(id); },
             core.config.read_retry_ticks},
-      process_{core.ids.next().value()} {}
+      process_{core.ids.next().value()},
+      held_{core.config.unflushed_bytes_max / 4} {}
 
 // ---- Admission
 
@@ -141,7 +142,9 @@ Status Proposer::has_capacity() const {
   const auto backlog = node.commit_index().value() - parts_.apply_loop.applied().value();
   const auto unwritten = queue_.bytes() + parts_.flusher.unflushed_bytes();
   // Besides the entries kept for followers, the log holds entries that wait to be written.
-  const bool is_stuck = node.log_bytes() > 2 * config.unflushed_bytes_max;
+  // A follower's own proposals are in neither the queue nor the log while they wait for the leader.
+  const bool is_stuck = node.log_bytes() > 2 * config.unflushed_bytes_max ||
+                        pending_.bytes() > config.raft.uncommitted_bytes_max;
   if (is_stuck || backlog > config.apply_backlog_max || unwritten > config.unflushed_bytes_max) {
     return too_many_requests();
   }

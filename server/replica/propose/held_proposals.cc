@@ -7,7 +7,7 @@
 namespace quorate::replica {
 
 void HeldProposals::add(raft::Message message, Clock::Steady deadline) {
-  if (bytes_ >= kBytesMax) return;
+  if (bytes_ >= bytes_max_) return;
   const std::size_t bytes = sizeof(Held) + raft::cost_bytes(message.entries);
   bytes_ += bytes;
   held_.push_back({std::move(message), deadline, bytes});

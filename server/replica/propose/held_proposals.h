@@ -15,9 +15,9 @@ namespace quorate::replica {
 // Thread: main.
 class HeldProposals {
  public:
-  static constexpr std::size_t kBytesMax = std::size_t{64} << 20;
+  explicit HeldProposals(std::size_t bytes_max) : bytes_max_{bytes_max} {}
 
-  // Drops the message if kBytesMax are held already. Requires: deadlines ascend.
+  // Drops the message if `bytes_max` are held already. Requires: deadlines ascend.
   void add(raft::Message message, Clock::Steady deadline);
   void drop_expired(Clock::Steady now);
   [[nodiscard]] std::vector<raft::Message> take_all();
@@ -30,6 +30,7 @@ class HeldProposals {
     std::size_t bytes;
   };
 
+  std::size_t bytes_max_;
   std::deque<Held> held_;
   std::size_t bytes_ = 0;
 };

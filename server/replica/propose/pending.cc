@@ -13,6 +13,7 @@ void PendingCommands::add(Command command, CommandDone done, std::uint64_t deadl
     ENSURE(waiting_.back().id < id);
     ENSURE(waiting_.back().deadline_tick <= deadline_tick);
   }
+  bytes_ += command.data.size();
   waiting_.push_back({id, deadline_tick, Entry{std::move(command), std::move(done)}});
   ++size_;
 }
@@ -44,6 +45,7 @@ PendingCommands::Waiting* PendingCommands::find(RequestId id) {
 }
 
 std::optional<PendingCommands::Entry> PendingCommands::take(Waiting& waiting) {
+  bytes_ -= waiting.entry->command.data.size();
   std::optional<Entry> entry = std::move(waiting.entry);
   waiting.entry.reset();
   --size_;
@@ -64,7 +66,7 @@ std::size_t PendingCommands::expire(std::uint64_t tick, const Error& error,
 
 void PendingCommands::fail_all(const Error& error) {
   auto waiting = std::exchange(waiting_, {});
-  size_ = 0;
+  size_ = bytes_ = 0;
   for (Waiting& each : waiting) {
     if (each.entry) each.entry->done(each.entry->command, error);
   }

@@ -36,6 +36,7 @@ class PendingCommands {
   void fail_all(const Error& error);
   [[nodiscard]] bool contains(RequestId id) { return find(id) != nullptr; }
   [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of the commands' data
 
  private:
   struct Waiting {
@@ -52,6 +53,7 @@ class PendingCommands {
   using Options = boost::container::deque_options_t<boost::container::block_size<kBlock>>;
   boost::container::deque<Waiting, void, Options> waiting_;
   std::size_t size_ = 0;
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace quorate::replica

@@ -8,7 +8,6 @@ namespace {
 
 using Blocks = std::vector<std::shared_ptr<const backup::EncodedBlock>>;
 
-constexpr std::size_t kUnsyncedBytesMax = std::size_t{128} << 20;
 // The log may share the disk, and a long sync would hold up its writes.
 constexpr std::size_t kBytesPerSync = std::size_t{8} << 20;
 constexpr std::chrono::seconds kBackendTimeout{1};
@@ -27,10 +26,12 @@ Status write_blocks(backup::ArchiveWriter& writer, const Blocks& blocks, bool sy
 
 }  // namespace
 
-Archiver::Archiver(replica::BackendPort& backend, backup::StartId start, metrics::Backup& metrics,
-                   Executor& executor, const Clock& clock, Log log)
+Archiver::Archiver(replica::BackendPort& backend, backup::StartId start,
+                   std::size_t unsynced_bytes_max, metrics::Backup& metrics, Executor& executor,
+                   const Clock& clock, Log log)
     : backend_{backend},
       start_{start},
+      unsynced_bytes_max_{unsynced_bytes_max},
       metrics_{metrics},
       executor_{executor},
       clock_{clock},
@@ -156,7 +157,7 @@ void Archiver::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
 }
 
 void Archiver::add(const replica::BackendBatch& batch) {
-  if (unsynced_bytes_ >= kUnsyncedBytesMax && !std::exchange(is_dropping_, true)) {
+  if (unsynced_bytes_ >= unsynced_bytes_max_ && !std::exchange(is_dropping_, true)) {
     log_.error("the archive is too far behind, and loses changes until it has caught up",
                {{"first-lost-index", batch.after.next().value()}});
   }
@@ -219,7 +220,7 @@ void Archiver::failed(const Error& error) {
   metrics_.failures.add();
   if (!std::exchange(is_failing_, true)) {
     log_.error("the archive cannot be written; its changes wait in memory",
-               {{"error", error.message}, {"limit-bytes", kUnsyncedBytesMax}});
+               {{"error", error.message}, {"limit-bytes", unsynced_bytes_max_}});
   }
   release();
 }

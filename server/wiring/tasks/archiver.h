@@ -25,8 +25,8 @@ namespace quorate {
 class Archiver final : public replica::BackendPort {
  public:
   // The referenced arguments must outlive this archiver.
-  Archiver(replica::BackendPort& backend, backup::StartId start, metrics::Backup& metrics,
-           Executor& executor, const Clock& clock, Log log);
+  Archiver(replica::BackendPort& backend, backup::StartId start, std::size_t unsynced_bytes_max,
+           metrics::Backup& metrics, Executor& executor, const Clock& clock, Log log);
   ~Archiver() override;  // writes and syncs the blocks that wait
 
   // Batches wait in memory until this call. Requires: neither is_open() nor is_busy().
@@ -95,6 +95,7 @@ class Archiver final : public replica::BackendPort {
 
   replica::BackendPort& backend_;
   backup::StartId start_;
+  std::size_t unsynced_bytes_max_;
   metrics::Backup& metrics_;
   Executor& executor_;
   const Clock& clock_;

@@ -116,7 +116,8 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
   if (config_.dir.empty()) return;
   metrics_.interval.set(interval_seconds);
   if (config_.is_continuous) {
-    archiver_.emplace(behind_archiver(), history_.origin.start, metrics_, executor_, clock_, log_);
+    archiver_.emplace(behind_archiver(), history_.origin.start, config_.unsynced_bytes_max,
+                      metrics_, executor_, clock_, log_);
   }
   thread_.emplace("backup");
   open();

@@ -64,7 +64,8 @@ Uploader::Uploader(const config::BackupConfig& config, backup::UploadSettings se
       .retention = {config_.keep, config_.age_max}};
   const Note saved = or_throw(backup::open_spool(settings_.spool, start_, policy.place));
   if (config_.is_continuous) {
-    archiver_.emplace(backend_, start_.id, spool_metrics_, executor_, clock_, log_);
+    archiver_.emplace(backend_, start_.id, config_.unsynced_bytes_max, spool_metrics_, executor_,
+                      clock_, log_);
     archiver_->begin(or_throw(backup::open_spool_writer(settings_.spool, config_.spool_bytes)));
   }
   reconciler_.emplace(policy, saved, static_cast<UploadPort&>(*this), clock_, log_);

@@ -96,6 +96,43 @@ class Limits(unittest.TestCase):
         self.assertFalse(is_mapped(1 << 60))  # enough for a sanitizer too
 
 
+class Resources(unittest.TestCase):
+    def test_the_log_has_the_budgets_and_the_threads_for_the_usable_cpus(self):
+        def use_one_cpu():
+            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+
+        with Server("--client-memory-bytes=12345678", preexec_fn=use_one_cpu) as server:
+            line = server.line("memory budgets and threads")
+            self.assertEqual([line[name] for name in ("usable-cpus", "reader-threads")], [1, 2])
+            self.assertEqual(line["client-memory-bytes"], 12345678)
+            self.assertLessEqual(line["usable-memory-bytes"],
+                                 os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE"))
+
+
+class EntryPoint(unittest.TestCase):
+    """In the image, a container's command becomes the arguments of the server."""
+
+    def attempt(self, *words, path=""):
+        return subprocess.run([SERVER, *words], env={"PATH": path}, capture_output=True, text=True,
+                              timeout=WAIT_SECONDS, check=False)
+
+    def test_a_command_may_begin_with_a_name_of_the_server(self):
+        for name in ("etcd", "/usr/local/bin/etcd", "quorate"):
+            self.assertIn(f"  {os.path.basename(name)} [flags]",
+                          self.attempt(name, "--help").stdout)
+        self.assertIn("is not a valid flag", self.attempt("--name=a", "etcd").stderr)
+
+    def test_a_command_may_name_another_program_of_the_image(self):
+        with tempfile.TemporaryDirectory() as folder:
+            for name in ("etcdctl", "etcdutl", "quoratectl", "quorate-wal-dump", "echo"):
+                os.symlink("/bin/echo", f"{folder}/{name}")
+                self.assertEqual(self.attempt(name, "get", path=folder).stdout,
+                                 "" if name == "echo" else "get\n")
+        missing = self.attempt("/nowhere/etcdctl")
+        self.assertEqual(missing.returncode, 1)
+        self.assertIn('cannot run "/nowhere/etcdctl": no such file', missing.stderr)
+
+
 class RelativePaths(unittest.TestCase):
     def test_a_path_may_be_relative_to_the_working_directory(self):
         for form in ("{}", "{}/", "./{}", "new/{}", "file:{}"):

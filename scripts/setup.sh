@@ -258,4 +258,22 @@ need_virtual_machine() {
   ) >"$root/build/vm.log" 2>&1 || echo "apt gave none; build/vm.log says why" >&2
 }
 
+# need_kubelet: what a real node needs besides the virtual machine. Debian's container runtime is
+# unpacked under build/runtime, and never installed. CoreDNS goes to build/coredns.
+need_kubelet() {
+  local dir=$root/build/runtime
+  need_virtual_machine
+  need_helm
+  from_conda_forge coredns "$root/build/coredns" coredns
+  has_apt && [ ! -d "$dir" ] || return 0
+  echo "downloading containerd and runc for the virtual machine" >&2
+  rm -rf "$dir.part"
+  mkdir "$dir.part"
+  (
+    cd "$dir.part" && apt-get download -q containerd runc containernetworking-plugins || exit 1
+    for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
+    mv "$dir.part" "$dir"
+  ) >"$root/build/runtime.log" 2>&1 || echo "apt gave none; build/runtime.log says why" >&2
+}
+
 mkdir -p "$root/build"

@@ -46,9 +46,10 @@ exec sh {folder}/$pod.exec "$@"
 class ControlPlane:
     """It keeps its objects in `store`, and writes the file `kubeconfig`."""
 
-    def __init__(self, programs, store, folder, logs):
+    def __init__(self, programs, store, folder, logs, address=HOST, controllers=CONTROLLERS,
+                 flags=()):
         authority = make_authority(folder, "api-ca")
-        certificate, key = issue(folder, "api", "api-ca", "IP:127.0.0.1")
+        certificate, key = issue(folder, "api", "api-ca", f"IP:127.0.0.1,IP:{address}")
         (folder / "tokens").write_text("admin,admin,1,system:masters\n")
         self.kubeconfig = folder / "kubeconfig"
         self.kubeconfig.touch(0o600)
@@ -64,8 +65,8 @@ class ControlPlane:
             with (logs / f"{name}.log").open("ab") as log:
                 return subprocess.Popen([programs / name, *flags], stdout=log, stderr=log)
         server = spawn(
-            "kube-apiserver", f"--etcd-servers={store.url}", "--bind-address=127.0.0.1",
-            f"--advertise-address={HOST}", "--service-cluster-ip-range=10.96.0.0/16",
+            "kube-apiserver", f"--etcd-servers={store.url}", "--bind-address=0.0.0.0", *flags,
+            f"--advertise-address={address}", "--service-cluster-ip-range=10.96.0.0/16",
             f"--tls-cert-file={certificate}", f"--tls-private-key-file={key}",
             f"--token-auth-file={folder / 'tokens'}", "--service-account-issuer=own",
             f"--service-account-key-file={certificate}",
@@ -78,7 +79,7 @@ class ControlPlane:
                 return self.ask("GET", "/api/v1/namespaces/default")
         wait_for("the API server is ready", is_ready, WAIT_SECONDS, pause=1)
         spawn("kube-controller-manager", f"--kubeconfig={self.kubeconfig}", "--leader-elect=false",
-              "--secure-port=0", f"--controllers={CONTROLLERS}")
+              "--secure-port=0", f"--controllers={controllers}")
 
     def ask(self, method, path, body=None):
         """Returns None if there is no such object."""

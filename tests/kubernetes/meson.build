@@ -18,3 +18,13 @@ test(
   suite : 'on-demand',
   timeout : 3600,
 )
+
+# The image and the chart on a real kubelet, in a virtual machine.
+test(
+  'kubelet',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('kubelet_test.py')],
+  suite : 'on-demand',
+  is_parallel : false,
+  timeout : 3600,
+)

@@ -119,7 +119,7 @@ class EntryPoint(unittest.TestCase):
     def test_a_command_may_begin_with_a_name_of_the_server(self):
         for name in ("etcd", "/usr/local/bin/etcd", "quorate"):
             self.assertIn(f"  {os.path.basename(name)} [flags]",
-                          self.attempt(name, "--help").stdout)
+                          self.attempt(name, "--help").stderr)
         self.assertIn("is not a valid flag", self.attempt("--name=a", "etcd").stderr)
 
     def test_a_command_may_name_another_program_of_the_image(self):

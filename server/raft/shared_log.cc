@@ -15,12 +15,16 @@
 // 3. A read index counts only while the leader replicates to this member, and has matched all its
 //    committed entries. A leader keeps that match only in memory.
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "server/raft/state.h"
 
 namespace quorate::raft {
 namespace {
+
+// More than a member has under way. Only a silent leader lets so many pile up.
+constexpr std::size_t kQuestionsMax = 4096;
 
 // Each initial member writes the entries of term 1 by itself, and etcd encodes them differently.
 bool is_replicated(const Entry& entry) {
@@ -81,8 +85,12 @@ bool Node::State::skips_witness(const Message& append) const {
 
 // Acknowledges the leader's log up to `index`.
 void Node::State::accept_up_to(Index index) {
-  if (index >= awaited_witness()) compared_term = term;
   acknowledge(leader, index);
+  note_accepted(index);
+}
+
+void Node::State::note_accepted(Index index) {
+  if (index >= awaited_witness()) compared_term = term;
   set_shares_log(index >= commit);
 }
 
@@ -101,13 +109,20 @@ void Node::State::set_shares_log(bool is_so) {
   if (shares_log && early_response) take_read_index(*std::exchange(early_response, std::nullopt));
 }
 
+void Node::State::note_question(const SharedBytes& context) {
+  if (questions.size() == kQuestionsMax) questions.pop_front();
+  questions.push_back({context, commit});
+}
+
 // etcd and earlier releases respond to any sender, also to one that is not a member.
 void Node::State::take_read_index(const Message& response) {
   const SharedBytes& context = response.entries.front().data;
-  if (context == last_question.context && response.index < last_question.commit) {
+  const auto question = std::ranges::find(questions, context, &Question::context);
+  const bool is_open = question != questions.end();
+  if (is_open && response.index < question->commit) {
     // The leader of this term has committed that entry itself. A sole voter of etcd may name an old
     // index before it has committed in its term.
-    if (response.from == leader && log.matches(last_question.commit, term)) {
+    if (response.from == leader && log.matches(question->commit, term)) {
       actions.conflict = LogConflict::foreign_entries;
     }
     return;
@@ -116,6 +131,7 @@ void Node::State::take_read_index(const Message& response) {
     early_response = response;
   } else if (response.from == leader) {
     actions.reads.push_back({context, response.index});
+    if (is_open) questions.erase(questions.begin(), std::next(question));
   }
 }
 

@@ -81,8 +81,10 @@ struct Node::State {
   [[nodiscard]] EntryLog::Place before_witness(EntryLog::Place hint) const;
   [[nodiscard]] bool skips_witness(const Message& append) const;
   void accept_up_to(Index index);
+  void note_accepted(Index index);
   void note_match(Index heartbeat_commit);
   void set_shares_log(bool is_so);
+  void note_question(const SharedBytes& context);
   void take_read_index(const Message& response);
 
   // replicate.cc: from a leader to its followers
@@ -195,9 +197,9 @@ struct Node::State {
   Failover failover;
 
   // Followers only; see shared_log.cc.
-  Term compared_term;       // the last term whose leader has shown the witness
-  bool shares_log = false;  // the leader has matched all committed entries of this member
-  Question last_question;
+  Term compared_term;              // the last term whose leader has shown the witness
+  bool shares_log = false;         // the leader has matched all committed entries of this member
+  std::deque<Question> questions;  // for read indexes, without a response yet; the oldest first
   std::optional<Message> early_response;  // a read index that waits for `shares_log`
 
   // Leaders only.

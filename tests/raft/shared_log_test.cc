@@ -205,6 +205,7 @@ TEST_CASE("a learner takes no read index from a leader that does not replicate t
         n2, Received{{.type = MessageType::heartbeat, .to = n2, .from = n1, .term = Term{3}}});
   }
   run.cluster.read(n2, "q");
+  run.cluster.read(n2, "a later question");
   run.cluster.step(n2, Received{response});
   CHECK(run.cluster.reads(n2).empty());
 }

@@ -11,7 +11,7 @@ void Node::State::ask_read(const SharedBytes& context) {
     actions.reads_dropped.push_back(context);
     return;
   }
-  last_question = {context, commit};
+  note_question(context);
   send({.type = MessageType::read_index, .to = leader, .entries = {{.data = context}}});
 }
 

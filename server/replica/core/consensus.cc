@@ -145,7 +145,7 @@ void Consensus::carry_out(raft::Actions actions) {
     parts_.leases.leader_changed();
   }
   for (const auto& ready : actions.reads) {
-    core_.reads.index_queue().confirmed(ready.context, ready.index);
+    core_.reads.index_queue().confirmed(ready.context, ready.index, core_.clock.now());
   }
   for (auto& entry : actions.apply) parts_.apply_loop.add(std::move(entry));
   parts_.apply_loop.run();

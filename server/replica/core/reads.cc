@@ -28,7 +28,7 @@ void Reads::tick() {
 
 void Reads::end_turn() {
   if (index_queue_.is_idle() || core_.consensus.node().leader() == MemberId{}) return;
-  if (auto question = index_queue_.next_question(core_.ids.next())) {
+  if (auto question = index_queue_.next_question(core_.ids.next(), core_.clock.now())) {
     core_.consensus.step(raft::ReadAsked{std::move(*question)});
   }
 }

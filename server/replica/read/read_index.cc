@@ -2,12 +2,23 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 #include "common/byte_order.h"
 
 namespace quorate::replica {
 namespace {
+
+// Rounds overlap if even the fastest one takes this long.
+constexpr std::chrono::nanoseconds kSlowRound = std::chrono::milliseconds{1};
+// One round may then be under way for each such part of it: at most 4,000 rounds a second.
+constexpr std::chrono::nanoseconds kTimePerRound = std::chrono::microseconds{250};
+// A slower network gets no more rounds than this one.
+constexpr std::chrono::nanoseconds kSlowestRound = std::chrono::milliseconds{250};
+// The time of the fastest round grows by this fraction in each tick with readers.
+constexpr int kDriftTicks = 64;
+constexpr int kAveragedRounds = 8;
 
 // Eight bytes, big-endian: what etcd's members put into a read index message.
 SharedBytes context_of(RequestId id) {
@@ -22,24 +33,43 @@ void fail(std::vector<ReadWaiter> readers, const Error& error) {
 
 }  // namespace
 
+std::size_t ReadIndexQueue::rounds_max() const {
+  if (!fastest_ || *fastest_ < kSlowRound) return 1;
+  if (usual_ > 2 * *fastest_) return 1;  // the members are busy
+  return static_cast<std::size_t>(std::min(*fastest_, kSlowestRound) / kTimePerRound);
+}
+
+void ReadIndexQueue::note_round_time(std::chrono::nanoseconds took) {
+  usual_ = fastest_ ? usual_ + (took - usual_) / kAveragedRounds : took;
+  fastest_ = std::min(fastest_.value_or(took), took);
+}
+
 void ReadIndexQueue::begin_round() {
-  if (round_ || waiting_.empty()) return;
-  round_ = Round{};
-  round_->readers.swap(waiting_);
-  round_->deadline_tick = now_ + timeout_ticks_;
+  if (waiting_.empty() || rounds_.size() >= rounds_max()) return;
+  rounds_.push_back({.questions = {}, .readers = std::exchange(waiting_, {}), .begin_tick = now_});
+  must_ask_ = true;
 }
 
-std::optional<SharedBytes> ReadIndexQueue::next_question(RequestId fresh) {
+std::optional<SharedBytes> ReadIndexQueue::next_question(RequestId fresh, Clock::Steady now) {
   begin_round();
-  if (!round_ || !round_->must_ask) return {};
-  round_->must_ask = false;
-  return round_->contexts.emplace_back(context_of(fresh));
+  if (!std::exchange(must_ask_, false) || rounds_.empty()) return {};
+  rounds_.back().questions.push_back({context_of(fresh), now});
+  return rounds_.back().questions.back().context;
 }
 
-void ReadIndexQueue::confirmed(const SharedBytes& context, Index index) {
-  if (!round_ || std::ranges::count(round_->contexts, context) == 0) return;
-  confirmed_.push_back({index, std::move(round_->readers), round_->deadline_tick});
-  round_.reset();
+void ReadIndexQueue::confirmed(const SharedBytes& context, Index index, Clock::Steady now) {
+  for (auto round = rounds_.begin(); round != rounds_.end(); ++round) {
+    const auto question = std::ranges::find(round->questions, context, &Question::context);
+    if (question == round->questions.end()) continue;
+    note_round_time(now - question->asked);
+    const auto end = std::next(round);
+    for (auto served = rounds_.begin(); served != end; ++served) {
+      confirmed_.push_back(
+          {index, std::move(served->readers), served->begin_tick + timeout_ticks_});
+    }
+    rounds_.erase(rounds_.begin(), end);
+    return;
+  }
 }
 
 void ReadIndexQueue::applied(Index index) {
@@ -59,28 +89,33 @@ void ReadIndexQueue::tick(const Error& timeout) {
     confirmed_.pop_front();
     fail(std::move(readers), timeout);
   }
-  if (!round_) return;
-  if (round_->deadline_tick <= now_) {
-    auto readers = std::move(round_->readers);
-    round_.reset();
+  while (!rounds_.empty() && rounds_.front().begin_tick + timeout_ticks_ <= now_) {
+    auto readers = std::move(rounds_.front().readers);
+    rounds_.erase(rounds_.begin());
     ++timeouts_;
     fail(std::move(readers), timeout);
-  } else if (++round_->age_ticks % retry_ticks_ == 0) {
-    round_->must_ask = true;
+  }
+  if (rounds_.empty()) return;
+  // The network may have become slower. The next quick round takes this back.
+  if (fastest_ && *fastest_ < kSlowestRound) *fastest_ += *fastest_ / kDriftTicks;
+  const std::uint64_t age_ticks = now_ - rounds_.front().begin_tick;
+  if (age_ticks > 0 && age_ticks % retry_ticks_ == 0) {
+    must_ask_ = true;
     ++retries_;
   }
 }
 
 void ReadIndexQueue::leader_changed() {
-  if (round_) round_->must_ask = true;
+  must_ask_ = true;
+  fastest_.reset();
 }
 
 void ReadIndexQueue::stop(const Error& error) {
   auto confirmed = std::exchange(confirmed_, {});
-  auto round = std::exchange(round_, {});
+  auto rounds = std::exchange(rounds_, {});
   auto waiting = std::exchange(waiting_, {});
   for (auto& each : confirmed) fail(std::move(each.readers), error);
-  if (round) fail(std::move(round->readers), error);
+  for (auto& each : rounds) fail(std::move(each.readers), error);
   fail(std::move(waiting), error);
 }
 

@@ -1,13 +1,18 @@
 // Reads that wait until they are linearizable (thesis §6.4). One confirmation of leadership, a
 // round, serves all reads that were waiting when it was requested.
+//
+// Rounds overlap if the network is slow, so that a read need not wait for the round before its own.
+// If a round mostly waits for CPUs instead, more rounds would only take more CPU time.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <optional>
 #include <vector>
 
 #include "common/callback.h"
+#include "common/clock.h"
 #include "common/id.h"
 #include "common/result.h"
 #include "common/shared_bytes.h"
@@ -27,10 +32,10 @@ class ReadIndexQueue {
   void add(ReadWaiter waiter) { waiting_.push_back(std::move(waiter)); }
 
   // Returns the context of a read index request, if a new round or a retry is due.
-  [[nodiscard]] std::optional<SharedBytes> next_question(RequestId fresh);
-  // Consensus confirmed this context. Any question of the round will do, because each was asked
-  // after all its readers had come. Questions of earlier rounds are ignored.
-  void confirmed(const SharedBytes& context, Index index);
+  [[nodiscard]] std::optional<SharedBytes> next_question(RequestId fresh, Clock::Steady now);
+  // Consensus confirmed this context. A question serves its own round and all earlier ones, because
+  // it was asked after their readers had come. It never serves a later round.
+  void confirmed(const SharedBytes& context, Index index, Clock::Steady now);
   // Runs the readers whose index is applied.
   void applied(Index index);
   // Time passed. Sets up a retry or fails readers that waited too long.
@@ -39,21 +44,25 @@ class ReadIndexQueue {
   void leader_changed();
   // Fails all readers.
   void stop(const Error& error);
-  [[nodiscard]] bool is_idle() const { return waiting_.empty() && !round_; }
+  [[nodiscard]] bool is_idle() const { return waiting_.empty() && rounds_.empty(); }
 
   // Totals for metrics: rounds that were asked again, and rounds that timed out.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
   [[nodiscard]] std::uint64_t timeouts() const { return timeouts_; }
 
  private:
-  void begin_round();  // for the waiting readers, unless a round is under way
+  void begin_round();  // for the waiting readers, unless rounds_max() are under way
+  [[nodiscard]] std::size_t rounds_max() const;
+  void note_round_time(std::chrono::nanoseconds took);
 
+  struct Question {
+    SharedBytes context;
+    Clock::Steady asked;
+  };
   struct Round {
-    std::vector<SharedBytes> contexts;
+    std::vector<Question> questions;
     std::vector<ReadWaiter> readers;
-    std::uint64_t deadline_tick = 0;
-    std::uint32_t age_ticks = 0;
-    bool must_ask = true;
+    std::uint64_t begin_tick = 0;
   };
   struct Confirmed {
     Index index;
@@ -67,8 +76,12 @@ class ReadIndexQueue {
   std::uint64_t retries_ = 0;
   std::uint64_t timeouts_ = 0;
   std::vector<ReadWaiter> waiting_;  // for the next round
-  std::optional<Round> round_;       // asked, not yet confirmed
-  std::deque<Confirmed> confirmed_;  // waiting for the apply, ascending index
+  std::vector<Round> rounds_;        // not yet confirmed, the oldest first
+  bool must_ask_ = false;            // for the newest round, and so for all
+  // The shortest recent time from a question to its confirmation: the network's share of a round.
+  std::optional<std::chrono::nanoseconds> fastest_;
+  std::chrono::nanoseconds usual_{};  // a moving average of that time; valid with `fastest_`
+  std::deque<Confirmed> confirmed_;   // waiting for the apply, ascending index
 };
 
 }  // namespace quorate::replica

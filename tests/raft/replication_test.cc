@@ -273,3 +273,26 @@ TEST_CASE("messages that come late, twice or in another order do no harm (Raft Â
   cluster.stabilize();
   for (const MemberId id : {n1, n2, n3}) CHECK(cluster.applied(id) == Values{"a", "b", "c"});
 }
+
+TEST_CASE("a follower does not respond to an append that only brings the commit index") {
+  Cluster cluster = elected();
+  cluster.propose(n1, {"a"});
+  cluster.deliver(Cluster::to(n2));
+  cluster.deliver(Cluster::to(n3));
+  SUBCASE("all responses arrive") {
+    cluster.deliver(Cluster::to(n1));
+  }
+  SUBCASE("a lost response is made up for after the next heartbeat") {
+    cluster.drop([](const Message& message) { return message.from == n3; });
+    cluster.deliver(Cluster::to(n1));
+  }
+  cluster.deliver(Cluster::any());
+  CHECK(cluster.applied(n2) == std::vector<std::string>{"a"});
+  CHECK(cluster.applied(n3) == std::vector<std::string>{"a"});
+  CHECK(cluster.network().empty());
+  cluster.tick(n1);
+  cluster.stabilize();
+  for (const auto& peer : cluster.node(n1).progress()) {
+    CHECK(peer.match == cluster.node(n1).last_index());
+  }
+}

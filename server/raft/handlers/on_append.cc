@@ -57,8 +57,14 @@ void Node::State::on_append(const Message& message) {
     return reject(message, before_witness(log.last_possible_match(newest, message.log_term)));
   }
   store(message.entries);
+  const Index old_commit = commit;
   commit_to(std::min(message.commit, last));
-  accept_up_to(last);
+  // An append that only brings the commit index needs no response. Its previous entry is of this
+  // term, so this member has acknowledged it to this leader. If that response was lost, the leader
+  // sends an empty append after the next heartbeat, and that one does not raise the commit index.
+  const bool is_commit_only =
+      message.entries.empty() && message.log_term == term && commit > old_commit;
+  is_commit_only ? note_accepted(last) : accept_up_to(last);
 }
 
 void Node::State::acknowledge(MemberId to, Index index) {

@@ -6,6 +6,15 @@
 #include "common/text/hex.h"
 
 namespace quorate::peer {
+namespace {
+
+// So the signs of life of all streams share one wake-up.
+EventLoop::Instant next_multiple(std::chrono::nanoseconds interval) {
+  const auto now = std::chrono::steady_clock::now();
+  return now - now.time_since_epoch() % interval + interval;
+}
+
+}  // namespace
 
 // Passes the connection's events to the sender, which may be destroyed before the connection.
 class StreamSender::Response final : public net::Responder {
@@ -59,7 +68,7 @@ net::ResponderPtr StreamSender::attach(net::ExchangePtr exchange) {
                      {"local-member-id", to_hex(context_.me.member)},
                      {"remote-peer-id", to_hex(peer_)}});
   status_.reached();
-  life_.set(context_.options.life_interval, [this] { give_sign_of_life(); });
+  life_.set(next_multiple(context_.options.life_interval), [this] { give_sign_of_life(); });
   return response_;
 }
 
@@ -107,7 +116,7 @@ void StreamSender::give_sign_of_life() {
     return detached({Code::unavailable, "the peer takes nothing"});
   }
   if (!is_stalled) write(sign_of_life(kind_));
-  life_.set(context_.options.life_interval, [this] { give_sign_of_life(); });
+  life_.set(next_multiple(context_.options.life_interval), [this] { give_sign_of_life(); });
 }
 
 void StreamSender::detached(const Error& why) {

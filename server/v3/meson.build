@@ -47,6 +47,7 @@ v3_lib = static_library(
   'services/kv_write.cc',
   'services/lease_keep_alive.cc',
   'services/lease_service.cc',
+  'services/renewal_window.cc',
   'services/concurrency/lock_service.cc',
   'services/maintenance_downgrade.cc',
   'services/maintenance_hash.cc',

@@ -9,6 +9,7 @@ test(
     'leader_gate_test.cc',
     'method_table_test.cc',
     'overlap_model.cc',
+    'renewal_window_test.cc',
     'reply_test.cc',
     'txn_overlap_test.cc',
     'wait_for_capacity_test.cc',

@@ -32,7 +32,7 @@ class LeaderGate {
 
   std::size_t calls_max_ = 8;
   std::size_t inside_ = 0;
-  std::deque<Waiting> waiting_;  // at most one for each call
+  std::deque<Waiting> waiting_;  // at most RenewalWindow::kSize for each call
   bool is_letting_in_ = false;
 };
 

@@ -1,5 +1,6 @@
-// LeaseKeepAlive: renews a stream of lease ids one at a time and responds in order, as etcd does.
-#include <deque>
+// LeaseKeepAlive: renews a stream of lease ids, and responds in order.
+#include <chrono>
+#include <optional>
 #include <utility>
 
 #include "common/wire.h"
@@ -7,6 +8,7 @@
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
 #include "server/v3/services/lease_service.h"
+#include "server/v3/services/renewal_window.h"
 
 namespace quorate::v3 {
 namespace {
@@ -24,79 +26,88 @@ class KeepAlives : public net::Counted<KeepAlives> {
   KeepAlives(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
 
   void start() {
-    call_->on_writable([self = boost::intrusive_ptr<KeepAlives>{this}] { self->renew_waiting(); });
+    call_->on_writable([self = Self{this}] { self->advance(); });
   }
   void add(LeaseId id) {
-    if (waiting_.size() >= kWaitingMax) return call_->fail(too_many_waiting());
-    waiting_.push_back(id);
-    renew_waiting();
+    if (window_.size() > kWaitingMax) return call_->fail(too_many_waiting());
+    window_.add(id);
+    advance();
   }
   void half_close() {
     is_half_closed_ = true;
-    renew_waiting();
+    advance();
   }
 
  private:
-  // Renews one lease at a time, and pauses while the client does not read.
-  void renew_waiting() {
+  using Self = boost::intrusive_ptr<KeepAlives>;
+  using Renewal = RenewalWindow::Renewal;
+
+  // Begins no renewal while the client does not read.
+  void advance() {
     if (std::exchange(is_in_turn_, true)) return;  // the loop below goes on
-    while (call_->is_open() && !is_renewing_ && !waiting_.empty() && !call_->is_backlogged()) {
-      const LeaseId id = waiting_.front();
-      waiting_.pop_front();
-      is_renewing_ = true;
-      renew_for_caller(id);
+    while (call_->is_open()) {
+      if (const auto response = window_.next_response(std::chrono::steady_clock::now())) {
+        respond(*response);
+        continue;
+      }
+      const auto renewal = call_->is_backlogged() ? std::nullopt : window_.next_renewal();
+      if (!renewal) break;
+      renew_for_caller(*renewal);
     }
     is_in_turn_ = false;
-    if (is_half_closed_ && !is_renewing_ && waiting_.empty()) call_->finish();
+    if (is_half_closed_ && window_.size() == 0 && call_->is_open()) call_->finish();
   }
 
-  void renew_for_caller(LeaseId id) {
-    if (knows_caller(services_, *call_)) return renew(id);
-    services_.replica.reads().confirm(
-        [self = boost::intrusive_ptr<KeepAlives>{this}, id](Status s) {
-          if (!s) return self->call_->fail(s.error());
-          self->renew(id);
-        });
-  }
-
-  void renew(LeaseId id) {
-    const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
-      return may.lease_keep_alive(who, id);
+  void renew_for_caller(Renewal renewal) {
+    if (knows_caller(services_, *call_)) return renew(renewal);
+    services_.replica.reads().confirm([self = Self{this}, renewal](Status s) {
+      if (!s) return self->finished(renewal, s.error());
+      self->renew(renewal);
     });
-    if (!permitted) return call_->fail(permitted.error());
+  }
+
+  void renew(Renewal renewal) {
+    const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
+      return may.lease_keep_alive(who, renewal.id);
+    });
+    if (!permitted) return finished(renewal, permitted.error());
     if (!services_.is_leader()) {
       return services_.leader_gate.enter(
-          call_, [self = boost::intrusive_ptr<KeepAlives>{this}, id] { self->ask_leader(id); });
+          call_, [self = Self{this}, renewal] { self->ask_leader(renewal); });
     }
-    services_.replica.leases().renew(id, [self = boost::intrusive_ptr<KeepAlives>{this}, id](
-                                             Result<std::int64_t> ttl) { self->respond(id, ttl); });
-  }
-
-  void ask_leader(LeaseId id) {
     services_.replica.leases().renew(
-        id, [self = boost::intrusive_ptr<KeepAlives>{this}, id](Result<std::int64_t> ttl) {
-          self->services_.leave_leader_gate(ttl);
-          self->respond(id, ttl);
-        });
+        renewal.id,
+        [self = Self{this}, renewal](Result<std::int64_t> ttl) { self->finished(renewal, ttl); });
   }
 
-  void respond(LeaseId id, const Result<std::int64_t>& ttl) {
-    is_renewing_ = false;
-    if (!ttl) return call_->fail(ttl.error());
+  void ask_leader(Renewal renewal) {
+    services_.replica.leases().renew(renewal.id,
+                                     [self = Self{this}, renewal](Result<std::int64_t> ttl) {
+                                       self->services_.leave_leader_gate(ttl);
+                                       self->finished(renewal, ttl);
+                                     });
+  }
+
+  void finished(Renewal renewal, const Result<std::int64_t>& ttl) {
+    window_.finished(renewal.number, ttl, std::chrono::steady_clock::now());
+    advance();
+  }
+
+  void respond(const RenewalWindow::Response& renewed) {
+    if (!renewed.ttl) return call_->fail(renewed.ttl.error());
+    using Fields = etcdserverpb::LeaseKeepAliveResponse;
     Reply response;
     std::string& out = response.tail();
     append_header(services_.header(), out);
-    wire::append_number(etcdserverpb::LeaseKeepAliveResponse::kIDFieldNumber, id.value(), out);
-    wire::append_number(etcdserverpb::LeaseKeepAliveResponse::kTTLFieldNumber, *ttl, out);
+    wire::append_number(Fields::kIDFieldNumber, renewed.id.value(), out);
+    wire::append_number(Fields::kTTLFieldNumber, *renewed.ttl, out);
     call_->send(std::move(response));
-    renew_waiting();
   }
 
   Services& services_;
   CallPtr call_;
-  std::deque<LeaseId> waiting_;
+  RenewalWindow window_;
   bool is_in_turn_ = false;
-  bool is_renewing_ = false;
   bool is_half_closed_ = false;
 };
 

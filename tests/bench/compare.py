@@ -26,14 +26,16 @@ import pod_rows
 import server_rows
 import size_page
 import size_rows
+import zone_rows
 from results import Results
 from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
 
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 17 minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 20 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to ten million keys: 30 minutes, 20 GB of memory
-  scripts/bench --only pods                     Kubernetes' load: six minutes
+  scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
+  scripts/bench --costs                         CPU time, disk writes and zones: eight minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts
@@ -54,6 +56,7 @@ def parse_options() -> argparse.Namespace:
     add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
     add("--random-pods", action="store_true", help="pods whose values do not compress")
     add("--sizes", action="store_true", help="reads and lists at three sizes of the store instead")
+    add("--costs", action="store_true", help="only the costs of fixed loads, and the zones")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
     add("--gigabytes", type=float, default=Effort.gigabytes, metavar="N",
@@ -71,6 +74,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--runs must be at least 1")
     if options.write and options.sizes and options.only:
         parser.error("--write needs all sizes: leave out --only")
+    if options.costs and (options.sizes or options.only):
+        parser.error("--costs chooses the rows: leave out --sizes and --only")
     if options.gigabytes < 0.001:
         parser.error("--gigabytes must be at least 0.001")
     if not (options.etcd or options.baseline or options.saved):
@@ -119,11 +124,13 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
     usual = (cluster_rows.SCENARIOS + server_rows.SCENARIOS + pod_rows.SCENARIOS
-             + cost_rows.SCENARIOS + detail.SCENARIOS)
+             + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps
                      if any(words in f"{scenario.section}: {step.name}" for words in options.only)]
+        elif options.costs:
+            steps = list(scenario.steps) if scenario.section in figures_pages.COST_SECTIONS else []
         elif options.sizes:
             steps = list(scenario.steps)
         elif options.baseline and not options.all:
@@ -175,7 +182,7 @@ def publish(results: Results) -> None:
         size_page.write(results)
         return print("updated docs/performance.md and docs/sizes.svg", file=sys.stderr)
     figures_pages.write(results)
-    print("updated README.md, docs/performance.md and docs/performance.svg", file=sys.stderr)
+    print("updated the figures in README.md and docs/", file=sys.stderr)
 
 
 def compare(options: argparse.Namespace) -> None:
@@ -201,7 +208,7 @@ def compare(options: argparse.Namespace) -> None:
         runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)
         is_complete = measure(runner, scenarios, file)
     print(figures_pages.report_of(results), end="")
-    if options.write and not options.sizes:
+    if options.write and not (options.sizes or options.costs):
         results = earlier.updated(results) if earlier else results
         results.save(published)
     if not is_complete:

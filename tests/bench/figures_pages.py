@@ -1,10 +1,14 @@
 """Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, README.md has a few of them, and both show docs/performance.svg."""
+published row, README.md has a few of them, and both show docs/performance.svg. The costs and the
+zones have markers of their own, so that they can be renewed alone."""
 
+import dataclasses
 import re
 from pathlib import Path
 
+import cost_rows
 import pod_rows
+import zone_rows
 from chart import chart_of
 from results import OVERLOADED, SATURATED, Results, Row, median_with_spread, verdict_of
 
@@ -15,8 +19,8 @@ ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "do
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
              "pause after kill -9 of the leader", "memory of a member")
 # It also shows these rows of Kubernetes' load.
-POD_HEADLINES = ("updates of 15 kB pods", "processor time, 25 s of 300 updates a second",
-                 "pods listed, in pages of 500", "bytes written for each byte of a new pod")
+POD_HEADLINES = ("updates of 15 kB pods",)
+COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡"}
 FOOTNOTES = {
@@ -81,6 +85,13 @@ def headlines(report: str) -> str:
     return "\n\n".join([caption, *short, *footnotes_of("".join(short))]) + "\n"
 
 
+def cost_headlines(report: str) -> str:
+    """The README's part of a report of the costs: all but the zones."""
+    parts = report.rstrip("\n").split("\n\n")
+    short = [part for part in parts if not part.startswith(f"| {zone_rows.SECTION} |")]
+    return "\n\n".join(short) + "\n"
+
+
 def between_markers(name: str) -> re.Pattern[str]:
     return re.compile(
         rf"(?<=<!-- {name}: begin \(scripts/bench\) -->\n).*?(?=<!-- {name}: end -->)", re.DOTALL)
@@ -91,16 +102,21 @@ def replace_between_markers(page: Path, name: str, text: str) -> None:
     page.write_text(before + text + after, encoding="utf-8")
 
 
-def shown_in(page: Path) -> str:
+def shown_in(page: Path, name: str = "figures") -> str:
     """The text between the page's markers."""
-    found = between_markers("figures").search(page.read_text(encoding="utf-8"))
+    found = between_markers(name).search(page.read_text(encoding="utf-8"))
     if found is None:
         raise ValueError(f"{page} lacks the markers of its figures")
     return found[0]
 
 
 def write(results: Results) -> None:
-    report = report_of(results.published())
-    replace_between_markers(ALL, "figures", report)
-    replace_between_markers(SHORT, "figures", headlines(report))
-    CHART.write_text(chart_of(results.published()), encoding="utf-8")
+    rows = results.published().rows
+    costs = dataclasses.replace(results, rows=[r for r in rows if r.section in COST_SECTIONS])
+    others = dataclasses.replace(results, rows=[r for r in rows if r.section not in COST_SECTIONS])
+    for name, part, shorten in (("costs", costs, cost_headlines), ("figures", others, headlines)):
+        if part.rows:
+            replace_between_markers(ALL, name, report_of(part))
+            replace_between_markers(SHORT, name, shorten(report_of(part)))
+    if others.rows:
+        CHART.write_text(chart_of(others), encoding="utf-8")

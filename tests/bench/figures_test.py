@@ -8,10 +8,12 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import cluster_rows
+import cost_rows
 import pod_rows
 import size_page
+import zone_rows
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
-from figures_pages import HEADLINES, POD_HEADLINES, headlines, report_of
+from figures_pages import HEADLINES, POD_HEADLINES, cost_headlines, headlines, report_of
 from long_verdicts import Period, Record, verdicts_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
                      verdict_of)
@@ -114,8 +116,17 @@ class Reports(unittest.TestCase):
         self.assertIn("| 555 | 666 |", short)
         self.assertNotIn("333", short)
 
+    def test_the_headlines_of_the_costs_leave_out_the_zones(self):
+        results = add(empty(), cost_rows.QUIET.cpu_row, "s", [111], [222], [OVERLOADED],
+                      section=cost_rows.SECTION)
+        add(results, "a read", "ms", [333], [444], section=zone_rows.SECTION)
+        short = cost_headlines(report_of(results))
+        for part in ("etcd 3.7.1", "| 111 ‡ | 222 |", "‡ The server did not keep up"):
+            self.assertIn(part, short)
+        self.assertNotIn("333", short)
+
     def test_every_headline_is_measured(self):
-        for wanted, rows in ((HEADLINES, cluster_rows), (POD_HEADLINES[:1], pod_rows)):
+        for wanted, rows in ((HEADLINES, cluster_rows), (POD_HEADLINES, pod_rows)):
             names = {step.name for scenario in rows.SCENARIOS for step in scenario.steps}
             self.assertEqual(set(wanted) - names, set())
 

@@ -116,6 +116,7 @@ class Scenario:
     budget_seconds: float = float("inf")
     needs_v2: bool = False
     has_tls: bool = False
+    round_trip_ms: int = 0  # between the members
     is_published: bool = True
     is_compared: bool = True  # false: only the second contender runs it
 
@@ -166,6 +167,9 @@ class Runner:
         cluster = Cluster(contender, self.directory / contender.name, scenario.members,
                           scenario.has_tls)
         stack.callback(cluster.close)
+        for member in cluster.members if scenario.round_trip_ms else []:
+            member.move_away(str(Path(self.generator).with_name("quorate-relay")),
+                             scenario.round_trip_ms)
         cluster.start(*(["--enable-v2=true"] if scenario.needs_v2 else []))
         bench = Bench(cluster, self.generator, self.quoratectl, self.effort)
         scenario.prepare(bench)

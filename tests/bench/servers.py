@@ -18,6 +18,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from support import waiting  # noqa: E402
 from support.certificates import make_certificates  # noqa: E402
+from support.ports import free_port  # noqa: E402
 from support.server import Server  # noqa: E402
 
 TIMEOUT = 1800  # seconds, for anything that should end by itself
@@ -50,6 +51,7 @@ class Member(Server):
         self.contender, self.data = contender, directory / name
         self.endpoint = f"127.0.0.1:{self.port}"
         self.control_group: Path | None = None  # for the next spawn_in()
+        self.relay: subprocess.Popen | None = None
         if has_tls:
             self._use_tls(directory)
 
@@ -63,6 +65,14 @@ class Member(Server):
             self.flags += [f"--{side}cert-file={directory}/server.crt",
                            f"--{side}key-file={directory}/server.key"]
         self.flags += [f"--peer-trusted-ca-file={directory}/ca.crt", "--peer-client-cert-auth"]
+
+    def move_away(self, relay: str, round_trip_ms: int) -> None:
+        """Call before the start. The other members then reach this one through a relay."""
+        port = free_port()
+        self.relay = subprocess.Popen([relay, str(port), str(self.peer_port),
+                                       str(round_trip_ms * 1000 // 2)])
+        self.flags.append(f"--listen-peer-urls={self.peer_url}")  # overrides the advertised URL
+        self.peer_url = self.peer_url.replace(f":{self.peer_port}", f":{port}")
 
     def spawn_in(self, members: list["Member"], *flags: str) -> None:
         enter = (["sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', str(self.control_group)]
@@ -88,7 +98,7 @@ class Member(Server):
         def attempt() -> Any:
             self.check_alive()
             # A short timeout: a read that arrives before the first leader may never be served.
-            return self.call("kv/range", PROBE, timeout=0.25)
+            return self.call("kv/range", PROBE, timeout=1 if self.relay else 0.25)
         wait_for(f"member {self.name} to serve a read", attempt)
 
     def leads(self) -> bool:
@@ -154,6 +164,9 @@ class Cluster:
     def close(self) -> None:
         for member in self.members:
             member.kill()
+            if member.relay:
+                member.relay.kill()
+                member.relay.wait()
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def leader(self) -> Member:

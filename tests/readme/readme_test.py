@@ -292,11 +292,13 @@ def run_page(args, page):
 
 
 def check_figures():
-    whole, short = (figures_pages.shown_in(page)
-                    for page in (figures_pages.ALL, figures_pages.SHORT))
-    if short != figures_pages.headlines(whole):
-        raise Failure("README.md: docs/performance.md has other figures; they make this table:\n"
-                      + figures_pages.headlines(whole))
+    for name, shorten in (("figures", figures_pages.headlines),
+                          ("costs", figures_pages.cost_headlines)):
+        whole, short = (figures_pages.shown_in(page, name)
+                        for page in (figures_pages.ALL, figures_pages.SHORT))
+        if short != shorten(whole):
+            raise Failure("README.md: docs/performance.md has other figures; they make this "
+                          "table:\n" + shorten(whole))
 
 
 def check_all(args):

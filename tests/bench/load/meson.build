@@ -24,3 +24,5 @@ executable(
   build_by_default : false,
   override_options : 'unity=off',  # a file is a program: each has its Options
 )
+# Puts a distance between the members.
+executable('quorate-relay', 'relay.cc', dependencies : threads_dep, build_by_default : false)

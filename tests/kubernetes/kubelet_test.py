@@ -20,6 +20,7 @@ import tarfile
 import tempfile
 import threading
 import time
+import traceback
 import types
 from pathlib import Path
 
@@ -268,12 +269,17 @@ class Operator:
         peak = max(map(int, re.findall(r"(?m)^\d+$", samples.read_text()))) // MEGABYTE
         print(f"  no OOM kill at {limit} MiB; a pod's heap and sockets took up to {peak} MiB")
 
-    def save_logs(self):
-        self.run(f"cd {self._args.logs}\n"
+    def save_logs(self, step):
+        folder = self._args.logs / step
+        folder.mkdir(exist_ok=True)
+        self.run(f"cd {folder}\n"
                  "kubectl get pods,pvc,events --all-namespaces -o wide >objects.log || true\n"
                  "for pod in $(kubectl get pods -o name); do\n"
                  "  kubectl logs --request-timeout=60s $pod >${pod#pod/}.log || true\n"
                  "done")
+        for log in sorted(folder.glob("*.log")):
+            print(f"{log.name} ends:", *log.read_text(errors="replace").splitlines()[-10:],
+                  sep="\n", flush=True)
 
 
 def unpack_server(archive, folder):
@@ -286,32 +292,31 @@ def unpack_server(archive, folder):
     return folder / "usr/bin/quorate"
 
 
-def timed(name, step):
-    print(f"{name}:", flush=True)
-    begin = time.monotonic()
-    step()
-    print(f"  {time.monotonic() - begin:.0f} s", flush=True)
-
-
 def run_test(args, folder):
+    """Returns the scenarios that have failed."""
     args.logs = args.logs or folder / "logs"
     args.logs.mkdir(parents=True, exist_ok=True)
     store = Member(unpack_server(args.image, folder), folder, "--unsafe-no-fsync")
     cluster = vm_node.Cluster(args.tools, args.image, store, folder, args.logs)
     operator = Operator(args, cluster, folder)
-    with cluster:
+
+    def passes(name, step):
+        print(f"{name}:", flush=True)
+        begin = time.monotonic()
         try:
-            timed("boot", cluster.start_node)
-            timed("install", operator.install)
-            for name in args.scenarios or SCENARIOS:
-                timed(name, getattr(operator, name))
+            step()
         except Exception:
-            operator.save_logs()
-            for log in sorted(args.logs.glob("*.log")):
-                print(f"{log.name} ends:", *log.read_text(errors="replace").splitlines()[-10:],
-                      sep="\n")
-            raise
-    store.kill()
+            traceback.print_exc(file=sys.stdout)
+            operator.save_logs(name)
+            return False
+        print(f"  {time.monotonic() - begin:.0f} s", flush=True)
+        return True
+    with store, cluster:
+        if not (passes("boot", cluster.start_node) and passes("install", operator.install)):
+            return ["install"]
+        # A run is long, so a failure does not end it.
+        return [name for name in args.scenarios or SCENARIOS
+                if not passes(name, getattr(operator, name))]
 
 
 def main():
@@ -341,8 +346,10 @@ def main():
         skip("this system allows no user namespaces")
     enter_network()
     with tempfile.TemporaryDirectory(prefix="quorate-kubelet-") as folder:
-        run_test(args, Path(folder))
+        failed = run_test(args, Path(folder))
+    print(f"failed: {', '.join(failed)}" if failed else "all scenarios have passed")
+    return 1 if failed else 0
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -172,6 +172,7 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
   member.size_in_use = overview.db_size_in_use();
   member.quota = overview.quota();
   member.uptime_seconds = overview.uptime_seconds();
+  member.audit_lines_lost = overview.audit_lines_lost();
   if (!overview.certificates().empty()) member.certificates.clear();
   for (const quoratepb::CertificateView& view : overview.certificates()) {
     member.certificates.push_back({view.purpose(), view.subject(), view.not_after()});

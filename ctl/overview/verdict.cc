@@ -86,6 +86,7 @@ class Judge {
       check_disks();
       check_space();
       for (const MemberState& member : state_.members) check_backup(member);
+      for (const MemberState& member : state_.members) check_audit(member);
     }
     check_certificates(certificate_days);
     std::ranges::stable_sort(verdict_.findings, std::greater{}, &Finding::health);
@@ -121,6 +122,7 @@ class Judge {
   void check_space();
   void check_backup(const MemberState& member);
   void check_bucket(const MemberState& member, const Bucket& bucket);
+  void check_audit(const MemberState& member);
   void check_certificates(std::int64_t days);
 
   const ClusterState& state_;
@@ -443,6 +445,15 @@ void Judge::check_bucket(const MemberState& member, const Bucket& bucket) {
                     span_text(age), shown(bucket.url)),
         "The store may be slow. Look at the logs of all members.");
   }
+}
+
+void Judge::check_audit(const MemberState& member) {
+  if (member.audit_lines_lost == 0) return;
+  add(Health::warning, "audit",
+      fmt::format("The audit log of {} has lost {} {}.", shown(member.name),
+                  member.audit_lines_lost, member.audit_lines_lost == 1 ? "line" : "lines"),
+      "Check that the output of its --audit-log has space and keeps up. This warning ends half an "
+      "hour after the last lost line.");
 }
 
 // Members often share a certificate, which then makes one finding.

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "ctl/transfer/entry.h"
+#include "ctl/transfer/read/entry.h"
 #include "ctl/v3/client/client.h"
 
 namespace quorate::ctl::transfer {

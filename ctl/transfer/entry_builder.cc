@@ -20,6 +20,13 @@ Error nested_value(std::uint64_t line, const std::string& name) {
                                     quoted_name(name)));
 }
 
+Error map_not_alone(std::uint64_t map_line, std::uint64_t line) {
+  return bad_line(map_line,
+                  fmt::format("{}. A map of keys must be alone in its file, but more follows in "
+                              "line {}",
+                              kRecordAdvice, line));
+}
+
 bool is_of_header(const Member& member) {
   const std::string& name = member.name;
   return name == "cluster_id" || name == "member_id" || name == "revision" || name == "raft_term";
@@ -38,13 +45,13 @@ Status EntryBuilder::check_start(std::uint64_t line) const {
   if (places_.back() == Place::header) return nested_value(object_line_, "header");
   if (named_) return nested_value(named_->line, named_->name);
   if (places_.back() != Place::top && places_.back() != Place::list) return nested_name(line);
-  if (map_line_) {
-    return bad_line(*map_line_,
-                    fmt::format("{}. A map of keys must be alone in its file, but more follows in "
-                                "line {}",
-                                kRecordAdvice, line));
-  }
+  if (map_line_) return map_not_alone(*map_line_, line);
   return {};
+}
+
+void EntryBuilder::end_document() {
+  if (map_line_) earlier_map_line_ = std::exchange(map_line_, std::nullopt);
+  ++document_;
 }
 
 bool EntryBuilder::may_be_response() const {
@@ -145,8 +152,12 @@ bool EntryBuilder::may_be_map() const {
 Status EntryBuilder::take_as_map() {
   map_line_ = object_line_;
   for (Member& member : members_) {
-    if (!member.value) return null_value(member.line, member.name);
-    Status taken = take_({std::move(member.name), std::move(*member.value), 0, member.line});
+    const bool is_null = !member.value;
+    Status taken = take_({.key = std::move(member.name),
+                          .value = std::move(member.value).value_or(""),
+                          .line = member.line,
+                          .layer = document_,
+                          .is_null = is_null});
     if (!taken) return taken;
   }
   members_.clear();
@@ -154,9 +165,11 @@ Status EntryBuilder::take_as_map() {
 }
 
 Status EntryBuilder::take_as_record() {
+  if (earlier_map_line_) return map_not_alone(*earlier_map_line_, object_line_);
   has_records_ = true;
-  auto entry = records_.read(std::exchange(members_, {}), object_line_, response_);
-  if (!entry) return entry.error();
+  auto entry =
+      records_.read(std::exchange(members_, {}), object_line_, response_ ? response_ : dialect_);
+  if (!entry) return problems_.note(entry.error());
   return take_(std::move(*entry));
 }
 

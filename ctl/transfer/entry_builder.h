@@ -2,7 +2,7 @@
 //
 //   records     {"key": "a", "value": "1"}, any number of them, in lists or one after the other
 //   responses   {"header": {...}, "kvs": [RECORDS]} of etcd, or {..., "keys": [RECORDS]} of /kv/
-//   one map     {"a": "1", "b": "2"}
+//   one map     {"a": "1", "b": "2"}, or one in each document of YAML
 //
 // An object outside a list is a record if it has "key" or "key_base64" among a few members.
 #pragma once
@@ -13,8 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "ctl/transfer/entry.h"
-#include "ctl/transfer/events.h"
+#include "ctl/transfer/problems.h"
+#include "ctl/transfer/read/entry.h"
+#include "ctl/transfer/read/events.h"
 #include "ctl/transfer/records.h"
 
 namespace quorate::ctl::transfer {
@@ -22,7 +23,10 @@ namespace quorate::ctl::transfer {
 class EntryBuilder final : public Events {
  public:
   enum class Shapes : bool { records, records_or_map };
-  EntryBuilder(Shapes shapes, TakeEntry take) : shapes_{shapes}, take_{std::move(take)} {}
+  // `dialect`: that of the records outside a response, if --format names it. `problems` gets the
+  // bad records, and must outlive the builder.
+  EntryBuilder(Shapes shapes, std::optional<Dialect> dialect, TakeEntry take, Problems& problems)
+      : shapes_{shapes}, dialect_{dialect}, take_{std::move(take)}, problems_{problems} {}
 
   Status begin_list(std::uint64_t line) override;
   Status end_list() override;
@@ -30,6 +34,7 @@ class EntryBuilder final : public Events {
   Status end_object() override;
   Status text(std::string text, std::uint64_t line) override;
   Status null(std::uint64_t line) override;
+  void end_document() override;
 
   // Call both at the end of the file.
   [[nodiscard]] Status finish() const { return records_.finish(); }
@@ -49,7 +54,9 @@ class EntryBuilder final : public Events {
   Status take_as_record();
 
   const Shapes shapes_;
+  const std::optional<Dialect> dialect_;
   const TakeEntry take_;
+  Problems& problems_;
   Records records_;
   std::vector<Place> places_{Place::top};  // the innermost is last
   std::optional<Dialect> response_;        // set while a response is open
@@ -57,7 +64,9 @@ class EntryBuilder final : public Events {
   bool is_partial_ = false;  // the last response says that more keys follow
   std::uint64_t object_line_ = 0;
   std::optional<std::uint64_t> map_line_;  // set once an object has turned out to be the map
-  std::optional<Member> named_;            // a member that waits for its value
+  std::optional<std::uint64_t> earlier_map_line_;  // of an earlier document
+  std::uint64_t document_ = 0;
+  std::optional<Member> named_;  // a member that waits for its value
   std::vector<Member> members_;
 };
 

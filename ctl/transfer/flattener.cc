@@ -22,6 +22,7 @@ Status Flattener::open(std::uint64_t line, std::optional<std::uint64_t> first_in
     const std::string name = take_name();
     folder_.append(name).append(name.ends_with('/') ? "" : "/");
   }
+  if (first_index && document_ > 0) later_lists_[folder_] = document_;
   levels_.push_back({folder_bytes, first_index});
   return {};
 }
@@ -44,15 +45,32 @@ Status Flattener::text(std::string text, std::uint64_t line) {
     name_line_ = line;
     return {};
   }
-  const std::uint64_t begin = name_ ? name_line_ : line;
-  return take_({folder_ + take_name(), std::move(text), 0, begin});
+  return take_value(std::move(text), line);
 }
 
 Status Flattener::null(std::uint64_t line) {
   if (levels_.empty()) return no_map(line);
   if (awaits_name()) return null_name(line);
+  return take_value(std::nullopt, line);
+}
+
+Status Flattener::take_value(std::optional<std::string> value, std::uint64_t line) {
   const std::uint64_t begin = name_ ? name_line_ : line;
-  return null_value(begin, folder_ + take_name());
+  const bool is_null = !value;
+  return take_({.key = folder_ + take_name(),
+                .value = std::move(value).value_or(""),
+                .line = begin,
+                .layer = document_,
+                .is_null = is_null});
+}
+
+bool Flattener::is_in_replaced_list(std::string_view key, std::uint64_t document) const {
+  for (std::size_t size = 1; size < key.size(); ++size) {
+    if (key[size - 1] != '/' || key[size] < '0' || key[size] > '9') continue;
+    const auto found = later_lists_.find(key.substr(0, size));
+    if (found != later_lists_.end() && found->second > document) return true;
+  }
+  return false;
 }
 
 }  // namespace quorate::ctl::transfer

@@ -4,13 +4,16 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "ctl/transfer/entry.h"
-#include "ctl/transfer/events.h"
+#include "ctl/transfer/read/entry.h"
+#include "ctl/transfer/read/events.h"
 
 namespace quorate::ctl::transfer {
 
@@ -24,6 +27,11 @@ class Flattener final : public Events {
   Status end_object() override { return close(); }
   Status text(std::string text, std::uint64_t line) override;
   Status null(std::uint64_t line) override;
+  void end_document() override { ++document_; }
+
+  // A list replaces the whole list of an earlier document, as in Spring and Helm.
+  [[nodiscard]] bool has_later_lists() const { return !later_lists_.empty(); }
+  [[nodiscard]] bool is_in_replaced_list(std::string_view key, std::uint64_t document) const;
 
  private:
   struct Level {
@@ -36,12 +44,15 @@ class Flattener final : public Events {
   [[nodiscard]] bool awaits_name() const { return !levels_.back().next_index && !name_; }
   // The name or the index of the value that comes now.
   std::string take_name();
+  Status take_value(std::optional<std::string> value, std::uint64_t line);
 
   const TakeEntry take_;
   std::vector<Level> levels_;
   std::string folder_;  // of the innermost level
   std::optional<std::string> name_;
   std::uint64_t name_line_ = 0;
+  std::uint64_t document_ = 0;
+  std::map<std::string, std::uint64_t, std::less<>> later_lists_;  // the last document, by folder
 };
 
 }  // namespace quorate::ctl::transfer

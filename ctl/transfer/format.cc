@@ -24,7 +24,30 @@ std::optional<Format> find_format(const std::string& name) {
   return std::nullopt;
 }
 
+std::optional<InputFormat> find_input_format(const std::string& name) {
+  if (name == "properties") return InputFormat::properties;
+  if (name == "env") return InputFormat::env;
+  const auto format = find_format(name);
+  if (!format) return std::nullopt;
+  if (format == Format::yaml) return InputFormat::yaml;
+  return format == Format::json ? InputFormat::json : InputFormat::ndjson;
+}
+
+std::string without_compression(const std::string& path) {
+  return compression_from_name(path) == Compression::none ? path : path.substr(0, path.rfind('.'));
+}
+
 }  // namespace
+
+Outcome<std::optional<InputFormat>> input_format_from_flag(const std::string& text) {
+  const std::string name = lower_case(text);
+  auto format = find_input_format(name);
+  if (name == "etcd") format = InputFormat::etcd;
+  if (name == "kv") format = InputFormat::kv;
+  if (format || text.empty()) return format;
+  return Failure{kExitBadFeature, "unknown --format " + go_quoted(text) +
+                                      ": choose ndjson, json, yaml, properties, env, etcd or kv"};
+}
 
 Outcome<std::optional<Format>> format_from_flag(const std::string& text) {
   const auto format = find_format(lower_case(text));
@@ -44,17 +67,27 @@ Compression compression_from_name(const std::string& path) {
 }
 
 std::optional<Format> format_from_name(const std::string& path) {
-  const bool is_compressed = compression_from_name(path) != Compression::none;
-  return find_format(ending_of(is_compressed ? path.substr(0, path.rfind('.')) : path));
+  return find_format(ending_of(without_compression(path)));
 }
 
-Format format_from_content(std::string_view start, std::optional<Format> by_name) {
-  // `export >keys.yaml` does not see the name, and writes JSON lines.
-  if (by_name == Format::yaml && start.starts_with(R"({"key)")) return Format::json;
-  if (by_name) return *by_name;
-  const bool is_json = start.starts_with('{') || start.starts_with('[') ||
-                       start.starts_with("//") || start.starts_with("/*");
-  return is_json ? Format::json : Format::yaml;
+std::optional<InputFormat> input_format_from_name(const std::string& path) {
+  const auto format = find_input_format(ending_of(without_compression(path)));
+  const bool is_env = path.substr(path.rfind('/') + 1).starts_with(".env.");  // .env.local
+  return !format && is_env ? InputFormat::env : format;
+}
+
+std::optional<InputFormat> format_from_content(std::string_view start,
+                                               std::optional<InputFormat> by_name) {
+  // `export >keys.yaml` does not see the name, and writes JSON lines. So does `export '' keys.env`.
+  if (by_name != InputFormat::ndjson && start.starts_with(R"({"key)")) return InputFormat::json;
+  // No setting begins with a bracket.
+  const bool is_settings = by_name == InputFormat::properties || by_name == InputFormat::env;
+  const bool has_bracket = start.starts_with('{') || start.starts_with('[');
+  if (is_settings && has_bracket) return InputFormat::json;
+  if (is_settings && (start.starts_with("- key") || start.starts_with("---"))) return std::nullopt;
+  if (by_name) return by_name;
+  if (has_bracket || start.starts_with("//") || start.starts_with("/*")) return InputFormat::json;
+  return std::nullopt;
 }
 
 std::string key_count_text(std::uint64_t count) {

@@ -12,8 +12,12 @@ namespace quorate::ctl::transfer {
 
 enum class Format : std::uint8_t { ndjson, json, yaml };
 
+// What import reads. `etcd` and `kv` are JSON: records of `get -w json`, and of /kv/.
+enum class InputFormat : std::uint8_t { ndjson, json, yaml, properties, env, etcd, kv };
+
 // The value of --format. Empty if the text is empty.
 Outcome<std::optional<Format>> format_from_flag(const std::string& text);
+Outcome<std::optional<InputFormat>> input_format_from_flag(const std::string& text);
 
 enum class Compression : std::uint8_t { none, gzip, zstd, other };
 
@@ -22,9 +26,12 @@ enum class Compression : std::uint8_t { none, gzip, zstd, other };
 
 // By the ending of the name before that of a compression. Empty for an unknown ending.
 [[nodiscard]] std::optional<Format> format_from_name(const std::string& path);
+[[nodiscard]] std::optional<InputFormat> input_format_from_name(const std::string& path);
 
-// The format for reading. `start` is the text from its first character that is not a blank.
-[[nodiscard]] Format format_from_content(std::string_view start, std::optional<Format> by_name);
+// `start` is the text from its first character that is not a blank. Empty if neither the name nor
+// the start tells the format.
+[[nodiscard]] std::optional<InputFormat> format_from_content(std::string_view start,
+                                                             std::optional<InputFormat> by_name);
 
 // "1 key", "2 keys".
 [[nodiscard]] std::string key_count_text(std::uint64_t count);

@@ -1,3 +1,4 @@
+#include <cctype>
 #include <limits>
 #include <ostream>
 #include <unistd.h>
@@ -13,7 +14,7 @@
 #include "ctl/transfer/entry_builder.h"
 #include "ctl/transfer/flattener.h"
 #include "ctl/transfer/format.h"
-#include "ctl/transfer/readers.h"
+#include "ctl/transfer/read/readers.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -29,11 +30,23 @@ Failure import_failure(const InputFile& file, const Error& error, std::string af
 }
 
 struct ImportOptions {
-  std::optional<Format> format;  // of --format
+  std::optional<InputFormat> format;  // of --format
+  std::string prefix;
   bool flattens = false;
   bool skips_leased = false;
   bool ignores_leases = false;
 };
+
+std::optional<Dialect> dialect_named_by(std::optional<InputFormat> format) {
+  if (format == InputFormat::etcd) return Dialect::etcd;
+  if (format == InputFormat::kv) return Dialect::page;
+  return std::nullopt;
+}
+
+bool joins_words(const std::string& prefix, const std::string& key) {
+  const auto is_in_word = [](unsigned char c) { return std::isalnum(c) != 0; };
+  return !prefix.empty() && is_in_word(prefix.back()) && is_in_word(key.front());
+}
 
 // Reads and checks a whole file, and puts its entries into the spool.
 class FileCheck {
@@ -54,10 +67,12 @@ class FileCheck {
         pipe_progress_{err} {}
 
   // Returns the warnings.
-  Result<std::vector<std::string>> run();
+  Outcome<std::vector<std::string>> run();
   [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
 
  private:
+  Status read();
+  Status settle();
   Status take(Entry&& entry);
 
   InputFile& file_;
@@ -68,32 +83,77 @@ class FileCheck {
   TextSource source_;
   TransferProgress progress_;
   ProgressLine pipe_progress_;
+  const TakeEntry take_entry_ = [this](Entry&& entry) { return take(std::move(entry)); };
+  Flattener flattener_{take_entry_};
+  Problems problems_;
+  std::vector<std::string> warnings_;
+  LineList nulls_;
+  LineList variables_;
   Entry largest_;
   std::uint64_t skipped_ = 0;
 };
 
-Result<std::vector<std::string>> FileCheck::run() {
+Outcome<std::vector<std::string>> FileCheck::run() {
+  Status done = read();
+  if (done) done = settle();
+  if (done && problems_.is_empty()) return std::move(warnings_);
+  std::vector<Failure> failures;
+  for (std::string& text : problems_.texts()) {
+    failures.push_back(import_failure(file_, {Code::invalid_argument, std::move(text)}, {}));
+  }
+  if (!done) failures.push_back(import_failure(file_, done.error(), {}));
+  Failure failure = failures.front();
+  for (std::size_t i = 1; i < failures.size(); ++i)
+    failure.after += "Error: " + failures[i].text + '\n';
+  failure.after += kNothingWritten;
+  return failure;
+}
+
+Status FileCheck::read() {
   if (source_.peek().starts_with("```")) {
     return bad_line(1, "remove the lines with ```, which belong to Markdown");
   }
-  const auto by_name = format_from_name(file_.name());
-  const Format format = options_.format.value_or(format_from_content(source_.peek(), by_name));
-  const TakeEntry take_entry = [this](Entry&& entry) { return take(std::move(entry)); };
+  const auto by_name = input_format_from_name(file_.name());
+  const auto format =
+      options_.format ? options_.format : format_from_content(source_.peek(), by_name);
+  if (format == InputFormat::properties) return read_properties(source_, take_entry_);
+  if (format == InputFormat::env) return read_env(source_, take_entry_);
   using Shapes = EntryBuilder::Shapes;
-  EntryBuilder builder{format == Format::ndjson ? Shapes::records : Shapes::records_or_map,
-                       take_entry};
-  Flattener flattener{take_entry};
-  Events& events = options_.flattens ? static_cast<Events&>(flattener) : builder;
-  Status done = format == Format::yaml ? read_yaml(source_, events) : read_json(source_, events);
-  const bool is_named_json = (options_.format ? options_.format : by_name) == Format::json;
+  const auto dialect = dialect_named_by(format);
+  EntryBuilder builder{
+      format == InputFormat::ndjson || dialect ? Shapes::records : Shapes::records_or_map, dialect,
+      take_entry_, problems_};
+  Events& events = options_.flattens ? static_cast<Events&>(flattener_) : builder;
+  Status done = !format || format == InputFormat::yaml
+                    ? read_yaml(source_, events, format ? Certainty::named : Certainty::assumed)
+                    : read_json(source_, events);
+  const bool is_named_json = (options_.format ? options_.format : by_name) == InputFormat::json;
   if (done && is_named_json && !source_.has_tokens()) {
     return bad_line(1, "there is no JSON value; did the export fail? For no keys, write []");
   }
-  if (done) done = builder.finish();
-  if (done) done = check_no_duplicates(spool_);
-  if (done && spool_.count() > 0) done = writer_.check_size(largest_);
-  if (!done) return done.error();
-  return builder.warnings();
+  if (done && problems_.is_empty()) done = builder.finish();
+  for (std::string& warning : builder.warnings()) warnings_.push_back(std::move(warning));
+  return done;
+}
+
+// The checks that need all entries.
+Status FileCheck::settle() {
+  std::function<bool(const Entry&)> is_replaced;
+  if (flattener_.has_later_lists()) {
+    is_replaced = [this](const Entry& entry) {
+      const auto key = std::string_view{entry.key}.substr(options_.prefix.size());
+      return flattener_.is_in_replaced_list(key, entry.layer);
+    };
+  }
+  const auto replaced = settle_duplicates(spool_, is_replaced, problems_);
+  if (!replaced) return replaced.error();
+  const auto warn = [this](const LineList& lines, const char* text) {
+    if (!lines.is_empty()) warnings_.push_back(lines.text() + ": " + text);
+  };
+  warn(nulls_, "a name has null, a comment or no value, so its key gets an empty value");
+  warn(*replaced, "a later line sets the same key or list, and replaces this value");
+  warn(variables_, "${NAME} is stored as it is, and not expanded");
+  return spool_.count() > 0 ? writer_.check_size(largest_) : Status{};
 }
 
 Status FileCheck::take(Entry&& entry) {
@@ -102,7 +162,7 @@ Status FileCheck::take(Entry&& entry) {
   } else if (pipe_progress_.is_due()) {
     pipe_progress_.show("checked " + key_count_text(spool_.count()));
   }
-  if (entry.key.empty()) return bad_line(entry.line, "the key is empty");
+  if (entry.key.empty()) return problems_.note(bad_line(entry.line, "the key is empty"));
   if (options_.skips_leased && (entry.had_lease || entry.ttl_seconds > 0)) {
     ++skipped_;
     return {};
@@ -110,11 +170,18 @@ Status FileCheck::take(Entry&& entry) {
   if (options_.ignores_leases) {
     entry.ttl_seconds = 0;
   } else if (entry.had_lease) {
-    return bad_line(entry.line,
-                    quoted_name(entry.key) +
+    return problems_.note(bad_line(
+        entry.line, quoted_name(entry.key) +
                         " had a lease, and the file does not tell its time. Leave out such keys "
-                        "with --skip-leased, or store them for ever with --ignore-leases");
+                        "with --skip-leased, or store them for ever with --ignore-leases"));
   }
+  if (entry.is_null) nulls_.add(entry.line);
+  if (entry.has_variable) variables_.add(entry.line);
+  if (spool_.count() == 0 && joins_words(options_.prefix, entry.key)) {
+    warnings_.push_back("--prefix does not end with /, so the first key is " +
+                        quoted_name(options_.prefix + entry.key));
+  }
+  entry.key.insert(0, options_.prefix);
   Status added = spool_.add(entry);
   if (entry_bytes(entry) > entry_bytes(largest_)) largest_ = std::move(entry);
   return added;
@@ -134,7 +201,7 @@ class Import final : public v3::ClientCommand {
   Import()
       : ClientCommand{
             {.use = "import [options] [<filename>]",
-             .summary = "Write the keys of a file of JSON lines, JSON or YAML",
+             .summary = "Write the keys of a JSON, YAML, .properties or .env file",
              .description =
                  "Writes the keys of a file that `export` wrote, or of a map such as "
                  "{\"app/name\": \"demo\"}.\n"
@@ -149,9 +216,13 @@ class Import final : public v3::ClientCommand {
                  "  quoratectl import app.yaml --dry-run      # only checks and counts\n"
                  "  echo '{\"app/name\": \"demo\"}' | quoratectl import\n"
                  "  quoratectl import --flatten settings.yaml # db: {port: 1} gives db/port\n"
+                 "  quoratectl import --prefix shop/ application.properties\n"
                  "  consul kv export | quoratectl import",
              .group = Group::key_value}} {
-    flags().add("format", format_, "ndjson, json or yaml (default: by the name or the content)");
+    flags().add("format", format_,
+                "ndjson, json, yaml, properties, env; etcd or kv for a bare list of records "
+                "(default: by the name or the content)");
+    flags().add("prefix", options_.prefix, "put this text before each key, such as shop/");
     flags().add("dry-run", is_dry_run_, "check the file and count the changes, but make none");
     flags().add("flatten", options_.flattens, "give each value in nested maps and lists a key");
     flags().add("skip-leased", options_.skips_leased, "leave out the keys with a ttl or a lease");
@@ -173,7 +244,7 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
   if (args.size() > 1 || (args.empty() && is_terminal(STDIN_FILENO))) {
     return bad_args("import needs one file, or - for standard input");
   }
-  const auto format = format_from_flag(format_);
+  const auto format = input_format_from_flag(format_);
   if (!format) return format.error();
   options_.format = *format;
   if (options_.skips_leased && options_.ignores_leases) {
@@ -206,7 +277,7 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
   const auto warnings = check->run();
   const std::uint64_t skipped = check->skipped();
   check.reset();  // clears its progress line
-  if (!warnings) return import_failure(file, warnings.error(), kNothingWritten);
+  if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) context.err() << "Warning: " << warning << ".\n";
   if (const Status done = write_spool(spool, writer, context.err()); !done) {
     Failure failure = import_failure(file, done.error(), kNothingWritten);

@@ -15,6 +15,8 @@ namespace quorate::ctl::transfer {
 namespace {
 
 constexpr std::size_t kSuspiciousBase64Bytes = 12;
+// A short word may be the base64 of a text by chance: "dist" is that of "v+-".
+constexpr std::size_t kConvincingKeyBytes = 8;
 
 enum class Role : std::uint8_t { key, value, ttl, lease, flags, ignored };
 constexpr std::array kRoleNames{"key", "value", "ttl", "lease", "flags"};
@@ -78,19 +80,22 @@ bool is_of_consul_api(const std::vector<Member>& members) {
          (has_member(members, "Flags") || has_member(members, "ModifyIndex"));
 }
 
-Result<Dialect> dialect_of(const std::vector<Member>& members, std::uint64_t line) {
-  if (has_member(members, "flags")) return Dialect::consul;
-  if (is_of_consul_api(members)) return Dialect::consul_api;
-  if (!has_member(members, "create_revision") && !has_member(members, "mod_revision")) {
-    return Dialect::own;
-  }
-  // etcd and /kv/ use the same names in different orders. "app/name" and "blue" are valid base64.
-  if (members.size() > 2 && members[1].name == "value" && members[2].name == "create_revision") {
-    return bad_line(line,
-                    "it is not clear whether this key and its value are in base64. Import the "
-                    "whole response of /kv/ or of `get -w json`, not only its list");
-  }
-  return Dialect::etcd;
+bool is_text_in_base64(const std::string& value) {
+  std::string text;
+  if (value.size() % 4 != 0 || json::decode_base64(value, text) || !is_utf8(text)) return false;
+  return std::ranges::none_of(
+      text, [](unsigned char c) { return c < ' ' && c != '\n' && c != '\r' && c != '\t'; });
+}
+
+bool is_base64(const std::string& text) {
+  std::string bytes;
+  return text.size() % 4 == 0 && !json::decode_base64(text, bytes);
+}
+
+Error unclear_list(std::uint64_t line) {
+  return bad_line(line,
+                  "it is not clear whether the keys and values are in base64. Add --format etcd "
+                  "for a list of `get -w json`, or --format kv for a list of /kv/");
 }
 
 Error unknown_field(Dialect dialect, const Member& member) {
@@ -138,18 +143,32 @@ class FieldValues {
   std::array<std::optional<std::string>, kRoleNames.size()> values_;
 };
 
-bool is_text_in_base64(const std::string& value) {
-  std::string text;
-  if (value.size() % 4 != 0 || json::decode_base64(value, text) || !is_utf8(text)) return false;
-  return std::ranges::none_of(
-      text, [](unsigned char c) { return c < ' ' && c != '\n' && c != '\r' && c != '\t'; });
-}
-
 }  // namespace
 
 bool is_record(const std::vector<Member>& members) {
   return has_member(members, "key") || has_member(members, "key_base64") ||
          is_of_consul_api(members);
+}
+
+Result<Dialect> Records::dialect_of(const std::vector<Member>& members, std::uint64_t line) {
+  if (has_member(members, "flags")) return Dialect::consul;
+  if (is_of_consul_api(members)) return Dialect::consul_api;
+  if (!has_member(members, "create_revision") && !has_member(members, "mod_revision")) {
+    return Dialect::own;
+  }
+  // etcd and /kv/ use the same names, and "app/name" and "blue" are valid base64. So only the
+  // content can tell: a first key that is not base64, or keys that all decode to text or have
+  // padding.
+  const auto found = std::ranges::find(members, "key", &Member::name);
+  const std::string key = found == members.end() ? "" : found->value.value_or("");
+  const bool is_plain =
+      found == members.end() || !is_base64(key) || has_member(members, "value_base64");
+  if (dialect_ == Dialect::page || (is_plain && !bare_line_)) return Dialect::page;
+  if (!bare_line_) bare_line_ = line;
+  const bool is_padded = key.ends_with('=');
+  if (is_plain || !(is_padded || is_text_in_base64(key))) return unclear_list(line);
+  bare_key_bytes_ += is_padded ? kConvincingKeyBytes : key.size();
+  return Dialect::etcd;
 }
 
 Result<Entry> Records::read(std::vector<Member> members, std::uint64_t line,
@@ -193,6 +212,7 @@ void Records::note_plain_value(const std::string& value) {
 }
 
 Status Records::finish() const {
+  if (bare_line_ && bare_key_bytes_ < kConvincingKeyBytes) return unclear_list(*bare_line_);
   if (dialect_ != Dialect::etcd || has_values_) return {};
   return bad_line(first_line_,
                   "no record has a value, as after `get --keys-only`. To store empty values, add "

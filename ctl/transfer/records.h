@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ctl/transfer/entry.h"
+#include "ctl/transfer/read/entry.h"
 
 namespace quorate::ctl::transfer {
 
@@ -33,7 +33,7 @@ enum class Dialect : std::uint8_t { own, consul, consul_api, etcd, page };
 // Reads the records of one file.
 class Records {
  public:
-  // `known` is set if the object around the record tells the dialect.
+  // `known` is set if --format or the object around the record tells the dialect.
   Result<Entry> read(std::vector<Member> members, std::uint64_t line, std::optional<Dialect> known);
 
   // Call both after the last record.
@@ -41,11 +41,15 @@ class Records {
   [[nodiscard]] std::vector<std::string> warnings() const;
 
  private:
+  Result<Dialect> dialect_of(const std::vector<Member>& members, std::uint64_t line);
   Status check_dialect(Dialect dialect, std::uint64_t line);
   void note_plain_value(const std::string& value);
 
   std::optional<Dialect> dialect_;  // of the first record
   std::uint64_t first_line_ = 0;
+  // Of the records that may be etcd's, but lack the response around them.
+  std::optional<std::uint64_t> bare_line_;
+  std::size_t bare_key_bytes_ = 0;
   bool has_values_ = false;
   std::uint64_t flagged_ = 0;     // records with flags of Consul
   std::size_t base64_bytes_ = 0;  // of plain values that look like text in base64

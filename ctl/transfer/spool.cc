@@ -17,6 +17,7 @@ struct SpoolHeader {
   std::size_t value_bytes;
   std::int64_t ttl_seconds;
   std::uint64_t line;
+  std::uint64_t layer;
 };
 
 Status take_chunk(std::string_view chunk, const TakeEntry& take) {
@@ -26,7 +27,7 @@ Status take_chunk(std::string_view chunk, const TakeEntry& take) {
     chunk.remove_prefix(sizeof header);
     Status taken = take({std::string{chunk.substr(0, header.key_bytes)},
                          std::string{chunk.substr(header.key_bytes, header.value_bytes)},
-                         header.ttl_seconds, header.line});
+                         header.ttl_seconds, header.line, false, header.layer});
     if (!taken) return taken;
     chunk.remove_prefix(header.key_bytes + header.value_bytes);
   }
@@ -36,7 +37,8 @@ Status take_chunk(std::string_view chunk, const TakeEntry& take) {
 }  // namespace
 
 Status Spool::add(const Entry& entry) {
-  const SpoolHeader header{entry.key.size(), entry.value.size(), entry.ttl_seconds, entry.line};
+  const SpoolHeader header{entry.key.size(), entry.value.size(), entry.ttl_seconds, entry.line,
+                           entry.layer};
   chunk_.append(reinterpret_cast<const char*>(&header), sizeof header);
   chunk_.append(entry.key).append(entry.value);
   ++count_;
@@ -55,15 +57,19 @@ Status Spool::write_chunk() {
 }
 
 Status Spool::for_each(const TakeEntry& take) const {
+  std::uint64_t position = 0;
+  const TakeEntry take_kept = [&](Entry&& entry) {
+    return dropped_.contains(position++) ? Status{} : take(std::move(entry));
+  };
   std::string chunk;
   std::uint64_t offset = 0;
   for (const std::size_t size : chunk_sizes_) {
     chunk.resize(size);
     if (const Status read = file_.read(offset, chunk); !read) return failure(read.error());
     offset += size;
-    if (Status taken = take_chunk(chunk, take); !taken) return taken;
+    if (Status taken = take_chunk(chunk, take_kept); !taken) return taken;
   }
-  return take_chunk(chunk_, take);
+  return take_chunk(chunk_, take_kept);
 }
 
 Error Spool::failure(const Error& cause) const {

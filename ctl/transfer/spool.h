@@ -4,12 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/fs/temp_file.h"
-#include "ctl/transfer/entry.h"
+#include "ctl/transfer/read/entry.h"
 
 namespace quorate::ctl::transfer {
 
@@ -20,8 +21,10 @@ class Spool {
   Status add(const Entry& entry);
   // In the order in which they were added.
   Status for_each(const TakeEntry& take) const;
+  // Leaves out the entries at these positions, which count from 0. Call it once at most.
+  void drop(std::set<std::uint64_t> positions) { dropped_ = std::move(positions); }
 
-  [[nodiscard]] std::uint64_t count() const { return count_; }
+  [[nodiscard]] std::uint64_t count() const { return count_ - dropped_.size(); }
   // True if each key is greater than the one before it, as in an export.
   [[nodiscard]] bool is_ascending() const { return is_ascending_; }
 
@@ -34,6 +37,7 @@ class Spool {
   std::vector<std::size_t> chunk_sizes_;  // of the file; each chunk holds whole entries
   std::string chunk_;                     // the entries after those of the file
   std::uint64_t count_ = 0;
+  std::set<std::uint64_t> dropped_;
   std::string last_key_;
   bool is_ascending_ = true;
 };

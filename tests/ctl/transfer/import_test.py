@@ -2,13 +2,15 @@
 """import reads the files of other programs as they are, and no input can fill the memory."""
 
 import gzip
+import itertools
 import json
 import random
+import re
 import urllib.request
 
 import yaml
 
-from store_case import StoreCase, b64, main, options
+from store_case import StoreCase, as_saved, b64, main, options
 
 # "app/name" and "blue" are valid base64 themselves.
 PAIRS = {b"app/": b"", b"app/name": b"blue", b"app/text": "größe\n\n".encode(), b"app/z": b"\xff\0"}
@@ -27,6 +29,30 @@ staging: &staging
   open: *ports
 copy: *staging
 nothing: {}
+"""
+PROPERTIES = r"""# a comment \
+! another
+error.404=Error: not found # at all\u0020
+  key : first
+value x=y
+a\ b\:c = gr\u00f6\u00DFe \ud83d\ude00\t
+list = one, \
+       # two
+path=C:\\
+empty=
+bare
+key=last
+"""
+ENV = r"""# a comment
+export A=1
+B = x: y  # why
+C=#fff
+D= # none
+E="a \"b\"\n\d # c" # why
+F='one
+
+\n ${A}'
+G=${A}/x
 """
 
 
@@ -107,8 +133,70 @@ class ImportTest(StoreCase):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.server.client_port}/kv/") as response:
             page = json.load(response)
         self.check_import(json.dumps(page), PAIRS)
-        self.assertIn("not clear",
-                      self.refused(3, "import", stdin=json.dumps(page["keys"][1:2]).encode()))
+        self.check_import(json.dumps(page, sort_keys=True), PAIRS)
+        self.check_import(json.dumps(page["keys"][3:], sort_keys=True), {b"app/z": b"\xff\0"})
+        for fields in itertools.permutations(("key", "value", "mod_revision")):
+            text = json.dumps([{name: page["keys"][1][name] for name in fields}])
+            self.assertIn("--format kv", self.refused(3, "import", stdin=text.encode()))
+            self.check_import(text, {b"app/name": b"blue"}, "--format=kv")
+
+    def test_a_short_key_that_may_be_base64_needs_the_format(self):
+        text = json.dumps([{"key": "dist", "mod_revision": 2, "value": "blue"}])
+        self.assertIn("--format etcd", self.refused(3, "import", stdin=text.encode()))
+        self.check_import(text, {b"v+-": b"n[\x9e"}, "--format=etcd")
+
+    def check_warnings(self, name, text, expected, *words):
+        """Returns the lines that each warning names."""
+        self.clear()
+        done = self.run_ctl("import", self.write(name, text), *words)
+        self.assertEqual((done.returncode, self.pairs()),
+                         (0, {key.encode(): value.encode() for key, value in expected.items()}),
+                         done.stderr)
+        return re.findall(r"Warning: lines? (.*?):", done.stderr.decode())
+
+    def test_a_name_without_a_value_gets_an_empty_one(self):
+        text = "image:\n  tag:\n  port: null\nargs: [a, ~, b]\nenv: []\ncolour: #fff\nv: @v.x@\n"
+        self.assertEqual(self.check_warnings("values.yaml", text, {
+            "image/tag": "", "image/port": "", "args/0": "a", "args/1": "", "args/2": "b",
+            "colour": "", "v": "@v.x@"}, "--flatten"), ["2, 3, 4, 6"])
+        self.assertEqual(self.check_warnings("f.json", '{"a": null}', {"a": ""}), ["1"])
+
+    def test_a_later_document_replaces_values_and_whole_lists(self):
+        text = "port: 1\nname: a\nhosts:\n- a\n- b\n---\n---\nport: 2\nhosts: [c]\n"
+        self.assertEqual(self.check_warnings(
+            "f.yml", text, {"x/port": "2", "x/name": "a", "x/hosts/0": "c"}, "--flatten",
+            "--prefix=x/"), ["1, 4, 5"])
+        self.assertEqual(self.check_warnings("f.yml", "a: 1\nb: 2\n---\na: 3\n",
+                                             {"a": "3", "b": "2"}), ["1"])
+
+    def test_properties_are_read_as_java_reads_them(self):
+        for content in as_saved(PROPERTIES).values():
+            self.assertEqual(self.check_warnings("f.properties", content, {
+                "error.404": "Error: not found # at all ", "key": "last", "value": "x=y",
+                "a b:c": "größe 😀\t", "list": "one, # two", "path": "C:\\", "bare": "",
+                "empty": ""}), ["11", "4"])
+
+    def test_env_files_are_read_without_expansion(self):
+        expected = {"A": "1", "B": "x: y", "C": "#fff", "D": "", "E": 'a "b"\n\\d # c',
+                    "F": "one\n\n\\n ${A}", "G": "${A}/x"}
+        for name in (".env", "prod.env", ".env.local"):
+            self.assertEqual(self.check_warnings(name, ENV, expected), ["10"])
+        self.check_warnings("settings", ENV, expected, "--format=env")
+        self.ctl("export", "", "all.env")
+        self.assertIn("7 unchanged", self.ctl("import", "all.env"))
+
+    def test_the_prefix_comes_before_the_keys_of_records_too(self):
+        self.check_import('{"key": "a", "value": "1"}', {b"shop/a": b"1"}, "--prefix", "shop/")
+        done = self.run_ctl("import", "--prefix=shop", stdin=b"a: 1")
+        self.assertIn(b'the first key is "shopa"', done.stderr)
+
+    def test_one_run_reports_all_bad_records_and_duplicates(self):
+        records = [{"key": "a", "value": "1"}, {"key": "b"}, {"key": "", "value": "1"},
+                   {"key": "c"}, {"key": "a", "value": "2"}]
+        error = self.refused(3, "import", stdin="\n".join(map(json.dumps, records)).encode())
+        self.assertEqual(re.findall(r"Error: standard input, (.*?):", error),
+                         ["lines 2, 4", "line 3", "line 5"])
+        self.assertEqual(self.pairs(), {})
 
     def test_a_lease_without_a_time_needs_a_decision(self):
         self.store({b"a": b"1"})
@@ -129,7 +217,6 @@ class ImportTest(StoreCase):
         self.check_import("/app/:\n  a: 007\n---\nb: {c: no}\n", {b"/app/a": b"007", b"b/c": b"no"},
                           "--flatten")
         for text, words in (("a:\n  b: 1\na/b: 2\n", 'line 3: the key "a/b" is also in line 2'),
-                            ("a:\n  b:\n", 'line 2: "a/b" has no value'),
                             ('[{"key": "a", "value": "1"}]', "leave out --flatten"),
                             ("a: &a [*a]", "unknown alias"), ("a: {<<: text}", "<< needs a map"),
                             ('{"a":' * 10_000, "nested more than"),

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "common/result.h"
 
@@ -16,6 +17,11 @@ struct Entry {
   std::int64_t ttl_seconds = 0;  // 0 = the key gets no lease
   std::uint64_t line = 0;        // where the entry begins in a file that was read
   bool had_lease = false;        // the file names a lease, but not the time that it had left
+  // A key of a later layer replaces that of an earlier one; within a layer it is an error. A layer
+  // is a YAML document, or one setting of a .properties or .env file.
+  std::uint64_t layer = 0;
+  bool is_null = false;       // the file has a name without a value
+  bool has_variable = false;  // the value has a ${NAME} that other programs would expand
 };
 
 // Receives entries one by one. An error stops the caller.
@@ -23,6 +29,8 @@ using TakeEntry = std::function<Status(Entry&&)>;
 
 // An error in the content of a file: "line 7: WHY".
 [[nodiscard]] Error bad_line(std::uint64_t line, std::string_view why);
+// Requires: bad_line() has made the error.
+[[nodiscard]] std::pair<std::uint64_t, std::string> parts_of_bad_line(const Error& error);
 [[nodiscard]] Error null_value(std::uint64_t line, const std::string& name);
 [[nodiscard]] Error null_name(std::uint64_t line);
 [[nodiscard]] Error nested_name(std::uint64_t line);

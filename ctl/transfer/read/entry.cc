@@ -1,14 +1,19 @@
-#include "ctl/transfer/entry.h"
+#include "ctl/transfer/read/entry.h"
 
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
-#include "ctl/transfer/events.h"
+#include "ctl/transfer/read/events.h"
 
 namespace quorate::ctl::transfer {
 
 Error bad_line(std::uint64_t line, std::string_view why) {
   return {Code::invalid_argument, fmt::format("line {}: {}", line, why)};
+}
+
+std::pair<std::uint64_t, std::string> parts_of_bad_line(const Error& error) {
+  const std::string& text = error.message;
+  return {std::stoull(text.substr(text.find(' '))), text.substr(text.find(": ") + 2)};
 }
 
 Error null_value(std::uint64_t line, const std::string& name) {

@@ -1,4 +1,4 @@
-#include "ctl/transfer/text_source.h"
+#include "ctl/transfer/read/text_source.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 
 #include "common/text/utf16.h"
 #include "common/text/utf8.h"
-#include "ctl/transfer/entry.h"
+#include "ctl/transfer/read/entry.h"
 
 namespace quorate::ctl::transfer {
 namespace {

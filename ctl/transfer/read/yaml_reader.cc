@@ -13,8 +13,8 @@
 
 #include "common/ensure.h"
 #include "common/json/base64.h"
-#include "ctl/transfer/entry.h"
-#include "ctl/transfer/readers.h"
+#include "ctl/transfer/read/entry.h"
+#include "ctl/transfer/read/readers.h"
 
 namespace quorate::ctl::transfer {
 namespace {
@@ -23,6 +23,9 @@ constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 // Aliases within anchors can make a few lines stand for gigabytes.
 constexpr std::size_t kKeptBytesMax = std::size_t{64} << 20;
 constexpr std::uint32_t kColonAndNoBreakSpace = 0x3ac2a0;  // in text copied from a web page
+// Spring's files have Maven's placeholders without quotes, "version: @project.version@", which YAML
+// forbids. libyaml gets two noncharacters, U+FDD0 and U+FDEF, in place of such an @.
+constexpr std::string_view kHiddenAt = "\xef\xb7\x90\xef\xb7\xaf";
 
 struct Token {
   enum class Kind : std::uint8_t {
@@ -69,6 +72,7 @@ Result<Token> scalar_token(const yaml_event_t& event) {
       type == "bool" || type == "timestamp") {
     return Token{Kind::text, std::move(text)};
   }
+  if (type == "null") return Token{Kind::null, {}};
   if (type != "binary") return bad_line(line, "unknown tag; put text that begins with ! in quotes");
   std::erase(text, ' ');
   std::string bytes;
@@ -76,9 +80,19 @@ Result<Token> scalar_token(const yaml_event_t& event) {
   return Token{Kind::text, std::move(bytes)};
 }
 
+void restore_at(std::string& text) {
+  std::string restored;
+  std::size_t begin = 0;
+  for (auto at = text.find(kHiddenAt); at != std::string::npos; at = text.find(kHiddenAt, begin)) {
+    restored.append(text, begin, at - begin).push_back('@');
+    begin = at + kHiddenAt.size();
+  }
+  if (begin > 0) text = restored.append(text, begin);
+}
+
 class YamlParser {
  public:
-  explicit YamlParser(TextSource& source) : source_{source} {
+  YamlParser(TextSource& source, Certainty certainty) : source_{source}, certainty_{certainty} {
     ENSURE(yaml_parser_initialize(&parser_) == 1);
     yaml_parser_set_encoding(&parser_, YAML_UTF8_ENCODING);
     yaml_parser_set_input(&parser_, read_line, this);
@@ -104,6 +118,7 @@ class YamlParser {
       case YAML_SCALAR_EVENT: {
         auto token = scalar_token(event_);
         if (!token) return token.error();
+        if (has_hidden_at_) restore_at(token->text);
         return parsed(std::move(*token), data.scalar.anchor);
       }
       case YAML_ALIAS_EVENT:
@@ -128,10 +143,16 @@ class YamlParser {
   static int read_line(void* self, unsigned char* buffer, std::size_t size, std::size_t* count) {
     YamlParser& parser = *static_cast<YamlParser*>(self);
     for (*count = 0; *count < size;) {
+      if (!parser.unsent_.empty()) {
+        buffer[(*count)++] = static_cast<unsigned char>(parser.unsent_.front());
+        parser.unsent_.remove_prefix(1);
+        continue;
+      }
       const auto next = parser.source_.sbumpc();
       if (next == TextSource::traits_type::eof()) break;
       const auto byte = static_cast<unsigned char>(next);
-      buffer[(*count)++] = byte;
+      if (parser.ends_setting_name(byte)) return 0;
+      if (!parser.hides(byte)) buffer[(*count)++] = byte;
       parser.last_bytes_ = (parser.last_bytes_ << 8 | byte) & 0xffffff;
       if (parser.doubtful_line_end() != nullptr) return 0;
       if (parser.last_bytes_ == kColonAndNoBreakSpace)
@@ -139,6 +160,28 @@ class YamlParser {
       if (byte == '\n') break;
     }
     return 1;
+  }
+
+  // True for the = of a line that begins with NAME=.
+  bool ends_setting_name(unsigned char byte) {
+    if (certainty_ == Certainty::named) return false;
+    if (last_bytes_ == 0 || (last_bytes_ & 0xff) == '\n') {
+      constexpr std::string_view kOtherStarts = " \t\n#-?\"'{[=";
+      is_in_name_ = kOtherStarts.find(static_cast<char>(byte)) == std::string_view::npos;
+    }
+    if (byte == ':') is_in_name_ = false;
+    is_setting_ = is_in_name_ && byte == '=';
+    return is_setting_;
+  }
+
+  // True for an @ at the start of a value.
+  bool hides(unsigned char byte) {
+    const bool follows_mark = last_mark_ == ':' || last_mark_ == '-';
+    if (byte != ' ') last_mark_ = byte;
+    if (byte != '@' || !follows_mark || (last_bytes_ & 0xff) != ' ') return false;
+    unsent_ = kHiddenAt;
+    has_hidden_at_ = true;
+    return true;
   }
 
   // YAML 1.1 and libyaml end a line at these characters, but YAML 1.2 does not.
@@ -150,6 +193,11 @@ class YamlParser {
 
   [[nodiscard]] Error failure() const {
     if (parser_.error == YAML_MEMORY_ERROR) return {Code::resource_exhausted, "out of memory"};
+    if (is_setting_) {
+      return bad_line(source_.line(),
+                      "the format is not clear, because this line has NAME=VALUE. Add --format "
+                      "properties, --format env or --format yaml");
+    }
     if (parser_.error == YAML_READER_ERROR) {
       const char* const line_end = doubtful_line_end();
       return bad_line(
@@ -179,7 +227,7 @@ class YamlParser {
     if (problem.starts_with("found character that cannot start")) {
       return bad_line(line,
                       "not YAML: indent with blanks, not tabs, and put text that begins with "
-                      "@, % or ` in quotes");
+                      "% or ` in quotes");
     }
     if (context.ends_with("simple key")) {
       return bad_line(begin, "not YAML: a key needs \": \" after it, within 1024 characters");
@@ -190,6 +238,12 @@ class YamlParser {
   }
 
   TextSource& source_;
+  const Certainty certainty_;
+  bool is_in_name_ = false;
+  bool is_setting_ = false;
+  bool has_hidden_at_ = false;
+  unsigned char last_mark_ = 0;  // the last byte that is not a blank
+  std::string_view unsent_;      // of kHiddenAt
   yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::uint32_t last_bytes_ = 0;     // the last three that libyaml got
@@ -211,7 +265,8 @@ std::span<const Token> take_value(std::span<const Token>& tokens) {
 // Passes on the parser's tokens, and replaces aliases and merge keys (<<) by what they stand for.
 class YamlReader {
  public:
-  YamlReader(TextSource& source, Events& events) : parser_{source}, events_{events} {}
+  YamlReader(TextSource& source, Events& events, Certainty certainty)
+      : parser_{source, certainty}, events_{events} {}
 
   Status read_documents() {
     for (;;) {
@@ -220,6 +275,7 @@ class YamlReader {
       const Kind kind = next->token.kind;
       if (kind == Kind::end_stream) return {};
       if (kind == Kind::end_document) {
+        events_.end_document();
         anchors_.clear();
         kept_bytes_ = 0;
       } else if (kind != Kind::null) {  // otherwise the document is empty
@@ -353,8 +409,8 @@ class YamlReader {
 
 }  // namespace
 
-Status read_yaml(TextSource& source, Events& events) {
-  const Status parsed = YamlReader{source, events}.read_documents();
+Status read_yaml(TextSource& source, Events& events, Certainty certainty) {
+  const Status parsed = YamlReader{source, events, certainty}.read_documents();
   return source.status() ? parsed : source.status();
 }
 

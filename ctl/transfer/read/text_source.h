@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ctl/transfer/unpacked_file.h"
+#include "ctl/transfer/read/unpacked_file.h"
 
 namespace quorate::ctl::transfer {
 

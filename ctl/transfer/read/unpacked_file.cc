@@ -1,4 +1,4 @@
-#include "ctl/transfer/unpacked_file.h"
+#include "ctl/transfer/read/unpacked_file.h"
 
 #include <string_view>
 

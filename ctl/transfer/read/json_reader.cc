@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "ctl/transfer/entry.h"
-#include "ctl/transfer/readers.h"
+#include "ctl/transfer/read/entry.h"
+#include "ctl/transfer/read/readers.h"
 
 namespace quorate::ctl::transfer {
 namespace {

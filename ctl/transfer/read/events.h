@@ -23,6 +23,7 @@ class Events {
   // The name of a member, or a value. Numbers and booleans come as they were typed.
   virtual Status text(std::string text, std::uint64_t line) = 0;
   virtual Status null(std::uint64_t line) = 0;
+  virtual void end_document() = 0;  // only in YAML
 };
 
 }  // namespace quorate::ctl::transfer

@@ -8,6 +8,7 @@
 #include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
 #include "ctl/tree.h"
 #include "ctl/v2/commands/program.h"
@@ -72,6 +73,11 @@ int run_program(const std::string& program, std::vector<std::string> words,
     return done ? 0 : report(done.error(), err);
   }
   const auto root = make_tree(program);
+  if (const auto flag = std::ranges::find(words, "--version"); flag != words.end()) {
+    const auto before = find_command(*root, {words.begin(), flag});
+    const bool is_value = flag != words.begin() && ends_before_value({words.begin(), flag}, false);
+    if (before && before->command == root.get() && !is_value) *flag = "version";
+  }
   const auto found = find_command(*root, words);
   if (!found) return report(found.error(), err);
   Command& command = *found->command;
@@ -87,6 +93,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
   }
+  warn_of_ignored_words(command, parsed->positionals, err);
   invocation.separator = parsed->separator;
   const auto done = command.run(invocation, parsed->positionals);
   out.flush();

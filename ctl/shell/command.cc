@@ -1,7 +1,6 @@
 #include "ctl/shell/command.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <ostream>
 
@@ -9,30 +8,26 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/newcomer.h"
 
 namespace quorate::ctl {
 namespace {
 
-// The first words that may be shortened. Scripts rely on `t` for txn and on `s` for snapshot, so
-// this list never grows: a command that is added later matches only its whole name.
-constexpr auto kShortenable = std::to_array<std::string_view>(
-    {"alarm",     "auth",        "check",    "compaction", "completion",  "defrag",  "del",
-     "downgrade", "elect",       "endpoint", "get",        "hashkv",      "help",    "lease",
-     "lock",      "make-mirror", "member",   "migrate",    "move-leader", "options", "put",
-     "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
-
 bool needs_full_name(const cli::Command& command) {
   if (command.name() == "replace") return true;  // `member re` stays `member remove`
-  return command.parent()->parent() == nullptr &&
-         std::ranges::count(kShortenable, command.name()) == 0;
+  return is_own_command(command);
 }
 
-// Suggests what etcdctl would. Only if that is nothing, suggests the commands that were added
-// later, and only close ones: `ls` and `du` are two edits away from every short word.
+// Suggests the commands for which the word is a synonym, or else what etcdctl would. Only if that
+// is nothing, suggests the commands that were added later, and only close ones: `ls` and `du` are
+// two edits away from every short word.
 std::string suggestions(const cli::Command& above, std::string typed) {
   static constexpr std::size_t kDistanceMax = 2;
+  static constexpr const char* kQuestion = "\n\nDid you mean this?\n";
   for (char& c : typed) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   std::string out;
+  for (const std::string& name : commands_meant_by(above, typed)) out += '\t' + name + '\n';
+  if (!out.empty()) return kQuestion + out;
   std::string later;
   for (const cli::Command* child : above.children()) {
     const std::string& name = child->name();
@@ -43,7 +38,7 @@ std::string suggestions(const cli::Command& above, std::string typed) {
     if (is_near && name != "help") (is_later ? later : out) += '\t' + name + '\n';
   }
   if (out.empty()) out = later;
-  return out.empty() ? out : "\n\nDid you mean this?\n" + out;
+  return out.empty() ? out : kQuestion + out;
 }
 
 Failure unknown_command(const cli::Command& above, const std::string& word,

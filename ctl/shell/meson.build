@@ -18,6 +18,7 @@ ctl_shell_lib = static_library(
   'io/line_cutter.cc',
   'text/member_name.cc',
   'io/part_file.cc',
+  'newcomer.cc',
   'paths.cc',
   'io/progress_line.cc',
   'text/quoting.cc',

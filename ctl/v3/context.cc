@@ -13,6 +13,7 @@
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/shell/newcomer.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/output/ndjson_printer.h"
@@ -32,6 +33,14 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   ENSURE(top != nullptr);
   Context context{invocation, top->global_flags(), *this};
   auto done = run(context, args);
+  // `user add ""` gets the same error.
+  const bool lacks_login = !done && done.error().text.ends_with(client::kUserEmpty.words) &&
+                           !(name() == "add" && std::ranges::count(args, "") > 0);
+  if (lacks_login && (is_terminal(STDERR_FILENO) || is_own_command(*this))) {
+    Failure failure = done.error();
+    failure.after += "Authentication is on. Log in with --user NAME, or set ETCDCTL_USER.\n";
+    return failure;
+  }
   // Scripts match etcdctl's errors, so only a person is told the cause.
   if (done || !is_terminal(STDERR_FILENO) || !client::may_lack_quorum(done.error().text))
     return done;

@@ -65,6 +65,47 @@ class OneMember(ClusterCase):
             self.ctl(self.at, *words)
             self.assertEqual(self.stderr, "")
 
+    def test_a_terminal_gets_a_warning_of_ignored_words(self):
+        for words, warning in (("put greeting hello big world", 'put ignores "big" "world".'),
+                               ("get a b c", 'get ignores "c".'),
+                               ("endpoint status m2", 'endpoint status ignores "m2".'),
+                               ("--v2 set /k hello world", 'set ignores "world".')):
+            self.assertIn(f"Warning: {warning}", self.on_terminal(self.at, *words.split()))
+            self.ctl(self.at, *words.split())
+            self.assertEqual(self.stderr, "")
+        self.assertEqual(self.on_terminal(self.at, "put", "k", "hello world"), "OK\n")
+
+    def test_the_words_of_other_programs_get_a_suggestion(self):
+        for typed, meant in (("rm k", "del"), ("delete k", "del"), ("backup f", "snapshot save"),
+                             ("restore f", "snapshot restore\n\tundo"), ("member rm", "remove"),
+                             ("user rm ann", "delete"), ("lease delete 1", "revoke")):
+            self.ctl(self.at, *typed.split(), status=1)
+            self.assertIn(f"Did you mean this?\n\t{meant}\n\n", self.stderr)
+
+    def test_the_flag_version(self):
+        for words in (["--version"], [self.at, "--version"]):
+            self.assertEqual(self.ctl(*words), self.ctl("version"))
+        self.ctl(self.at, "put", "--", "k", "--version")
+        self.assertEqual(self.ctl(self.at, "--password", "--version", "get", "k"), "k\n--version\n")
+
+    def test_a_call_without_credentials_names_the_flag(self):
+        self.enable_auth(self.server)
+        self.assertIn("--user", self.on_terminal(self.at, "get", "k"))
+        self.ctl(self.at, "get", "k", status=1)
+        self.assertEqual(self.stderr, "Error: etcdserver: user name is empty\n")
+        for command in ("ls", "tree", "log", "du", "export"):
+            self.ctl(self.at, command, "app/", status=1)
+            self.assertIn("--user", self.stderr)
+
+    def test_status_reports_lost_audit_lines(self):
+        full = self.single("--audit-log=/dev/full", name="full")
+        full.put("k", "v")
+        wait_for("the line is lost", lambda: full.metric("quorate_audit_lines_lost_total"))
+        report = json.loads(self.ctl(endpoints(full), "status", "-w=json", "--command-timeout=60s",
+                                     status=1))
+        self.assertIn(("audit", "The audit log of full has lost 1 line."),
+                      [(each["kind"], each["problem"]) for each in report["findings"]])
+
     def test_the_flag_v2(self):
         self.ctl("--v2=true", self.at, "set", "/k", "--", "--v2")
         self.ctl(self.at, "set", "/k", "two", "--swap-with-value", "--v2", ETCDCTL_API="2")

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "common/cli/respell.h"
+#include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/help.h"
@@ -67,6 +68,7 @@ Outcome<> run_command(ParsedCommand& command, const Options& global,
       if (!flag.was_given || !takes_path(flag.name)) continue;
       options.replace(flag.name, settle_path(options.text(flag.name), invocation));
     }
+    warn_of_ignored_words(command, options.words, invocation.err);
     return command.run({invocation, global, options, words});
   }
   auto name = options.words.begin();

@@ -1,0 +1,114 @@
+#include "ctl/shell/newcomer.h"
+
+#include <algorithm>
+#include <array>
+#include <ostream>
+#include <string_view>
+#include <unistd.h>
+
+#include "common/text/go_text.h"
+#include "ctl/shell/io/terminal.h"
+
+namespace quorate::ctl {
+namespace {
+
+// The first words that may be shortened. Scripts rely on `t` for txn and on `s` for snapshot, so
+// this list never grows: a command that is added later matches only its whole name.
+constexpr auto kShortenable = std::to_array<std::string_view>(
+    {"alarm",     "auth",        "check",    "compaction", "completion",  "defrag",  "del",
+     "downgrade", "elect",       "endpoint", "get",        "hashkv",      "help",    "lease",
+     "lock",      "make-mirror", "member",   "migrate",    "move-leader", "options", "put",
+     "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
+
+struct ArgumentLimit {
+  std::string_view commands;  // each between bars
+  std::size_t count;
+  std::string_view advice;
+};
+constexpr std::string_view kQuoteAdvice = "Put a key or a value with blanks in quotes.";
+constexpr auto kV3Limits = std::to_array<ArgumentLimit>({
+    {"|put|", 2, kQuoteAdvice},
+    {"|get|", 2, "It reads one key, or the range between two."},
+    {"|role grant-permission|", 4, "It takes one key, or the range between two."},
+    {"|role revoke-permission|", 3, "It takes one key, or the range between two."},
+    {"|defrag|endpoint health|endpoint status|endpoint hashkv|", 0,
+     "--endpoints chooses the members."},
+    {"|member list|lease list|downgrade cancel|check perf|check datascale|", 0,
+     "It takes no arguments."},
+});
+constexpr auto kV2Limits = std::to_array<ArgumentLimit>({
+    {"|set|mk|update|", 2, kQuoteAdvice},
+    {"|get|ls|rm|rmdir|mkdir|setdir|updatedir|watch|", 1, "It takes one key."},
+});
+
+struct Synonym {
+  std::string_view words;  // each between bars
+  std::string_view command;
+};
+constexpr std::string_view kRemovalWords = "|rm|del|delete|remove|unset|";
+constexpr auto kSynonyms = std::to_array<Synonym>({
+    {kRemovalWords, "del"},
+    {kRemovalWords, "delete"},
+    {kRemovalWords, "remove"},
+    {kRemovalWords, "revoke"},
+    {"|backup|save|", "snapshot save"},
+    {"|backup|create|", "save"},
+    {"|restore|", "snapshot restore"},
+    {"|restore|revert|rollback|", "undo"},
+    {"|write|create|add|update|", "put"},
+    {"|read|show|", "get"},
+    {"|list|dir|keys|", "ls"},
+    {"|ls|", "list"},
+    {"|create|new|", "add"},
+    {"|create|new|add|", "grant"},
+    {"|dump|", "export"},
+    {"|load|", "import"},
+    {"|health|info|cluster-health|", "status"},
+});
+
+bool is_between_bars(std::string_view list, const std::string& word) {
+  return list.find('|' + word + '|') != std::string_view::npos;
+}
+
+bool has_command(const cli::Command& above, std::string_view path) {
+  const std::string_view name = path.substr(0, path.find(' '));
+  return std::ranges::any_of(above.children(), [&](const cli::Command* child) {
+    return child->name() == name &&
+           (name == path || has_command(*child, path.substr(name.size() + 1)));
+  });
+}
+
+}  // namespace
+
+void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
+                           std::ostream& err) {
+  if (command.parent() == nullptr || !is_terminal(STDERR_FILENO)) return;
+  std::string name = command.name();
+  for (const auto* above = command.parent(); above->parent() != nullptr; above = above->parent()) {
+    name.insert(0, above->name() + ' ');
+  }
+  const auto warn = [&](const auto& limits) {
+    for (const ArgumentLimit& limit : limits) {
+      if (!is_between_bars(limit.commands, name) || args.size() <= limit.count) continue;
+      err << "Warning: " << name << " ignores";
+      for (std::size_t i = limit.count; i < args.size(); ++i) err << ' ' << go_quoted(args[i]);
+      err << ". " << limit.advice << '\n' << std::flush;
+    }
+  };
+  command.syntax() == cli::Syntax::flag ? warn(kV2Limits) : warn(kV3Limits);
+}
+
+std::vector<std::string> commands_meant_by(const cli::Command& above, const std::string& word) {
+  std::vector<std::string> commands;
+  for (const auto& [words, command] : kSynonyms) {
+    if (is_between_bars(words, word) && has_command(above, command)) commands.emplace_back(command);
+  }
+  return commands;
+}
+
+bool is_own_command(const cli::Command& command) {
+  return command.parent()->parent() == nullptr &&
+         std::ranges::count(kShortenable, command.name()) == 0;
+}
+
+}  // namespace quorate::ctl

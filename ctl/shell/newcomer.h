@@ -1,0 +1,24 @@
+// Advice for common mistakes on the command line. It changes no result and no exit status.
+#pragma once
+
+#include <iosfwd>
+#include <string>
+#include <vector>
+
+#include "common/cli/command.h"
+
+namespace quorate::ctl {
+
+// etcdctl drops the surplus arguments of some commands. On a terminal, this warns of them.
+void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
+                           std::ostream& err);
+
+// The commands below `above` that do what other programs call `word`: "snapshot save" for "backup".
+[[nodiscard]] std::vector<std::string> commands_meant_by(const cli::Command& above,
+                                                         const std::string& word);
+
+// True for a command of the top level that etcdctl lacks, so that no script expects etcdctl's
+// output. Requires: it has a parent.
+[[nodiscard]] bool is_own_command(const cli::Command& command);
+
+}  // namespace quorate::ctl

@@ -28,6 +28,7 @@ Needs needs_of(Action action) {
     case Action::change_members:
     case Action::change_auth:
     case Action::show_busiest:
+    case Action::show_authors:
     case Action::show_settings:
     case Action::compact:
     case Action::defragment:

@@ -35,6 +35,7 @@ enum class Action : std::uint8_t {
   change_members,  // add, remove, update, promote
   change_auth,     // enable, disable; change or list users and roles
   show_busiest,    // the prefixes and clients with the most requests
+  show_authors,    // the other users that have made revisions
   show_settings,   // those of the member itself
   compact,
   defragment,

@@ -40,6 +40,7 @@ struct Loaded {
   Index applied;                               // 0 in a new file
   Term term;
   std::vector<mvcc::TimeSpan> times;
+  std::vector<mvcc::AuthorRow> authors{};
 };
 
 // Thread: main. All work that may block runs on the backend's own threads.

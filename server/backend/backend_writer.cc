@@ -128,6 +128,7 @@ Loaded BackendWriter::load() {
     }
   }
   loaded.times = load_times(database_);
+  loaded.authors = load_authors(database_);
   applied_ = loaded.applied;
   // Make everything durable that an earlier process left in the write-ahead file, so that the log
   // can be released up to here. Pages that it copied into the main file may not be durable either.
@@ -361,6 +362,7 @@ void BackendWriter::write_batch(const replica::BackendBatch& batch, V2StorePages
                                 TableSums& sums) {
   insert(batch.rows);
   write_times(database_, batch.times, sums.times);
+  write_authors(database_, batch.authors);
   for (const auto& each : batch.changes) change(each, sums);
   if (batch.v2_store.is_empty()) return;
   const std::int64_t before = data_pages();

@@ -14,6 +14,7 @@
 #include "common/result.h"
 #include "server/mvcc/row.h"
 #include "server/mvcc/row_set.h"
+#include "server/mvcc/times/author_row.h"
 #include "server/mvcc/times/time_span.h"
 #include "server/v2store/changes.h"
 
@@ -58,6 +59,7 @@ struct BackendBatch {
   Term term;                  // of that entry
   std::size_t log_bytes = 0;  // of the entries since the previous batch
   std::vector<mvcc::TimeChange> times{};
+  std::vector<mvcc::AuthorRow> authors{};
   // Nobody waits for the commit. It may come up to a second later, together with other batches.
   bool may_wait = false;
   // For the archive. The backend does not read these fields.

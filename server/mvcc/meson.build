@@ -23,6 +23,8 @@ mvcc_lib = static_library(
   'key_cursor.cc',
   'stored_form.cc',
   'store.cc',
+  'times/kept_values.cc',
+  'times/revision_authors.cc',
   'times/revision_times.cc',
   'txn/evaluator.cc',
   'txn/removal.cc',

@@ -126,6 +126,7 @@ void Replica::tick() {
   corruption_checker_.tick();
   missing_times_.tick();
   state_.times().sweep_slice(store().index(), store().compacted());
+  state_.authors().sweep_slice(store().index(), store().compacted());
 }
 
 RaftStatus Replica::raft_status() const {

@@ -57,6 +57,7 @@ v3_lib = static_library(
   'services/txn_overlap.cc',
   'services/watch_service.cc',
   'services/inspect/activity.cc',
+  'services/inspect/authors.cc',
   'services/inspect/condition.cc',
   'services/inspect/history.cc',
   'services/inspect/list.cc',

@@ -75,6 +75,27 @@ TEST_CASE("revisions without a time widen the bounds only for the times around t
   CHECK(store.at(1000) == "8-8");
 }
 
+TEST_CASE("a mark tells the revision from a start to the first change, also after a restart") {
+  TimedStore store{{0, 0, 0}};
+  store.times.mark(Revision{3}, unix_second(9));
+  store.times.mark(Revision{4}, unix_second(10));
+  CHECK_FALSE(store.times.has_changes());
+  store.newest = Revision{5};
+  store.times.add(store.newest, unix_second(20));
+  std::vector<TimeSpan> stored;
+  for (const TimeChange& each : store.times.take_changes()) {
+    if (each.second) stored.push_back({each.first, each.last, *each.second});
+  }
+  CHECK(stored == std::vector{span_of(5, 5, 20), span_of(-4, 4, 10)});
+  store.times.restore(stored, store.newest);
+  CHECK(store.seconds() == std::vector<std::int64_t>{0, 0, 0, 20});
+  CHECK(store.at(9) == "1-4");
+  CHECK(store.at(10) == "4-4");
+  CHECK(store.at(19, 4) == "4-4");
+  CHECK(store.at(19, 5) == "0-4");
+  CHECK(store.at(20) == "5-5");
+}
+
 TEST_CASE("a second that the clock has shown twice has two revisions") {
   const TimedStore store{{10, 20, 30, 18, 25, 40}};
   CHECK(store.seconds() == std::vector<std::int64_t>{10, 20, 30, 18, 25, 40});

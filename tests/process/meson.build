@@ -140,6 +140,7 @@ process_tests = {
   'healing/sole_voter' : {'args' : with_ctl, 'timeout' : 300},
   'healing/containers' : {'args' : with_ctl, 'timeout' : 600},
   'healing/founding' : {'timeout' : 600},
+  'inspect/authors' : {'timeout' : 180},
   'inspect/inspect_keys' : {},
   'inspect/inspect_members' : {'timeout' : 180},
   'inspect/times' : {'timeout' : 180},

@@ -10,6 +10,7 @@
 //   row_sum          the sum of the checksums, and the last row at that time (row_sums.h)
 //   latest           a view: the newest value of every key that exists
 //   revision_times   the revisions `first` to `last` were made at the Unix time `time`; optional
+//   revision_authors who made the 512 revisions from `first` on (revision_authors.h); optional
 //   meta, members, members_removed, cluster, lease, alarm, auth, authUsers, authRoles
 //                    the buckets, with the columns key and value; names and encodings as in etcd's
 //                    snapshot files, except that consistent_index and term are plain numbers;

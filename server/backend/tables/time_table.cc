@@ -50,4 +50,31 @@ void write_times(Database& database, std::span<const mvcc::TimeChange> changes,
   }
 }
 
+std::vector<mvcc::AuthorRow> load_authors(Database& database) {
+  std::vector<mvcc::AuthorRow> rows;
+  if (database.number("SELECT count(*) FROM sqlite_schema WHERE name = 'revision_authors'") == 0) {
+    return rows;
+  }
+  Statement all{database, "SELECT first, authors FROM revision_authors ORDER BY first"};
+  while (all.step()) rows.push_back({Revision{all.column(0)}, std::string{all.bytes(1)}});
+  return rows;
+}
+
+void write_authors(Database& database, std::span<const mvcc::AuthorRow> changes) {
+  if (changes.empty()) return;
+  database.execute(
+      "CREATE TABLE IF NOT EXISTS revision_authors "
+      "(first INTEGER PRIMARY KEY, authors BLOB NOT NULL)");
+  Statement store{database, "INSERT OR REPLACE INTO revision_authors VALUES (?1, ?2)"};
+  for (const auto& [first, bytes] : changes) {
+    if (bytes.empty()) {
+      Statement{database, "DELETE FROM revision_authors WHERE first = ?1"}
+          .bind(1, first.value())
+          .run();
+    } else {
+      store.bind(1, first.value()).bind_blob(2, bytes).run();
+    }
+  }
+}
+
 }  // namespace quorate::backend

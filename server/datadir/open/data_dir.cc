@@ -447,6 +447,7 @@ replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend,
   out.term = loaded.term;
   out.buckets = std::move(loaded.buckets);
   out.times = std::move(loaded.times);
+  out.authors = std::move(loaded.authors);
   out.size = backend.size();
   out.rows = [&backend, copies](const replica::Restored::TakeRow& take) {
     try {

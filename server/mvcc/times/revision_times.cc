@@ -1,17 +1,17 @@
 #include "server/mvcc/times/revision_times.h"
 
 #include <algorithm>
-#include <string_view>
+#include <limits>
+#include <ranges>
+#include <utility>
 
 #include "common/ensure.h"
-#include "server/mvcc/key_changes.h"
 
 namespace quorate::mvcc {
 namespace {
 
-constexpr std::size_t kKeysPerSweepSlice = 4000;
-// A sweep visits every key. It waits until it may drop one span for this many keys.
-constexpr std::size_t kKeysPerSweptSpan = 16;
+constexpr Revision kEmptyStore{1};
+constexpr std::size_t kMarksMax = 64;
 // In the year 2262. The clock's nanoseconds overflow soon after.
 constexpr Second kSecondMax{std::chrono::seconds{9'223'000'000}};
 
@@ -36,6 +36,41 @@ void for_each_sound(const std::vector<TimeSpan>& spans, Revision newest, Visit v
 void RevisionTimes::restore(const std::vector<TimeSpan>& spans, Revision newest) {
   *this = {};
   for_each_sound(spans, newest, [this](const TimeSpan& span) { spans_.push_back(span); });
+  for (const TimeSpan& span : spans | std::views::reverse) {
+    if (span.first >= Revision{}) continue;
+    if (span.last > kEmptyStore && span.last <= newest &&
+        span.first.value() == -span.last.value() && is_plausible(span.second)) {
+      marks_.push_back({span.last, span.second});
+    } else {
+      have_marks_changed_ = true;
+    }
+  }
+}
+
+void RevisionTimes::mark(Revision newest, Second now) {
+  if (newest <= kEmptyStore || !is_plausible(now) || time_of(newest)) return;
+  if (!marks_.empty() && marks_.back().revision >= newest) return;
+  // A replay needs only its last mark.
+  if (!marks_.empty() && marks_.back().revision.next() == newest &&
+      now - marks_.back().second <= std::chrono::seconds{1}) {
+    marks_.pop_back();
+  }
+  if (marks_.size() >= kMarksMax) {
+    std::erase_if(marks_, [this](const Mark& each) { return time_of(each.revision).has_value(); });
+  }
+  if (marks_.size() >= kMarksMax) marks_.erase(marks_.begin());
+  marks_.push_back({newest, now});
+  have_marks_changed_ = true;
+}
+
+std::vector<TimeChange> RevisionTimes::take_changes() {
+  if (std::exchange(have_marks_changed_, false)) {
+    changes_.push_back({Revision{std::numeric_limits<Revision::rep>::min()}, Revision{-1}, {}});
+    for (const auto& [revision, second] : marks_) {
+      changes_.push_back({Revision{-revision.value()}, revision, second});
+    }
+  }
+  return std::exchange(changes_, {});
 }
 
 void RevisionTimes::add(Revision revision, Second second) {
@@ -99,20 +134,24 @@ std::vector<TimeSpan> RevisionTimes::spans_from(Revision from, std::size_t count
 
 RevisionTimes::Bounds RevisionTimes::revision_at(Second second, const Present& present) const {
   if (second >= present.now) return {present.newest, present.newest};
-  constexpr Revision kEmptyStore{1};
   Revision earliest = present.compacted <= kEmptyStore ? kEmptyStore : Revision{};
   std::optional<Revision> latest;
-  bool has_seen_later = false;
+  std::optional<Revision> first_later;
   for (std::size_t at = count_before(present.compacted); at < spans_.size(); ++at) {
     const TimeSpan& span = spans_[at];
     if (span.second > present.now) continue;  // from a clock that has been set back since
     if (span.second > second) {
-      has_seen_later = true;
+      if (!first_later) first_later = span.first;
       if (!latest) latest = span.first.prev();
     } else {
       latest.reset();
-      if (!has_seen_later) earliest = span.last;
+      if (!first_later) earliest = span.last;
     }
+  }
+  for (const Mark& each : marks_) {
+    const bool is_usable = each.second <= second && each.revision >= present.compacted &&
+                           (!first_later || each.revision < *first_later);
+    if (is_usable) earliest = std::max(earliest, each.revision);
   }
   return {earliest, latest.value_or(present.newest)};
 }
@@ -124,29 +163,16 @@ void RevisionTimes::sweep_slice(const KeyIndex& index, Revision compacted) {
     const std::size_t old = count_before(compacted);
     const auto keys = static_cast<std::size_t>(index.live_keys());
     if (old <= kept_ + keys / kKeysPerSweptSpan) return;
-    sweep_ = Sweep{compacted, std::vector<bool>(old), {}};
+    sweep_ = Sweep{KeptValues{compacted}, std::vector<bool>(old)};
   }
-  if (!mark_used(index, *sweep_)) return;
-  drop_unused(sweep_->is_used);
-  sweep_.reset();
-}
-
-// A later compaction may run meanwhile. It only removes changes, and their times are not needed.
-bool RevisionTimes::mark_used(const KeyIndex& index, Sweep& sweep) const {
-  const std::string from = sweep.from;
-  std::size_t visited = 0;
-  index.visit_changes(KeyRange::from(from), [&](std::string_view key, const KeyChanges& changes) {
-    if (++visited > kKeysPerSweepSlice) {
-      sweep.from = key;
-      return KeyIndex::Visit::stop;
-    }
-    if (const auto put = changes.put_at(sweep.compacted)) {
-      const std::size_t at = count_before(put->main());
-      if (at < sweep.is_used.size() && spans_[at].first <= put->main()) sweep.is_used[at] = true;
-    }
-    return KeyIndex::Visit::go_on;
+  std::vector<bool>& is_used = sweep_->is_used;
+  const bool is_done = sweep_->values.visit_slice(index, [&](Revision put) {
+    const std::size_t at = count_before(put);
+    if (at < is_used.size() && spans_[at].first <= put) is_used[at] = true;
   });
-  return visited <= kKeysPerSweepSlice;
+  if (!is_done) return;
+  drop_unused(is_used);
+  sweep_.reset();
 }
 
 void RevisionTimes::drop_unused(const std::vector<bool>& is_used) {

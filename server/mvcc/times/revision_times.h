@@ -3,16 +3,17 @@
 //
 // Each span names its last revision too. So a revision that was applied without a time, such as by
 // an earlier release, lies in no span, and never takes the time of a neighbour.
+//
+// A revision without a time can still have a mark: a second by which it existed, such as that of
+// the member's start. The mark tells the revision at the times from then to the next change.
 #pragma once
 
 #include <cstddef>
 #include <deque>
 #include <optional>
-#include <string>
-#include <utility>
 #include <vector>
 
-#include "server/mvcc/key_index.h"
+#include "server/mvcc/times/kept_values.h"
 #include "server/mvcc/times/time_span.h"
 
 namespace quorate::mvcc {
@@ -24,6 +25,8 @@ class RevisionTimes {
   void restore(const std::vector<TimeSpan>& spans, Revision newest);
   // Requires: the revision is later than all that have a time.
   void add(Revision revision, Second second);
+  // Notes that the newest revision exists by now, unless it has a time or a mark.
+  void mark(Revision newest, Second now);
   // Takes the times that this member lacks from another member's spans, up to `newest`.
   void learn(const std::vector<TimeSpan>& spans, Revision newest);
 
@@ -52,27 +55,31 @@ class RevisionTimes {
   // the index. It walks the index in slices, so call it regularly.
   void sweep_slice(const KeyIndex& index, Revision compacted);
 
-  // The changes that the backend has not been given yet.
+  // The changes that the backend has not been given yet. Marks alone are not worth a write.
   [[nodiscard]] bool has_changes() const { return !changes_.empty(); }
-  [[nodiscard]] std::vector<TimeChange> take_changes() { return std::exchange(changes_, {}); }
+  [[nodiscard]] std::vector<TimeChange> take_changes();
 
  private:
   struct Sweep {
-    Revision compacted;
-    std::vector<bool> is_used;  // for each span that ends before `compacted`
-    std::string from;           // the next key
+    KeptValues values;
+    std::vector<bool> is_used;  // for each span that ends before the compaction
+  };
+  struct Mark {
+    Revision revision;
+    Second second;
   };
 
   // The number of spans that end before the revision.
   [[nodiscard]] std::size_t count_before(Revision revision) const;
   // Appends the parts of the span that lie in no span of this member.
   void find_unknown_parts(TimeSpan span, std::vector<TimeSpan>& parts) const;
-  [[nodiscard]] bool mark_used(const KeyIndex& index, Sweep& sweep) const;  // true: all keys seen
   void drop_unused(const std::vector<bool>& is_used);
 
   std::deque<TimeSpan>
       spans_;  // ascending by revision; a clock that steps back disorders the times
   std::vector<TimeChange> changes_;
+  std::vector<Mark> marks_;  // ascending
+  bool have_marks_changed_ = false;
   std::optional<Sweep> sweep_;
   std::size_t kept_ = 0;  // by the last sweep
 };

@@ -10,6 +10,8 @@ namespace quorate::mvcc {
 
 using Second = std::chrono::sys_seconds;
 
+// A stored span with `first` = -`last` is a mark: `last` was made in that second or before. Earlier
+// releases skip it.
 struct TimeSpan {
   Revision first;
   Revision last;

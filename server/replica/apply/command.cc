@@ -19,6 +19,7 @@ using etcdserverpb::RequestHeader;
 using Internal = etcdserverpb::InternalRaftRequest;
 
 constexpr std::uint32_t kHeaderField = Internal::kHeaderFieldNumber;
+constexpr std::uint32_t kInitiatorField = 1000;  // of the header, far from the numbers of etcd
 
 // Field numbers of InternalRaftRequest, in the order of the variant's alternatives. The last two
 // alternatives have no number here.
@@ -60,7 +61,8 @@ std::size_t header_size(const CommandHeader& header) {
          (header.who.username.empty()
               ? 0
               : wire::bytes_size(RequestHeader::kUsernameFieldNumber, header.who.username.size())) +
-         wire::number_size(RequestHeader::kAuthRevisionFieldNumber, header.who.revision.value());
+         wire::number_size(RequestHeader::kAuthRevisionFieldNumber, header.who.revision.value()) +
+         wire::number_size(kInitiatorField, static_cast<std::uint64_t>(header.initiator));
 }
 
 char* put_header(const CommandHeader& header, char* at) {
@@ -69,7 +71,8 @@ char* put_header(const CommandHeader& header, char* at) {
   at = wire::put_number(RequestHeader::kIDFieldNumber, header.id.value(), at);
   if (!header.who.username.empty())
     at = wire::put_bytes(RequestHeader::kUsernameFieldNumber, header.who.username, at);
-  return wire::put_number(RequestHeader::kAuthRevisionFieldNumber, header.who.revision.value(), at);
+  at = wire::put_number(RequestHeader::kAuthRevisionFieldNumber, header.who.revision.value(), at);
+  return wire::put_number(kInitiatorField, static_cast<std::uint64_t>(header.initiator), at);
 }
 
 // False if the bytes are not a valid header.
@@ -80,6 +83,10 @@ bool decode_header(std::string_view bytes, CommandHeader& header) {
     if (field->number == RequestHeader::kUsernameFieldNumber) header.who.username = field->bytes;
     if (field->number == RequestHeader::kAuthRevisionFieldNumber)
       header.who.revision = auth::AuthRevision{field->value};
+    if (field->number == kInitiatorField &&
+        field->value <= static_cast<std::uint64_t>(Initiator::expiry)) {
+      header.initiator = static_cast<Initiator>(field->value);
+    }
   }
   return reader.is_sound();
 }
@@ -176,6 +183,19 @@ Command make_command(v2store::Command request) {
                                        : v2store::encode_command(request)};
   command.request = std::make_shared<const v2store::Command>(std::move(request));
   return command;
+}
+
+mvcc::Author author_of(const Command& command) {
+  using Kind = mvcc::Author::Kind;
+  const CommandHeader& header = command.header;
+  const std::string& user = header.who.username;
+  if (header.initiator == Initiator::expiry) return {Kind::expiry};
+  const bool may_be_expiry =
+      header.initiator == Initiator::unstated &&
+      std::holds_alternative<etcdserverpb::LeaseRevokeRequest>(command.request) &&
+      (user.empty() || user == auth::kRoot);
+  if (may_be_expiry) return {Kind::unknown};
+  return {user.empty() ? Kind::no_auth : Kind::user, user};
 }
 
 std::string_view kind_name(std::size_t index) {

@@ -16,6 +16,7 @@
 #include "proto/raft_internal.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/auth/identity.h"
+#include "server/mvcc/times/revision_authors.h"
 #include "server/raft/types.h"
 #include "server/replica/apply/put_view.h"
 #include "server/replica/apply/txn_ptr.h"
@@ -27,9 +28,15 @@ class ConfChange;
 
 namespace quorate::replica {
 
+// The leader revokes an expired lease in root's name, as etcd does. So a further field of the
+// header tells an expiry from a client's revocation. etcd and earlier releases skip that field. The
+// numbers are in the log.
+enum class Initiator : std::uint8_t { unstated = 0, client = 1, expiry = 2 };
+
 struct CommandHeader {
   RequestId id;        // pairs the applied entry with the call that waits for it
   auth::Identity who;  // anonymous while authentication is off
+  Initiator initiator = Initiator::unstated;
 };
 
 // A v2 request, shared by the waiting caller and the state machine.
@@ -71,6 +78,9 @@ struct Command {
 // The size of the data that make_command() would build.
 [[nodiscard]] std::size_t encoded_size(const CommandHeader& header, const Request& request,
                                        std::size_t wire_size);
+
+// The name points into the command.
+[[nodiscard]] mvcc::Author author_of(const Command& command);
 
 // etcd's name for the alternative of Request with this index, for metrics: "Put".
 [[nodiscard]] std::string_view kind_name(std::size_t index);

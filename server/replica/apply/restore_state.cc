@@ -105,6 +105,7 @@ Result<std::optional<Revision>> StateMachine::restore_state(const Restored& rest
   const Revision compacted = std::max(parts.scheduled, parts.finished);
   store_.restored(compacted, compacted);
   times_.restore(restored.times, store_.revision());
+  authors_.restore(restored.authors, store_.revision());
   batch_ = {};
   batch_.after = batch_.applied = restored.applied;
   batch_.term = restored.term;

@@ -8,6 +8,7 @@
 #include "common/id.h"
 #include "common/result.h"
 #include "server/mvcc/row.h"
+#include "server/mvcc/times/author_row.h"
 #include "server/mvcc/times/time_span.h"
 #include "server/replica/base/ports.h"
 #include "server/v2store/store.h"
@@ -33,6 +34,7 @@ struct Restored {
   // Replaces the content of the given v2 store. An error means that the stored data is damaged.
   // Null: there is no v2 data.
   std::function<Status(v2store::Store&)> v2_store;
+  std::vector<mvcc::AuthorRow> authors{};
 };
 
 }  // namespace quorate::replica

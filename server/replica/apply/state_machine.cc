@@ -93,7 +93,7 @@ void StateMachine::change_bucket(Bucket bucket, std::string key, std::optional<s
 
 bool StateMachine::has_changes() const {
   return !batch_.is_empty() || has_access_changes_ || v2_store_.has_changes() ||
-         times_.has_changes();
+         times_.has_changes() || authors_.has_changes();
 }
 
 BackendBatch StateMachine::take_batch() {
@@ -101,6 +101,7 @@ BackendBatch StateMachine::take_batch() {
   BackendBatch taken = std::exchange(batch_, {});
   taken.v2_store = v2_store_.take_changes();
   taken.times = times_.take_changes();
+  taken.authors = authors_.take_changes();
   taken.revision = store_.revision();
   batch_.after = batch_.applied = taken.applied;
   batch_.term = taken.term;

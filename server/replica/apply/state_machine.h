@@ -15,6 +15,7 @@
 #include "server/membership/downgrade.h"
 #include "server/membership/members.h"
 #include "server/mvcc/store.h"
+#include "server/mvcc/times/revision_authors.h"
 #include "server/mvcc/times/revision_times.h"
 #include "server/replica/apply/access.h"
 #include "server/replica/apply/alarms.h"
@@ -63,6 +64,8 @@ class StateMachine {
   [[nodiscard]] const mvcc::Store& store() const { return store_; }
   [[nodiscard]] mvcc::RevisionTimes& times() { return times_; }  // not replicated
   [[nodiscard]] const mvcc::RevisionTimes& times() const { return times_; }
+  [[nodiscard]] mvcc::RevisionAuthors& authors() { return authors_; }  // not replicated
+  [[nodiscard]] const mvcc::RevisionAuthors& authors() const { return authors_; }
   [[nodiscard]] v2store::Store& v2_store() { return v2_store_; }
   [[nodiscard]] const v2store::Store& v2_store() const { return v2_store_; }
   [[nodiscard]] lease::Lessor& leases() { return leases_; }
@@ -76,7 +79,7 @@ class StateMachine {
   [[nodiscard]] const Counters& counters() const { return counters_; }
 
   // The changes that the backend has not been given yet. take_batch() adds the changes of users,
-  // roles, times and the v2 store.
+  // roles, times, authors and the v2 store.
   [[nodiscard]] BackendBatch& batch() { return batch_; }
   [[nodiscard]] bool has_changes() const;
   [[nodiscard]] BackendBatch take_batch();
@@ -129,6 +132,7 @@ class StateMachine {
   Access access_;
   mvcc::Store store_;
   mvcc::RevisionTimes times_;
+  mvcc::RevisionAuthors authors_;
   v2store::Store v2_store_;
   membership::Members members_;
   std::string cluster_version_;

@@ -22,6 +22,19 @@ constexpr std::chrono::milliseconds kSlowApply{100};  // as in etcd
 // For all commands of one run. With less, a follower that serves many reads would fall behind.
 constexpr std::size_t kAppliedSlicesMax = 10;
 
+void mark_newest_revision(const Core& core) {
+  core.state.times().mark(core.state.store().revision(),
+                          std::chrono::floor<std::chrono::seconds>(core.clock.wall()));
+}
+
+void note_new_revision(const Core& core, const Command& command,
+                       std::optional<mvcc::Second> arrived) {
+  const Revision revision = core.state.store().revision();
+  core.state.authors().add(revision, author_of(command));
+  if (!arrived) return mark_newest_revision(core);
+  core.state.times().add(revision, *arrived);
+}
+
 }  // namespace
 
 ApplyLoop::CommandInProgress::CommandInProgress(PendingCommands::Entry entry, Index index)
@@ -160,7 +173,7 @@ void ApplyLoop::finish_command() {
   // A command makes at most one revision, and a command that fails makes none.
   ENSURE(store.revision() == before || (result && store.revision() == before.next()));
   const auto arrived = core_.consensus.arrivals().take(in_progress_->work.index);
-  if (arrived && store.revision() != before) core_.state.times().add(store.revision(), *arrived);
+  if (store.revision() != before) note_new_revision(core_, in_progress_->work.command, arrived);
   parts_.watches.applied(rows_before);
   PendingCommands::Entry done = std::move(in_progress_->pending);
   in_progress_.reset();
@@ -229,6 +242,7 @@ Status ApplyLoop::restore_state(const Restored& restored) {
   ENSURE(!parts_.flusher.is_compacting());
   const auto unfinished_compaction = core_.state.restore_state(restored);
   if (!unfinished_compaction) return unfinished_compaction.error();
+  mark_newest_revision(core_);
   parts_.flusher.restored(restored.applied, restored.size);
   core_.reads.pins().make_void();
   if (*unfinished_compaction) parts_.flusher.resume_compaction(**unfinished_compaction);

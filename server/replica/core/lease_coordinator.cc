@@ -112,7 +112,8 @@ void LeaseCoordinator::delete_orphan(const std::string& key) {
     if (!result) orphans_retry_tick_ = core_.ticks.deadline();
   };
   core_.proposer.propose(core_.state.access().root(), TxnPtr{std::move(request)}, wire,
-                         core_.proposer.reported(kExpiry, done));
+                         core_.proposer.reported(kExpiry, done), Repeat::if_lost,
+                         Initiator::expiry);
 }
 
 bool LeaseCoordinator::is_standing_still() {
@@ -134,8 +135,9 @@ void LeaseCoordinator::revoke(LeaseId id) {
       expiry().revoke_failed(id);
     }
   };
-  core_.proposer.propose_own(core_.state.access().root(), std::move(request),
-                             core_.proposer.reported(kExpiry, done), Repeat::never);
+  const std::string wire = request.SerializeAsString();
+  core_.proposer.propose(core_.state.access().root(), std::move(request), wire,
+                         core_.proposer.reported(kExpiry, done), Repeat::never, Initiator::expiry);
 }
 
 void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoints,

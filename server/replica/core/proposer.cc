@@ -60,7 +60,7 @@ Proposer::Proposer(const Core& core, Parts parts)
 // ---- Admission
 
 void Proposer::propose(auth::Identity who, Request request, std::string_view wire, CommandDone done,
-                       Repeat repeat) {
+                       Repeat repeat, Initiator initiator) {
   core_.thread.check();
   const Call call{*this};
   // The shortest TTL depends on this member's flags, so the entry has to carry it.
@@ -72,7 +72,10 @@ void Proposer::propose(auth::Identity who, Request request, std::string_view wir
   }
   const auto encoded = encoded_for_etcd(core_.state, request);
   if (encoded) wire = *encoded;
-  CommandHeader header{call.id(), identity_for_etcd(core_.state, std::move(who), request)};
+  const bool is_revocation = std::holds_alternative<etcdserverpb::LeaseRevokeRequest>(request);
+  if (is_revocation && initiator == Initiator::unstated) initiator = Initiator::client;
+  CommandHeader header{call.id(), identity_for_etcd(core_.state, std::move(who), request),
+                       initiator};
   admit(std::move(header), std::move(request), wire, std::move(done), repeat);
 }
 

@@ -43,7 +43,7 @@ class Proposer {
   // The request becomes a log entry at the end of the turn, or later if there is no leader.
   // `wire`: the bytes that `request` was parsed from; they go into the log as they are.
   void propose(auth::Identity who, Request request, std::string_view wire, CommandDone done,
-               Repeat repeat = Repeat::if_lost);
+               Repeat repeat = Repeat::if_lost, Initiator initiator = Initiator::unstated);
   // Proposes as an anonymous client.
   void propose(Request request, std::string_view wire, CommandDone done);
   template <class Message>

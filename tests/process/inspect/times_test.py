@@ -103,6 +103,21 @@ class OneMemberTest(TimesCase):
         later = self.put(member, "key")
         self.check(later, times_at(member, [later])[0])
 
+    def test_the_time_before_the_first_change_has_a_revision_although_the_old_ones_have_none(self):
+        member = self.single()
+        old = self.put(member, "key")
+        stop(member)
+        member.edit("DROP TABLE revision_times")  # as after an earlier release, or a restore
+        member.start()
+        started = now()
+        await_second(started + 1)
+        self.put(member, "key")
+        for _ in range(2):
+            found = self.caller(member).call("Inspect/RevisionAt", time=started)
+            self.assertEqual((found["earliest"], found["latest"]), (old, old))
+            stop(member)
+            member.start()
+
 
 class ClusterTest(TimesCase):
     def test_late_members_learn_the_true_times(self):

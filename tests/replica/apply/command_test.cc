@@ -60,6 +60,21 @@ etcdserverpb::PutRequest sample_put() {
 
 }  // namespace
 
+TEST_CASE("a revocation in root's name has an author only if its entry says who initiated it") {
+  using Kind = mvcc::Author::Kind;
+  const auto kind_of = [](const char* user, Initiator initiator) {
+    const CommandHeader header{RequestId{7}, {user, auth::AuthRevision{1}}, initiator};
+    const auto decoded =
+        decode_command(command_of(header, etcdserverpb::LeaseRevokeRequest{}).data);
+    return author_of(decoded.value()).kind;
+  };
+  CHECK(kind_of("root", Initiator::expiry) == Kind::expiry);
+  CHECK(kind_of("root", Initiator::client) == Kind::user);
+  CHECK(kind_of("root", Initiator::unstated) == Kind::unknown);
+  CHECK(kind_of("", Initiator::unstated) == Kind::unknown);
+  CHECK(kind_of("ann", Initiator::unstated) == Kind::user);
+}
+
 TEST_CASE("every kind of command has the same bytes as protobuf's form of its request") {
   for (const CommandHeader& header : {kPlain, kWithUser, CommandHeader{}}) {
     auto entry = entry_of(header);

@@ -7,6 +7,7 @@
 #include "server/mvcc/key_changes.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
+#include "server/v3/services/inspect/authors.h"
 #include "server/v3/services/inspect/inspect_service.h"
 #include "server/v3/services/inspect/sliced_read.h"
 
@@ -87,13 +88,18 @@ class KeyHistoryRead final : public SlicedRead {
     }
     append_key_value(mvccpb::Event::kKvFieldNumber, row, Values::with, event);
     wire::append_bytes(Response::kEventsFieldNumber, event, reply_.tail());
-    times_.add_times(unix_time_of(services_, row.mod_revision()));
     ++added_;
   }
 
   void send() {
     wire::append_number(Response::kMoreFieldNumber, std::int64_t{has_more_ ? 1 : 0}, reply_.tail());
-    times_.AppendToString(&reply_.tail());
+    Response origins;
+    const AuthorView authors{services_, *call_};
+    for (std::size_t i = 0; i < added_; ++i) {
+      origins.add_times(unix_time_of(services_, changes_[i].main()));
+      authors.describe(changes_[i].main(), *origins.add_authors());
+    }
+    origins.AppendToString(&reply_.tail());
     respond(std::move(reply_));
   }
 
@@ -101,7 +107,6 @@ class KeyHistoryRead final : public SlicedRead {
   std::vector<mvcc::KeyChanges::Change> changes_;
   std::size_t added_ = 0;  // how many of them are in the reply
   bool has_more_ = false;
-  Response times_;  // only that field
   Reply reply_;
 };
 

@@ -1,4 +1,4 @@
-// Inspect.Times and Inspect.RevisionAt: from revisions to their times, and back.
+// Inspect.Times and Inspect.RevisionAt: from revisions to their times and authors, and back.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -7,6 +7,7 @@
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/request.h"
+#include "server/v3/services/inspect/authors.h"
 #include "server/v3/services/inspect/inspect_service.h"
 #include "server/v3/services/inspect/sliced_read.h"
 
@@ -40,8 +41,11 @@ void inspect_times(Services& services, const CallPtr& call, std::string_view mes
   when_current(services, call, [&services, call, request = std::move(request)] {
     quoratepb::TimesResponse response;
     fill_header(services.header(), *response.mutable_header());
+    const AuthorView authors{services, *call};
+    response.set_only_user(authors.only_user());
     for (const std::int64_t revision : request.revisions()) {
       response.add_times(unix_time_of(services, Revision{revision}));
+      authors.describe(Revision{revision}, *response.add_authors());
     }
     call->send(Reply{response});
   });

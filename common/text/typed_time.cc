@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <set>
+#include <sstream>
 #include <string>
 
 #include "common/text/go_text.h"
@@ -38,20 +39,118 @@ std::string zone_of(std::string_view text) {
   return zone;
 }
 
-// Rewrites "Thu, 24 Dec 2026 14:05:00 GMT" of HTTP and of `date -R` to begin with "2026-12-24".
-std::string with_iso_date(const std::string& text) {
-  std::tm parts{};
-  const char* const rest = ::strptime(text.c_str(), "%a, %d %b %Y", &parts);
-  if (rest == nullptr) return text;
-  std::array<char, 16> date{};
-  return std::string{date.data(), std::strftime(date.data(), date.size(), "%F", &parts)} + rest;
+// "CET", but not UTC or an offset. Only the local time zone can say what it means.
+bool is_zone_name(std::string_view text) {
+  return text.size() > 2 && zone_of(text) != "Z" &&
+         std::ranges::all_of(text, [](char c) { return c >= 'A' && c <= 'Z'; });
 }
 
-std::chrono::seconds offset_at(Clock::Wall time) {
+bool is_digits(std::string_view text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+// The position of a word among names of three letters.
+std::optional<std::size_t> position_of_name(std::string_view word, std::string_view names) {
+  const std::size_t at = word.size() == 3 ? names.find(word) : std::string_view::npos;
+  return at != std::string_view::npos && at % 3 == 0 ? std::optional{at / 3} : std::nullopt;
+}
+
+std::string two_digits(std::string digits) {
+  return digits.insert(0, digits.size() == 1 ? "0" : "");
+}
+
+// Rewrites a time with the English name of a month to begin with "2026-12-24". The order of the
+// words differs between HTTP ("Thu, 24 Dec 2026 14:05:00 GMT") and the locales of `date` ("Thu Dec
+// 24 02:05:00 PM CET 2026").
+std::string with_iso_date(const std::string& text) {
+  std::string year;
+  std::string month;
+  std::string day;
+  std::string clock;
+  std::string zone;
+  std::istringstream words{text};
+  for (std::string word; words >> word;) {
+    if (word.ends_with(',')) word.pop_back();
+    if (position_of_name(word, "MonTueWedThuFriSatSun")) continue;
+    const auto named = position_of_name(word, "JanFebMarAprMayJunJulAugSepOctNovDec");
+    const std::string hour = clock.substr(0, 2);
+    std::string* part = &zone;
+    if ((word == "AM" || word == "PM") && is_digits(hour) && hour <= "12") {
+      clock.replace(0, 2,
+                    two_digits(std::to_string(std::stoi(hour) % 12 + (word == "PM" ? 12 : 0))));
+      continue;
+    }
+    if (named) {
+      part = &month;
+      word = two_digits(std::to_string(*named + 1));
+    } else if (is_digits(word)) {
+      part = word.size() == 4 ? &year : &day;
+    } else if (is_digits(word.substr(0, word.find(':')))) {
+      part = &clock;
+      if (word.find(':') == 1) word.insert(0, "0");
+    }
+    if (!part->empty()) return text;
+    *part = word;
+  }
+  if (month.empty()) return text;
+  return year + '-' + month + '-' + two_digits(day) + (clock.empty() ? "" : ' ' + clock) +
+         (zone.empty() ? "" : ' ' + zone);
+}
+
+// Rewrites "20261224T130500Z", as in the names of backups, to "2026-12-24T13:05:00Z".
+std::string with_separators(std::string text) {
+  if (text.size() < 15 || text[8] != 'T' || !is_digits(text.substr(0, 8) + text.substr(9, 6))) {
+    return text;
+  }
+  return text.insert(13, ":").insert(11, ":").insert(6, "-").insert(4, "-");
+}
+
+// "1798117500", or with a fraction. A shorter number is more likely a revision, so it needs an @.
+std::optional<Clock::Wall> parse_unix_time(std::string_view text) {
+  constexpr std::size_t kUnixDigits = 10;
+  const bool is_marked = text.starts_with('@');
+  text.remove_prefix(is_marked ? 1 : 0);
+  const std::string_view whole = text.substr(0, text.find('.'));
+  if (!is_digits(whole) || (!is_marked && whole.size() != kUnixDigits)) return std::nullopt;
+  if (whole != text && !is_digits(text.substr(whole.size() + 1))) return std::nullopt;
+  const auto since = parse_go_duration(std::string{text} + 's');
+  if (!since) return std::nullopt;
+  return Clock::Wall{*since};
+}
+
+// "now", "1h", "10 minutes ago" or "an hour ago".
+std::optional<std::chrono::nanoseconds> parse_age(std::string text) {
+  if (text == "now") return std::chrono::nanoseconds{0};
+  if (text.ends_with(" ago")) text.resize(text.rfind(" ago"));
+  if (text.starts_with("a ") || text.starts_with("an ")) text.replace(0, text.find(' '), "1");
+  return parse_typed_duration(text);
+}
+
+// Removes the quotes of JSON, and the capital of "Yesterday", "Today", "Now" and "An hour ago".
+// `date -Ins` has a comma before the fraction.
+std::string plain_form(std::string_view typed) {
+  if (typed.size() > 2 && typed.starts_with('"') && typed.ends_with('"')) {
+    typed = typed.substr(1, typed.size() - 2);
+  }
+  std::string text{typed};
+  for (const std::string_view word : {"Yesterday", "Today", "Now", "An ", "A "}) {
+    if (text.starts_with(word)) text[0] = static_cast<char>(text[0] - 'A' + 'a');
+  }
+  if (const std::size_t comma = text.find(',', text.find(':')); comma != std::string::npos) {
+    text[comma] = '.';
+  }
+  return text;
+}
+
+std::tm local_parts(Clock::Wall time) {
   const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
   std::tm parts{};
   ::localtime_r(&seconds, &parts);
-  return std::chrono::seconds{parts.tm_gmtoff};
+  return parts;
+}
+
+std::chrono::seconds offset_at(Clock::Wall time) {
+  return std::chrono::seconds{local_parts(time).tm_gmtoff};
 }
 
 // Rewrites "14:05", "today 14:05" and "yesterday" to begin with a date. The day is that of the zone
@@ -61,8 +160,9 @@ std::string with_date_of_day(std::string_view text, Clock::Wall now) {
   const bool is_named = word == "today" || word == "yesterday";
   if (!is_named && text.find(':') > 2) return std::string{text};
   const std::string_view clock = without_blanks(text.substr(is_named ? word.size() : 0));
-  const std::string_view zone =
+  std::string_view zone =
       without_blanks(clock.substr(std::min(clock.find_first_not_of("0123456789:."), clock.size())));
+  if (is_zone_name(zone)) zone = {};
   const auto midnight = parse_rfc3339("1970-01-02T00:00:00" + zone_of(zone));
   if (!midnight) return std::string{text};
   ::tzset();
@@ -138,19 +238,17 @@ std::optional<std::chrono::nanoseconds> parse_typed_duration(std::string_view te
 }
 
 Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
-  const std::string rewritten = with_iso_date(with_date_of_day(without_blanks(typed), now));
+  const std::string plain = plain_form(without_blanks(typed));
+  if (const auto age = parse_age(plain)) return now - *age;
+  if (const auto unix_time = parse_unix_time(plain)) return *unix_time;
+  const std::string rewritten = with_iso_date(with_date_of_day(with_separators(plain), now));
   const std::string_view text = rewritten;
-  if (text == "now") return now;
-  const auto age = parse_typed_duration(text.substr(0, text.rfind(" ago")));
-  if (age && (text.ends_with(" ago") || text.rfind(" ago") == std::string_view::npos)) {
-    return now - *age;
-  }
   const auto wrong = [&](const char* why) {
     return Error{Code::invalid_argument, go_quoted(without_blanks(typed)) + why};
   };
   const char* const no_time =
       " is no date with a time of day: write 14:05, '2026-12-24 14:05', "
-      "'2026-12-24 14:05:30 +0100' or '10 minutes ago'. A zone is UTC or an offset";
+      "'2026-12-24 14:05:30 +0100' or '10 minutes ago'";
   const bool is_date = text.size() == kDateBytes;
   if (!is_date && text.find_first_of(" Tt") != kDateBytes) return wrong(no_time);
   const std::string_view rest = is_date ? "00:00" : without_blanks(text.substr(kDateBytes + 1));
@@ -159,16 +257,23 @@ Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
   if (clock.find(':') == 1) clock.insert(0, "0");
   if (clock.size() == kMinuteBytes) clock += ":00";
 
-  const auto time =
-      parse_rfc3339(std::string{text.substr(0, kDateBytes)} + 'T' + clock + zone_of(zone));
+  const bool is_local = zone.empty() || is_zone_name(zone);
+  const auto time = parse_rfc3339(std::string{text.substr(0, kDateBytes)} + 'T' + clock +
+                                  zone_of(is_local ? "" : zone));
   // The edges of the clock's range would overflow with an offset.
   if (!time || text < "1970" || text > "2200") return wrong(no_time);
-  if (!zone.empty()) return *time;
+  if (!is_local) return *time;
   if (is_zone_missing()) {
     return wrong(
         " needs the offset from UTC, such as +0100: this system lacks the time zone in TZ");
   }
-  const std::set<Clock::Wall> moments = local_moments(*time);
+  std::set<Clock::Wall> moments = local_moments(*time);
+  if (!zone.empty()) {
+    std::erase_if(moments, [&](Clock::Wall each) { return zone != local_parts(each).tm_zone; });
+    if (moments.empty()) {
+      return wrong(" is not in the local time zone: write the offset from UTC, such as +0100");
+    }
+  }
   if (moments.size() == 1) return *moments.begin();
   return wrong(moments.empty()
                    ? " did not occur in this time zone, because the clocks changed"
@@ -176,9 +281,7 @@ Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
 }
 
 std::string local_time(Clock::Wall time) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
-  std::tm parts{};
-  ::localtime_r(&seconds, &parts);
+  const std::tm parts = local_parts(time);
   char text[40];
   return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S %z", &parts)};
 }

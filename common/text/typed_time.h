@@ -19,8 +19,9 @@ namespace quorate {
 // time is local unless Z, UTC or an offset such as +01:00 or +0100 follows. A local time that a
 // change of the clocks skipped or repeated is an error. A date alone means the start of that day.
 // "14:05" is a time of today, and "today" and "yesterday" stand for dates.
-// The forms of HTTP's Last-Modified and of Go's time.Time work too.
-// "10 minutes ago", "1h" and "now" count back from `now`.
+// The forms of HTTP's Last-Modified, of Go's time.Time, of `date` and of the names of backups work
+// too, and so do Unix seconds. A zone's name, such as CET, must be that of the local zone.
+// "10 minutes ago", "an hour ago", "1h" and "now" count back from `now`.
 [[nodiscard]] Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now);
 
 // "2026-12-24 14:05:07 +0100", which parse_typed_time() takes.

@@ -38,9 +38,12 @@ std::ostream& Run::progress_stream() const {
 BrowseCommand::BrowseCommand(About about) : v3::ClientCommand{std::move(about)} {}
 
 Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string>& args) {
-  if (std::string wrong = mistake(args); !wrong.empty()) {
+  const auto check = [&]() -> Outcome<> {
+    std::string wrong = mistake(args);
+    if (wrong.empty()) return {};
     return Failure{kExitBadArgs, std::move(wrong), "Run '" + path() + " --help' for usage.\n"};
-  }
+  };
+  if (Outcome<> checked = check(); !checked) return checked;
   context.prompt_on_standard_error();
   auto config = context.client_config();
   if (!config) return config.error();
@@ -54,6 +57,10 @@ Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string
   const auto client = v3::Client::make(context.loop(), *config, context.err());
   if (!client) return client.error();
   Store store{**client, context.flags().command_timeout};
+  for (v3::TimeFlag* const flag : time_flags()) {
+    if (Outcome<> read = flag->read_clock(**client, store.deadline()); !read) return read;
+  }
+  if (Outcome<> checked = check(); !checked) return checked;
   const Style style{.is_json = format == v3::OutputFormat::json,
                     .is_hex = context.flags().output.hex};
   std::ostream nowhere{nullptr};

@@ -44,6 +44,8 @@ class BrowseCommand : public v3::ClientCommand {
  private:
   // Returns what is wrong with the arguments and flags, or an empty string.
   [[nodiscard]] virtual std::string mistake(const std::vector<std::string>& args) const = 0;
+  // run() lets them read the member's clock, and then asks for a mistake again.
+  [[nodiscard]] virtual std::vector<v3::TimeFlag*> time_flags() { return {}; }
   virtual Status browse(const Run& run, const std::vector<std::string>& args) = 0;
 };
 

@@ -133,6 +133,10 @@ class Diff final : public BrowseCommand {
     return is_exact_ && (args.empty() || args[0].empty()) ? "--exact needs a key" : "";
   }
 
+  [[nodiscard]] std::vector<v3::TimeFlag*> time_flags() override {
+    return {&from_time_, &to_time_};
+  }
+
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     const Scope scope{args.empty() ? "" : args[0], is_exact_};
     if (file_.empty()) {

@@ -7,40 +7,44 @@
 #include "ctl/browse/commands.h"
 #include "ctl/browse/read/history.h"
 #include "ctl/browse/read/past_watch.h"
+#include "ctl/shell/text/quoting.h"
 
 namespace quorate::ctl::browse {
 namespace {
 
-json::Object event_json(const mvccpb::Event& event, std::int64_t time) {
+json::Object event_json(const mvccpb::Event& event, const Origin& origin) {
   const mvccpb::KeyValue& kv = event.kv();
   json::Object out = shown_object();
   out.add_unless_empty("revision", kv.mod_revision())
-      .add("time", time_json(time))
+      .add("time", time_json(origin.time))
       .add("change", name_of(kind_of(event)));
+  add_author(origin, out);
   if (event.type() != mvccpb::Event::PUT) return out;
   out.add_unless_empty("version", kv.version());
   add_lease(kv.lease(), out);
   return out.add_bytes("value", kv.value());
 }
 
-void print_event(const mvccpb::Event& event, std::int64_t time, Style style, std::ostream& out) {
+void print_event(const mvccpb::Event& event, const Origin& origin, Style style, std::ostream& out) {
   out << "revision " << event.kv().mod_revision() << ": " << name_of(kind_of(event));
   if (event.kv().lease() != 0) out << fmt::format(", lease {:016x}", event.kv().lease());
-  out << (time == 0 ? ", time " : ", ") << time_text(time) << '\n';
+  out << (origin.time == 0 ? ", time " : ", ") << time_text(origin.time) << ", "
+      << author_phrase(origin) << '\n';
   if (event.type() == mvccpb::Event::PUT) style.print_value(event.kv().value(), "  ", out);
 }
 
 class History final : public BrowseCommand {
  public:
   History()
-      : BrowseCommand{{.use = "history [options] <key>",
-                       .summary = "Show the old values of a key",
-                       .description =
-                           "Shows each put and each deletion of a key with its time, the newest "
-                           "first, back to the last\ncompaction.",
-                       .examples = "  quoratectl history app/port\n"
-                                   "  quoratectl history --limit 3 app/port -w json",
-                       .group = Group::key_value}} {
+      : BrowseCommand{
+            {.use = "history [options] <key>",
+             .summary = "Show the old values of a key",
+             .description =
+                 "Shows each put and each deletion of a key with its time and its user, the newest "
+                 "first, back to\nthe last compaction.",
+             .examples = "  quoratectl history app/port\n"
+                         "  quoratectl history --limit 3 app/port -w json",
+             .group = Group::key_value}} {
     flags().add("limit", limit_, "show at most this many changes (0: all)");
   }
 
@@ -55,12 +59,12 @@ class History final : public BrowseCommand {
     JsonList list{"changes", out};
     bool is_empty = true;
     const auto end = visit_history(run.store, args[0], limit_,
-                                   [&](const mvccpb::Event& event, std::int64_t time) {
+                                   [&](const mvccpb::Event& event, const Origin& origin) {
                                      is_empty = false;
                                      if (run.style.is_json) {
-                                       list.add(event_json(event, time));
+                                       list.add(event_json(event, origin));
                                      } else {
-                                       print_event(event, time, run.style, out);
+                                       print_event(event, origin, run.style, out);
                                      }
                                    });
     if (!end) return end.error();
@@ -70,7 +74,10 @@ class History final : public BrowseCommand {
                    .add_unless_empty("compacted", *end == HistoryEnd::compacted));
       return {};
     }
-    if (is_empty) run.hint("The key " + go_quoted(args[0]) + " has no history.");
+    if (is_empty) {
+      run.hint("The key " + go_quoted(args[0]) + " has no history. For the changes in a folder: " +
+               run.command("log " + shell_word(args[0])));
+    }
     if (*end == HistoryEnd::more) run.hint("There are older changes. Raise --limit to see them.");
     if (*end == HistoryEnd::compacted) run.warn_of_compaction();
     return {};

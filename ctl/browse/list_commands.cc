@@ -120,9 +120,9 @@ Status print_namesake(View& view, const std::string& key, EntryPrinter& printer)
   if (!found || found->kvs().empty()) return {};
   Entry entry = entry_of(found->kvs(0));
   if (printer.is_long()) {
-    const auto times = view.store.times({entry.mod_revision});
-    if (!times) return times.error();
-    entry.mod_time = times->front();
+    const auto origins = view.store.origins({entry.mod_revision});
+    if (!origins) return origins.error();
+    entry.mod_time = origins->front().time;
   }
   return printer.print(entry);
 }
@@ -159,6 +159,8 @@ class ListCommand : public BrowseCommand {
   virtual Status list(const Run& run, View& view, const std::string& typed, const Pattern& pattern,
                       EntryPrinter& printer) = 0;
 
+  [[nodiscard]] std::vector<v3::TimeFlag*> time_flags() override { return {&time_}; }
+
   Status browse(const Run& run, const std::vector<std::string>& args) final {
     const std::string typed = args.empty() ? "" : args[0];
     const auto revision = run.revision(time_, revision_);
@@ -191,7 +193,10 @@ class ListCommand : public BrowseCommand {
     const std::string other = typed[0] == '/' ? typed.substr(1) : '/' + typed;
     const std::string prefix = has_wildcard(other) ? Pattern{other}.prefix() : other;
     const auto has_other = has_keys(view, prefix);
-    if (!has_other || !*has_other) return text;
+    if (!has_other || !*has_other) {
+      if (has_wildcard(typed)) return text;
+      return text + " To look for deleted keys: " + run.command("log " + shell_word(typed));
+    }
     return fmt::format("{} Try it {} the leading slash: {}", text,
                        typed[0] == '/' ? "without" : "with",
                        run.command(name() + ' ' + shell_word(other)));

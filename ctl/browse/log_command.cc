@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/go_text.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/read/past_watch.h"
@@ -26,6 +27,7 @@ struct LogQuery {
   std::int64_t since = 0;  // Unix times
   std::int64_t until = std::numeric_limits<std::int64_t>::max();
   std::int64_t limit = 0;
+  std::string user{};         // empty: all
   bool is_compacted = false;  // the whole range is gone
 };
 
@@ -51,6 +53,8 @@ class LogListing {
   }
 
   [[nodiscard]] bool has_unknown_times() const { return has_unknown_times_; }
+  // The changes without a user's name that the filter by user has left out.
+  [[nodiscard]] std::int64_t nameless() const { return nameless_; }
 
  private:
   // The output fails if the reader of a pipe has had enough.
@@ -58,41 +62,52 @@ class LogListing {
 
   Status print(std::span<const Change> changes) {
     while (!changes.empty() && goes_on()) {
-      const auto part = changes.first(std::min(changes.size(), Store::kTimesMax));
+      const auto part = changes.first(std::min(changes.size(), Store::kOriginsMax));
       std::vector<std::int64_t> revisions(part.size());
       std::ranges::transform(part, revisions.begin(), &Change::revision);
-      const auto times = run_.store.times(revisions);
-      if (!times) return times.error();
-      for (std::size_t i = 0; i < part.size(); ++i) print(part[i], (*times)[i]);
+      const auto origins = run_.store.origins(revisions);
+      if (!origins) return origins.error();
+      for (std::size_t i = 0; i < part.size(); ++i) print(part[i], (*origins)[i]);
       changes = changes.subspan(part.size());
     }
     return {};
   }
 
-  void print(const Change& change, std::int64_t time) {
-    if (time != 0 && (time < query_.since || time > query_.until)) return;
+  [[nodiscard]] bool matches(const Origin& origin) {
+    if (origin.time != 0 && (origin.time < query_.since || origin.time > query_.until))
+      return false;
+    if (query_.user.empty()) return true;
+    if (origin.author == Origin::Author::unknown || origin.author == Origin::Author::no_auth)
+      ++nameless_;
+    return origin.author == Origin::Author::user && origin.user == query_.user;
+  }
+
+  void print(const Change& change, const Origin& origin) {
+    if (has_more_ || !matches(origin)) return;
     if (query_.limit != 0 && printed_ == query_.limit) {
       has_more_ = true;
       return;
     }
     if (run_.style.is_json) {
-      json_.add(shown_object()
-                    .add("revision", change.revision)
-                    .add("time", time_json(time))
-                    .add("change", name_of(change.kind))
-                    .add_bytes("key", change.key));
+      json::Object out = shown_object();
+      out.add("revision", change.revision)
+          .add("time", time_json(origin.time))
+          .add("change", name_of(change.kind));
+      add_author(origin, out);
+      json_.add(out.add_bytes("key", change.key));
     } else {
-      if (printed_ == 0) print_row("REVISION", "TIME", "CHANGE", "KEY");
-      print_row(std::to_string(change.revision), time_text(time), name_of(change.kind),
-                run_.style.key(change.key));
+      if (printed_ == 0) print_row("REVISION", "TIME", "CHANGE", "USER", "KEY");
+      print_row(std::to_string(change.revision), time_text(origin.time), name_of(change.kind),
+                author_word(origin), run_.style.key(change.key));
     }
     ++printed_;
-    if (time == 0) has_unknown_times_ = true;
+    if (origin.time == 0) has_unknown_times_ = true;
   }
 
   void print_row(std::string_view revision, std::string_view time, std::string_view change,
-                 std::string_view key) const {
-    run_.context.out() << fmt::format("{:>10}  {:<25}  {:<7}  {}\n", revision, time, change, key);
+                 std::string_view user, std::string_view key) const {
+    run_.context.out() << fmt::format("{:>10}  {:<25}  {:<7}  {:<14}  {}\n", revision, time, change,
+                                      user, key);
   }
 
   void end() {
@@ -114,6 +129,7 @@ class LogListing {
   const LogQuery query_;
   JsonList json_;
   std::int64_t printed_ = 0;
+  std::int64_t nameless_ = 0;
   bool has_more_ = false;
   bool is_compacted_ = query_.is_compacted;
   bool has_unknown_times_ = false;
@@ -124,17 +140,19 @@ class LogCommand final : public BrowseCommand {
   LogCommand()
       : BrowseCommand{
             {.use = "log [options] [prefix]",
-             .summary = "List what has changed and when, the newest first",
+             .summary = "List what has changed, when and by whom, the newest first",
              .description = "Lists each put and each deletion of the keys that begin with "
-                            "[prefix], with its revision and its\ntime, back to the last "
+                            "[prefix], with its revision, its\ntime and its user, back to the last "
                             "compaction.",
              .examples = "  quoratectl log --since 1h\n"
                          "  quoratectl log app/ --limit 20\n"
+                         "  quoratectl log app/ --user-name bob\n"
                          "  quoratectl log --since '2026-12-24 14:00' --until '2026-12-24 15:00'",
              .group = Group::key_value}} {
     flags().add("from-revision", from_, "list only the changes after this revision");
     flags().add("to-revision", to_, "list only the changes up to this revision (0: the newest)");
     flags().add("limit", limit_, "list at most this many changes (0: all)");
+    flags().add("user-name", user_, "list only the changes that this user has made");
     flags().add("exact", is_exact_, "list only the changes of the key that equals [prefix]");
   }
 
@@ -144,12 +162,17 @@ class LogCommand final : public BrowseCommand {
     if (from_ < 0 || to_ < 0) return "a revision must not be negative";
     if (limit_ < 0) return "--limit must not be negative";
     if (is_exact_ && (args.empty() || args[0].empty())) return "--exact needs a key";
+    if (user_.empty() && own_flags_.find("user-name")->was_given) return "--user-name needs a name";
     if (std::string wrong = since_.mistake(); !wrong.empty()) return wrong;
     if (std::string wrong = until_.mistake(); !wrong.empty()) return wrong;
-    return until_.was_given() && since_.time() > until_.time() ? "--since lies after --until" : "";
+    const bool has_both = since_.has_read_clock() && until_.has_read_clock();
+    return has_both && since_.time() > until_.time() ? "--since lies after --until" : "";
   }
 
+  [[nodiscard]] std::vector<v3::TimeFlag*> time_flags() override { return {&since_, &until_}; }
+
   Status browse(const Run& run, const std::vector<std::string>& args) override {
+    if (Status visible = check_user_is_visible(run); !visible) return visible;
     const auto asked = query(run, {args.empty() ? "" : args[0], is_exact_});
     if (!asked) return with_advice(asked.error());
     LogListing listing{run, *asked};
@@ -158,7 +181,22 @@ class LogCommand final : public BrowseCommand {
       run.context.err() << "Warning: the changes whose time is unknown may lie outside the times "
                            "that you asked for\n";
     }
+    if (listing.nameless() > 0) {
+      run.context.err() << "Warning: left out " << counted(listing.nameless(), "change")
+                        << " whose user is unknown, or made without authentication\n";
+    }
     return {};
+  }
+
+  // An empty list would claim that the user has changed nothing.
+  [[nodiscard]] Status check_user_is_visible(const Run& run) const {
+    if (user_.empty()) return {};
+    const auto only = run.store.only_visible_user();
+    if (!only) return only.error();
+    if (only->empty() || *only == user_) return {};
+    return Error{
+        Code::permission_denied,
+        "permission denied: only root sees the names of other users. You are " + go_quoted(*only)};
   }
 
   // A watch that is refused has no code, only a text.
@@ -173,7 +211,8 @@ class LogCommand final : public BrowseCommand {
     LogQuery out{.scope = scope,
                  .first = std::min(from_, *newest) + 1,
                  .last = to_ == 0 ? *newest : std::min(to_, *newest),
-                 .limit = limit_};
+                 .limit = limit_,
+                 .user = user_};
     v3::Client& client = run.store.client();
     if (const auto since = since_.time()) {
       const auto before = *since - std::chrono::seconds{1};
@@ -192,9 +231,11 @@ class LogCommand final : public BrowseCommand {
     return out;
   }
 
+  const FlagSet& own_flags_ = flags();
   std::int64_t from_ = 0;
   std::int64_t to_ = 0;
   std::int64_t limit_ = 0;
+  std::string user_;
   bool is_exact_ = false;
   v3::TimeFlag since_{flags(), "since", "from-revision",
                       "list only the changes from this time on, such as 1h or '2026-12-24 14:05'"};

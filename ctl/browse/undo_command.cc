@@ -1,3 +1,5 @@
+#include <chrono>
+#include <optional>
 #include <ostream>
 #include <unistd.h>
 
@@ -9,6 +11,7 @@
 #include "ctl/browse/plan.h"
 #include "ctl/browse/read/comparison.h"
 #include "ctl/browse/read/cursor.h"
+#include "ctl/browse/read/past_watch.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -17,6 +20,7 @@ constexpr std::int64_t kListedStepsMax = 40;  // without --dry-run
 
 struct UndoOptions {
   std::int64_t revision = 0;
+  std::optional<std::chrono::sys_seconds> time;  // that the revision stands for
   bool is_dry_run = false;
   bool is_confirmed = false;
   bool ignores_gone_leases = false;
@@ -44,6 +48,10 @@ class Undoing {
         plan_{temp_directory(run.context.invocation().variable("TMPDIR"))} {}
 
   Status undo(const Scope& scope) {
+    if (options_.time && has_words_) {
+      words_ << fmt::format("At {} the store had revision {}.\n", time_text(unix_time()),
+                            options_.revision);
+    }
     View then{run_.store, options_.revision};
     View now{run_.store, newest_};
     Cursor before{then, scope};
@@ -53,10 +61,12 @@ class Undoing {
     progress_.clear();
     if (!keys) return Error{keys.error().code, keys.error().message + kNothingChanged};
     if (*keys == 0 && !scope.prefix.empty()) {
+      note_included_change(scope);
       return Error{Code::not_found,
                    no_match_text(run_.store, scope, options_.revision, newest_) + kNothingChanged};
     }
     if (has_words_) print_sum();
+    if (options_.time || writes() + skips_ == 0) note_included_change(scope);
     Status done = options_.is_dry_run || writes() == 0 ? Status{} : confirm_and_write();
     if (run_.style.is_json) end_json();
     if (!done || options_.is_dry_run || (done_ == writes() && skips_ == 0)) return done;
@@ -69,6 +79,32 @@ class Undoing {
   static constexpr const char* kNothingChanged = ". Nothing was changed";
 
   [[nodiscard]] std::int64_t writes() const { return creations_ + changes_ + deletions_; }
+
+  [[nodiscard]] std::int64_t unix_time() const {
+    return options_.time ? options_.time->time_since_epoch().count() : 0;
+  }
+
+  // People paste the time or the revision of a mistake from `log`, but that state includes the
+  // mistake. A note is not worth a failure, so errors are ignored.
+  void note_included_change(const Scope& scope) {
+    std::int64_t first = options_.revision;
+    if (options_.time) {
+      const auto before = v3::revision_bounds(
+          run_.store.client(), *options_.time - std::chrono::seconds{1}, run_.store.deadline());
+      if (!before || !*before) return;
+      first = (*before)->latest + 1;
+    }
+    if (first > options_.revision) return;
+    const auto past = watch_past(run_.store, scope, first, options_.revision);
+    if (!past || past->changes.empty()) return;
+    const Change& last = past->changes.back();
+    words_ << fmt::format(
+        "Note: revision {} {} {}{}, and stays in effect. To go back to the state before it, use "
+        "--to-revision {}.\n",
+        last.revision, name_of(last.kind), run_.style.key(last.key),
+        options_.time ? " in that very second" : "", last.revision - 1);
+    words_.flush();
+  }
 
   Status plan_step(const Difference& difference) {
     const auto [old, present] = difference;
@@ -180,12 +216,11 @@ class Undoing {
   }
 
   void end_json() {
-    json_.end(json::Object{}
-                  .add_unless_empty("from_revision", newest_)
-                  .add_unless_empty("to_revision", options_.revision)
-                  .add("planned", writes())
-                  .add("skipped", skips_)
-                  .add("done", done_));
+    json::Object sums;
+    sums.add_unless_empty("from_revision", newest_)
+        .add_unless_empty("to_revision", options_.revision);
+    if (options_.time) sums.add("to_time", time_json(unix_time()));
+    json_.end(sums.add("planned", writes()).add("skipped", skips_).add("done", done_));
   }
 
   const Run& run_;
@@ -244,11 +279,14 @@ class Undo final : public BrowseCommand {
     return "";
   }
 
+  [[nodiscard]] std::vector<v3::TimeFlag*> time_flags() override { return {&time_}; }
+
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     const Scope scope{is_all_ ? "" : args[0], is_exact_};
     const auto old = run.readable_revision(time_, options_.revision, scope.prefix);
     if (!old) return old.error();
     options_.revision = *old;
+    options_.time = time_.time();
     const auto newest = run.store.readable_revision(0, scope.prefix);
     if (!newest) return newest.error();
     return Undoing{run, options_, *newest}.undo(scope);

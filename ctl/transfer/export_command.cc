@@ -250,6 +250,7 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (!by_flag) return by_flag.error();
   const auto client = connect(context);
   if (!client) return client.error();
+  if (const auto read = time_.read_clock(**client, context.deadline()); !read) return read.error();
   const auto revision = time_.revision(**client, context.deadline(), plan_.revision);
   if (!revision) return Failure{kExitError, revision.error().message};
   plan_.revision = *revision;

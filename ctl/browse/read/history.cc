@@ -29,9 +29,8 @@ class HistoryReader {
       }
       if (!response) return response.error();
       if (!*response) return read_by_range(visit);
-      const auto& times = (*response)->times();  // an earlier release sends none
       for (int i = 0; i < (*response)->events_size(); ++i) {
-        take((*response)->events(i), i < times.size() ? times[i] : 0, visit);
+        take((*response)->events(i), origin_in(**response, i), visit);
       }
       if (!(*response)->more()) {
         return (*response)->compact_revision() > 1 ? HistoryEnd::compacted : HistoryEnd::complete;
@@ -41,8 +40,8 @@ class HistoryReader {
   }
 
  private:
-  void take(const mvccpb::Event& event, std::int64_t time, VisitEvent visit) {
-    visit(event, time);
+  void take(const mvccpb::Event& event, const Origin& origin, VisitEvent visit) {
+    visit(event, origin);
     before_ = event.kv().mod_revision();
     --left_;
   }
@@ -79,7 +78,7 @@ class HistoryReader {
         event.mutable_kv()->set_mod_revision(changes.back().revision);
       }
       if (left_ <= 0) return HistoryEnd::more;
-      take(event, 0, visit);
+      take(event, {}, visit);
     }
   }
 

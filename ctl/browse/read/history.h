@@ -16,8 +16,7 @@ enum class HistoryEnd : std::uint8_t {
   more,       // older changes are beyond the limit
 };
 
-// `time` is a Unix time, or 0 if it is unknown.
-using VisitEvent = FunctionRef<void(const mvccpb::Event& event, std::int64_t time)>;
+using VisitEvent = FunctionRef<void(const mvccpb::Event& event, const Origin& origin)>;
 
 // `limit` 0 visits all changes.
 Result<HistoryEnd> visit_history(Store& store, const std::string& key, std::int64_t limit,

@@ -71,15 +71,22 @@ Result<std::int64_t> Store::readable_revision(std::int64_t revision, const std::
 }
 
 // Not through inspect(): an earlier release lacks this call, but has the others.
-Result<std::vector<std::int64_t>> Store::times(const std::vector<std::int64_t>& revisions) {
+Result<std::vector<Origin>> Store::origins(const std::vector<std::int64_t>& revisions) {
   quoratepb::TimesRequest request;
   request.mutable_revisions()->Add(revisions.begin(), revisions.end());
   const auto response = call(rpc::kTimes, request);
   if (!response && response.error().code != Code::unimplemented) return response.error();
-  std::vector<std::int64_t> found;
-  if (response) found.assign(response->times().begin(), response->times().end());
-  found.resize(revisions.size());
+  std::vector<Origin> found(revisions.size());
+  for (std::size_t i = 0; response && i < found.size(); ++i) {
+    found[i] = origin_in(*response, static_cast<int>(i));
+  }
   return found;
+}
+
+Result<std::string> Store::only_visible_user() {
+  const auto response = call(rpc::kTimes, quoratepb::TimesRequest{});
+  if (!response && response.error().code != Code::unimplemented) return response.error();
+  return response ? response->only_user() : std::string{};
 }
 
 Result<std::int64_t> Store::seconds_left(std::int64_t lease) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "ctl/browse/text/origin.h"
 #include "ctl/v3/client/client.h"
 #include "ctl/v3/client/error_text.h"
 
@@ -52,9 +53,10 @@ class Store {
   // which ones can. Requires: the user may read the key first_key(prefix).
   Result<std::int64_t> readable_revision(std::int64_t revision, const std::string& prefix);
 
-  // The Unix time of each revision, or 0 if it is unknown.
-  static constexpr std::size_t kTimesMax = 10'000;
-  Result<std::vector<std::int64_t>> times(const std::vector<std::int64_t>& revisions);
+  static constexpr std::size_t kOriginsMax = 10'000;
+  Result<std::vector<Origin>> origins(const std::vector<std::int64_t>& revisions);
+  // The caller's name if it sees no other user's name. Otherwise empty.
+  Result<std::string> only_visible_user();
 
   // The seconds that a lease has left; negative if it is gone. Recent results are remembered.
   Result<std::int64_t> seconds_left(std::int64_t lease);

@@ -1,6 +1,7 @@
 #include "ctl/browse/text/shown.h"
 
 #include <algorithm>
+#include <array>
 #include <ostream>
 #include <utility>
 
@@ -32,6 +33,23 @@ bool shows_as_it_is(std::string_view text, Tabs tabs) {
   return true;
 }
 
+struct AuthorNames {
+  const char* json;
+  const char* word;
+  const char* phrase;
+};
+
+const AuthorNames& names_of(Origin::Author author) {
+  static constexpr std::array<AuthorNames, 5> kNames{{
+      {"unknown", "(unknown)", "user unknown"},
+      {"no_auth", "(no-auth)", "without authentication"},
+      {"expiry", "(lease-expiry)", "by lease expiry"},
+      {"user", "", ""},
+      {"hidden", "(another-user)", "by another user"},
+  }};
+  return kNames.at(static_cast<std::size_t>(author));
+}
+
 }  // namespace
 
 bool is_text(std::string_view value) {
@@ -52,6 +70,27 @@ std::string time_text(std::int64_t time) {
 
 json::Raw time_json(std::int64_t time) {
   return {time == 0 ? "null" : json::text_of(rfc3339(Clock::Wall{std::chrono::seconds{time}}))};
+}
+
+std::string author_word(const Origin& origin) {
+  if (origin.author != Origin::Author::user) return names_of(origin.author).word;
+  const bool is_plain = origin.user.find_first_of(" (\"") == std::string::npos &&
+                        shows_as_it_is(origin.user, Tabs::hidden);
+  return is_plain ? origin.user : go_quoted(origin.user);
+}
+
+std::string author_phrase(const Origin& origin) {
+  if (origin.author != Origin::Author::user) return names_of(origin.author).phrase;
+  return "by " + author_word(origin);
+}
+
+void add_author(const Origin& origin, json::Object& out) {
+  out.add("author", std::string_view{names_of(origin.author).json});
+  if (origin.author == Origin::Author::user) {
+    out.add("user", origin.user);
+  } else {
+    out.add("user", json::Raw{"null"});
+  }
 }
 
 std::string Style::key(std::string_view bytes) const {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/json/writer.h"
+#include "ctl/browse/text/origin.h"
 
 namespace quorate::ctl::browse {
 
@@ -25,6 +26,14 @@ namespace quorate::ctl::browse {
 [[nodiscard]] std::string time_text(std::int64_t time);
 // "2026-12-24T13:05:07Z" or null
 [[nodiscard]] json::Raw time_json(std::int64_t time);
+
+// "bob", "(lease-expiry)", ... A name is quoted if it has a blank, or could be taken for the
+// others.
+[[nodiscard]] std::string author_word(const Origin& origin);
+// "by bob", "by lease expiry", ...
+[[nodiscard]] std::string author_phrase(const Origin& origin);
+// Adds "author", the kind, and "user", the name or null.
+void add_author(const Origin& origin, json::Object& out);
 
 struct Style {
   bool is_json = false;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "common/ensure.h"
 #include "common/text/typed_time.h"
 #include "ctl/v3/client/error_text.h"
 #include "proto/inspect.pb.h"
@@ -38,17 +39,32 @@ std::string TimeFlag::mistake() const {
   if (flags_.find(revision_flag_)->was_given) {
     return fmt::format("give --{} or --{}, not both", revision_flag_, name_);
   }
-  const auto parsed = parse_typed_time(text_, now_);
-  if (!parsed) return fmt::format("--{}: {}", name_, parsed.error().message);
-  // A time that was copied from a member may be ahead of this machine's clock.
-  if (*parsed <= now_ + std::chrono::minutes{1}) return "";
-  return fmt::format("--{}: {} lies in the future; it is now {}", name_, local_time(*parsed),
-                     local_time(now_));
+  const auto parsed = parse_typed_time(text_, now_.value_or(std::chrono::system_clock::now()));
+  return parsed ? "" : fmt::format("--{}: {}", name_, parsed.error().message);
+}
+
+Outcome<> TimeFlag::read_clock(Client& client, Deadline deadline) {
+  if (!was_given()) return {};
+  const auto overview = client.call(rpc::kOverview, {}, deadline);
+  if (!overview && overview.error().code != Code::unimplemented) {
+    return Failure{kExitError, error_text(overview.error())};
+  }
+  // etcd tells no time, and keeps none.
+  const Clock::Wall now = overview ? Clock::Wall{std::chrono::seconds{overview->time()}}
+                                   : std::chrono::system_clock::now();
+  now_ = now;
+  const auto parsed = parse_typed_time(text_, now);
+  if (!parsed) return bad_args(mistake());
+  // A time that was copied from another member may be a little ahead.
+  if (*parsed <= now + std::chrono::minutes{1}) return {};
+  return bad_args(fmt::format("--{}: {} lies in the future; the member's clock shows {}", name_,
+                              local_time(*parsed), local_time(now)));
 }
 
 std::optional<std::chrono::sys_seconds> TimeFlag::time() const {
   if (!was_given()) return std::nullopt;
-  return std::chrono::floor<std::chrono::seconds>(*parse_typed_time(text_, now_));
+  ENSURE(now_);
+  return std::chrono::floor<std::chrono::seconds>(*parse_typed_time(text_, *now_));
 }
 
 Result<std::int64_t> TimeFlag::revision(Client& client, Deadline deadline,

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/clock.h"
+#include "ctl/shell/failure.h"
 #include "ctl/shell/flag_set.h"
 #include "ctl/v3/client/client.h"
 
@@ -33,7 +34,13 @@ class TimeFlag {
   // Says what is wrong with the flag, or is empty.
   [[nodiscard]] std::string mistake() const;
 
-  // ---- These require that there is no mistake
+  // The times of revisions come from the member's clock. So "10 minutes ago" counts from that
+  // clock, and not from this machine's. Fails if the time lies in the member's future. Does nothing
+  // without the flag. Requires: there is no mistake.
+  [[nodiscard]] Outcome<> read_clock(Client& client, Deadline deadline);
+  [[nodiscard]] bool has_read_clock() const { return now_.has_value(); }
+
+  // ---- These require read_clock()
 
   // Nothing without the flag.
   [[nodiscard]] std::optional<std::chrono::sys_seconds> time() const;
@@ -44,7 +51,7 @@ class TimeFlag {
   const FlagSet& flags_;
   const std::string name_;
   const std::string revision_flag_;
-  const Clock::Wall now_ = std::chrono::system_clock::now();
+  std::optional<Clock::Wall> now_;
   std::string text_;
 };
 

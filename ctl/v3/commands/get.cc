@@ -41,6 +41,8 @@ class Get final : public ClientCommand {
     if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
     const auto client = context.connect();
     if (!client) return client.error();
+    if (const auto read = time_.read_clock(**client, context.deadline()); !read)
+      return read.error();
     const auto revision = time_.revision(**client, context.deadline(), request->revision());
     if (!revision) return Failure{kExitError, revision.error().message};
     request->set_revision(*revision);

@@ -12,7 +12,7 @@ class History(BrowseCase):
         return [(each["revision"], each["change"]) for each in found["changes"]], found["more"]
 
     def without_times(self, key):
-        return [line.rsplit(", ", 1)[0] for line in self.lines("history", key)]
+        return [line.rsplit(", ", 2)[0] for line in self.lines("history", key)]
 
     def test_history_continues_across_deletions(self):
         first = self.put("lives", "one")
@@ -30,6 +30,12 @@ class History(BrowseCase):
         self.put("later")
         self.assertEqual(self.without_times("lives"),
                          [f"revision {first + 5}: deleted", *expected])
+
+    def test_a_deleted_folder_leads_to_log(self):
+        self.put("gone/key")
+        self.delete("gone/key")
+        for words in (["history", "gone/"], ["history", "gone"], ["ls", "gone/"]):
+            self.assertIn(f"quoratectl log {words[1]}\n", self.terminal(*words).finish()[1])
 
     def test_json_has_the_id_of_a_lease_as_the_commands_take_it(self):
         before, lease = self.put("other"), self.grant()
@@ -261,8 +267,9 @@ class Undo(BrowseCase):
                                 (["--exact", "app/"], "leave out --exact"),
                                 (["ap/", "--dry-run"], 'no key begins with "ap/"')):
             self.assertIn(expected, self.refusal("undo", "--to-revision", before, "-y", *words))
-        self.assertIn("Nothing to put back",
-                      self.lines("undo", "--to-revision", before + 1, "app/", "-y")[0])
+        nothing, note = self.lines("undo", "--to-revision", before + 1, "app/", "-y")
+        self.assertIn("Nothing to put back", nothing)
+        self.assertIn(f"use --to-revision {before}.", note)
 
     def test_a_large_plan_outlives_a_compaction(self):
         self.put_all([f"m/{n}" for n in range(700)], batch=50)

@@ -2,6 +2,9 @@
 """log lists the changes with their times, and the commands take a time for a revision."""
 
 import datetime
+import os
+import subprocess
+import tempfile
 import time
 
 from browse_case import BrowseCase, main
@@ -81,11 +84,13 @@ class Times(WhenCase):
 
         (line,) = self.lines("log", "t/", "--until", typed(then))[1:]
         revision, date, clock, zone, *rest = line.split()
-        self.assertEqual((revision, zone, rest), (str(old), "+0530", ["created", "t/key"]))
+        self.assertEqual((revision, zone, rest),
+                         (str(old), "+0530", ["created", "(no-auth)", "t/key"]))
         shown = f"{date} {clock} {zone}"
         second = datetime.datetime.strptime(shown, "%Y-%m-%d %H:%M:%S %z").timestamp()
         self.assertTrue(begun <= second <= then, shown)
-        self.assertIn(f"revision {old}: created, {shown}", self.lines("history", "t/key"))
+        self.assertIn(f"revision {old}: created, {shown}, without authentication",
+                      self.lines("history", "t/key"))
         self.assertIn(shown, self.lines("ls", "-l", "t/", "--time", shown)[1])
         self.assertEqual(self.json("history", "t/key")["changes"][1]["time"],
                          typed(second).replace("+00:00", "Z"))
@@ -99,7 +104,8 @@ class Times(WhenCase):
                          ["changed t/key", "- old", "+ new"])
         self.assertEqual(self.lines("diff", "--from-revision", new, "--to-time", shown),
                          ["changed t/key", "- new", "+ old"])
-        self.run_ctl("undo", "--to-time", shown, "t/", "--yes")
+        self.assertEqual(self.lines("undo", "--to-time", shown, "t/", "--yes")[0],
+                         f"At {shown} the store had revision {old}.")
         self.assertEqual(self.stored(), {b"t/key": (b"old", 0)})
 
         self.compact(new + 1)
@@ -110,16 +116,82 @@ class Times(WhenCase):
         return None
 
     def check_unknown(self, old, new, then):
-        self.assertIn(f"revision {old}: created, time unknown", self.lines("history", "t/key"))
+        self.assertIn(f"revision {old}: created, time unknown, user unknown",
+                      self.lines("history", "t/key"))
         self.assertIsNone(self.json("ls", "-l", "t/")["entries"][0]["mod_time"])
         done = self.run_ctl("log", "--since", "1h")
         self.assertEqual([line.split() for line in done.stdout.splitlines()[1:]],
-                         [[str(new), "unknown", "changed", "t/key"],
-                          [str(old), "unknown", "created", "t/key"]])
+                         [[str(new), "unknown", "changed", "(unknown)", "t/key"],
+                          [str(old), "unknown", "created", "(unknown)", "t/key"]])
         self.assertIn("whose time is unknown", done.stderr)
         for words in (["get", "t/key", "--time"], ["export", "--time"], ["diff", "--from-time"],
                       ["undo", "t/", "--yes", "--to-time"]):
             self.assertIn("keeps no times", self.refusal(*words, then))
+
+
+class UndoByTime(WhenCase):
+    def setUp(self):
+        if not self.options.server:
+            self.skipTest("etcd keeps no times")
+        super().setUp()
+
+    def test_the_time_of_a_deletion_leads_to_the_revision_before_it(self):
+        self.put("u/key")
+        deleted = self.delete("u/key")
+        pasted = self.json("log", "u/", "--limit", 1)["changes"][0]["time"]
+        note = self.run_ctl("undo", "--to-time", pasted, "u/", "--yes", status=1).stdout
+        self.assertIn(f"revision {deleted} deleted u/key in that very second", note)
+        self.assertIn(f"use --to-revision {deleted - 1}.", note)
+
+    def test_the_clock_of_the_client_does_not_matter(self):
+        self.put("clock/key")
+        pasted = self.json("log", "clock/")["changes"][0]["time"]
+        source = os.path.join(os.path.dirname(__file__), "wrong_clock.c")
+        library = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "clock.so")
+        self.environment.update(LD_PRELOAD=library, ASAN_OPTIONS="verify_asan_link_order=0")
+        for offset in (-600, 600):
+            subprocess.run(["cc", "-shared", "-fPIC", f"-DOFFSET={offset}", source, "-o", library],
+                           check=True)
+            for moment in ("now", pasted):
+                plan = self.json("undo", "--to-time", moment, "clock/", "--dry-run")
+                self.assertEqual((plan["to_revision"], plan["planned"]), (self.revision(), 0))
+            self.assertEqual(len(self.log("clock/", "--since", "9m")), 1)
+
+
+class Who(WhenCase):
+    server_flags = ["--bcrypt-cost=4"]
+
+    def setUp(self):
+        if not self.options.server:
+            self.skipTest("etcd keeps no users of revisions")
+        super().setUp()
+
+    def test_log_and_history_name_the_user_to_root_and_to_that_user(self):
+        self.put("w/key")
+        for words in (["user", "add", "root:pw"], ["user", "grant-role", "root", "root"],
+                      ["role", "add", "w"], ["user", "add", "(ann):pw"],
+                      ["role", "grant-permission", "w", "readwrite", "w/", "--prefix"],
+                      ["user", "grant-role", "(ann)", "w"], ["auth", "enable"]):
+            self.run_ctl(*words)
+        root, ann = "--user=root:pw", "--user=(ann):pw"
+        self.addCleanup(self.run_ctl, "auth", "disable", root)
+        self.run_ctl("put", "w/key", "v", root)
+        self.run_ctl("del", "w/key", ann)
+
+        def column(*words):
+            return [line.split()[-2] for line in self.lines("log", "w/", *words)[1:]]
+        self.assertEqual(column(root), ['"(ann)"', "root", "(no-auth)"])
+        self.assertEqual(column(ann), ['"(ann)"', "(another-user)", "(no-auth)"])
+        self.assertEqual([(each["author"], each["user"])
+                          for each in self.json("history", "w/key", ann)["changes"]],
+                         [("user", "(ann)"), ("hidden", None), ("no_auth", None)])
+        self.assertTrue(self.lines("history", "w/key", root)[1].endswith(", by root"))
+        for login in (root, ann):
+            self.assertEqual([change for _, change, _ in
+                              self.log("w/", "--user-name", "(ann)", login)], ["deleted"])
+        self.assertIn("left out 1 change", self.run_ctl("log", "w/", "--user-name=x", root).stderr)
+        self.assertIn("only root", self.refusal("log", "w/", "--user-name=root", ann))
+        self.assertIn("needs a name", self.refusal("log", "--user-name=", root, status=128))
 
 
 if __name__ == "__main__":

@@ -33,6 +33,27 @@ TEST_CASE_FIXTURE(InCentralEurope, "a typed time is local unless it names its of
   CHECK(in_utc("2026-07-01 14:05:06.25") == "2026-07-01T12:05:06.25Z");
 }
 
+TEST_CASE_FIXTURE(InCentralEurope, "the output of date, Unix seconds and backup names are times") {
+  for (const char* typed :
+       {"Thu Dec 24 14:05:00 CET 2026", "Thu Dec 24 13:05:00 UTC 2026",
+        "Thu Dec 24 02:05:00 PM CET 2026", "Thu 24 Dec 2026 02:05:00 PM CET",
+        "Thu 24 Dec 13:05:00 GMT 2026", "Thu Dec 24 16:05:00 +03 2026", "14:05 CET",
+        "2026-12-24T14:05:00,000000000+01:00", "\"2026-12-24T13:05:00Z\"", "1798117500",
+        "@1798117500", "1798117500.000000000", "20261224T130500Z", "20261224T130500.000000000Z"}) {
+    CHECK_MESSAGE(in_utc(typed) == "2026-12-24T13:05:00Z", typed);
+  }
+  CHECK(in_utc("Fri Dec  4 12:05:00 AM UTC 2026") == "2026-12-04T00:05:00Z");
+  CHECK(in_utc("Thu Dec 24 14:05:00 EST 2026").find("not in the local") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(InCentralEurope, "the hour that summer time repeats is told by its zone") {
+  CHECK(in_utc("Sun Oct 25 02:30:00 CEST 2026") == "2026-10-25T00:30:00Z");
+  CHECK(in_utc("Sun Oct 25 02:30:00 CET 2026") == "2026-10-25T01:30:00Z");
+  for (const char* moment : {"2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"}) {
+    CHECK(in_utc(local_time(parse_rfc3339(moment).value())) == moment);
+  }
+}
+
 TEST_CASE_FIXTURE(InCentralEurope, "a date alone is the start of that local day") {
   CHECK(in_utc("2026-12-24") == "2026-12-23T23:00:00Z");
 }
@@ -55,6 +76,8 @@ TEST_CASE("a duration counts back from now") {
   for (const char* typed : {"7d", "1w", "6d24h", "7 days ago"}) {
     CHECK_MESSAGE(in_utc(typed) == "2026-12-17T12:00:00Z", typed);
   }
+  CHECK(in_utc("an hour ago") == "2026-12-24T11:00:00Z");
+  CHECK(in_utc("A day ago") == "2026-12-23T12:00:00Z");
   CHECK(in_utc("now") == "2026-12-24T12:00:00Z");
 }
 
@@ -63,8 +86,8 @@ TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refuse
   CHECK(in_utc("2026-03-29 02:30").find("did not occur") != std::string::npos);
   for (const char* typed :
        {"", "17", "-1h", "1h ago x", "3 months ago", "99999w", "25:05", "2:05 PM", "today x",
-        "24.12.2026 14:05", "2026-02-30 14:05", "2026-12-24 2:05 PM", "2026-12-24 14:05 CET",
-        "2026-12-24 2:05 PM UTC", "1677-09-22 00:00"}) {
+        "24.12.2026 14:05", "2026-02-30 14:05", "2026-12-24 2:05 PM", "1798117500000",
+        "Dec 24 14:05", "2026-12-24 2:05 PM UTC", "1677-09-22 00:00"}) {
     CHECK_MESSAGE(in_utc(typed).find("no date with a time of day") != std::string::npos, typed);
   }
 }

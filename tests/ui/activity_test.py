@@ -135,7 +135,7 @@ class Activity(ConsoleCase):
         self.put("phone/" + "production/" * 8 + "host")
         self.tab.resize(360, 700)
         self.open("activity", folder="phone/")
-        self.tab.sees(".feed li a", "host")
+        self.tab.sees_exactly(".feed .author", ["no authentication"])
         self.assertEqual(self.tab.each(".feed li a", "(a) => a.scrollWidth - a.clientWidth"), [0])
 
     def test_the_busiest_prefixes_and_clients(self):

@@ -1,17 +1,19 @@
 // The live feed of changes.
 import {Feed, ITEMS_MAX} from '../api/feed.js';
 import {childOf, sleep} from '../api/pace.js';
-import {readTimes} from '../api/times.js';
+import {readOrigins} from '../api/times.js';
 import {asText} from '../data/bytes.js';
 import {parseKey, printKey} from '../data/escapes.js';
 import {linkTo} from '../data/route.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
-  PLAIN, badge, emptyState, keyText, liveButton, loading, messageOf, timeText, valueText,
+  PLAIN, authorText, badge, emptyState, keyText, liveButton, loading, messageOf, timeText,
+  valueText,
 } from '../widgets/parts.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
+/** @typedef {import('../api/times.js').Origin} Origin */
 
 const DRAW_MS = 200;
 const TYPING_MS = 300;
@@ -29,14 +31,15 @@ function previewOf({beginning, bytes}) {
   return h('bdi', {}, valueText(text.replace(/[\t\n\r ]+/g, ' ')), isCut && '…');
 }
 
-/** @param {import('../api/feed.js').Change} change  @param {number | undefined} time */
-function changeRow(change, time) {
+/** @param {import('../api/feed.js').Change} change  @param {Origin | undefined} origin */
+function changeRow(change, origin) {
   const {revision, key, isDeletion, version} = change;
   return h('li', {},
-    h('span.muted', {}, time !== undefined && timeText(time)),
+    h('span.muted', {}, origin && timeText(origin.time)),
     h('span.revision.muted', {title: 'Revision'}, count(revision)),
     isDeletion ? badge('Deleted', 'bad') :
       version === 1 ? badge('Created', 'good') : badge('Changed'),
+    h('span.by', {}, origin && authorText(origin)),
     h('a', {href: linkTo({view: 'keys', key, tab: 'history'})}, keyText(key)),
     h('code.muted', {}, !isDeletion && previewOf(change)));
 }
@@ -51,8 +54,8 @@ export class ChangesCard {
   feed;
   /** @type {AbortController | null} null while paused */
   running = null;
-  /** @type {Map<number, number>} Of the revisions in the feed. */
-  times = new Map();
+  /** @type {Map<number, Origin>} Of the revisions in the feed. */
+  origins = new Map();
   /** @type {Feed['items']} Those whose times have been asked for. */
   shown = [];
   isDrawDue = false;
@@ -96,20 +99,20 @@ export class ChangesCard {
       this.isDrawDue = false;
       const {feed} = this;
       const items = feed?.items ?? [];
-      await this.readTimes(new Set(items.map((item) => item.revision)));
+      await this.readOrigins(new Set(items.map((item) => item.revision)));
       if (feed === this.feed) this.shown = items;
       this.draw();
     });
   }
 
   /** @param {Set<number>} revisions */
-  async readTimes(revisions) {
-    this.times = new Map([...this.times].filter(([revision]) => revisions.has(revision)));
+  async readOrigins(revisions) {
+    this.origins = new Map([...this.origins].filter(([revision]) => revisions.has(revision)));
     // A member that has just caught up learns its unknown times a moment later.
-    const missing = [...revisions].filter((revision) => !this.times.get(revision));
+    const missing = [...revisions].filter((revision) => !this.origins.get(revision)?.time);
     if (missing.length === 0) return;
-    const found = await readTimes(missing, this.signal);
-    found.forEach((time, at) => this.times.set(missing[at], time));
+    const found = await readOrigins(missing, this.signal);
+    found.forEach((origin, at) => this.origins.set(missing[at], origin));
   }
 
   /** @param {Feed} feed */
@@ -126,7 +129,7 @@ export class ChangesCard {
     return [
       h('ol', {}, items.map((item) =>
         ('cause' in item ? h('li.gap', {}, GAPS[item.cause]) :
-          changeRow(item, this.times.get(item.revision))))),
+          changeRow(item, this.origins.get(item.revision))))),
       items.length === ITEMS_MAX && h('div.card-foot', {}, `The newest ${ITEMS_MAX} are kept.`),
     ];
   }

@@ -3,12 +3,13 @@ import {fromBase64} from '../data/bytes.js';
 import {rangeFields} from '../data/ranges.js';
 import {list, number} from './cluster.js';
 import {call} from './gateway.js';
+import {originOf} from './times.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
 /** @typedef {import('../data/ranges.js').Range} Range */
 /** @typedef {ReturnType<typeof keyValueOf>} KeyValue */
 /** @typedef {{key: Bytes, isFolder: boolean, keys: number, modRevision: number}} Entry */
-/** @typedef {KeyValue & {isDeletion: boolean, time: number}} Change */
+/** @typedef {KeyValue & {isDeletion: boolean, origin: import('./times.js').Origin}} Change */
 
 /** @param {any} kv */
 export const keyValueOf = (kv) => ({
@@ -63,7 +64,7 @@ export async function readHistory(key, wanted, signal) {
       before_revision: changes[changes.length - 1]?.modRevision ?? 0,
     }, {signal});
     changes.push(...list(response.events).map(({type, kv}, at) =>
-      ({...keyValueOf(kv), isDeletion: type === 'DELETE', time: number(response.times?.[at])})));
+      ({...keyValueOf(kv), isDeletion: type === 'DELETE', origin: originOf(response, at)})));
     const hasMore = Boolean(response.more);
     if (!hasMore || changes.length >= wanted) {
       return {changes, hasMore, compactRevision: number(response.compact_revision)};

@@ -1,17 +1,26 @@
-// From revisions to their times, and back. A time is a Unix time, and 0 if it is unknown.
+// From revisions to their times and authors, and back. A time is a Unix time, and 0 if unknown.
 import {printTime} from '../data/times.js';
 import {count} from '../data/units.js';
 import {list, number} from './cluster.js';
 import {call} from './gateway.js';
 
+/** @typedef {ReturnType<typeof originOf>} Origin */
+
+/** @param {any} response of Times or History  @param {number} at */
+export const originOf = ({times, authors}, at) => ({
+  time: number(times?.[at]),
+  author: String(authors?.[at]?.kind ?? 'UNKNOWN'),
+  user: String(authors?.[at]?.user ?? ''),
+});
+
 /**
  * A member without a leader tells no time. The keys still show then, so this never fails.
  * @param {number[]} revisions  @param {AbortSignal} [signal]
- * @returns {Promise<number[]>} empty if the member has not responded
+ * @returns {Promise<Origin[]>} empty if the member has not responded
  */
-export const readTimes = (revisions, signal) =>
+export const readOrigins = (revisions, signal) =>
   call('inspect/times', {revisions}, {signal, timeoutMs: 5000})
-    .then(({times}) => list(times).map(number), () => []);
+    .then((response) => list(response.times).map((_, at) => originOf(response, at)), () => []);
 
 /** @param {number} time  @returns {Promise<number>} the revision at the end of that second */
 export async function revisionAt(time) {

@@ -5,7 +5,9 @@ import {diff} from '../data/diff.js';
 import {keyRange} from '../data/ranges.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {badge, button, emptyState, errorState, loading, timeText} from '../widgets/parts.js';
+import {
+  authorText, badge, button, emptyState, errorState, loading, timeText,
+} from '../widgets/parts.js';
 import {FIRST_LINES, difference} from './difference.js';
 import {changeButton} from './heading.js';
 import {confirmPutBack} from './put_back.js';
@@ -84,13 +86,14 @@ export class History {
 
   /** @param {Change} change  @param {number} at  @param {Change[]} all */
   item(change, at, all) {
-    const {modRevision, isDeletion, version, value, time} = change;
+    const {modRevision, isDeletion, version, value, origin} = change;
     const [what, level] = isDeletion ? ['Deleted', 'bad'] : version === 1 ? ['Created', 'good'] :
       [all[at + 1] ? 'Changed' : 'Oldest value', ''];
     const putBack = () => confirmPutBack('key', this.key, modRevision, this.onChange);
     return h('li', {},
       h('div.change', {}, h('strong', {}, `Revision ${count(modRevision)}`), badge(what, level),
-        h('span.muted.grow', {}, timeText(time), !isDeletion && ` · ${size(value.length)}`),
+        h('span.muted.grow', {}, timeText(origin.time), ' · ', authorText(origin),
+          !isDeletion && ` · ${size(value.length)}`),
         !isDeletion && (at === 0 ? badge('Current', 'accent') :
           changeButton('Put back', 'undo', mayChange(keyRange(this.key)), putBack))),
       !isDeletion && this.differenceOf(change, all[at + 1]));

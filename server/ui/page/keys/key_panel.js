@@ -4,12 +4,14 @@ import {ApiError} from '../api/gateway.js';
 import {pulse} from '../api/pulse.js';
 import {readRange} from '../api/reads.js';
 import {mayChange, mayWrite, refreshRights} from '../api/rights.js';
-import {readTimes} from '../api/times.js';
+import {readOrigins} from '../api/times.js';
 import {keyRange} from '../data/ranges.js';
 import {linkTo} from '../data/route.js';
 import {count, duration, leaseId, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {button, emptyState, errorState, facts, loading, timeText} from '../widgets/parts.js';
+import {
+  authorText, button, emptyState, errorState, facts, loading, timeText,
+} from '../widgets/parts.js';
 import {confirmRevoke} from '../widgets/revoke.js';
 import {deleteKey} from './delete.js';
 import {editKey} from './editor.js';
@@ -29,8 +31,8 @@ export class KeyPanel {
   /** @type {import('../api/cluster.js').Lease | null} */
   lease = null;
   leaseReadAtMs = -Infinity;
-  /** @type {number | undefined} Of the mod revision. */
-  time;
+  /** @type {import('../api/times.js').Origin | undefined} Of the mod revision. */
+  origin;
   /** @type {unknown} */
   error = null;
   reading = Promise.resolve(true);
@@ -69,8 +71,8 @@ export class KeyPanel {
       await refreshRights();
       const isSame = this.kv && this.kv.modRevision === (await get({keys_only: true}))?.modRevision;
       const kv = isSame ? this.kv : await get({});
-      if (kv && !(isSame && this.time)) {
-        [this.time] = await readTimes([kv.modRevision], this.signal);
+      if (kv && !(isSame && this.origin?.time)) {
+        [this.origin] = await readOrigins([kv.modRevision], this.signal);
       }
       this.kv = kv;
       this.error = null;
@@ -114,7 +116,8 @@ export class KeyPanel {
       kv ? facts([
         ['Size', size(kv.value.length)],
         ['Version', count(kv.version)],
-        this.time !== undefined && ['Modified', timeText(this.time)],
+        this.origin !== undefined && ['Modified', timeText(this.origin.time)],
+        this.origin !== undefined && ['By', authorText(this.origin)],
         ['Mod revision', count(kv.modRevision)],
         ['Create revision', count(kv.createRevision)],
         kv.lease !== null && ['Lease', this.leaseText(kv.lease)],

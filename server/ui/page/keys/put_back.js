@@ -2,7 +2,7 @@
 import {readOverview} from '../api/cluster.js';
 import {pulse} from '../api/pulse.js';
 import {batchesOf, planPutBack, putBack} from '../api/put_back.js';
-import {readTimes, revisionAt} from '../api/times.js';
+import {readOrigins, revisionAt} from '../api/times.js';
 import {diff} from '../data/diff.js';
 import {keyRange, prefixRange} from '../data/ranges.js';
 import {parseTime, printTime} from '../data/times.js';
@@ -71,7 +71,7 @@ function reportResult(done, left) {
  */
 async function planAndConfirm(kind, path, revision, onChange) {
   const plan = await planPutBack(kind === 'key' ? keyRange(path) : prefixRange(path), revision);
-  const [time] = await readTimes([revision]);
+  const time = (await readOrigins([revision]))[0]?.time;
   const goal = `revision ${count(revision)}${time ? ` of ${printTime(time)}` : ''}`;
   // People paste the time or the revision of a mistake, but that state includes the mistake.
   const advice = kind === 'key' ? '' :

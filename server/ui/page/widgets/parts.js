@@ -1,5 +1,6 @@
 // The small parts that all views share.
 import {ApiError} from '../api/gateway.js';
+import {fromText} from '../data/bytes.js';
 import {keyRuns, valueRuns} from '../data/escapes.js';
 import {printTime} from '../data/times.js';
 import {count} from '../data/units.js';
@@ -37,6 +38,14 @@ export function timeText(time) {
   return h('time.time', {datetime, title: datetime}, h('span.day', {}, `${day} `),
     clock.join(' '));
 }
+
+/** @type {Record<string, string>} */
+const AUTHORS = {NO_AUTH: 'no authentication', EXPIRY: 'lease expiry', HIDDEN: 'another user'};
+
+/** @param {import('../api/times.js').Origin} origin */
+export const authorText = ({author, user}) => (author === 'USER' ?
+  h('span.author', {title: 'User'}, keyText(fromText(user))) :
+  h('i.author.muted', {}, AUTHORS[author] ?? 'user unknown'));
 
 /** @param {unknown} error  @returns {string} a sentence */
 export function messageOf(error) {

@@ -29,6 +29,7 @@ class Quota {
   // Sets the usable disk space; called about once a second. Deletes and compactions go on even when
   // the space is used up.
   void set_disk_space(std::uint64_t bytes);
+  [[nodiscard]] bool is_disk_full() const { return disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost);
 

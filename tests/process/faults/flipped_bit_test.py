@@ -182,6 +182,7 @@ class FlippedBit(MemberCase):
         with self.failing_reads(member):
             self.assertRaisesRegex(Wrong, "disk I/O error", member.ask, "maintenance/hashkv", {})
             self.assertFalse(member.is_ready())
+            self.assertTrue(member.ask("inspect/overview", {})["members"][0]["read_errors"])
             self.assertIn("cannot read its disk", ctl(*status).stdout)
         wait_for("it is ready", member.is_ready)
         self.assertIn("is healthy", ctl(*status).stdout)

@@ -31,6 +31,8 @@ const memberOf = (member) => ({
   lag: member.lag_known ? number(member.lag_entries) : null,
   isLagging: Boolean(member.lagging),
   isDamaged: Boolean(member.damaged),
+  isDiskFull: Boolean(member.disk_full),
+  hasReadErrors: Boolean(member.read_errors),
 });
 
 export async function readOverview() {

@@ -45,6 +45,19 @@ function* ofMembers({members, self}) {
 }
 
 /** @param {Overview} overview */
+function* ofDisks({members}) {
+  for (const {name, isDiskFull, hasReadErrors, isDamaged} of members) {
+    if (isDiskFull) {
+      yield warning(`The disk of ${name} is full`,
+        'It refuses puts. Enlarge the disk, or delete other files there.');
+    }
+    if (hasReadErrors && !isDamaged) {
+      yield warning(`${name} cannot read its disk`, 'Look for I/O errors in the kernel’s log.');
+    }
+  }
+}
+
+/** @param {Overview} overview */
 function* ofSpace({alarms, members, bytesInUse, quota}) {
   for (const {memberId, alarm} of alarms) {
     const name = members.find(({id}) => id === memberId)?.name ?? hexId(memberId);
@@ -95,6 +108,7 @@ function* ofCertificates({certificates, time}) {
 }
 
 /** @param {Overview} overview  @returns {Finding[]} the worst first; without outOfService() */
-export const findings = (overview) => [ofSpace, ofMembers, ofBackups, ofBucket, ofCertificates]
-  .flatMap((check) => [...check(overview)])
-  .sort((a, b) => a.level.localeCompare(b.level));
+export const findings = (overview) =>
+  [ofSpace, ofMembers, ofDisks, ofBackups, ofBucket, ofCertificates]
+    .flatMap((check) => [...check(overview)])
+    .sort((a, b) => a.level.localeCompare(b.level));

@@ -42,7 +42,11 @@ quoratepb::OverviewResponse condition_of(const Services& services) {
   for (const auto& member : replica.state().members().list()) {
     quoratepb::MemberView& out = *condition.add_members();
     out.set_id(member.id.value());
-    out.set_damaged(member.id == replica.config().id && services.is_damaged);
+    if (member.id == replica.config().id) {
+      out.set_damaged(services.is_damaged);
+      out.set_disk_full(services.replica.quota().is_disk_full());
+      out.set_read_errors(services.maintenance.has_failed_read());
+    }
     if (const auto position = position_of(services, member.id)) {
       add_lag(commit.value() - std::min(commit, *position).value(), out);
     }
@@ -60,6 +64,8 @@ void merge_condition(const std::string& serialized, quoratepb::OverviewResponse&
     const auto told = std::ranges::find(other.members(), member.id(), &quoratepb::MemberView::id);
     if (told == other.members().end()) continue;
     if (told->damaged()) member.set_damaged(true);
+    if (told->disk_full()) member.set_disk_full(true);
+    if (told->read_errors()) member.set_read_errors(true);
     if (told->lag_known() && is_of_leader) add_lag(told->lag_entries(), member);
   }
 }

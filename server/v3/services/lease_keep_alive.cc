@@ -42,7 +42,8 @@ class KeepAlives : public net::Counted<KeepAlives> {
   using Self = boost::intrusive_ptr<KeepAlives>;
   using Renewal = RenewalWindow::Renewal;
 
-  // Begins no renewal while the client does not read.
+  // Begins no renewal while the client does not read, or while one waits at the gate. So streams
+  // take turns there, and a busy one cannot make another's lease expire.
   void advance() {
     if (std::exchange(is_in_turn_, true)) return;  // the loop below goes on
     while (call_->is_open()) {
@@ -50,7 +51,8 @@ class KeepAlives : public net::Counted<KeepAlives> {
         respond(*response);
         continue;
       }
-      const auto renewal = call_->is_backlogged() ? std::nullopt : window_.next_renewal();
+      const auto renewal =
+          at_gate_ > 0 || call_->is_backlogged() ? std::nullopt : window_.next_renewal();
       if (!renewal) break;
       renew_for_caller(*renewal);
     }
@@ -72,6 +74,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
     });
     if (!permitted) return finished(renewal, permitted.error());
     if (!services_.is_leader()) {
+      ++at_gate_;
       return services_.leader_gate.enter(
           call_, [self = Self{this}, renewal] { self->ask_leader(renewal); });
     }
@@ -86,6 +89,8 @@ class KeepAlives : public net::Counted<KeepAlives> {
                                        self->services_.leave_leader_gate(ttl);
                                        self->finished(renewal, ttl);
                                      });
+    --at_gate_;
+    advance();
   }
 
   void finished(Renewal renewal, const Result<std::int64_t>& ttl) {
@@ -107,6 +112,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
   Services& services_;
   CallPtr call_;
   RenewalWindow window_;
+  std::size_t at_gate_ = 0;  // renewals that wait there
   bool is_in_turn_ = false;
   bool is_half_closed_ = false;
 };

@@ -17,7 +17,7 @@ namespace quorate::v3 {
 // Thread: main. It does no I/O.
 class RenewalWindow {
  public:
-  // Only the oldest keep-alives are under way, so that one stream does not fill the LeaderGate.
+  // Only the oldest keep-alives are under way.
   static constexpr std::size_t kSize = 32;
   // A client counts the TTL from the arrival of the response. So a lease is renewed again if its
   // response has waited longer than this behind an earlier one.

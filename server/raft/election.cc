@@ -35,6 +35,7 @@ void Node::State::tick_leader() {
   leave_joint_if_due();
   if (heartbeat_elapsed >= config.heartbeat_ticks) {
     heartbeat_elapsed = 0;
+    for (Tracker::Peer& peer : tracker.peers()) peer.may_resend = true;
     broadcast_heartbeat();
   }
 }

@@ -17,6 +17,7 @@ class Tracker {
     MemberId id;
     bool is_learner = false;
     Progress progress;
+    bool may_resend = true;  // no heartbeat response has come since the last periodic heartbeat
   };
 
   // Requires: check_conf(conf). `last_index` is the end of the local log, where probing starts.

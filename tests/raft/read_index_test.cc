@@ -124,6 +124,19 @@ TEST_CASE("reads whose round was lost are confirmed by the next heartbeat") {
   CHECK(cluster.reads(n1).size() == 1);
 }
 
+TEST_CASE("the rounds of reads repeat an append to a follower only once in each tick") {
+  Cluster cluster = elected();
+  cluster.propose(n1, {"x"});
+  for (int tick = 0; tick < 2; ++tick) {
+    cluster.tick(n1);
+    cluster.drop(Cluster::any());
+    for (const char* question : {"a", "b", "c"}) cluster.read(n1, question);
+    cluster.deliver(Cluster::to(n2));
+    cluster.deliver(Cluster::to(n1));
+    CHECK(count(cluster.take_network(), MessageType::append) == 1);
+  }
+}
+
 TEST_CASE("an isolated leader confirms no read, and drops the reads when it steps down") {
   Cluster cluster = elected();
   cluster.isolate(n1);

@@ -33,7 +33,7 @@ TEST_CASE("the defaults shrink with the memory limit, and do not count as change
   CHECK(c.storage.value_cache_bytes == 8 * kMebibyte);
   CHECK(c.storage.wal_segment_bytes == 32 * kMebibyte);
   CHECK(c.backup.unsynced_bytes_max == 32 * kMebibyte);
-  CHECK(c.budgets.backlog == 16 * kMebibyte);
+  CHECK(c.budgets.backlog == 32 * kMebibyte);
   CHECK(changed_settings(c) == changed_settings(loaded({})));
 }
 
@@ -55,6 +55,8 @@ TEST_CASE("a flag, a variable and a file win over the memory limit") {
 TEST_CASE("the largest request fits into the budget for bodies, also as JSON") {
   const Config c = in_container({"--max-request-bytes=30000000"});
   CHECK(c.limits.client_memory_bytes / 4 > 30'000'000 / 3 * 4);
+  CHECK(c.budgets.backlog > 2 * 30'000'000);
+  CHECK(c.budgets.proposals > 2 * 30'000'000);
   CHECK(budgets_for(0, 0).inflight > ClientLimits{}.max_request_bytes);
 }
 

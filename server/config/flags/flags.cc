@@ -175,7 +175,7 @@ Flags limit_flags(Config& c) {
        g},
       {"client-memory-bytes", &l.client_memory_bytes,
        "Memory budget, in bytes, for the responses in flight to all clients. Further responses "
-       "wait. The default is at most a quarter of the memory limit.",
+       "wait. The default shrinks with the memory limit.",
        g},
       renamed("experimental-watch-progress-notify-interval",
               {"watch-progress-notify-interval", &c.http.watch_progress_notify_interval,
@@ -197,9 +197,12 @@ Flags storage_flags(Config& c) {
               {"snapshot-catchup-entries", &c.raft.snapshot_catchup_entries,
                "Applied log entries to keep in memory, so that slow followers can catch up.", g}),
       {"max-wals", &s.max_wals, "Number of write-ahead log files to keep; 0 keeps all.", g},
-      {"wal-segment-bytes", &s.wal_segment_bytes, "Size of a write-ahead log file, in bytes.", g},
+      {"wal-segment-bytes", &s.wal_segment_bytes,
+       "Largest size of a WAL segment, in bytes. The default shrinks with the memory limit.", g},
       {"value-cache-bytes", &s.value_cache_bytes,
-       "Size of the cache of recently written values, in bytes.", g},
+       "Size of the cache of recently written values, in bytes. The default shrinks with the "
+       "memory limit.",
+       g},
       {"list-cache-bytes", &s.list_cache_bytes, "", g},  // has no effect, so the help omits it
       {"reader-threads", &s.reader_threads,
        "Threads that read from the backend; 0 chooses by the number of processors.", g},

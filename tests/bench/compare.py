@@ -64,8 +64,10 @@ def parse_options() -> argparse.Namespace:
     add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
     add("--from", dest="saved", type=Path, metavar="JSON", help="show these earlier results")
     for name in ("quorate", "quoratectl", "load"):
-        add(f"--{name}", metavar="PATH", required=True, help="default: built from the sources")
-    add("--dir", type=Path, required=True, help="for data and results; default: build/bench")
+        add(f"--{name}", metavar="PATH", required=True, help="scripts/bench builds one")
+    add("--dir", type=Path, required=True,
+        help="for data and results; scripts/bench gives build/bench. Rows of disk writes need a "
+        "block device without other writers")
     options = parser.parse_args()
     if options.write and (options.quick or options.baseline or options.random_pods):
         parser.error("--write needs a full comparison with etcd: "

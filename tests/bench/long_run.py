@@ -37,8 +37,8 @@ def parse_options() -> argparse.Namespace:
     add("--gigabytes", type=float, default=5, help="of pods, without their history; default: 5")
     add("--rate", type=int, default=FIXED_RATE, help="pod updates a second; default: %(default)s")
     for name in ("quorate", "quoratectl", "load"):
-        add(f"--{name}", metavar="PATH", required=True, help="default: the one in build/release")
-    add("--dir", type=Path, required=True, help="for the data; default: build/bench")
+        add(f"--{name}", metavar="PATH", required=True, help="scripts/bench builds one")
+    add("--dir", type=Path, required=True, help="for the data; scripts/bench gives build/bench")
     options = parser.parse_args()
     if options.minutes < 0.5 or options.gigabytes < 0.001 or options.rate < 1:
         parser.error("give at least --minutes 0.5, --gigabytes 0.001 and --rate 1")

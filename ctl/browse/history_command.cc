@@ -1,4 +1,5 @@
 #include <ostream>
+#include <unistd.h>
 
 #include <fmt/format.h>
 
@@ -25,11 +26,13 @@ json::Object event_json(const mvccpb::Event& event, const Origin& origin) {
   return out.add_bytes("value", kv.value());
 }
 
-void print_event(const mvccpb::Event& event, const Origin& origin, Style style, std::ostream& out) {
+void print_event(const mvccpb::Event& event, const Origin& origin, bool shows_user, Style style,
+                 std::ostream& out) {
   out << "revision " << event.kv().mod_revision() << ": " << name_of(kind_of(event));
   if (event.kv().lease() != 0) out << fmt::format(", lease {:016x}", event.kv().lease());
-  out << (origin.time == 0 ? ", time " : ", ") << time_text(origin.time) << ", "
-      << author_phrase(origin) << '\n';
+  out << (origin.time == 0 ? ", time " : ", ") << time_text(origin.time);
+  if (shows_user) out << ", " << author_phrase(origin);
+  out << '\n';
   if (event.type() == mvccpb::Event::PUT) style.print_value(event.kv().value(), "  ", out);
 }
 
@@ -46,6 +49,7 @@ class History final : public BrowseCommand {
                          "  quoratectl history --limit 3 app/port -w json",
              .group = Group::key_value}} {
     flags().add("limit", limit_, "show at most this many changes (0: all)");
+    flags().add("show-user", shows_user_, "print the users also into a pipe or a file");
   }
 
  private:
@@ -57,14 +61,18 @@ class History final : public BrowseCommand {
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     std::ostream& out = run.context.out();
     JsonList list{"changes", out};
+    // Scripts take the time from the end of the line.
+    const bool shows_user = shows_user_ || is_terminal(STDOUT_FILENO);
     bool is_empty = true;
+    bool has_users = false;
     const auto end = visit_history(run.store, args[0], limit_,
                                    [&](const mvccpb::Event& event, const Origin& origin) {
                                      is_empty = false;
+                                     if (origin.author == Origin::Author::user) has_users = true;
                                      if (run.style.is_json) {
                                        list.add(event_json(event, origin));
                                      } else {
-                                       print_event(event, origin, run.style, out);
+                                       print_event(event, origin, shows_user, run.style, out);
                                      }
                                    });
     if (!end) return end.error();
@@ -78,12 +86,14 @@ class History final : public BrowseCommand {
       run.hint("The key " + go_quoted(args[0]) + " has no history. For the changes in a folder: " +
                run.command("log " + shell_word(args[0])));
     }
+    if (has_users && !shows_user) run.hint("Add --show-user to see who made the changes.");
     if (*end == HistoryEnd::more) run.hint("There are older changes. Raise --limit to see them.");
     if (*end == HistoryEnd::compacted) run.warn_of_compaction();
     return {};
   }
 
   std::int64_t limit_ = 0;
+  bool shows_user_ = false;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <limits>
 #include <ostream>
 #include <span>
+#include <unistd.h>
 
 #include <fmt/format.h>
 
@@ -28,6 +29,7 @@ struct LogQuery {
   std::int64_t until = std::numeric_limits<std::int64_t>::max();
   std::int64_t limit = 0;
   std::string user{};         // empty: all
+  bool shows_user = false;    // in the table
   bool is_compacted = false;  // the whole range is gone
 };
 
@@ -102,12 +104,15 @@ class LogListing {
     }
     ++printed_;
     if (origin.time == 0) has_unknown_times_ = true;
+    if (origin.author == Origin::Author::user) has_users_ = true;
   }
 
   void print_row(std::string_view revision, std::string_view time, std::string_view change,
                  std::string_view user, std::string_view key) const {
-    run_.context.out() << fmt::format("{:>10}  {:<25}  {:<7}  {:<14}  {}\n", revision, time, change,
-                                      user, key);
+    std::ostream& out = run_.context.out();
+    out << fmt::format("{:>10}  {:<25}  {:<7}  ", revision, time, change);
+    if (query_.shows_user) out << fmt::format("{:<14}  ", user);
+    out << key << '\n';
   }
 
   void end() {
@@ -118,6 +123,7 @@ class LogListing {
       return;
     }
     if (printed_ == 0 && !is_compacted_) run_.hint("There are no such changes.");
+    if (has_users_ && !query_.shows_user) run_.hint("Add --show-user to see who made the changes.");
     if (has_more_) {
       run_.hint("There are older changes. Raise --limit to see them.");
     } else if (is_compacted_) {
@@ -133,6 +139,7 @@ class LogListing {
   bool has_more_ = false;
   bool is_compacted_ = query_.is_compacted;
   bool has_unknown_times_ = false;
+  bool has_users_ = false;
 };
 
 class LogCommand final : public BrowseCommand {
@@ -153,6 +160,7 @@ class LogCommand final : public BrowseCommand {
     flags().add("to-revision", to_, "list only the changes up to this revision (0: the newest)");
     flags().add("limit", limit_, "list at most this many changes (0: all)");
     flags().add("user-name", user_, "list only the changes that this user has made");
+    flags().add("show-user", shows_user_, "print the column USER also into a pipe or a file");
     flags().add("exact", is_exact_, "list only the changes of the key that equals [prefix]");
   }
 
@@ -213,6 +221,8 @@ class LogCommand final : public BrowseCommand {
                  .last = to_ == 0 ? *newest : std::min(to_, *newest),
                  .limit = limit_,
                  .user = user_};
+    // Scripts count the columns.
+    out.shows_user = shows_user_ || !user_.empty() || is_terminal(STDOUT_FILENO);
     v3::Client& client = run.store.client();
     if (const auto since = since_.time()) {
       const auto before = *since - std::chrono::seconds{1};
@@ -236,6 +246,7 @@ class LogCommand final : public BrowseCommand {
   std::int64_t to_ = 0;
   std::int64_t limit_ = 0;
   std::string user_;
+  bool shows_user_ = false;
   bool is_exact_ = false;
   v3::TimeFlag since_{flags(), "since", "from-revision",
                       "list only the changes from this time on, such as 1h or '2026-12-24 14:05'"};

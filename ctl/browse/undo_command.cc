@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/fs/temp_file.h"
+#include "common/text/typed_time.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/plan.h"
@@ -49,7 +50,7 @@ class Undoing {
 
   Status undo(const Scope& scope) {
     if (options_.time && has_words_) {
-      words_ << fmt::format("At {} the store had revision {}.\n", time_text(unix_time()),
+      words_ << fmt::format("At {} the store had revision {}.\n", local_time(*options_.time),
                             options_.revision);
     }
     View then{run_.store, options_.revision};
@@ -98,12 +99,20 @@ class Undoing {
     const auto past = watch_past(run_.store, scope, first, options_.revision);
     if (!past || past->changes.empty()) return;
     const Change& last = past->changes.back();
-    words_ << fmt::format(
+    words_.flush();
+    std::ostream& err = run_.context.err();
+    err << fmt::format(
         "Note: revision {} {} {}{}, and stays in effect. To go back to the state before it, use "
         "--to-revision {}.\n",
         last.revision, name_of(last.kind), run_.style.key(last.key),
         options_.time ? " in that very second" : "", last.revision - 1);
-    words_.flush();
+    // A loop of deletions makes many revisions in one second.
+    const std::int64_t earliest = past->changes.front().revision;
+    if (earliest == last.revision) return;
+    err << fmt::format(
+        "That second has {} of these keys. To go back to the state before all of them, use "
+        "--to-revision {}.\n",
+        counted(std::ssize(past->changes), "change"), earliest - 1);
   }
 
   Status plan_step(const Difference& difference) {

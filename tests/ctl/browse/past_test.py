@@ -12,7 +12,7 @@ class History(BrowseCase):
         return [(each["revision"], each["change"]) for each in found["changes"]], found["more"]
 
     def without_times(self, key):
-        return [line.rsplit(", ", 2)[0] for line in self.lines("history", key)]
+        return [line.rsplit(", ", 1)[0] for line in self.lines("history", key)]
 
     def test_history_continues_across_deletions(self):
         first = self.put("lives", "one")
@@ -267,9 +267,9 @@ class Undo(BrowseCase):
                                 (["--exact", "app/"], "leave out --exact"),
                                 (["ap/", "--dry-run"], 'no key begins with "ap/"')):
             self.assertIn(expected, self.refusal("undo", "--to-revision", before, "-y", *words))
-        nothing, note = self.lines("undo", "--to-revision", before + 1, "app/", "-y")
-        self.assertIn("Nothing to put back", nothing)
-        self.assertIn(f"use --to-revision {before}.", note)
+        done = self.run_ctl("undo", "--to-revision", before + 1, "app/", "-y")
+        self.assertEqual(done.stdout, f"Nothing to put back to revision {before + 1}.\n")
+        self.assertIn(f"use --to-revision {before}.", done.stderr)
 
     def test_a_large_plan_outlives_a_compaction(self):
         self.put_all([f"m/{n}" for n in range(700)], batch=50)

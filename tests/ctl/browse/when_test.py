@@ -84,13 +84,11 @@ class Times(WhenCase):
 
         (line,) = self.lines("log", "t/", "--until", typed(then))[1:]
         revision, date, clock, zone, *rest = line.split()
-        self.assertEqual((revision, zone, rest),
-                         (str(old), "+0530", ["created", "(no-auth)", "t/key"]))
+        self.assertEqual((revision, zone, rest), (str(old), "+0530", ["created", "t/key"]))
         shown = f"{date} {clock} {zone}"
         second = datetime.datetime.strptime(shown, "%Y-%m-%d %H:%M:%S %z").timestamp()
         self.assertTrue(begun <= second <= then, shown)
-        self.assertIn(f"revision {old}: created, {shown}, without authentication",
-                      self.lines("history", "t/key"))
+        self.assertIn(f"revision {old}: created, {shown}", self.lines("history", "t/key"))
         self.assertIn(shown, self.lines("ls", "-l", "t/", "--time", shown)[1])
         self.assertEqual(self.json("history", "t/key")["changes"][1]["time"],
                          typed(second).replace("+00:00", "Z"))
@@ -104,8 +102,8 @@ class Times(WhenCase):
                          ["changed t/key", "- old", "+ new"])
         self.assertEqual(self.lines("diff", "--from-revision", new, "--to-time", shown),
                          ["changed t/key", "- new", "+ old"])
-        self.assertEqual(self.lines("undo", "--to-time", shown, "t/", "--yes")[0],
-                         f"At {shown} the store had revision {old}.")
+        plan = self.run_ctl("undo", "--to-time", shown, "t/", "--yes").stdout.splitlines()
+        self.assertEqual(plan[0], f"At {shown} the store had revision {old}.")
         self.assertEqual(self.stored(), {b"t/key": (b"old", 0)})
 
         self.compact(new + 1)
@@ -117,9 +115,9 @@ class Times(WhenCase):
 
     def check_unknown(self, old, new, then):
         self.assertIn(f"revision {old}: created, time unknown, user unknown",
-                      self.lines("history", "t/key"))
+                      self.lines("history", "t/key", "--show-user"))
         self.assertIsNone(self.json("ls", "-l", "t/")["entries"][0]["mod_time"])
-        done = self.run_ctl("log", "--since", "1h")
+        done = self.run_ctl("log", "--since", "1h", "--show-user")
         self.assertEqual([line.split() for line in done.stdout.splitlines()[1:]],
                          [[str(new), "unknown", "changed", "(unknown)", "t/key"],
                           [str(old), "unknown", "created", "(unknown)", "t/key"]])
@@ -139,9 +137,20 @@ class UndoByTime(WhenCase):
         self.put("u/key")
         deleted = self.delete("u/key")
         pasted = self.json("log", "u/", "--limit", 1)["changes"][0]["time"]
-        note = self.run_ctl("undo", "--to-time", pasted, "u/", "--yes", status=1).stdout
+        note = self.refusal("undo", "--to-time", pasted, "u/", "--yes")
         self.assertIn(f"revision {deleted} deleted u/key in that very second", note)
         self.assertIn(f"use --to-revision {deleted - 1}.", note)
+
+    def test_a_loop_of_deletions_leads_to_the_revision_before_its_second(self):
+        keys = [f"loop/{number}" for number in range(5)]
+        self.put_all(keys)
+        for key in keys:
+            self.delete(key)
+        changes = self.json("log", "loop/")["changes"]
+        pasted = changes[0]["time"]
+        first = min(each["revision"] for each in changes if each["time"] == pasted)
+        note = self.refusal("undo", "--to-time", pasted, "loop/", "--yes")
+        self.assertIn(f"use --to-revision {first - 1}.", note)
 
     def test_the_clock_of_the_client_does_not_matter(self):
         self.put("clock/key")
@@ -179,13 +188,18 @@ class Who(WhenCase):
         self.run_ctl("del", "w/key", ann)
 
         def column(*words):
-            return [line.split()[-2] for line in self.lines("log", "w/", *words)[1:]]
+            return [line.split()[-2] for line in self.lines("log", "w/", "--show-user", *words)[1:]]
         self.assertEqual(column(root), ['"(ann)"', "root", "(no-auth)"])
         self.assertEqual(column(ann), ['"(ann)"', "(another-user)", "(no-auth)"])
         self.assertEqual([(each["author"], each["user"])
                           for each in self.json("history", "w/key", ann)["changes"]],
                          [("user", "(ann)"), ("hidden", None), ("no_auth", None)])
-        self.assertTrue(self.lines("history", "w/key", root)[1].endswith(", by root"))
+        self.assertRegex(self.lines("history", "w/key", "--show-user", root)[1], ", by root$")
+        self.assertRegex(self.terminal("history", "w/key", root).finish()[1], ", by root\n")
+        self.assertRegex(self.terminal("log", "w/", root).finish()[1], "changed +root +w/key\n")
+        # Scripts count the columns.
+        self.assertEqual(self.lines("log", "w/", root)[2].split()[4:], ["changed", "w/key"])
+        self.assertRegex(self.lines("history", "w/key", root)[1], r" [-+]\d{4}$")
         for login in (root, ann):
             self.assertEqual([change for _, change, _ in
                               self.log("w/", "--user-name", "(ann)", login)], ["deleted"])

@@ -89,11 +89,13 @@ class Undoing {
   // mistake. A note is not worth a failure, so errors are ignored.
   void note_included_change(const Scope& scope) {
     std::int64_t first = options_.revision;
+    std::int64_t compacted = 0;
     if (options_.time) {
       const auto before = v3::revision_bounds(
           run_.store.client(), *options_.time - std::chrono::seconds{1}, run_.store.deadline());
       if (!before || !*before) return;
       first = (*before)->latest + 1;
+      compacted = (*before)->compacted;
     }
     if (first > options_.revision) return;
     const auto past = watch_past(run_.store, scope, first, options_.revision);
@@ -108,7 +110,7 @@ class Undoing {
         options_.time ? " in that very second" : "", last.revision - 1);
     // A loop of deletions makes many revisions in one second.
     const std::int64_t earliest = past->changes.front().revision;
-    if (earliest == last.revision) return;
+    if (earliest == last.revision || first <= compacted) return;
     err << fmt::format(
         "That second has {} of these keys. To go back to the state before all of them, use "
         "--to-revision {}.\n",

@@ -151,6 +151,10 @@ class UndoByTime(WhenCase):
         first = min(each["revision"] for each in changes if each["time"] == pasted)
         note = self.refusal("undo", "--to-time", pasted, "loop/", "--yes")
         self.assertIn(f"use --to-revision {first - 1}.", note)
+        self.compact(changes[2]["revision"])
+        if first <= changes[2]["revision"]:
+            note = self.refusal("undo", "--to-time", pasted, "loop/", "--yes")
+            self.assertNotIn("all of them", note)
 
     def test_the_clock_of_the_client_does_not_matter(self):
         self.put("clock/key")

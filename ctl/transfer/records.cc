@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <utility>
 
 #include <fmt/format.h>
@@ -92,6 +93,20 @@ bool is_base64(const std::string& text) {
   return text.size() % 4 == 0 && !json::decode_base64(text, bytes);
 }
 
+// True if the text decodes to the characters that are usual in a key.
+bool is_name_in_base64(const std::string& text) {
+  std::string name;
+  return !json::decode_base64(text, name) && std::ranges::all_of(name, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view{"/._-"}.find(c) != std::string_view::npos;
+  });
+}
+
+std::string text_of_member(const std::vector<Member>& members, std::string_view name) {
+  const auto found = std::ranges::find(members, name, &Member::name);
+  return found == members.end() ? "" : found->value.value_or("");
+}
+
 Error unclear_list(std::uint64_t line) {
   return bad_line(line,
                   "it is not clear whether the keys and values are in base64. Add --format etcd "
@@ -157,17 +172,27 @@ Result<Dialect> Records::dialect_of(const std::vector<Member>& members, std::uin
     return Dialect::own;
   }
   // etcd and /kv/ use the same names, and "app/name" and "blue" are valid base64. So only the
-  // content can tell: a first key that is not base64, or keys that all decode to text or have
-  // padding.
-  const auto found = std::ranges::find(members, "key", &Member::name);
-  const std::string key = found == members.end() ? "" : found->value.value_or("");
-  const bool is_plain =
-      found == members.end() || !is_base64(key) || has_member(members, "value_base64");
-  if (dialect_ == Dialect::page || (is_plain && !bare_line_)) return Dialect::page;
+  // content can tell: a first record that is not base64, or keys that decode to text or have
+  // padding. A short key needs its value to agree.
+  const std::string key = text_of_member(members, "key");
+  const std::string value = text_of_member(members, "value");
+  const bool is_plain = !has_member(members, "key") || !is_base64(key) || !is_base64(value) ||
+                        has_member(members, "value_base64");
+  // jq may have decoded only the values of etcd's list.
+  const bool has_coded_key =
+      is_base64(key) && !key.empty() && (key.ends_with('=') || is_text_in_base64(key));
+  const bool is_half_decoded = has_coded_key && !is_base64(value);
+  if (dialect_ == Dialect::page || (is_plain && !is_half_decoded && !bare_line_))
+    return Dialect::page;
   if (!bare_line_) bare_line_ = line;
-  const bool is_padded = key.ends_with('=');
-  if (is_plain || !(is_padded || is_text_in_base64(key))) return unclear_list(line);
-  bare_key_bytes_ += is_padded ? kConvincingKeyBytes : key.size();
+  if (is_plain) return unclear_list(line);
+  if (bare_key_bytes_ >= kConvincingKeyBytes) return Dialect::etcd;
+  // Only etcd leaves out an empty value.
+  const bool is_certain =
+      key.ends_with('=') || !has_member(members, "value") ||
+      (is_name_in_base64(key) && (value.ends_with('=') || is_text_in_base64(value)));
+  if (!is_certain && !is_text_in_base64(key)) return unclear_list(line);
+  bare_key_bytes_ += is_certain ? kConvincingKeyBytes : key.size();
   return Dialect::etcd;
 }
 
@@ -175,7 +200,8 @@ Result<Entry> Records::read(std::vector<Member> members, std::uint64_t line,
                             std::optional<Dialect> known) {
   const auto dialect = known ? Result<Dialect>{*known} : dialect_of(members, line);
   if (!dialect) return dialect.error();
-  const bool is_plain = *dialect == Dialect::own && has_member(members, "value");
+  const bool is_plain = (*dialect == Dialect::own || (*dialect == Dialect::page && !known)) &&
+                        has_member(members, "value");
   FieldValues fields;
   for (Member& member : members) {
     if (const Status added = fields.add(*dialect, std::move(member)); !added) return added.error();

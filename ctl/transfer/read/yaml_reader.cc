@@ -108,6 +108,7 @@ class YamlParser {
     do {
       yaml_event_delete(&event_);
       if (yaml_parser_parse(&parser_, &event_) == 0) return failure();
+      note_syntax();
     } while (event_.type == YAML_STREAM_START_EVENT || event_.type == YAML_DOCUMENT_START_EVENT);
     source_.note_token();
     const auto parsed = [&](Token token, const yaml_char_t* anchor = nullptr) {
@@ -138,6 +139,14 @@ class YamlParser {
     }
   }
 
+  // Fails if the text so far may as well be a .properties or .env file.
+  [[nodiscard]] Status check_format() const {
+    if (setting_line_ == 0 || certainty_ == Certainty::named) return {};
+    return bad_line(setting_line_,
+                    "the format is not clear, because this line has NAME=VALUE. Add --format "
+                    "properties, --format env or --format yaml");
+  }
+
  private:
   // Gives libyaml one line at most, so that the source knows the line of a bad character.
   static int read_line(void* self, unsigned char* buffer, std::size_t size, std::size_t* count) {
@@ -151,7 +160,7 @@ class YamlParser {
       const auto next = parser.source_.sbumpc();
       if (next == TextSource::traits_type::eof()) break;
       const auto byte = static_cast<unsigned char>(next);
-      if (parser.ends_setting_name(byte)) return 0;
+      parser.note_setting(byte);
       if (!parser.hides(byte)) buffer[(*count)++] = byte;
       parser.last_bytes_ = (parser.last_bytes_ << 8 | byte) & 0xffffff;
       if (parser.doubtful_line_end() != nullptr) return 0;
@@ -162,16 +171,33 @@ class YamlParser {
     return 1;
   }
 
-  // True for the = of a line that begins with NAME=.
-  bool ends_setting_name(unsigned char byte) {
-    if (certainty_ == Certainty::named) return false;
+  // Only YAML has ---, blocks of text, and lists and inner maps without brackets.
+  void note_syntax() {
+    const auto& data = event_.data;
+    const yaml_event_type_t type = event_.type;
+    if (type == YAML_MAPPING_START_EVENT && data.mapping_start.style == YAML_BLOCK_MAPPING_STYLE) {
+      ++block_maps_;
+    }
+    const bool is_block_list =
+        type == YAML_SEQUENCE_START_EVENT && data.sequence_start.style == YAML_BLOCK_SEQUENCE_STYLE;
+    const bool is_block_text =
+        type == YAML_SCALAR_EVENT && (data.scalar.style == YAML_LITERAL_SCALAR_STYLE ||
+                                      data.scalar.style == YAML_FOLDED_SCALAR_STYLE);
+    const bool has_dashes = type == YAML_DOCUMENT_START_EVENT && data.document_start.implicit == 0;
+    if (block_maps_ > 1 || is_block_list || is_block_text || has_dashes) {
+      certainty_ = Certainty::named;
+    }
+  }
+
+  // Finds the first line that begins with NAME=.
+  void note_setting(unsigned char byte) {
+    if (certainty_ == Certainty::named || setting_line_ > 0) return;
     if (last_bytes_ == 0 || (last_bytes_ & 0xff) == '\n') {
       constexpr std::string_view kOtherStarts = " \t\n#-?\"'{[=";
       is_in_name_ = kOtherStarts.find(static_cast<char>(byte)) == std::string_view::npos;
     }
     if (byte == ':') is_in_name_ = false;
-    is_setting_ = is_in_name_ && byte == '=';
-    return is_setting_;
+    if (is_in_name_ && byte == '=') setting_line_ = source_.line();
   }
 
   // True for an @ at the start of a value.
@@ -193,11 +219,6 @@ class YamlParser {
 
   [[nodiscard]] Error failure() const {
     if (parser_.error == YAML_MEMORY_ERROR) return {Code::resource_exhausted, "out of memory"};
-    if (is_setting_) {
-      return bad_line(source_.line(),
-                      "the format is not clear, because this line has NAME=VALUE. Add --format "
-                      "properties, --format env or --format yaml");
-    }
     if (parser_.error == YAML_READER_ERROR) {
       const char* const line_end = doubtful_line_end();
       return bad_line(
@@ -238,9 +259,10 @@ class YamlParser {
   }
 
   TextSource& source_;
-  const Certainty certainty_;
+  Certainty certainty_;
   bool is_in_name_ = false;
-  bool is_setting_ = false;
+  std::uint64_t setting_line_ = 0;
+  std::uint64_t block_maps_ = 0;
   bool has_hidden_at_ = false;
   unsigned char last_mark_ = 0;  // the last byte that is not a blank
   std::string_view unsent_;      // of kHiddenAt
@@ -268,6 +290,13 @@ class YamlReader {
   YamlReader(TextSource& source, Events& events, Certainty certainty)
       : parser_{source, certainty}, events_{events} {}
 
+  Status read_all() {
+    const Status parsed = read_documents();
+    const Status clear = parser_.check_format();
+    return clear ? parsed : clear;
+  }
+
+ private:
   Status read_documents() {
     for (;;) {
       auto next = parser_.next();
@@ -284,7 +313,6 @@ class YamlReader {
     }
   }
 
- private:
   // Where the tokens of a value go.
   struct Output {
     std::vector<Node*> copies;
@@ -410,7 +438,7 @@ class YamlReader {
 }  // namespace
 
 Status read_yaml(TextSource& source, Events& events, Certainty certainty) {
-  const Status parsed = YamlReader{source, events, certainty}.read_documents();
+  const Status parsed = YamlReader{source, events, certainty}.read_all();
   return source.status() ? parsed : source.status();
 }
 

@@ -145,6 +145,27 @@ class ImportTest(StoreCase):
         self.assertIn("--format etcd", self.refused(3, "import", stdin=text.encode()))
         self.check_import(text, {b"v+-": b"n[\x9e"}, "--format=etcd")
 
+    def test_a_bare_list_needs_no_format_if_its_content_tells(self):
+        for pairs in ({b"foo": b"bar"}, {b"foo": b"\xff"}, {b"a+b": b"1", b"a+c": b""},
+                      {b"a": b"1", b"\xff\xfe\xfd": b"2"}):
+            self.clear()
+            self.store(pairs)
+            listed = json.loads(self.ctl("get", "", "--prefix", "-w=json"))["kvs"]
+            self.check_import(json.dumps(listed, sort_keys=True), pairs)
+        self.check_import('[{"key": "port", "mod_revision": 2, "value": "80"}]', {b"port": b"80"})
+        for key, value in (("dist", "MQ=="), ("YQ==", "decoded by jq")):
+            text = json.dumps([{"key": key, "mod_revision": 2, "value": value}])
+            self.assertIn("--format kv", self.refused(3, "import", stdin=text.encode()))
+        self.assertIn("look like base64", self.warning(
+            [{"key": "app/x", "mod_revision": 2, "value": b64(b"db.internal")}]))
+
+    def test_a_name_with_an_equals_sign_needs_no_format_in_evident_yaml(self):
+        self.check_import("---\ncn=a: rw\n", {b"cn=a": b"rw"})
+        self.check_import("cn=a: |\n  rw\n", {b"cn=a": b"rw\n"})
+        self.check_import("cn=a:\n- rw\n", {b"cn=a/0": b"rw"}, "--flatten")
+        self.check_import("cn=a: rw\nb:\n  c: 1\n", {b"cn=a": b"rw", b"b/c": b"1"}, "--flatten")
+        self.assertIn("--format", self.refused(3, "import", "--flatten", stdin=b"e=Error: {0}\n"))
+
     def check_warnings(self, name, text, expected, *words):
         """Returns the lines that each warning names."""
         self.clear()

@@ -119,8 +119,11 @@ class SqliteStorage final : public Storage {
 
   void write(replica::BackendBatch batch) override {
     image_.write({batch.rows, batch.changes, {}, batch.applied, batch.term});
-    executor_.await<replica::BackendWritten>(
-        [&](auto done) { backend_->write(std::move(batch), done); });
+    executor_.await<replica::BackendWritten>([&](auto done) {
+      backend_->write(std::move(batch), done);
+      // The batch may wait for a tick, and this backend gets none. Any other work ends that wait.
+      static_cast<void>(backend_->size());
+    });
   }
 
   void drop(const std::vector<RowNumber>& rows) override {

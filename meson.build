@@ -7,6 +7,7 @@ project(
     'warning_level=3',
     'buildtype=debugoptimized',
     'b_pie=true',
+    'b_staticpic=false',  # libraries get -fPIE too, and so share the programs' precompiled header
     # Several files are compiled as one: reading headers took three quarters of the time. So names
     # in an anonymous namespace are unique within their folder. -Dunity=off takes each for itself.
     'unity=on',
@@ -30,6 +31,8 @@ add_project_arguments(
     '-fno-semantic-interposition',
     # Calls of memcpy and malloc take one jump instead of two.
     '-fno-plt',
+    # g++ collects its garbage at twice this many kB. Its default costs a fifth of the time.
+    '--param=ggc-min-heapsize=524288',
   ),
   '-DBOOST_ASIO_SEPARATE_COMPILATION', '-DBOOST_BEAST_SEPARATE_COMPILATION',
   '-DBOOST_ASIO_NO_DEPRECATED',
@@ -65,14 +68,19 @@ if is_sanitized
   endif
 endif
 
+# Folders without one of these sets of flags take the build's optimisation. The packaged program,
+# which is optimised at link time, has it everywhere.
+is_optimised = get_option('optimization') in ['2', '3']
+saves_compile_time = is_optimised and not get_option('b_lto')
 # For the folders that every HTTP request passes. Files compiled as one soon reach g++'s limit on
 # inlining, and then even moving a string is a call.
 hot_args = cpp.get_supported_arguments('--param=inline-unit-growth=150')
-# For the folders that no request passes. -O1 compiles in two thirds of the time.
-cold_args = []
-if not get_option('b_lto') and get_option('optimization') in ['2', '3']
-  cold_args = ['-O1']
-endif
+# For code off the request path that moves much data. -O1 compiles in two thirds of the time.
+warm_args = saves_compile_time ? ['-O1'] : []
+# For the rest. -Og compiles in half the time.
+cold_args = saves_compile_time ? ['-Og'] : []
+# For test cases. The code under test stays optimised.
+test_args = ['-O0']
 
 # Includes are written from the top: "common/id.h", "server/raft/node.h".
 root_inc = include_directories('.')
@@ -97,6 +105,7 @@ else
   jemalloc_dep = dependency('jemalloc', version : '>=5.3')
 endif
 
+subdir('common/precompiled')
 subdir('proto')
 subdir('common')
 subdir('server')

@@ -52,7 +52,7 @@ common_lib = static_library(
   'sys/bus_guard.cc',
   'sys/resources.cc',
   include_directories : root_inc,
-  dependencies : [boost_dep, fmt_dep, json_dep, resolv_dep, threads_dep],
+  dependencies : [boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, threads_dep],
 )
 
 # The release and the commit. If the command fails, as it does without git, meson takes the release.
@@ -74,7 +74,7 @@ project_version_lib = static_library(
 common_dep = declare_dependency(
   link_with : [common_lib, project_version_lib],
   include_directories : root_inc,
-  dependencies : [boost_dep, json_dep, resolv_dep, threads_dep],
+  dependencies : [boost_dep, json_dep, precompiled_dep, resolv_dep, threads_dep],
 )
 
 heap_args = jemalloc_dep.found() ? ['-DQUORATE_JEMALLOC'] : []

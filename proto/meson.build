@@ -16,9 +16,9 @@ endforeach
 
 proto_lib = static_library(
   'proto', proto_sources,
-  dependencies : protobuf_dep,
+  dependencies : [precompiled_dep, protobuf_dep],
   cpp_args : ['-w'],
-  override_options : ['warning_level=0', 'werror=false', 'unity=off'],
+  override_options : ['unity=off'],
 )
 # Includers write "proto/rpc.pb.h"; the generated files name each other without the folder.
 proto_headers = []

@@ -9,6 +9,8 @@ setup_options=(--optimization=2 -Ddebug=false)
 
 # Lets checkouts in different folders share the compiler cache.
 export CCACHE_BASEDIR=$root
+# ccache's manual demands these for precompiled headers.
+export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
 
 is_debian12() {
   grep -qs '^12\.' /etc/debian_version
@@ -120,6 +122,16 @@ show_progress() {
   [ ! -t 2 ] || printf '\r\033[K' >&2
 }
 
+# compilers: prints how many may run at once. Each takes a CPU, and up to 1.5 GB of memory.
+compilers() {
+  local name kilobytes fit=1 cpus
+  cpus=$(nproc 2>/dev/null || echo 1)
+  while read -r name kilobytes _; do
+    [ "$name" != MemAvailable: ] || fit=$((kilobytes / 1500000))
+  done </proc/meminfo
+  echo $((fit < 1 ? 1 : fit < cpus ? fit : cpus))
+}
+
 # build TARGET...: shows the progress, and the compiler's output only if the build fails.
 # NINJAFLAGS go to ninja: with NINJAFLAGS=-j1 the build needs the least memory.
 build() {
@@ -127,12 +139,21 @@ build() {
   local log flags
   read -ra flags <<<"${NINJAFLAGS:-}"
   log=$(mktemp)
-  if ! ninja -C "$built" "${flags[@]}" "$@" 2>&1 | tee "$log" | show_progress; then
+  if ! ninja -C "$built" -j "$(compilers)" "${flags[@]}" "$@" 2>&1 | tee "$log" | show_progress; then
     grep -vE '^\[[0-9]+/[0-9]+\]' "$log" >&2
     rm -f "$log"
     return 1
   fi
   rm -f "$log"
+}
+
+# plan_tests TIER ARGUMENT...: sets test_names, test_targets, test_needs and tests_left_out.
+# scripts/test_plan.py explains them.
+plan_tests() {
+  local plan
+  plan=$("$root/scripts/test_plan.py" "$built" "$@") || return
+  { read -ra test_names; read -ra test_targets; read -ra test_needs; read -r tests_left_out; } \
+    <<<"$plan"
 }
 
 # debian_mirror: prints the mirror that this machine uses, or nothing if it is not Debian.
@@ -176,6 +197,12 @@ peers() {
     fi
     for package in ./*.deb; do dpkg -x "$package" "$QUORATE_PEERS"; done
   )
+}
+
+# need_clients: what every test with a real server may use. All of it comes from Debian.
+need_clients() {
+  need "${test_packages[@]}"
+  peers
 }
 
 # need_patroni: installs Patroni and PostgreSQL, but keeps Debian's package from creating and

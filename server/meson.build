@@ -63,6 +63,7 @@ quorate = executable(
   'wiring/tasks/sampler.cc',
   'wiring/tasks/uploader.cc',
   include_directories : root_inc,
+  cpp_args : warm_args,
   dependencies : [
     v3_dep, auth_dep, backup_dep, config_dep, datadir_dep, heap_dep, membership_dep,
     metrics_dep, net_dep, peer_dep, replica_dep, backend_dep, ui_dep, v2_dep, wal_dep,

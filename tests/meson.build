@@ -2,8 +2,7 @@
 doctest_main = static_library('doctest_main', 'doctest_main.cc', dependencies : doctest_dep)
 test_dep = declare_dependency(
   link_with : doctest_main,
-  # Both save the compiler's time. The code under test stays fully optimised.
-  compile_args : ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS', '-O0'],
+  compile_args : ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS', test_args],
   include_directories : root_inc,
   dependencies : doctest_dep,
 )
@@ -29,7 +28,7 @@ computing_tests = [
 # The longest first, so that no long test runs alone at the end.
 long_tests = [
   'own_cluster', 'corruption_sweep',
-  'readme', 'journey', 'in_place', 'catch_up', 'ctl_migrate', 'long_answers', 'ctl_status', 'kill',
+  'manual', 'journey', 'in_place', 'catch_up', 'ctl_migrate', 'long_answers', 'ctl_status', 'kill',
   'backup', 'ui_keys', 'ctl_export_etcd', 'ctl_export', 'beside', 'ctl_compare_auth',
   'ctl_replace', 'ctl_mirror', 'containers', 'repair_start', 'ctl_key_flags', 'steady',
   'ctl_key_flags_etcd', 'ctl_browse_past', 'ctl_compare_kv', 'join', 'ui_login', 'ui_changes',

@@ -8,7 +8,7 @@ pack_lib = static_library(
   'unpacker.cc',
   'zstd_stream.cc',
   include_directories : root_inc,
-  cpp_args : cold_args,
+  cpp_args : warm_args,
   dependencies : [common_dep, tls_dep, zlib_dep, zstd_dep],
 )
 pack_dep = declare_dependency(

@@ -15,7 +15,7 @@ tls_lib = static_library(
   'syntax.cc',
   'verify.cc',
   include_directories : root_inc,
-  cpp_args : cold_args,
+  cpp_args : warm_args,
   dependencies : [common_dep, openssl_dep],
 )
 tls_dep = declare_dependency(link_with : tls_lib, dependencies : [common_dep, openssl_dep])

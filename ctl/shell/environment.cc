@@ -92,7 +92,7 @@ Outcome<> apply_environment(const std::vector<Flag>& flags,
     }
   }
   apply_defaults(flags, variables, err);
-  return boost::system::in_place_value;
+  return {};
 }
 
 }  // namespace quorate::ctl

@@ -4,9 +4,7 @@
 #include <string>
 #include <utility>
 
-#include <boost/system/result.hpp>
-
-#include "common/ensure.h"
+#include "common/result.h"
 
 namespace quorate::ctl {
 
@@ -30,16 +28,10 @@ struct Failure {
 
 // A value, or the failure that ends the command.
 template <class T = void>
-using Outcome = boost::system::result<T, Failure>;
+using Outcome = Result<T, Failure>;
 
 inline Failure bad_args(std::string text) {
   return {kExitBadArgs, std::move(text)};
-}
-
-// boost::system::result::value() calls this if it holds a failure, which is a bug in our code.
-[[noreturn]] inline void throw_exception_from_error(const Failure& failure,
-                                                    const boost::source_location& where) {
-  ensure_failed(failure.text.c_str(), where.file_name(), static_cast<int>(where.line()));
 }
 
 }  // namespace quorate::ctl

@@ -21,6 +21,7 @@ ctl_transfer_lib = static_library(
   'read/yaml_reader.cc',
   'yaml_scalar.cc',
   include_directories : root_inc,
+  cpp_args : warm_args,
   dependencies : [ctl_v3_dep, fmt_dep, json_dep, libyaml_dep, pack_dep],
 )
 ctl_transfer_dep = declare_dependency(

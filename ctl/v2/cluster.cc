@@ -113,10 +113,6 @@ struct Arrival {
 
 }  // namespace
 
-void throw_exception_from_error(const CallError& error, const boost::source_location& where) {
-  ensure_failed(error.text.c_str(), where.file_name(), static_cast<int>(where.line()));
-}
-
 void Cluster::set_endpoints(std::vector<std::string> endpoints) {
   settings_.endpoints = std::move(endpoints);
   first_ = 0;

@@ -47,9 +47,7 @@ struct CallError {
   bool is_unsent = false;      // the server cannot have got the request
 };
 template <class T>
-using CallResult = boost::system::result<T, CallError>;
-[[noreturn]] void throw_exception_from_error(const CallError& error,
-                                             const boost::source_location& where);
+using CallResult = Result<T, CallError>;
 
 struct ClusterSettings {
   std::vector<std::string> endpoints;  // "http://db1:2379"

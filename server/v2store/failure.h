@@ -5,9 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include <boost/system/result.hpp>
-
-#include "common/ensure.h"
+#include "common/result.h"
 #include "server/v2store/event_index.h"
 
 namespace quorate::v2store {
@@ -49,9 +47,9 @@ struct Failure {
 
 // Like Result, but its error is the Failure that v2 clients see.
 template <class T>
-class [[nodiscard]] Response : public boost::system::result<T, Failure> {
+class [[nodiscard]] Response : public Result<T, Failure> {
  public:
-  using boost::system::result<T, Failure>::result;
+  using Result<T, Failure>::Result;
 
   // Nothing if it holds a value.
   [[nodiscard]] std::optional<FailureCode> failure() const {
@@ -59,11 +57,5 @@ class [[nodiscard]] Response : public boost::system::result<T, Failure> {
     return this->error().code;
   }
 };
-
-// Boost calls this when value() is used on a failure, which is a bug in the caller.
-[[noreturn]] inline void throw_exception_from_error(const Failure& failure,
-                                                    const boost::source_location& where) {
-  ensure_failed(failure.cause.c_str(), where.file_name(), static_cast<int>(where.line()));
-}
 
 }  // namespace quorate::v2store

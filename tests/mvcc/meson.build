@@ -21,7 +21,7 @@ test(
     'stored_form_test.cc',
     'store_test.cc',
     'txn_run_test.cc',
-    cpp_args : cold_args,  # the models are too slow without optimisation
+    cpp_args : warm_args,  # the models are too slow without optimisation
     dependencies : [test_dep, mvcc_dep],
   ),
   timeout : 120,

@@ -84,7 +84,7 @@ test(
     'mistakes_sim_test', 'mistakes/checks.cc', 'mistakes/host.cc', 'mistakes/mistakes_main.cc',
     'mistakes/operator.cc', 'mistakes/raft.cc', 'mistakes/replication.cc',
     include_directories : root_inc,
-    cpp_args : cold_args,
+    cpp_args : warm_args,
     dependencies : [bootstrap_rules_dep, raft_dep],
   ),
   args : sim_is_slow ? ['--seeds', '10'] : [],

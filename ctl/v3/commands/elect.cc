@@ -30,7 +30,7 @@ class Observer {
   Client& client_;
   const std::string prefix_;
   pb::RangeResponse leader_;  // the header, the key
-  Outcome<> shown_{boost::system::in_place_value};
+  Outcome<> shown_;
 };
 
 Outcome<> Observer::follow() {

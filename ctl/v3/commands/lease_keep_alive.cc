@@ -42,7 +42,7 @@ class LeaseKeepAlive final : public ClientCommand {
 };
 
 Outcome<> LeaseKeepAlive::keep(Context& context, Client& client, std::int64_t id) {
-  Outcome<> printed{boost::system::in_place_value};
+  Outcome<> printed;
   bool is_lost = false;
   const KeepAlive keep_alive{client,
                              id,

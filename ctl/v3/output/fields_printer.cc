@@ -52,7 +52,7 @@ class FieldsPrinter final : public Printer {
     return {};
   }
   Outcome<> lease_revoke(std::int64_t, const pb::LeaseRevokeResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> keep_alive(const pb::LeaseKeepAliveResponse& r) override {
     header(r.header());
@@ -135,7 +135,7 @@ class FieldsPrinter final : public Printer {
   }
 
   Outcome<> role_add(const std::string&, const pb::AuthRoleAddResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> role_get(const std::string&, const pb::AuthRoleGetResponse& r) override {
     header(r.header());
@@ -148,7 +148,7 @@ class FieldsPrinter final : public Printer {
     return {};
   }
   Outcome<> role_delete(const std::string&, const pb::AuthRoleDeleteResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> role_list(const pb::AuthRoleListResponse& r) override {
     header(r.header());
@@ -158,28 +158,28 @@ class FieldsPrinter final : public Printer {
     return {};
   }
   Outcome<> role_grant(const std::string&, const pb::AuthRoleGrantPermissionResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> role_revoke(const std::string&, const std::string&, const std::string&,
                         const pb::AuthRoleRevokePermissionResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> user_add(const std::string&, const pb::AuthUserAddResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> user_password(const pb::AuthUserChangePasswordResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> user_grant(const std::string&, const std::string&,
                        const pb::AuthUserGrantRoleResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> user_revoke(const std::string&, const std::string&,
                         const pb::AuthUserRevokeRoleResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
   Outcome<> user_delete(const std::string&, const pb::AuthUserDeleteResponse& r) override {
-    return header(r.header());
+    return only_header(r.header());
   }
 
  private:
@@ -195,11 +195,14 @@ class FieldsPrinter final : public Printer {
                    : std::to_string(number);
   }
 
-  Outcome<> header(const pb::ResponseHeader& h) {
+  void header(const pb::ResponseHeader& h) {
     line("ClusterID", id(h.cluster_id()));
     line("MemberID", id(h.member_id()));
     if (h.revision() > 0) line("Revision", h.revision());  // member responses have none
     line("RaftTerm", h.raft_term());
+  }
+  Outcome<> only_header(const pb::ResponseHeader& h) {
+    header(h);
     return {};
   }
 

@@ -82,7 +82,7 @@ std::string stream_path(StreamKind kind, MemberId me) {
   return path + "/" + to_hex(me);
 }
 
-boost::system::result<StreamAsked, Refusal> parse_stream_path(std::string_view path) {
+Result<StreamAsked, Refusal> parse_stream_path(std::string_view path) {
   ENSURE(path.starts_with(kStreamPath));
   path.remove_prefix(kStreamPath.size());
   const auto slash = path.find('/');

@@ -70,12 +70,7 @@ struct StreamAsked {
   StreamKind kind = StreamKind::message;
   MemberId from;
 };
-// boost::system::result calls this if the value of a refused request is read.
-[[noreturn]] inline void throw_exception_from_error(const Refusal& /*refusal*/,
-                                                    const boost::source_location& where) {
-  ensure_failed("the request was refused", where.file_name(), static_cast<int>(where.line()));
-}
 // Requires: the path begins with kStreamPath.
-[[nodiscard]] boost::system::result<StreamAsked, Refusal> parse_stream_path(std::string_view path);
+[[nodiscard]] Result<StreamAsked, Refusal> parse_stream_path(std::string_view path);
 
 }  // namespace quorate::peer

@@ -1,0 +1,42 @@
+# Precompiled headers that all targets share; Meson's own belong to one target each.
+#
+# g++ takes some optimisation settings from the precompiled header instead of the command line, so
+# each set of flags gets its own. Meson compiles them for empty libraries, and so with the right
+# flags. A target finds its header through -iquote, which g++ searches before -I.
+precompiled_dep = declare_dependency()
+if cpp.get_id() == 'gcc' and get_option('b_pch') and not get_option('b_lto')
+  flag_sets = {'default' : []}
+  if is_optimised
+    flag_sets += {'hot' : hot_args, 'warm' : warm_args, 'cold' : cold_args, 'test' : test_args}
+  endif
+  libraries = []
+  folders = {}
+  foreach name, flags : flag_sets
+    libraries += static_library(
+      'precompiled_' + name, 'empty.cc',
+      cpp_pch : 'header/precompiled.h',
+      cpp_args : flags,
+      dependencies : [fmt_dep, protobuf_dep, threads_dep],
+    )
+    folders += {name : libraries[-1].full_path() + '.p'}
+  endforeach
+  if is_optimised
+    hot_args += '-iquote' + folders['hot']
+    warm_args += '-iquote' + folders['warm']
+    cold_args += '-iquote' + folders['cold']
+    test_args += '-iquote' + folders['test']
+  endif
+  precompiled_dep = declare_dependency(
+    sources : custom_target(input : libraries, output : 'stamp', command : ['touch', '@OUTPUT@']),
+    compile_args : [
+      '-include', 'precompiled.h', '-I' + folders['default'], '-fpch-preprocess', '-fpch-deps',
+      # If no precompiled header fits, as after an upgrade of g++, it reads the source.
+      '-idirafter' + meson.current_source_dir() / 'header', '-Wno-invalid-pch',
+    ],
+    dependencies : [
+      fmt_dep.partial_dependency(compile_args : true, includes : true),
+      protobuf_dep.partial_dependency(compile_args : true, includes : true),
+      threads_dep,
+    ],
+  )
+endif

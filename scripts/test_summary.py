@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Summarises a test run: the slowest tests, then the output of the failed tests, then the counts.
 
-    test_summary.py build/release/meson-logs/testlog.json [REPORTS]
+    test_summary.py build/release/meson-logs/testlog.json [--reports FOLDER] [--left-out COUNT]
 
-REPORTS is the folder into which sanitizers have written. Each report counts as a failed test.
+FOLDER has the reports of sanitizers. Each counts as a failed test.
 The last line counts as skipped both whole tests and the single cases that other tests skipped.
 """
 
+import argparse
 import json
 import re
 import sys
@@ -16,6 +17,11 @@ from typing import Any
 PASSED = ("OK", "EXPECTEDFAIL")
 SLOWEST = 10
 LINES_MAX = 100  # of each failed test
+LEFT_OUT = """
+Left out: {} slower tests of faults, migration, buckets, the console, the chart and the manual.
+  scripts/test --all                runs them too
+  scripts/test --suite on-demand    power cuts, Kubernetes and more; see docs/testing.md
+  scripts/release-check             compares with the last release"""
 
 
 def short_name(test: dict[str, Any]) -> str:
@@ -58,15 +64,20 @@ def sanitizer_reports(folder: Path) -> list[dict[str, Any]]:
 
 
 def main() -> int:
-    with open(sys.argv[1], encoding="utf-8") as log:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("log")
+    parser.add_argument("--reports", type=Path)
+    parser.add_argument("--left-out", type=int, default=0)
+    args = parser.parse_args()
+    with open(args.log, encoding="utf-8") as log:
         tests = [json.loads(line) for line in log]
     if len(tests) > SLOWEST:
         print_slowest(tests)
     passed = [test for test in tests if test["result"] in PASSED]
     skipped = [test for test in tests if test["result"] == "SKIP"]
     failed = [test for test in tests if test not in passed and test not in skipped]
-    if len(sys.argv) > 2:
-        failed += sanitizer_reports(Path(sys.argv[2]))
+    if args.reports:
+        failed += sanitizer_reports(args.reports)
     for test in failed:
         print_failure(test)
     if skipped:
@@ -74,6 +85,8 @@ def main() -> int:
     cases = {short_name(test): count for test in passed if (count := count_skipped_cases(test))}
     if cases:
         print("\nskipped cases: " + ", ".join(f"{n} of {name}" for name, n in cases.items()))
+    if args.left_out:
+        print(LEFT_OUT.format(args.left_out))
     counts = f"{len(passed)} passed, {len(failed)} failed"
     skip_count = len(skipped) + sum(cases.values())
     print(counts + (f", {skip_count} skipped" if skip_count else ""))

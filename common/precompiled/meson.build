@@ -26,10 +26,13 @@ if cpp.get_id() == 'gcc' and get_option('b_pch') and not get_option('b_lto')
     cold_args += '-iquote' + folders['cold']
     test_args += '-iquote' + folders['test']
   endif
+  # Every unit includes this empty file. So it waits for the headers, and is rebuilt after them.
+  stamp = custom_target(input : libraries, output : 'stamp.h', command : ['touch', '@OUTPUT@'])
   precompiled_dep = declare_dependency(
-    sources : custom_target(input : libraries, output : 'stamp', command : ['touch', '@OUTPUT@']),
+    sources : stamp,
     compile_args : [
-      '-include', 'precompiled.h', '-I' + folders['default'], '-fpch-preprocess', '-fpch-deps',
+      '-include', 'precompiled.h', '-I' + folders['default'], '-fpch-preprocess',
+      '-include' + stamp.full_path(),
       # If no precompiled header fits, as after an upgrade of g++, it reads the source.
       '-idirafter' + meson.current_source_dir() / 'header', '-Wno-invalid-pch',
     ],

@@ -44,6 +44,7 @@ NOT_RUN = {
     "scripts/format": "changes the sources",
     "scripts/tidy": "takes minutes",
     "scripts/bench": "takes minutes, and its figures differ",
+    "scripts/release-check": "builds the last release, and takes minutes",
     "scripts/soak": "takes minutes; the test soak runs the same program",
     "scripts/package": "builds the optimised programs",
     "build/release/tests/": "many seeds and rounds take hours; scripts/test runs each with a few",

@@ -4,6 +4,11 @@ test(
   args : ['-B', files('cluster_test.py'), meson.project_source_root() / 'scripts/cluster', quorate],
   timeout : 120,
 )
+test(
+  'test_plan',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('plan_test.py'), meson.project_source_root(), meson.project_build_root()],
+)
 foreach name : ['lint', 'setup', 'summary', 'tidy_units']
   test(
     name,

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""Chooses the tests of a run, and says what must be installed and built for them.
+
+    test_plan.py BUILD TIER [ARGUMENT...]
+
+The arguments are those of `meson test`. Unless they select tests, TIER does: "commit" is the run
+before each commit, "rest" is "all" without it, and "unit" starts no server. Prints four lines: the
+tests to add to the arguments, their ninja targets, the functions of setup.sh that they need, and
+the number of tests that the tier leaves out.
+"""
+
+import json
+import subprocess
+import sys
+from dataclasses import dataclass
+from fnmatch import fnmatch
+from pathlib import Path
+from typing import Any
+
+# Before each commit, these run besides the unit tests and the simulations.
+COMMIT_TESTS = {
+    "conformance",  # the comparison with etcd
+    "readme",
+    "etcd3_quorate",  # gRPC
+    "curl_quorate",  # the JSON gateway
+    "curl_v2_quorate",
+    "ctl_comforts",
+    "cluster",  # kills a leader
+    "restoring",
+    "lint", "summary", "test_plan",
+}
+# Programs that Debian's build and test packages do not have, and the tests that run them.
+PROGRAMS = {
+    "npm_clients": ["npm_etcd3_*"],
+    "object_store": ["alerts_fire", "bucket_*", "corruption_sweep*", "helm", "restore_point",
+                     "soak*"],
+    "need_helm": ["chart*", "helm"],
+    "need_chromium": ["ui_*"],
+    "need_patroni": ["patroni"],
+    "need_virtual_machine": ["power*", "*_in_vm"],
+    "need_kubelet": ["kubelet"],
+}
+
+
+@dataclass
+class Test:
+    name: str
+    targets: list[str]
+    program: Path | None  # of a test in C++
+
+    @property
+    def is_unit(self) -> bool:
+        return self.program is not None and self.program.parent.name != "process"
+
+    @property
+    def is_in_commit_tier(self) -> bool:
+        return self.name in COMMIT_TESTS or (self.is_unit and not self.name.endswith("_fuzz"))
+
+
+def introspect(build: Path, kind: str) -> Any:
+    return json.loads((build / f"meson-info/intro-{kind}.json").read_text(encoding="utf-8"))
+
+
+def selected_by(build: Path, arguments: list[str]) -> list[Test]:
+    """Asks Meson, so that all its options keep their meaning."""
+    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--list", *arguments],
+                          stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(done.returncode)
+    names = {line.split(" / ")[-1] for line in done.stdout.splitlines()}
+    files = {target["id"]: str(Path(target["filename"][0]).relative_to(build))
+             for target in introspect(build, "targets")}
+    tests = []
+    for test in introspect(build, "benchmarks" if "--benchmark" in arguments else "tests"):
+        # In a cross build, the emulator may come before the program.
+        program = next((Path(word) for word in test["cmd"][:2] if word.endswith("_test")), None)
+        if test["name"] in names:
+            tests.append(Test(test["name"], [files[each] for each in test["depends"]], program))
+    return tests
+
+
+def needs_of(build: Path, test: Test) -> set[str]:
+    if test.program and test.is_unit:
+        # A unit test starts other programs only through tests/peers.
+        link = subprocess.check_output(
+            ["ninja", "-C", build, "-t", "commands", "-s", test.program.relative_to(build)])
+        return {"need_clients"} if b"libpeers.a" in link else set()
+    return {"need_clients"} | {function for function, patterns in PROGRAMS.items()
+                               if any(fnmatch(test.name, each) for each in patterns)}
+
+
+def main() -> int:
+    build, tier, arguments = Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
+    tests = everything = selected_by(build, arguments)
+    if not tests:
+        print("No such test. `scripts/test --list` names them. For one that runs on demand, add "
+              "--suite on-demand.", file=sys.stderr)
+        return 2
+    if tier != "all" and (not arguments or tests == selected_by(build, [])):
+        tests = [test for test in tests if {
+            "commit": test.is_in_commit_tier,
+            "rest": not test.is_in_commit_tier,
+            "unit": test.is_unit and "etcd" not in test.name,
+        }[tier]]
+    print(*(test.name for test in tests if tests != everything))
+    print(*sorted({target for test in tests for target in test.targets}))
+    print(*sorted({need for test in tests for need in needs_of(build, test)}))
+    print(len(everything) - len(tests))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -68,10 +68,9 @@ if is_sanitized
   endif
 endif
 
-# Folders without one of these sets of flags take the build's optimisation. The packaged program,
-# which is optimised at link time, has it everywhere.
+# Folders without one of these sets of flags take the build's optimisation.
 is_optimised = get_option('optimization') in ['2', '3']
-saves_compile_time = is_optimised and not get_option('b_lto')
+saves_compile_time = is_optimised and get_option('quick_build')
 # For the folders that every HTTP request passes. Files compiled as one soon reach g++'s limit on
 # inlining, and then even moving a string is a call.
 hot_args = cpp.get_supported_arguments('--param=inline-unit-growth=150')

@@ -5,7 +5,7 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 built=$root/build/release
 # -O3 compiles longer, and the benchmark shows no gain.
-setup_options=(--optimization=2 -Ddebug=false)
+setup_options=(--optimization=2 -Ddebug=false -Dquick_build=true)
 
 # Lets checkouts in different folders share the compiler cache.
 export CCACHE_BASEDIR=$root

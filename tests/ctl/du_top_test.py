@@ -7,7 +7,6 @@
 import collections
 import contextlib
 import json
-import os
 import random
 import re
 import termios
@@ -15,8 +14,7 @@ import threading
 
 from cluster_case import ClusterCase, endpoints, main, needs_etcd, wait_for
 from member import text
-
-SEED = int(os.environ.get("SEED", random.randrange(1 << 30)))
+from support.seed import announced_seed
 
 
 @contextlib.contextmanager
@@ -41,8 +39,7 @@ class OfBothServers:
         return json.loads(self.ctl(*words, "-w", "json").splitlines()[-1])
 
     def test_du_adds_up_random_keys(self):
-        print(f"replay with SEED={SEED}")
-        rng = random.Random(SEED)
+        rng = random.Random(announced_seed())
         member = self.single()
         pairs = {"".join(rng.choices("ab/:", k=rng.randint(1, 8))): "v" * rng.randint(0, 300)
                  for _ in range(1500)}

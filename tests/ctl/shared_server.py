@@ -7,8 +7,6 @@ Without --server, the server is the etcd that QUORATE_PEERS names.
 
 import argparse
 import os
-import random
-import shlex
 import sys
 import tempfile
 import unittest
@@ -16,6 +14,7 @@ import unittest
 sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from support.etcd import require  # noqa: E402
 from support.lone_server import LoneServer  # noqa: E402
+from support.seed import default_seed, print_replay  # noqa: E402
 
 options = argparse.Namespace()
 
@@ -49,9 +48,9 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--quoratectl", required=True, type=os.path.abspath)
     parser.add_argument("--server")
-    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+    parser.add_argument("--seed", type=int, default=default_seed())
     _, rest = parser.parse_known_args(namespace=options)
     if not options.server:
         require("etcd")
-    print("to repeat:", shlex.join(sys.argv), "--seed", options.seed, flush=True)
+    print_replay(options.seed)
     unittest.main(module="__main__", argv=[sys.argv[0], *rest], warnings="ignore")

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
+#include "tests/common/test_seed.h"
 #include "tests/pack/streams.h"
 
 using namespace quorate;
@@ -86,9 +87,9 @@ std::uint64_t number_in(const char* name, std::uint64_t otherwise) {
 
 TEST_CASE("corrupt responses, settings and backups are read or refused, and leak no secret") {
   const std::uint64_t rounds = number_in("QUORATE_FUZZ_ROUNDS", 7000);
-  const std::uint64_t seed = number_in("QUORATE_FUZZ_SEED", 1);
-  MESSAGE("replay with: QUORATE_FUZZ_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
-                                            << " bucket_fuzz_test");
+  const std::uint64_t seed = first_seed();
+  MESSAGE("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
+                                       << " bucket_fuzz_test");
   Rng rng{seed};
   for (std::uint64_t round = 0; round < rounds; ++round) {
     CAPTURE(round);

@@ -9,6 +9,7 @@
 
 #include "common/rng.h"
 #include "server/v2store/command.h"
+#include "tests/common/test_seed.h"
 #include "tests/datadir/etcd/crafted_log.h"
 #include "tests/sim/fake_disk.h"
 
@@ -97,9 +98,9 @@ std::uint64_t setting(const char* name, std::uint64_t otherwise) {
 
 TEST_CASE("corrupt files of etcd are read or refused, and never crash the reader") {
   const std::uint64_t rounds = setting("QUORATE_FUZZ_ROUNDS", 6000);
-  const std::uint64_t seed = setting("QUORATE_FUZZ_SEED", 1);
-  MESSAGE("replay with: QUORATE_FUZZ_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
-                                            << " etcd_files_fuzz_test");
+  const std::uint64_t seed = first_seed();
+  MESSAGE("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
+                                       << " etcd_files_fuzz_test");
   Rng rng{seed};
   for (std::uint64_t round = 0; round < rounds; ++round) {
     CAPTURE(round);

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "common/parse_message.h"
+#include "tests/common/test_seed.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -79,11 +80,11 @@ std::string corrupted(const std::vector<std::string>& corpus, Rng& rng) {
 
 bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds) {
   print_no_parse_errors();  // protobuf would log each input that it refuses
-  const std::uint64_t seed = number_from("QUORATE_FUZZ_SEED", 1);
+  const std::uint64_t seed = first_seed();
   // A sanitized build is far slower.
   const int usual = std::getenv("QUORATE_SANITIZED") == nullptr ? rounds : rounds / 5;
   const std::uint64_t count = number_from("QUORATE_FUZZ_ROUNDS", static_cast<std::uint64_t>(usual));
-  std::printf("%s: QUORATE_FUZZ_SEED=%llu QUORATE_FUZZ_ROUNDS=%llu\n", target,
+  std::printf("%s: QUORATE_SEED=%llu QUORATE_FUZZ_ROUNDS=%llu\n", target,
               static_cast<unsigned long long>(seed), static_cast<unsigned long long>(count));
   for (std::size_t i = 0; i < corpus.size(); ++i) {
     if (!holds(target, feed, corpus[i], "good", i)) return false;

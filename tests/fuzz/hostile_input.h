@@ -17,7 +17,7 @@ std::string corrupted(const std::vector<std::string>& corpus, Rng& rng);
 using Feed = bool (*)(std::string_view bytes);
 
 // Feeds each corpus input unchanged, then `rounds` corrupt inputs. A failing input is written to
-// stderr in hex. QUORATE_FUZZ_SEED and QUORATE_FUZZ_ROUNDS override the seed and `rounds`; both are
+// stderr in hex. QUORATE_SEED and QUORATE_FUZZ_ROUNDS override the seed and `rounds`; both are
 // printed, so that a run can be repeated.
 bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds);
 

@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "server/wal/format.h"
+#include "tests/common/test_seed.h"
 #include "tests/wal/encoded.h"
 #include "tests/wal/log_host.h"
 #include "tests/wal/workload.h"
@@ -77,10 +78,9 @@ void mutate(std::string& bytes, Rng& rng) {
 TEST_CASE("corrupt files of the log are read or refused, and never crash the reader") {
   const char* text = std::getenv("QUORATE_FUZZ_ROUNDS");
   const int rounds = text == nullptr ? 4000 : std::atoi(text);
-  const char* seed_text = std::getenv("QUORATE_FUZZ_SEED");
-  const std::uint64_t seed = seed_text == nullptr ? 1 : std::stoull(seed_text);
-  INFO("replay with: QUORATE_FUZZ_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
-                                         << " wal_fuzz_test");
+  const std::uint64_t seed = first_seed();
+  INFO("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
+                                    << " wal_fuzz_test");
   Rng rng{seed};
   std::vector<std::vector<std::string>> logs;
   for (int i = 0; i < 20; ++i) logs.push_back(real_files(rng.fork()));

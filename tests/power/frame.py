@@ -2,7 +2,6 @@
 
 import argparse
 import contextlib
-import shlex
 import shutil
 import signal
 import sys
@@ -14,6 +13,7 @@ from typing import NoReturn
 from rig import Programs, Rig
 from scenarios.scenario import Scenario
 from support.etcd import ETCD
+from support.seed import print_replay
 from support.vm.image import require_tools
 from support.vm.network import enter_network
 
@@ -58,7 +58,7 @@ def booted_rig(options: argparse.Namespace) -> Iterator[tuple[Rig, Path]]:
         yield Rig(Programs(options.server, options.ctl), directory), directory
     except BaseException as error:
         print(f"kept {directory}; the disk images there are as the last cut left them")
-        print("to repeat:", shlex.join(sys.argv), "--seed", options.seed, flush=True)
+        print_replay(options.seed)
         if isinstance(error, KeyboardInterrupt):
             sys.exit("interrupted")
         raise

@@ -8,13 +8,15 @@
 #include <string>
 #include <vector>
 
+#include "tests/common/test_seed.h"
+
 namespace quorate::sim {
 
 // Calls `run` for each seed, until it throws std::runtime_error. Returns the exit status.
 inline int run_seeds(int argc, char** argv, std::uint64_t seeds,
                      const std::function<void(std::uint64_t seed, bool traces)>& run) {
   const std::vector<std::string> words{argv + 1, argv + argc};
-  std::uint64_t first = 1;
+  std::uint64_t first = first_seed();
   bool traces = false;
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (words[i] == "--trace") {

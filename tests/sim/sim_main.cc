@@ -6,7 +6,7 @@
 // --raft        bare raft nodes instead of whole members
 // --sqlite      members have the server's own backend, and transfer its files: slower
 // --join        machines enter by --join, lose their disks, and claim each other's names
-// --seed        the first seed (1)
+// --seed        the first seed (QUORATE_SEED, or 1)
 // --seeds       how many, one after the other (300)
 // --members     how many begin; otherwise each seed decides
 // --steps       things that happen before the faults end (30000)
@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "common/ensure.h"
+#include "tests/common/test_seed.h"
 #include "tests/sim/cluster_simulation.h"
 #include "tests/sim/joining/join_simulation.h"
 #include "tests/sim/raft/raft_simulation.h"
@@ -53,6 +54,7 @@ std::uint64_t number_from(std::string_view text) {
 
 Flags flags_from(int argc, char** argv) {
   Flags flags;
+  flags.first.seed = quorate::first_seed();
   const std::map<std::string_view, bool*> switches{{"--raft", &flags.is_raft},
                                                    {"--sqlite", &flags.first.uses_sqlite},
                                                    {"--join", &flags.is_join},

@@ -2,10 +2,10 @@
 
 import argparse
 import os
-import random
-import shlex
 import subprocess
 import sys
+
+from support.seed import default_seed, print_replay
 
 _IN_NAMESPACES = "QUORATE_IN_NAMESPACES"  # set in the environment of the second run
 
@@ -25,12 +25,12 @@ def arguments(*programs, has_seed=False, **defaults):
     for name in ("server", *programs):
         parser.add_argument(f"--{name}", required=True, type=os.path.abspath, metavar="PROGRAM")
     if has_seed:
-        defaults["seed"] = random.SystemRandom().randrange(1 << 30)
+        defaults["seed"] = default_seed()
     for name, default in defaults.items():
         parser.add_argument(f"--{name}", type=type(default), default=default)
     parsed = parser.parse_args()
     if has_seed:
-        print("to repeat:", shlex.join(sys.argv), "--seed", parsed.seed, flush=True)
+        print_replay(parsed.seed)
     return parsed
 
 

@@ -4,6 +4,7 @@
 #include <iostream>
 #include <string>
 
+#include "tests/common/test_seed.h"
 #include "tests/wal/log_host.h"
 #include "tests/wal/workload.h"
 
@@ -144,11 +145,10 @@ class Life {
 }  // namespace
 
 TEST_CASE("acknowledged writes survive any crash, and the others are whole or absent") {
-  const auto first = number_from("QUORATE_WAL_SEED", 1);
+  const auto first = first_seed();
   const auto lives = number_from("QUORATE_WAL_LIVES", 150);
   for (std::uint64_t seed = first; seed < first + lives; ++seed) {
-    INFO("replay with: QUORATE_WAL_SEED=" << seed
-                                          << " QUORATE_WAL_LIVES=1 wal_test -tc='*any crash*'");
+    INFO("replay with: QUORATE_SEED=" << seed << " QUORATE_WAL_LIVES=1 wal_test -tc='*any crash*'");
     Life life{seed};
     life.go_through(12);
   }

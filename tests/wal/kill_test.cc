@@ -10,6 +10,7 @@
 
 #include "common/fs/posix_disk.h"
 #include "common/sys/worker_thread.h"
+#include "tests/common/test_seed.h"
 #include "tests/wal/temp_dir.h"
 #include "tests/wal/workload.h"
 
@@ -130,10 +131,9 @@ Workload catch_up(Workload workload, std::uint64_t acknowledged, const Contents&
 TEST_CASE("a process killed at any moment leaves a log with everything it acknowledged") {
   const char* text = std::getenv("QUORATE_WAL_KILLS");
   const std::uint64_t kills = text == nullptr ? 40 : std::stoull(text);
-  const char* seed_text = std::getenv("QUORATE_WAL_SEED");
-  const std::uint64_t seed = seed_text == nullptr ? 1 : std::stoull(seed_text);
-  INFO("replay with: QUORATE_WAL_SEED=" << seed << " QUORATE_WAL_KILLS=" << kills
-                                        << " wal_test -tc='*killed*'");
+  const std::uint64_t seed = first_seed();
+  INFO("replay with: QUORATE_SEED=" << seed << " QUORATE_WAL_KILLS=" << kills
+                                    << " wal_test -tc='*killed*'");
   Rng rng{seed};
   const TempDir temp;
   const auto options = options_in(temp);

@@ -84,10 +84,11 @@ class ImportTest(StoreCase):
         rng = random.Random(options.seed)
         values = {f"k{n}": "".join(rng.choices("ab  \n\n\n#:'\"é\t", k=rng.randrange(30)))
                   for n in range(100)}
-        expected = {key.encode(): value.encode() for key, value in values.items()}
         for style in (None, "'", '"', "|", ">"):
-            self.check_import(yaml.dump(values, default_style=style, width=10, allow_unicode=True),
-                              expected)
+            text = yaml.dump(values, default_style=style, width=10, allow_unicode=True)
+            # PyYAML's emitter folds some indented lines, which changes the value. So the oracle is
+            # its parser.
+            self.check_import(text, flattened(yaml.safe_load(text)))
 
     def test_files_of_consul_are_decoded(self):
         export = [{"key": key.decode(), "flags": 0, "value": b64(value)}

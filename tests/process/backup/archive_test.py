@@ -13,7 +13,6 @@ import os
 import random
 import shutil
 import subprocess
-import sys
 import threading
 import urllib.error
 import urllib.request
@@ -22,9 +21,9 @@ from cluster_member import leader_of
 from member import Wrong, text, wait_for
 from member_case import MemberCase, lines_of, main, stop
 from support.program import enter_namespaces, is_in_namespaces, take_program
+from support.seed import announced_seed
 
 CTL = take_program("--ctl")
-SEED = int(os.environ.get("SEED", random.randrange(1 << 32)))
 KILLS = int(os.environ.get("KILLS", "5"))
 
 
@@ -272,13 +271,13 @@ class KillTest(ArchiveCase):
                     member.ask("lease/revoke", {"ID": lease})
 
     def test_killed_members_leave_archives_without_gaps(self):
-        print(f"replay: SEED={SEED} KILLS={KILLS} {' '.join(sys.argv)} --ctl {CTL}")
-        rng = random.Random(SEED)
+        seed = announced_seed()
+        rng = random.Random(seed)
         members = self.archiving("abc", "--backup-interval=4s", "--backup-keep=1000")
         self.writes = 0
         is_over = threading.Event()
         self.addCleanup(is_over.set)
-        load = threading.Thread(target=self.load, args=(members, random.Random(SEED), is_over))
+        load = threading.Thread(target=self.load, args=(members, random.Random(seed), is_over))
         load.start()
         for _ in range(KILLS):
             goal = self.writes + rng.randrange(20, 150)

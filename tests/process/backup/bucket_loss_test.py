@@ -17,8 +17,8 @@ import threading
 from bucket_case import CTL, BucketCase, hash_of, main, revision_of
 from member import Wrong, wait_for
 from support.cluster import leader_of
+from support.seed import announced_seed
 
-SEED = int(os.environ.get("SEED", random.randrange(1 << 32)))
 ROUNDS = int(os.environ.get("ROUNDS", "1"))
 PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs" / "backup.md"
 
@@ -26,8 +26,9 @@ PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs" / "backup.md"
 class Load:
     """Writes through any member that responds."""
 
-    def __init__(self, members):
+    def __init__(self, members, seed):
         self.members = members
+        self.chance = random.Random(seed)
         self.count = 0
         self.is_over = threading.Event()
         self.thread = threading.Thread(target=self.write)
@@ -36,8 +37,8 @@ class Load:
     def write(self):
         while not self.is_over.wait(0.005):
             with contextlib.suppress(OSError, Wrong, http.client.HTTPException):
-                member = random.choice(self.members).another_connection()
-                member.put(f"key{self.count % 500}", os.urandom(100).hex())
+                member = self.chance.choice(self.members).another_connection()
+                member.put(f"key{self.count % 500}", self.chance.randbytes(100).hex())
                 self.count += 1
 
     def await_writes(self, count):
@@ -57,12 +58,12 @@ class LossTest(BucketCase):
         self.proxy.fault = lambda *_: None
 
     def test_the_store_comes_back_after_kills_and_outages(self):
-        print(f"SEED={SEED}")
-        chance = random.Random(SEED)
+        seed = announced_seed()
+        chance = random.Random(seed)
         members = self.cluster("abc", *self.flags)
         self.await_uploaded(1)
         first = revision_of(members[0])
-        load = Load(members)
+        load = Load(members, seed)
         self.addCleanup(load.end)
 
         def slow(*_):

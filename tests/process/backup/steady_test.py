@@ -3,7 +3,7 @@
 backups, compactions, defragmentation, the rotation of its log. Afterwards the server is killed, and
 every acknowledged write is still there.
 
-    steady_test.py --server PROGRAM --ctl PROGRAM [--seconds N]      an hour: --seconds 3600
+    steady_test.py --server PROGRAM --ctl PROGRAM [--seed N] [--seconds N]   an hour: --seconds 3600
 """
 
 import os
@@ -48,9 +48,9 @@ class Load:
 class Writer:
     """Writes its own keys, and checks that reads return the last written values."""
 
-    def __init__(self, load, member, number):
+    def __init__(self, load, member, number, seed):
         self._load, self._member, self._number = load, member.another_connection(), number
-        self._random = random.Random(number)
+        self._random = random.Random(f"{seed} {number}")
         self.written = {}
 
     def work(self):
@@ -70,13 +70,14 @@ class Writer:
 class Neighbours:
     """Maintenance jobs that operators run on a server's machine, each at random intervals."""
 
-    def __init__(self, member, ctl, directory):
+    def __init__(self, member, ctl, directory, seed):
         self._member, self._ctl, self._directory = member, ctl, directory
         self._connection = member.another_connection()
+        self._random = random.Random(seed)
 
     def shell(self):
         shell = self._member.open_shell("BEGIN; SELECT count(*) FROM revisions;")
-        time.sleep(random.random())
+        time.sleep(self._random.random())
         # With a timeout, this checkpoint would hold the lock for all that time.
         shell.communicate("ROLLBACK;\n.timeout 0\nPRAGMA wal_checkpoint(TRUNCATE);\n")
 
@@ -86,17 +87,17 @@ class Neighbours:
             subprocess.run([self._ctl, f"--endpoints=127.0.0.1:{self._member.port}", "snapshot",
                             *words], check=True, capture_output=True)
         os.remove(path)
-        time.sleep(random.random())
+        time.sleep(self._random.random())
 
     def compaction(self):
-        time.sleep(2 * random.random())
+        time.sleep(2 * self._random.random())
         revision = self._connection.put("compacted", "now")
         self._connection.ask("kv/compaction", {"revision": revision})
         self._connection.ask("maintenance/defragment", {})
 
     def rotation(self):
         """As logrotate does with `copytruncate`."""
-        time.sleep(random.random())
+        time.sleep(self._random.random())
         os.truncate(self._member.log_file, 0)
 
 
@@ -107,8 +108,8 @@ def percentile(times, part):
 def run(args, directory):
     member = Member(args.server, directory, "--log-level=debug")
     load = Load(args.seconds)
-    writers = [Writer(load, member, number) for number in range(WRITERS)]
-    beside = Neighbours(member, args.ctl, directory)
+    writers = [Writer(load, member, number, args.seed) for number in range(WRITERS)]
+    beside = Neighbours(member, args.ctl, directory, args.seed)
     threads = [load.run(work) for work in (
         *(writer.work for writer in writers),
         beside.shell, beside.backup, beside.compaction, beside.rotation)]
@@ -131,7 +132,7 @@ def run(args, directory):
 
 
 def main():
-    args = arguments("ctl", seconds=15.0)
+    args = arguments("ctl", has_seed=True, seconds=15.0)
     with tempfile.TemporaryDirectory(prefix="quorate-steady-") as directory:
         failures = run(args, directory)
     print("\n".join(failures) or "every request was answered")

@@ -17,6 +17,7 @@
 #include "common/grpc/unary.h"
 #include "common/rng.h"
 #include "proto/rpc.pb.h"
+#include "tests/common/test_seed.h"
 #include "tests/peers/etcd_process.h"
 
 namespace {
@@ -161,7 +162,7 @@ void compact(const std::string& endpoint, std::int64_t revision) {
 int main(int argc, char** argv) {
   std::string server;
   std::uint64_t rounds = 200;
-  std::uint64_t seed = random_seed();
+  std::uint64_t seed = first_seed();
   CLI::App app{"Kills the server again and again."};
   app.add_option("server", server)->required();
   app.add_option("--rounds", rounds)->capture_default_str();

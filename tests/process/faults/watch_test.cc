@@ -12,6 +12,7 @@
 #include <CLI/CLI.hpp>
 
 #include "common/ensure.h"
+#include "tests/common/test_seed.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/process/faults/watching/watching.h"
 #include "tests/process/faults/watching/writing.h"
@@ -28,7 +29,7 @@ struct Settings {
   std::string server;
   std::uint64_t rounds = 3;
   std::uint64_t writes = 1500;
-  std::uint64_t seed = random_seed();
+  std::uint64_t seed = first_seed();
 };
 
 class Test {

@@ -5,7 +5,6 @@
 """
 
 import collections
-import os
 import random
 import sys
 
@@ -13,8 +12,9 @@ from access_client import CHEAP_HASHES
 from inspect_case import InspectCase
 from member import MEGABYTE, text
 from member_case import main, stop
+from support.seed import announced_seed
 
-SEED = int(os.environ.get("QUORATE_SEED", random.randrange(1 << 32)))
+SEED = announced_seed()
 LETTERS = [b"a", b"b", b"/", b"/", b"0", b"\x00", b"\xff"]
 PREFIXES = [b"", b"a", b"a/", b"/", b"\x00", b"\xff", b"\xff\xff", b"a\xff", b"none"]
 SEPARATORS = [b"/", b"//", b"\xff", b"\x00"]
@@ -230,5 +230,4 @@ class KeysTest(InspectCase):
 
 
 if __name__ == "__main__":
-    print(f"replay with: QUORATE_SEED={SEED} {' '.join(sys.argv)}", flush=True)
     main()

@@ -11,6 +11,7 @@ import threading
 
 from member import WAIT_SECONDS, Wrong, text, wait_for
 from member_case import MemberCase, lines_of, main, stop
+from support.seed import announced_seed
 
 CHANGED = "it does not match the rows of table.db"
 LEASES = [1, 2, 3]
@@ -143,9 +144,7 @@ class SavedIndex(MemberCase):
         self.assertEqual(member.get("renamed"), "1")
 
     def test_a_start_after_a_kill_has_the_same_keys_with_and_without_the_saved_index(self):
-        seed = int(os.environ.get("QUORATE_SEED") or random.randrange(1 << 32))
-        print(f"to repeat: QUORATE_SEED={seed} {__file__} --server {self.program}", flush=True)
-        chance = random.Random(seed)
+        chance = random.Random(announced_seed())
         member = self.large()
         keys = [text(f"k/{chance.getrandbits(800):x}") for _ in range(5000)]  # several slices
         for lease in LEASES:

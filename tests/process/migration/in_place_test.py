@@ -26,6 +26,7 @@ from member import WAIT_SECONDS, text, wait_for
 from member_case import lines_of, main, stop
 from snapshot_case import CTL, SnapshotCase
 from support.etcd import require
+from support.seed import announced_seed
 from v2_client import ask
 
 ETCD = require("etcd")
@@ -444,9 +445,7 @@ class InPlace(SnapshotCase):
         members[0].ask("kv/put", {"key": text("renewed"), "value": text("yes"), "lease": lease})
         renewer = Renewer(members, lease)
         self.addCleanup(renewer.must_stop.set)
-        seed = int(os.environ.get("QUORATE_SEED", int.from_bytes(os.urandom(3), "big")))
-        print(f"replay with QUORATE_SEED={seed}", flush=True)
-        crowd = Crowd(members, seed)
+        crowd = Crowd(members, announced_seed())
         users = []
         for move in (self.to_quorate, self.to_etcd):
             for member in members:

@@ -15,7 +15,6 @@ import contextlib
 import glob
 import http.client
 import json
-import os
 import shutil
 import subprocess
 import sys
@@ -31,6 +30,7 @@ from member import MEGABYTE, WAIT_SECONDS, wait_for
 from real_etcd import (ETCD, FLAGS, HAS_V2, MINOR, check_same_history, insist, leader_among,
                        let_lead)
 from support.program import arguments
+from support.seed import announced_seed
 from v2_client import ask, ask_on
 
 KINDS = ("etcd", "quorate")
@@ -280,8 +280,7 @@ class Journey:
 
 def main():
     args = arguments("ctl")
-    seed = int(os.environ.get("QUORATE_SEED", int.from_bytes(os.urandom(3), "big")))
-    print(f"replay with QUORATE_SEED={seed}", flush=True)
+    seed = announced_seed()
     make_networks()
     with tempfile.TemporaryDirectory(prefix="quorate-journey-") as directory:
         learn_messages(directory)

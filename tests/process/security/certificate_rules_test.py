@@ -286,16 +286,14 @@ def use_own_hosts():
 
 
 def main():
-    options = arguments("ctl", seed=1, cases=300)
+    options = arguments("ctl", has_seed=True, cases=300)
     has_own_hosts = use_own_hosts()
-    print(f"seed {options.seed}", flush=True)
     wrong = (compare_random_cases(options) + compare_differing_cases(options)
              + check_cases_of_newer_go(options)
              + (compare_odd_cases(options) if has_own_hosts else []))
     if wrong:
         print("\n".join(wrong))
-        print(f"{len(wrong)} differences. To repeat: scripts/test certificate_rules "
-              f"--test-args='--seed {options.seed} --cases {options.cases}'")
+        print(f"{len(wrong)} differences")
     return 1 if wrong else 0
 
 

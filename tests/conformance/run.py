@@ -14,6 +14,7 @@ With the same program on both sides (--same) nothing at all may differ.
 import argparse
 import concurrent.futures
 import contextlib
+import functools
 import importlib
 import os
 import re
@@ -72,6 +73,16 @@ THEMES = [
 ]
 
 
+def perform(step, server):
+    try:
+        response = step.perform(server)
+    except OSError as error:
+        raise Wrong(f"{server.role} takes no connection: {error}") from error
+    if server.process.poll() is not None:
+        raise Wrong(f"{server.role} ended during {step.name}; {server.log_tail()}")
+    return response
+
+
 class ThemeRun:
     """Runs one theme and collects its counts and report lines."""
 
@@ -79,19 +90,22 @@ class ThemeRun:
         self.accepted, self.verbose = accepted, verbose
         self.requests = self.listed = self.unlisted = self.ended = 0
         self.lines = []
+        self._both = concurrent.futures.ThreadPoolExecutor(2)  # both servers wait side by side
 
     def say(self, line):
         self.lines.append(line)
 
     def play(self, name, etcd, quorate, directory):
         cases = importlib.import_module("cases." + re.sub(r"^(kv|v2)_", r"\1.", name))
-        flags = getattr(cases, "FLAGS", [])
+        flags = ["--bcrypt-cost=4", *getattr(cases, "FLAGS", [])]
         self.say(f"{name}: {cases.__doc__.splitlines()[0]}")
         try:
-            with contextlib.ExitStack() as stack:
-                pair = [stack.enter_context(LoneServer(role, program, flags,
-                                                       os.path.join(directory, name, role)))
-                        for role, program in (("etcd", etcd), ("quorate", quorate))]
+            with contextlib.ExitStack() as stack, self._both:
+                def start(role, program):
+                    place = os.path.join(directory, name, role)
+                    return stack.enter_context(LoneServer(role, program, flags, place))
+
+                pair = list(self._both.map(start, ("etcd", "quorate"), (etcd, quorate)))
                 for step in cases.STEPS:
                     self._step(name, step, pair)
                 revision = max(key_space.current_revision(server) for server in pair)
@@ -103,14 +117,7 @@ class ThemeRun:
         return self
 
     def _step(self, theme, step, pair):
-        responses = []
-        for server in pair:
-            try:
-                responses.append(step.perform(server))
-            except OSError as error:
-                raise Wrong(f"{server.role} takes no connection: {error}") from error
-            if server.process.poll() is not None:
-                raise Wrong(f"{server.role} ended during {step.name}; {server.log_tail()}")
+        responses = list(self._both.map(functools.partial(perform, step), pair))
         self.requests += 1
         case = f"{theme}/{step.name}"
         found = compare.differences(*responses, step.loose)

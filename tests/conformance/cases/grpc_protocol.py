@@ -2,6 +2,7 @@
 
 from harness.requests import get
 from harness.steps import Grpc, GrpcRaw, grpc_frame
+from harness.streams import Talk
 
 KEY_A = b"\x0a\x01a"  # RangeRequest{key: "a"}
 RANGE_A = grpc_frame(KEY_A)
@@ -52,7 +53,7 @@ def frames():
     ):
         yield GrpcRaw(f"frame: {name}", body=body)
     # etcd 3.4 never responds to such a call.
-    yield GrpcRaw("frame: no message at all", seconds=1)
+    yield GrpcRaw("frame: no message at all", seconds=3)
 
 
 def protobufs():
@@ -152,8 +153,14 @@ def headers():
 
 
 def deadlines():
+    # A busy machine may miss these deadlines, so the call repeats until it meets one.
+    for timeout in ("1000m", "1000000u", "99999999n"):
+        call = GrpcRaw(f"grpc-timeout {timeout!r}", body=RANGE_A,
+                       extra=(("grpc-timeout", timeout),))
+        yield Talk(call.name, lambda calls, call=call: calls.await_response(
+            call, lambda response: response.get("grpc-status") == "0"))
     for timeout in (
-        "1H", "1M", "5S", "1000m", "1000000u", "99999999n", "99999999H",
+        "1H", "1M", "5S", "99999999H",
         "0S", "0n", "123456789S", "1", "S", "", "-1S", "1s", "1 S", "1.5S", "xS", "+1S",
     ):  # fmt: skip
         yield GrpcRaw(

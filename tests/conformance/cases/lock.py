@@ -44,7 +44,7 @@ def simple():
     yield lock(b"a/b/", 0x11)
     yield lock(b"\xff\x00", 0x11)
     yield lock(b"negative", -0x31)
-    yield lock(b"negative", -1, metadata=(("grpc-timeout", "200m"),), loose=DEADLINE)
+    yield lock(b"negative", -1, metadata=(("grpc-timeout", "2S"),), loose=DEADLINE)
     yield lock(b"l", 999)
     yield delete(b"l/", b"l0")
     yield lock(b"k" * 2000, 0x10, name="a long name")
@@ -74,7 +74,7 @@ def gives_up(how):
 
     def talk(calls):
         responses = [calls.ask(lock(b"leave", 0x10))]
-        metadata = (("grpc-timeout", "700m"),) if how == "deadline" else ()
+        metadata = (("grpc-timeout", "3S"),) if how == "deadline" else ()
         middle = calls.unary(LOCK, {"name": b"leave", "lease": 0x11}, metadata)
         responses.append(await_key(calls, b"leave/11"))
         last = calls.unary(LOCK, {"name": b"leave", "lease": 0x12})

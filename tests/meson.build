@@ -17,8 +17,8 @@ add_test_setup(
 
 # The order in which the tests start; those not named here follow. A test reads its entry with
 # `kwargs : schedule.get(NAME, {})`.
-# These measure times, so each runs alone.
-measuring_tests = ['conformance', 'full_memory', 'silent_network', 'soak', 'stop']
+# This one measures times, so it runs alone.
+measuring_tests = ['soak']
 # These keep a CPU busy. They run together, so that they slow down few tests with servers.
 computing_tests = [
   'sim', 'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
@@ -27,7 +27,7 @@ computing_tests = [
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [
-  'own_cluster', 'corruption_sweep',
+  'conformance', 'own_cluster', 'corruption_sweep',
   'manual', 'journey', 'in_place', 'catch_up', 'ctl_migrate', 'long_answers', 'ctl_status', 'kill',
   'backup', 'ui_keys', 'ctl_export_etcd', 'ctl_export', 'beside', 'ctl_compare_auth',
   'ctl_replace', 'ctl_mirror', 'containers', 'repair_start', 'ctl_key_flags', 'steady',

@@ -41,7 +41,8 @@ MODULE_WORD = re.compile(r"\s*(import|module)\b")
 
 
 def is_cpp(path: str) -> bool:
-    return path.endswith((".cc", ".h"))
+    # The precompiled header lists libraries, and no source includes it.
+    return path.endswith((".cc", ".h")) and not path.startswith("common/precompiled/header/")
 
 
 def is_source(path: str) -> bool:

@@ -137,9 +137,9 @@ compilers() {
 build() {
   configure
   local log flags
-  read -ra flags <<<"${NINJAFLAGS:-}"
+  read -ra flags <<<"-j$(compilers) ${NINJAFLAGS:-}"
   log=$(mktemp)
-  if ! ninja -C "$built" -j "$(compilers)" "${flags[@]}" "$@" 2>&1 | tee "$log" | show_progress; then
+  if ! ninja -C "$built" "${flags[@]}" "$@" 2>&1 | tee "$log" | show_progress; then
     grep -vE '^\[[0-9]+/[0-9]+\]' "$log" >&2
     rm -f "$log"
     return 1

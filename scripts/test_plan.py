@@ -65,7 +65,7 @@ def selected_by(build: Path, arguments: list[str]) -> list[Test]:
     """Asks Meson, so that all its options keep their meaning."""
     done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--list", *arguments],
                           stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
+    if done.returncode > 1:  # 1: no test fits
         sys.exit(done.returncode)
     names = {line.split(" / ")[-1] for line in done.stdout.splitlines()}
     files = {target["id"]: str(Path(target["filename"][0]).relative_to(build))

@@ -37,7 +37,12 @@ try:
 except ImportError as missing:
     skip(f"{missing}; install python3-protobuf and python3-hpack")
 
+# The longest come first.
 THEMES = [
+    "auth",
+    "snapshot",
+    "watch",
+    "lock",
     "kv_range",
     "kv_put",
     "kv_lease",
@@ -47,19 +52,15 @@ THEMES = [
     "maintenance",
     "alarms",
     "quota",
-    "snapshot",
     "grpc_protocol",
     "http2_protocol",
     "gateway",
     "gateway_json",
     "gateway_lease",
-    "lock",
     "election",
-    "watch",
     "gateway_watch",
     "lease_keep_alive",
     "cluster",
-    "auth",
     "gateway_auth",
     "http_endpoints",
     "http_protocol",

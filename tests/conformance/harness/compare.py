@@ -17,10 +17,11 @@ def differences(etcd, quorate, loose):
     """
     theirs, ours = dict(_flat(etcd)), dict(_flat(quorate))
     found = []
-    for path in sorted(theirs.keys() | ours.keys(), key=_in_order):
+    for path in theirs.keys() | ours.keys():
         values = theirs.get(path, ABSENT), ours.get(path, ABSENT)
         if values[0] != values[1] and not _is_as_good(values, loose.get(path, ())):
             found.append((path, *values))
+    found.sort(key=lambda difference: _in_order(difference[0]))
     # The raw text repeats the parsed body, so it is compared only if the bodies are equal.
     if any(_is_body(path) for path, _, _ in found):
         found = [difference for difference in found if not _is_text(difference[0])]

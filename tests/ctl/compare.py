@@ -157,7 +157,8 @@ class Cluster:
         self.endpoints = [f"127.0.0.1:{client}" for client, _ in ports]
         tls = [f"--cert-file={certs}/server.crt", f"--key-file={certs}/server.key",
                f"--trusted-ca-file={certs}/ca.crt", "--client-cert-auth"] if script.has_tls else []
-        self.members = form([Server(etcd, self.dir, f"m{number}", "--logger=zap", *tls, ports=pair)
+        flags = ["--logger=zap", "--bcrypt-cost=4", *tls]
+        self.members = form([Server(etcd, self.dir, f"m{number}", *flags, ports=pair)
                              for number, pair in enumerate(ports, 1)])
         for member, endpoint in zip(self.members, self.endpoints):
             member.url = f"{self.scheme}://{endpoint}"

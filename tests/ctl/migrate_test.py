@@ -13,6 +13,7 @@ from cluster_case import WAIT_SECONDS, ClusterCase, main
 from support.etcd import ETCD, require
 from support.lone_server import LoneServer
 from support.ports import free_port
+from v2_client import ask
 
 MANY = 250  # keys: more than one transaction takes
 
@@ -61,7 +62,7 @@ class MigrateTest(ClusterCase):
 
     def test_one_directory_only(self):
         for i in range(MANY):
-            self.v2("--no-sync", "set", f"/_many/{i}", "x")
+            ask(self.old, "PUT", f"/_many/{i}", value="x")
         self.assertEqual(self.migrate("--prefix=", "/_many"),
                          f"{MANY} copied, 0 already there\n")
         self.assertEqual(self.migrate("--prefix=", "/_many"),

@@ -1,6 +1,8 @@
 """One server under test: its keys over JSON, and its files."""
 
 import base64
+import collections
+import concurrent.futures
 import os
 import subprocess
 import sys
@@ -35,6 +37,20 @@ class Member(Server):
     def get(self, key):
         found = self.ask("kv/range", {"key": text(key)}).get("kvs")
         return base64.b64decode(found[0].get("value", "")).decode() if found else None
+
+    def put_many(self, pairs):
+        """Each pair gets a log entry of its own. Many are in flight at once, and share an fsync.
+        Pairs with the same key keep their order."""
+        values = collections.defaultdict(list)
+        for key, value in pairs:
+            values[key].append(value)
+
+        def write(key):
+            writer = self.another_connection()
+            for value in values[key]:
+                writer.put(key, value)
+        with concurrent.futures.ThreadPoolExecutor(20) as pool:
+            list(pool.map(write, values))
 
     def put_megabytes(self, count, key="filler"):
         for _ in range(count * 10):

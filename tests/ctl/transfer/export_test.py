@@ -342,6 +342,8 @@ class SmallLimitsTest(StoreCase):
 
 
 class AuthTest(StoreCase):
+    flags = ["--bcrypt-cost=4"]
+
     def test_a_user_needs_only_the_rights_to_its_keys(self):
         for line in ("user add root:r", "user grant-role root root", "user add u:p", "role add app",
                      "role grant-permission app readwrite app/ --prefix", "user grant-role u app",

@@ -54,10 +54,9 @@ class Writer(threading.Thread):
 
 
 def write_past_the_log(member, pairs, tag):
-    for number in range(ENTRIES):
-        key, value = f"{tag}/{number % 50}", f"{tag} {number}"
-        member.put(key, value)
-        pairs[key] = value
+    written = [(f"{tag}/{number % 50}", f"{tag} {number}") for number in range(ENTRIES)]
+    member.put_many(written)
+    pairs.update(written)
 
 
 def run(members):

@@ -59,9 +59,9 @@ def check_growth(admin, members, pairs):
     """From one member to three, the last one as a learner first."""
     first, second, third = members
     start_all([first])
-    for number in range(ENTRIES):
-        pairs[f"key {number % 40}"] = str(number)
-        first.put(f"key {number % 40}", str(number))
+    written = [(f"key {number % 40}", str(number)) for number in range(ENTRIES)]
+    first.put_many(written)
+    pairs.update(written)
     admin.add(second)
     second.start()
     check_everywhere([first, second], pairs)

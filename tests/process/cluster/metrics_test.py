@@ -96,8 +96,7 @@ def check_absence(leader, away):
     await_at_least(failures + 5, leader, "network_peer_sent_failures_total", number)
     await_at_least(1, leader, "network_disconnected_peers_total", number)
     expect("whether it is active", metric(leader, "network_active_peers", number), 0)
-    for _ in range(ENTRIES):
-        leader.put("a", "b")
+    leader.put_many((f"key {number % 20}", "b") for number in range(ENTRIES))
     away.start()
     await_at_least(1, leader, "network_snapshot_send_success", number)
     await_at_least(1, away, "network_snapshot_receive_total_duration_seconds_count")

@@ -9,13 +9,12 @@ import struct
 import subprocess
 import sys
 import termios
-import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))),
                                 "process"))
+import member_case  # noqa: E402
 from cluster_member import leader_of  # noqa: E402,F401
 from member import WAIT_SECONDS, free_port, wait_for  # noqa: E402,F401
-from member_case import MemberCase  # noqa: E402
 from support.etcd import ETCD, needs_etcd  # noqa: E402,F401
 from support.lone_server import LoneServer  # noqa: E402
 from support.program import take_program  # noqa: E402
@@ -59,7 +58,7 @@ class Terminal:
         os.close(self.slave)
 
 
-class ClusterCase(MemberCase):
+class ClusterCase(member_case.MemberCase):
     quoratectl = ""
 
     def use_etcd(self):
@@ -94,7 +93,6 @@ class ClusterCase(MemberCase):
             self.ctl(endpoints(member), *line.split())
 
 
-def main():
+def main(side_by_side=False):
     ClusterCase.quoratectl = take_program("--quoratectl")
-    ClusterCase.program = take_program("--server")
-    unittest.main(module="__main__", warnings="ignore")
+    member_case.main(side_by_side)

@@ -191,4 +191,4 @@ class OfEtcd(OfBothServers, ReplaceCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

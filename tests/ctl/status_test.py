@@ -467,4 +467,4 @@ class OfEtcd(OfBothServers, StatusCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

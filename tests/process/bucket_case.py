@@ -39,7 +39,7 @@ class BucketCase(member_case.MemberCase):
 
     def setUp(self):
         super().setUp()
-        self.bucket = f"bucket{next(_numbers)}"
+        self.bucket = f"bucket{os.getpid()}-{next(_numbers)}"
         self.store.ask("PUT", f"/{self.bucket}")
         self.url = f"s3://{self.bucket}/prod"
         self.proxy = self.another_proxy()
@@ -105,12 +105,12 @@ class BucketCase(member_case.MemberCase):
         return member
 
 
-def main():
+def main(side_by_side=False):
     """FILE --server PROGRAM --ctl PROGRAM [unittest's arguments]"""
     if not object_store.IS_INSTALLED or not shutil.which("age") or not shutil.which("zstd"):
         skip(f"needs {object_store.KIND} in QUORATE_STORES, age and zstd")
     BucketCase.store = Store()
     try:
-        member_case.main()
+        member_case.main(side_by_side)
     finally:
         BucketCase.store.close()

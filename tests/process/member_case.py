@@ -8,6 +8,7 @@ from cluster_member import ClusterMember, start_all
 from member import wait_for
 from support.cluster import QUICK, form
 from support.program import take_program
+from support.side_by_side import SideBySideRunner
 
 
 def lines_of(member, message):
@@ -58,7 +59,8 @@ class MemberCase(unittest.TestCase):
         return member.log().splitlines()[-1]
 
 
-def main():
+def main(side_by_side=False):
     """FILE --server PROGRAM [unittest's arguments]"""
     MemberCase.program = take_program("--server")
-    unittest.main(module="__main__", warnings="ignore")
+    unittest.main(module="__main__", warnings="ignore",
+                  testRunner=SideBySideRunner if side_by_side else None)

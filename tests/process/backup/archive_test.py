@@ -311,7 +311,7 @@ class KillTest(ArchiveCase):
 
 def main_in_namespace():
     enter_namespaces("--mount")  # where that fails, the cases with mounts are skipped
-    main()
+    main(side_by_side=True)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
     bucket_address_test.py --server PROGRAM --ctl PROGRAM
 """
 
+import os
 import ssl
 import sys
 
@@ -11,7 +12,7 @@ import own_names
 from bucket_case import BucketCase, main
 from support import certificates
 
-HOSTS = ("store.test", "bucket0.store.test")
+HOSTS = ("store.test", f"bucket{os.getpid()}-0.store.test")
 
 
 class AddressTest(BucketCase):

@@ -440,4 +440,4 @@ class Faults(BucketCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -179,4 +179,4 @@ class HistoryTest(MemberCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -361,4 +361,4 @@ class V2(BothProtocols, Case):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

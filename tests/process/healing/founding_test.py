@@ -202,4 +202,4 @@ class Founding(MemberCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -199,4 +199,4 @@ class WipedMachines(JoinCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -467,4 +467,4 @@ class Quorum(Case):
 
 if __name__ == "__main__":
     Case.ctl = take_program("--ctl")
-    main()
+    main(side_by_side=True)

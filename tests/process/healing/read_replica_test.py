@@ -313,4 +313,4 @@ class Takeover(ReplicaCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

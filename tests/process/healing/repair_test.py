@@ -420,4 +420,4 @@ class LeftAlone(RepairCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

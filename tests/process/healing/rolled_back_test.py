@@ -141,4 +141,4 @@ class RolledBack(ReplicaCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -165,4 +165,4 @@ class BesideEtcd(JoinCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -342,4 +342,4 @@ class Entries(SnapshotCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -494,4 +494,4 @@ def written_keys(member):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -247,4 +247,4 @@ class TokenKeys(FilesCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

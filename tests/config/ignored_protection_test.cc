@@ -10,6 +10,7 @@ namespace {
 
 const std::string kAgeKey = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
 const std::string kToBucket = "--backup-url=s3://backups/prod";
+const std::string kNoEffect = "has no effect on the backups";
 
 Tried try_backup_file(const std::string& text, const std::vector<std::string>& environment = {}) {
   const TempDir dir;
@@ -21,17 +22,13 @@ bool is_refused_with(const Tried& tried, const std::string& part) {
   return tried.error && std::string{tried.error->what()}.find(part) != std::string::npos;
 }
 
-TEST_CASE("with backups, an unknown key for backups or with a key of age stops the start") {
-  const std::vector<std::string> lines{"backup-recepients: " + kAgeKey,
-                                       "backup-recipents: /keys.txt",
-                                       "Backup_Kep: 3",
-                                       "ETCD_BACKUP_KEY: x",
-                                       "backup:\n  encrypt: true",
-                                       "encrypt-backups: true",
-                                       "client-transport-security:\n  backup-keep: 3",
-                                       "public-key: " + kAgeKey,
-                                       "encryption:\n  age:\n    to: [" + kAgeKey + "]",
-                                       "---\nbackup-recepients: /keys.txt"};
+TEST_CASE("with backups, an unknown key that asks for encryption stops the start") {
+  const std::vector<std::string> lines{
+      "backup-recepients: " + kAgeKey,    "backup-recipents: /keys.txt",
+      "backup-reciepents: /keys.txt",     "ETCD_BACKUP_PUBLIC_KEY: x",
+      "backup:\n  encrypt: true",         "encrypt-backups: true",
+      "public-key: " + kAgeKey,           "encryption:\n  age:\n    to: [" + kAgeKey + "]",
+      "---\nbackup-recepients: /keys.txt"};
   for (const std::string& line : lines) {
     CAPTURE(line);
     for (const char* place : {"backup-url: s3://backups/prod\n", "backup-dir: /backups\n"}) {
@@ -42,36 +39,60 @@ TEST_CASE("with backups, an unknown key for backups or with a key of age stops t
   CHECK(try_backup_file("backup-dir: /a\nbackup-dir: /b\nstorage1: x").config.has_value());
 }
 
-TEST_CASE("with backups, an unknown variable for backups or with a key of age stops the start") {
+TEST_CASE("a variable that asks for encryption stops a plain upload") {
   const std::vector<std::string> variables{"ETCD_BACKUP_RECEPIENTS=/keys.txt",
                                            "ETCD_BACKUP_RECEPIENTS=",
-                                           "etcd_backup_keep=3",
-                                           "QUORATE_BACKUP_KEEP=3",
-                                           "QUORATE_DEFAULT_BACKUP_K=3",
+                                           "QUORATE_DEFAULT_BACKUP_RECIEPENTS=/keys.txt",
+                                           "ETCD_BACKUP_AGE_KEY_FILE=/keys.txt",
+                                           "ETCD_BACKUP_KEY=" + kAgeKey,
+                                           "etcd_backup_encryption=age",
                                            "ETCD_ENCRYPT=true",
                                            "BACKUP_RECIPIENTS=rec.txt",
                                            "ETCD_AGE=" + kAgeKey,
                                            "BACKUP_RECIPIENTS=" + kAgeKey,
                                            "ECTD_BACKUP_TO=" + kAgeKey};
+  const std::vector<std::string> encrypted{kToBucket, "--backup-recipients=" + kAgeKey};
   for (const std::string& variable : variables) {
     CAPTURE(variable);
-    const char* const words =
-        variable.ends_with("=3") ? "is not a known setting. " : "would not be encrypted";
+    const char* const words = "would not be encrypted";
     CHECK(is_refused_with(try_load({kToBucket}, {variable}), words));
     CHECK(is_refused_with(try_backup_file("backup-url: s3://backups/prod", {variable}), words));
     CHECK(try_load({}, {variable}).config.has_value());
+    CHECK(try_load(encrypted, {variable}).config.has_value());
   }
-  const std::vector<std::string> encrypted{kToBucket, "--backup-recipients=" + kAgeKey};
-  CHECK(is_refused_with(try_load(encrypted, {"ETCD_BACKUP_KEPP=3"}), "is not a known setting"));
-  CHECK(try_load(encrypted, {"BACKUP_RECIPIENTS=" + kAgeKey}).config.has_value());
-  CHECK(try_load(encrypted, {"QUORATE_KEY=" + kAgeKey}).config.has_value());
+  CHECK(warns(try_load(encrypted, {"ETCD_BACKUP_RECEPIENTS=/keys.txt"}), kNoEffect));
+  CHECK_FALSE(warns(try_load(encrypted, {"QUORATE_KEY=" + kAgeKey}), kNoEffect));
   CHECK(try_load({"--backup-dir=/backups"}, {"ETCDCTL_AGE=" + kAgeKey}).config.has_value());
 }
 
-TEST_CASE("with only --backup-dir, a refusal promises no encryption") {
-  for (const char* variable : {"ETCD_BACKUP_RETENTION_DAYS=7", "ETCD_BACKUP_KEY=x"}) {
-    CHECK(is_refused_with(try_load({"--backup-dir=/b"}, {variable}), "is not a known setting. "));
+TEST_CASE("any other unknown setting for backups only gets a warning") {
+  for (const std::string variable :
+       {"ETCD_BACKUP_RETENTION_DAYS=7", "ETCD_BACKUP_AGE=7", "ETCD_BACKUP_KEY=/tls/client.key",
+        "ETCD_BACKUP_S3_SECRET_KEY=x", "ETCD_BACKUP_STORAGE_KEY=x", "ETCD_BACKUP_ENCRYPT=false",
+        "ETCD_BACKUP_PATH=/mnt/encrypted", "etcd_backup_keep=3", "QUORATE_BACKUP_KEEP=3",
+        "QUORATE_DEFAULT_BACKUP_K=3"}) {
+    CAPTURE(variable);
+    for (const Tried& tried :
+         {try_load({kToBucket}, {variable}), try_load({"--backup-dir=/b"}, {variable}),
+          try_backup_file("backup-dir: /b", {variable})}) {
+      CHECK(tried.config.has_value());
+      CHECK(warns(tried, kNoEffect));
+    }
+    CHECK_FALSE(warns(try_load({}, {variable}), kNoEffect));
   }
+  CHECK(try_load({"--backup-dir=/b"}, {"ETCD_BACKUP_MAIL_RECIPIENTS=ops@a.test"}).config);
+  for (const std::string line : {"Backup_Kep: 3", "backup:\n  retention: 7", "backup-key: x",
+                                 "client-transport-security:\n  backup-keep: 3"}) {
+    CAPTURE(line);
+    const Tried tried = try_backup_file("backup-url: s3://backups/prod\n" + line);
+    CHECK(tried.config.has_value());
+    CHECK(warns(tried, "ignored a key of the configuration file"));
+  }
+}
+
+TEST_CASE("with only --backup-dir, a refusal promises no encryption") {
+  CHECK(is_refused_with(try_load({"--backup-dir=/b"}, {"ETCD_BACKUP_ENCRYPT=true"}),
+                        "is not a known setting. "));
   CHECK(is_refused_with(try_load({"--backup-dir=/b --backup-recipients=r"}), "Check the quotes"));
 }
 

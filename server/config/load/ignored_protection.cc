@@ -55,31 +55,36 @@ bool is_switched_off(std::string_view value) {
   return std::ranges::count(kOff, bare_name(value)) > 0;
 }
 
-// The parts also match most typos of "recipients".
-bool hints_at_encryption(std::string_view bare) {
-  constexpr std::array<std::string_view, 4> kParts{"crypt", "key", "recip", "pient"};
-  return std::ranges::any_of(kParts, [&](std::string_view part) { return has_part(bare, part); });
+// `name` may be a path in the file.
+bool begins_with(const std::string& name, std::string_view word) {
+  return without_program(bare_name(name)).starts_with(word) ||
+         without_program(bare_name(name.substr(name.rfind('/') + 1))).starts_with(word);
 }
 
-// `name` may be a path in the file.
-void refuse_unknown(const Config& config, const std::string& name, const std::string& value) {
-  if (!config.backup.has_place()) return;
-  const auto begins_with = [&](std::string_view word) {
-    return without_program(bare_name(name)).starts_with(word) ||
-           without_program(bare_name(name.substr(name.rfind('/') + 1))).starts_with(word);
-  };
+// "Key" alone proves nothing: a backup script also has keys for TLS, SSH and S3. Recipients with an
+// @ are those of mail.
+bool asks_for_encryption(const Config& config, const std::string& name, const std::string& value) {
   const std::string bare = bare_name(name);
-  const bool is_for_backups =
-      begins_with("backup") || (has_part(bare, "backup") && has_part(bare, "crypt")) ||
-      (uploads_plain(config) && begins_with("encrypt") && !is_switched_off(value));
-  // A pod may pass its key on, as in --backup-recipients=$(QUORATE_KEY).
-  const bool is_in_effect = std::ranges::count(config.backup.recipients, value) > 0;
-  if (!is_for_backups && (!pack::has_key(value) || is_in_effect)) return;
-  const std::string sign = loggable({}, name) + " is not a known setting" +
-                           (is_for_backups ? "" : ", but holds an age key");
-  if (uploads_plain(config) && (pack::has_key(value) || hints_at_encryption(bare))) {
-    refuse_plain(sign);
+  const auto has = [&](std::string_view part) { return has_part(bare, part); };
+  if (!is_switched_off(value)) {
+    if (has("backup") && has("crypt")) return true;
+    if (has("backupagekey") || has("backuppublickey")) return true;
+    if (uploads_plain(config) && begins_with(name, "encrypt")) return true;
   }
+  Nearest typo;
+  typo.offer(without_program(bare), "backup-recipients", "backup-recipients");
+  const bool names_recipients = has("recip") || has("pient") || !typo.suggestion().empty();
+  return has("backup") && names_recipients && !has_part(value, "@");
+}
+
+// Any other unknown setting may be the operator's own, such as ETCD_BACKUP_RETENTION_DAYS.
+void refuse_unknown(const Config& config, const std::string& name, const std::string& value) {
+  if (!config.backup.has_place() || !config.backup.recipients.empty()) return;
+  const bool asks = asks_for_encryption(config, name, value);
+  if (!asks && !pack::has_key(value)) return;
+  const std::string sign =
+      loggable({}, name) + " is not a known setting" + (asks ? "" : ", but holds an age key");
+  if (uploads_plain(config)) refuse_plain(sign);
   refuse(sign + ". Correct its name or remove it; --help lists the settings for backups");
 }
 
@@ -112,6 +117,17 @@ bool is_known_variable(const FlagSet& flags, const std::string& variable) {
     const std::string own = variable_name(each.first);
     return variable == own || variable == "QUORATE_DEFAULT" + own.substr(own.find('_'));
   });
+}
+
+void check_unknown_variable(const Config& config, const std::string& variable,
+                            const std::string& value, const Log& log) {
+  refuse_unknown(config, variable, value);
+  // A pod may pass its key on, as in --backup-recipients=$(QUORATE_KEY).
+  const bool has_unused_key =
+      pack::has_key(value) && std::ranges::count(config.backup.recipients, value) == 0;
+  if (!config.backup.has_place() || !(begins_with(variable, "backup") || has_unused_key)) return;
+  log.warn("an unknown variable has no effect on the backups",
+           {{"environment-variable", loggable({}, variable)}});
 }
 
 // The variable may belong to a start script or to another program, such as SOPS.
@@ -147,7 +163,7 @@ void check_protection(const Config& config, const FlagSet& flags,
     if (without_program(bare).starts_with("ctl") || without_program(bare).starts_with("utl")) {
       check_foreign_variable(config, variable, value, log);
     } else if (!is_known_variable(flags, variable) && !is_service_link(variable, value)) {
-      refuse_unknown(config, variable, value);
+      check_unknown_variable(config, variable, value, log);
     }
   }
 }

@@ -1,5 +1,5 @@
 // Most settings may be empty, misspelt or beside a file, and are then ignored with a warning. That
-// must not switch the authentication or the encryption off, or change the backups.
+// must not switch the authentication or the encryption off.
 #pragma once
 
 #include <string>

@@ -265,8 +265,11 @@ std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& ta
     last_row_ = last = fields.number;
     take(mvcc::RowPtr::make(fields, all.bytes(3), {}));
   }
-  if (tally) tally->finish();
-  if (tally && !corruption.empty()) verify_heads(database_, corruption);
+  if (!tally) return corruption;
+  tally->finish();
+  // A stale sum leaves the structure intact. A flipped bit that hides rows does not.
+  if (tally->differs_from_stored_sum()) verify_structure(database_);
+  if (!corruption.empty()) verify_heads(database_, corruption);
   return corruption;
 }
 

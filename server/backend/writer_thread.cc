@@ -134,6 +134,11 @@ constexpr milliseconds kIdleHousekeeping{500};
 // The same for the check of the rows, once they have their sum.
 constexpr milliseconds kRowCheckTime{10};
 constexpr std::chrono::hours kRowCheckPause{24};
+constexpr const char* kReplacedSum =
+    "the rows do not match the checksum that an earlier release stored";
+constexpr const char* kReplacedSumAdvice =
+    "This is harmless after a rollback to a release before 0.2. Otherwise rows may be missing: run "
+    "`quoratectl endpoint hashkv --cluster`, or compare the data with a backup.";
 // Pages are returned once the surplus is at least a sixteenth of the file and a megabyte.
 constexpr std::int64_t kSurplusShare = 16;
 constexpr std::int64_t kSurplusPagesMin = 256;
@@ -476,6 +481,12 @@ void WriterThread::check_slices(std::chrono::nanoseconds time_max) {
   } while (!checked.is_last && Clock::now() < deadline &&
            !writer_->wants_checkpoint_between_slices());
   if (!checked.is_last) return;
+  if (checked.has_replaced_sum) {
+    // The rows do not tell a stale sum from a loss (manifest.cc), but the file's structure may.
+    log_.warn(kReplacedSum, {{"advice", kReplacedSumAdvice}});
+    if (on_corruption_)
+      executor_.post([verify = on_corruption_] { verify({.finding = kReplacedSum}); });
+  }
   writer_->end_check();
   check_due_ = Clock::now() + kRowCheckPause;
   const std::size_t filled = std::exchange(filled_rows_, 0);

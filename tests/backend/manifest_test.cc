@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <fstream>
 #include <optional>
 #include <unistd.h>
 
@@ -56,19 +57,27 @@ struct FilledBackend {
     line.resize(line.find(' ', line.find(' ', line.find(' ') + 1) + 1));
     edit("UPDATE meta SET value = '" + line + "' WHERE key = 'quorate_moment'");
   }
+  // Release 0.3 has taken the sum of release 0.2, and stopped before its check had ended.
+  void become_release_03_unchecked() const {
+    Database database{path, Database::Access::write};
+    Manifest manifest = read_manifest(database).value();
+    manifest.heads.reset();
+    write_manifest(database, manifest);
+  }
   [[nodiscard]] Verification verify() const {
     const std::atomic<bool> is_cancelled = false;
     return verify_file(path, is_cancelled);
   }
-  // What a member does after its start.
-  void run_member() const {
+  // What a member does after its start. Returns true if that has replaced a stored sum.
+  bool run_member() const {
     BackendWriter writer{options_for(path)};
     (void)writer.load();
     (void)all_rows(writer);
     write_rows(writer, 11, 1, 9);
-    while (!writer.rows().check_slice(RowSums::Fills::yes).is_last) {
-    }
+    RowSums::Checked checked;
+    while (!checked.is_last) checked = writer.rows().check_slice(RowSums::Fills::yes);
     writer.end_check();
+    return checked.has_replaced_sum;
   }
   void send_snapshot() const {
     for (SqliteSnapshot snapshot{path}; !snapshot.next().empty();) {
@@ -114,7 +123,7 @@ class FailingReads {
 
 TEST_CASE_FIXTURE(FilledBackend, "an intact backend verifies, and names the member that began it") {
   CHECK(verify().outcome == Outcome::intact);
-  run_member();
+  CHECK_FALSE(run_member());
   CHECK(verify().origin == MemberId{7});
 }
 
@@ -188,13 +197,48 @@ TEST_CASE_FIXTURE(FilledBackend, "the writes of an earlier release are not corru
   CHECK(read_manifest(database).value_or(Manifest{}).rows.has_value());
 }
 
+TEST_CASE_FIXTURE(FilledBackend, "a stale sum is replaced and reported, and is not corruption") {
+  SUBCASE("release 0.2 has written since") {
+    become_release_02();
+  }
+  SUBCASE("release 0.3 has copied it into the manifest") {
+    become_release_03_unchecked();
+  }
+  edit(std::string{kNeverHadManifest} + "DELETE FROM revisions WHERE row = 3");
+  CHECK(verify().outcome == Outcome::intact);
+  CHECK_NOTHROW(send_snapshot());
+  CHECK_FALSE(BackendWriter{options_for(path)}.rows().sum_up_to(Revision{11}).has_value());
+  CHECK(run_member());
+  CHECK(verify().outcome == Outcome::intact);
+  edit("DELETE FROM revisions WHERE row = 1");
+  CHECK(verify().outcome == Outcome::corrupt);
+}
+
+TEST_CASE_FIXTURE(FilledBackend, "the right sum of release 0.2 is adopted without a report") {
+  become_release_02();
+  edit(kNeverHadManifest);
+  CHECK_FALSE(run_member());
+  CHECK(BackendWriter{options_for(path)}.rows().has_sum());
+}
+
+TEST_CASE_FIXTURE(FilledBackend, "a sum that differs stops a start if it cannot be merely stale") {
+  become_release_02();
+  edit(kNeverHadManifest);
+  SUBCASE("nothing was ever compacted") {
+    edit("DELETE FROM meta WHERE key LIKE '%CompactRev'");
+  }
+  SUBCASE("the structure is corrupt too") {
+    constexpr std::streamoff kFreePageCount = 39;  // its lowest byte, in SQLite's header
+    std::fstream{path}.seekp(kFreePageCount).put('\1');
+  }
+  edit("DELETE FROM revisions WHERE row = 1");
+  BackendWriter writer{options_for(path)};
+  CHECK_THROWS_AS(all_rows(writer), SqliteError);
+}
+
 TEST_CASE_FIXTURE(FilledBackend, "a file of an earlier release is verified as far as it allows") {
   SUBCASE("a gap after the compaction") {
     edit(std::string{kBatchOfEarlierRelease} + "DELETE FROM revisions WHERE row = 7");
-  }
-  SUBCASE("the sum of release 0.2") {
-    become_release_02();
-    edit(std::string{kNeverHadManifest} + "DELETE FROM revisions WHERE row = 1");
   }
   SUBCASE("a gap for which release 0.2 has overwritten its sum") {
     const std::int64_t lost = Database{path, Database::Access::read}.number(

@@ -118,8 +118,10 @@ TEST_CASE("a backend has no sum while a row lacks its checksum, or a compaction 
   summed.check_all();
   CHECK(summed.sum().has_value());
   summed.edit("INSERT INTO meta VALUES ('scheduledCompactRev', x'02')");
+  summed.check_all();
   CHECK(summed.sum().error().code == Code::unavailable);
   summed.edit("INSERT INTO meta VALUES ('finishedCompactRev', x'02')");
+  summed.check_all();
   CHECK(summed.sum().has_value());
 }
 

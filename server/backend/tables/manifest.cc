@@ -5,6 +5,7 @@
 
 #include "common/crc32c.h"
 #include "server/backend/sqlite/sqlite.h"
+#include "server/backend/tables/row_tally.h"
 #include "server/backend/tables/time_table.h"
 #include "server/backend/tables/v2_tables.h"
 
@@ -216,15 +217,18 @@ void verify_tables(Database& database) {
   }
 }
 
-// A release before 0.2 does not update `row_sum` when it compacts. So that sum is trusted only if
-// release 0.2 has written last, in a file that has seen no rollback from this release.
+// A release before 0.2 does not update `row_sum` when it compacts, and leaves no other trace.
+// Release 0.2 goes on from the stale sum until its check ends, and release 0.3 copies it into the
+// manifest. So in a compacted file, only a sum that our own check has found is trusted. That check
+// also finds the heads.
 std::optional<RowSum> trusted_row_sum(Database& database) {
   using Kind = ManifestLine::Kind;
   const ManifestLine line = read_manifest_line(database);
-  if (line.manifest.rows) return line.manifest.rows;
+  const bool may_be_stale = !line.manifest.heads && compacted_revision(database) != Revision{};
+  if (line.manifest.rows && !may_be_stale) return line.manifest.rows;
   if (last_row_in(database) == RowNumber{}) return RowSum{};
   if (line.kind == Kind::accept) return sum_of_checksums(database);
-  if (line.kind != Kind::of_release_02 || had_manifest(database)) return {};
+  if (may_be_stale || line.kind != Kind::of_release_02 || had_manifest(database)) return {};
   return stored_row_sum(database);
 }
 

@@ -90,14 +90,13 @@ bool RowSums::knows_more_than(const Manifest& manifest) const {
 }
 
 Result<std::uint32_t> RowSums::sum_up_to(Revision at) {
-  if (!committed_.all)
-    return Error{Code::unimplemented, "the row checksums have not been summed yet"};
+  if (!has_sum()) return Error{Code::unimplemented, "the row checksums have not been summed yet"};
   const bool is_compacting =
       database_.number(
           "SELECT (SELECT value FROM meta WHERE key = 'scheduledCompactRev') > "
           "coalesce((SELECT value FROM meta WHERE key = 'finishedCompactRev'), x'')") != 0;
   if (is_compacting) return Error{Code::unavailable, "a compaction is in progress"};
-  RowSum sum = *committed_.all;
+  RowSum sum = committed_.all.value();
   Statement newest{database_, "SELECT main, checksum FROM revisions ORDER BY row DESC"};
   for (std::size_t rows = 0; newest.step() && newest.column(0) > at.value(); ++rows) {
     if (rows == kLaterRowsMax) return Error{Code::unavailable, "the revision is too old"};
@@ -135,11 +134,12 @@ RowSums::Checked RowSums::check_slice(Fills fills) {
     committed_ = changed_;
     return {is_last};
   }
+  const bool has_replaced_sum = committed_.all && changed_.all != committed_.all;
   Transaction transaction{database_, Transaction::Kind::write};
   Statement fill{database_, "UPDATE revisions SET checksum = ?2 WHERE row = ?1"};
   for (const auto& [row, checksum] : missing) fill.bind(1, row.value()).bind(2, checksum).run();
   save(transaction);
-  return {is_last, missing.size()};
+  return {is_last, missing.size(), has_replaced_sum};
 }
 
 void RowSums::end_check() {

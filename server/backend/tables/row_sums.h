@@ -5,7 +5,8 @@
 //
 // A check reads all rows, slice by slice, and compares them with that sum. A backend that an
 // earlier release has written may have no sum, or a stale one (manifest.h). Its first check gives a
-// checksum to each row that has none, and sets the sum. From then on the sum is trusted.
+// checksum to each row that has none, and sets the sum. From then on the sum is trusted. Until then
+// the members compare full hashes: a stored sum that matches theirs could hide missing rows.
 #pragma once
 
 #include <cstddef>
@@ -36,7 +37,7 @@ class RowSums {
   void commit(Transaction& transaction, Manifest& manifest);
 
   // ---- The sum
-  [[nodiscard]] bool has_sum() const { return committed_.all.has_value(); }
+  [[nodiscard]] bool has_sum() const { return committed_.is_trusted; }
   // True if a check has found sums that this manifest lacks.
   [[nodiscard]] bool knows_more_than(const Manifest& manifest) const;
   // Of the rows up to this revision. Code::unimplemented: there is no sum. Code::unavailable: a
@@ -48,6 +49,7 @@ class RowSums {
   struct Checked {
     bool is_last = false;  // the next slice begins another check
     std::size_t filled = 0;
+    bool has_replaced_sum = false;  // an earlier release had stored a different one
   };
   [[nodiscard]] Checked check_slice(Fills fills);
 

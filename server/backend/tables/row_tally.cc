@@ -71,7 +71,9 @@ void verify_heads(Database& database, const std::string& finding) {
 RowTally::RowTally(Database& database)
     : database_{database},
       expected_{trusted_row_sum(database)},
+      is_trusted_{expected_.has_value()},
       compacted_{compacted_revision(database)} {
+  if (!is_trusted_) expected_ = stored_row_sum(database);
   if (!trusted_heads(database)) gaps_.emplace();
 }
 
@@ -82,7 +84,11 @@ void RowTally::add(const mvcc::Row::Fields& row, std::optional<std::int64_t> che
 }
 
 void RowTally::finish() const {
-  if (expected_ && *expected_ != sum_) throw wrong_row_sum(database_);
+  if (is_trusted_ && differs_from_stored_sum()) throw wrong_row_sum(database_);
+}
+
+bool RowTally::differs_from_stored_sum() const {
+  return expected_ && *expected_ != sum_;
 }
 
 }  // namespace quorate::backend

@@ -54,10 +54,13 @@ class RowTally {
   // Without the checksum of every row, the sum is not compared.
   void add(const mvcc::Row::Fields& row, std::optional<std::int64_t> checksum);
   void finish() const;
+  // If finish() has passed all the same, that sum may be stale.
+  [[nodiscard]] bool differs_from_stored_sum() const;
 
  private:
   Database& database_;
   std::optional<RowSum> expected_;
+  bool is_trusted_;
   Revision compacted_;
   RowSum sum_;
   std::optional<GapCheck> gaps_;

@@ -44,6 +44,17 @@ def flip(member, words):
     flip_in_place(member, words)
 
 
+def delete_under_release_02(member, rows):
+    """Compacts, and leaves the backend as release 0.2 would, but without these rows."""
+    member.ask("kv/compaction", {"revision": member.put("last", "x"), "physical": True})
+    member.stop()
+    manifest = member.sqlite("SELECT value FROM meta WHERE key = 'quorate_moment'")
+    member.sqlite("DROP TRIGGER void_on_batch; DROP TRIGGER void_on_update; "
+                  f"DROP TRIGGER void_on_compaction; DELETE FROM revisions WHERE {rows}; "
+                  f"UPDATE meta SET value = '{' '.join(manifest.split()[:3])}' "
+                  "WHERE key = 'quorate_moment'")
+
+
 def await_vote(member):
     wait_for(f"{member.name} votes", lambda: not member.status().get("isLearner"))
 
@@ -210,6 +221,20 @@ class FlippedBit(MemberCase):
         member.await_line("all rows have checksums now")
         flip(member, "a short value")
         self.assertRaisesRegex(Wrong, DATA_LOSS, member.start_corrupt().get, "short")
+
+    def test_a_single_server_warns_of_a_sum_that_an_earlier_release_may_have_left_stale(self):
+        [member] = self.filled("a")
+        delete_under_release_02(member, "row = 2")
+        member.start()
+        member.await_line("the checksum that an earlier release stored")
+        save = ctl(f"--endpoints={member.url}", "snapshot", "save", self.path("backup.db"))
+        self.assertEqual(save.returncode, 0, save.stderr)
+        self.assertTrue(member.is_ready())
+
+    def test_a_cluster_finds_the_rows_that_a_member_has_lost_under_an_earlier_release(self):
+        member = self.filled("abc")[2]
+        delete_under_release_02(member, "row = 2")
+        self.assertIn("found data inconsistency with peers", self.refusal(member))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ test(
   find_program('/usr/bin/python3'),
   args : ['-B', files('plan_test.py'), meson.project_source_root(), meson.project_build_root()],
 )
-foreach name : ['lint', 'setup', 'summary', 'tidy_units']
+foreach name : ['lint', 'release_check', 'setup', 'summary', 'tidy_units']
   test(
     name,
     find_program('/usr/bin/python3'),

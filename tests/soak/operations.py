@@ -144,13 +144,23 @@ def upgrade(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     yield
 
 
+def _roll_back_and_forth(deployment: Deployment, machines: list[Machine]) -> None:
+    assert deployment.old_server
+    _roll(deployment, deployment.old_server, machines)
+    _roll(deployment, deployment.server, machines)
+
+
+def full_rollback(deployment: Deployment, rng: random.Random) -> Iterator[None]:
+    """All members return to the older release, and are upgraded again."""
+    members = deployment.members()
+    _roll_back_and_forth(deployment, rng.sample(members, len(members)))
+    yield
+
+
 def rollback(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     """Some or all members return to the older release, and are upgraded again."""
-    assert deployment.old_server
     members = [each for each in deployment.members() if each is not deployment.long_lived]
-    chosen = rng.sample(members, rng.randint(1, len(members)))
-    _roll(deployment, deployment.old_server, chosen)
-    _roll(deployment, deployment.server, chosen)
+    _roll_back_and_forth(deployment, rng.sample(members, rng.randint(1, len(members))))
     yield
 
 

@@ -25,7 +25,7 @@ from soak.clients.v2 import V2Client
 from soak.clients.watchers import PlainWatcher, Watcher
 from soak.deployment import PASSWORDS, Deployment
 from soak.faults import FAULTS
-from soak.operations import OPERATIONS, Operation, insist, upgrade
+from soak.operations import OPERATIONS, Operation, full_rollback, insist, upgrade
 from soak.storm import STORM_SECONDS, Storms, shuffled_forever
 from soak.violation import await_no_problem
 
@@ -56,6 +56,9 @@ class Rounds:
         self._storms = Storms(deployment, [kind for kind in kinds if kind in FAULTS], seed)
         self._operations = shuffled_forever([kind for kind in kinds if kind in OPERATIONS],
                                             self._rng)
+        self._first_operations: list[Operation] = []
+        if deployment.old_server:
+            self._first_operations = [upgrade, full_rollback] if "rollback" in kinds else [upgrade]
 
     def start(self, rate: float) -> None:
         deployment, repeat = self.deployment, self._timeline.repeat
@@ -78,15 +81,17 @@ class Rounds:
         self._calm()
 
     def run(self, seconds: float) -> None:
-        """A round that has begun is finished."""
+        """A round that has begun is finished. Even the shortest run has the first operations."""
         begun, number = time.monotonic(), 0
+        for operation in self._first_operations:
+            number += 1
+            self._round(number, operation)
         while (elapsed := time.monotonic() - begun) < seconds - STORM_SECONDS or not number:
             number += 1
             if seconds >= LONG_RUN_SECONDS and elapsed > seconds / 2:
                 self.deployment.long_lived = (self.deployment.long_lived
                                               or self.deployment.voters()[0])
-            is_old = number == 1 and self.deployment.old_server
-            self._round(number, upgrade if is_old else OPERATIONS.get(next(self._operations, "")))
+            self._round(number, OPERATIONS.get(next(self._operations, "")))
         self._backups.verify()
         self.resources.verify_level()
 

@@ -55,7 +55,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--server", required=True, type=program,
         help="the quorate to test; without it, scripts/soak builds both programs")
     add("--ctl", required=True, type=program, help="the quoratectl to test; needed with --server")
-    add("--old", type=program, help="an older server, for the upgrade and for rollbacks")
+    add("--old", type=program, help="an older server; the first rounds upgrade and roll back")
     add("--rate", type=positive, default=1, help="multiplies the pace of the clients")
     add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
         help="leaves out some of: " + ", ".join(KINDS))

@@ -7,35 +7,20 @@ Half way, members of both releases lead, send each other snapshots and change th
 Without --old, the release is built from the repository's history, in build/releases.
 """
 
-import os
 import re
-import subprocess
 import sys
 
 from cluster_clients import Crowd
 from cluster_faults_test import stored_keys
 from cluster_member import await_same_hash, change_members, start_all, temporary_cluster
 from member import Wrong, wait_for
+from release.trees import SERVER, release_tree
 from support.cluster import lead
 from support.program import arguments
 
 RELEASE = "dadbfc6"
 DECIDED = r'"cluster-version":"(3\.[5-9])'
 RAISE_VERSION = 1000  # the action of `migrate finish`
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
-
-
-def build_release():
-    source = os.path.join(ROOT, "build", "releases", RELEASE)
-    built = os.path.join(source, "build", "release")
-    if not os.path.exists(os.path.join(built, "build.ninja")):
-        os.makedirs(source, exist_ok=True)
-        files = subprocess.check_output(["git", "archive", RELEASE], cwd=ROOT)
-        subprocess.run(["tar", "-x", "-C", source], input=files, check=True)
-        subprocess.run(["meson", "setup", built, source, "--buildtype=release", "-Dtests=false"],
-                       check=True)
-    subprocess.run(["ninja", "-C", built, "server/quorate"], check=True)
-    return os.path.join(built, "server", "quorate")
 
 
 def restart(member, program, crowd, writes_missed=50):
@@ -107,7 +92,7 @@ def run(members, old, new, seed):
 
 def main():
     args = arguments(has_seed=True, old="")
-    old = args.old or build_release()
+    old = args.old or release_tree(RELEASE).program(SERVER)
     with temporary_cluster(old, "abc", "--snapshot-catchup-entries=10") as members:
         run(members, old, args.server, args.seed)
 

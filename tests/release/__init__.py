@@ -1,0 +1,1 @@
+"""Compares today's programs with the previous release. scripts/release-check runs it."""

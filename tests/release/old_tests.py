@@ -1,0 +1,100 @@
+"""Runs the previous release's own tests against today's programs.
+
+Some of these tests have the programs' paths compiled in. So the release gets a second build
+directory. Its programs are never built there but copied in, and the release's own meson runs the
+tests, with their order, variables and timeouts.
+"""
+
+import fcntl
+import json
+import os
+import shutil
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from release.failures import Outcome, by_page, compare_runs, outcome_of
+from release.findings import Findings
+from release.subject import Subject, run_logged
+from release.trees import CTL, SERVER, WAL_DUMP, CannotRun, Tree
+
+PROGRAMS = (SERVER, CTL, WAL_DUMP)
+FOLDERS = ("/tests/ctl/", "/tests/process/")
+EXAMPLES = "readme"
+TIMEOUT_MULTIPLIER = 4
+TESTS_PER_CPU = 3  # most tests wait for servers
+
+# Takes the tree with the programs, a name for the log, and the tests or pages.
+Run = Callable[[Tree, str, Sequence[str]], dict[str, Outcome]]
+
+
+def _rig_of(release: Tree) -> Tree:
+    rig = Tree(release.source, release.source / "build/swapped")
+    rig.run_setup('need "${build_packages[@]}" "${test_packages[@]}"; configure')
+    return rig
+
+
+def _tests_of(rig: Tree) -> dict[str, Path]:
+    """Returns the default tests in FOLDERS that start a program, each with its executable."""
+    tests = json.loads((rig.built / "meson-info/intro-tests.json").read_text())
+    return {test["name"]: Path(test["cmd"][0]) for test in tests
+            if any(folder in word.removeprefix(str(rig.source))
+                   for folder in FOLDERS for word in test["cmd"])
+            and any(target.endswith(("@quorate@exe", "@quoratectl@exe"))
+                    for target in test["depends"])
+            and not any(suite.endswith(":on-demand") for suite in test["suite"])}
+
+
+def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Outcome]:
+    programs = tree.programs(*PROGRAMS)
+    results = rig.built / "meson-logs/testlog.json"
+    at_once = min(24, TESTS_PER_CPU * len(os.sched_getaffinity(0)))
+    with (rig.built / "programs.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # another run would swap the programs
+        for target, program in zip(PROGRAMS, programs):
+            (rig.built / target).unlink(missing_ok=True)
+            shutil.copy(program, rig.built / target)
+        results.unlink(missing_ok=True)
+        done = run_logged(log_name, "meson", "test", "-C", rig.built, "--no-rebuild",
+                          "--print-errorlogs", f"--timeout-multiplier={TIMEOUT_MULTIPLIER}",
+                          *arguments,
+                          MESON_TESTTHREADS=os.environ.get("MESON_TESTTHREADS", str(at_once)))
+        tests = results.read_text().splitlines() if results.exists() else []
+    if not tests:
+        raise CannotRun(f"no test has run: {done.failure()}")
+    return {test["name"].split(" / ")[-1]: outcome_of(test) for test in map(json.loads, tests)}
+
+
+def _chosen(names: Sequence[str], only: Sequence[str]) -> list[str]:
+    if unknown := set(only) - set(names):
+        raise CannotRun(f"--only {min(unknown)}: choose among {', '.join(sorted(names))}")
+    return list(only or names)
+
+
+def _compare(subject: Subject, part: str, names: Sequence[str], run: Run) -> Findings:
+    chosen = _chosen(names, subject.only)
+    findings = compare_runs(
+        run(subject.new, part, chosen), subject.accepted.keys(),
+        again=lambda failed: run(subject.new, f"{part}-again", failed),
+        with_old=lambda failed: run(subject.old, f"{part}-previous", failed))
+    findings.left_out = set(names) - set(chosen)
+    return findings
+
+
+def check_tests(subject: Subject) -> Findings:
+    rig = _rig_of(subject.old)
+    tests = _tests_of(rig)
+
+    def run(tree: Tree, log_name: str, names: Sequence[str]) -> dict[str, Outcome]:
+        rig.programs(*(str(tests[name].relative_to(rig.built)) for name in names
+                       if tests[name].is_relative_to(rig.built)))
+        return _run(rig, tree, log_name, *names)
+    return _compare(subject, "tests", list(tests), run)
+
+
+def check_examples(subject: Subject) -> Findings:
+    rig = _rig_of(subject.old)
+
+    def run(tree: Tree, log_name: str, pages: Sequence[str]) -> dict[str, Outcome]:
+        whole = _run(rig, tree, log_name, EXAMPLES, "--test-args=" + " ".join(pages))[EXAMPLES]
+        return by_page(whole, pages)
+    return _compare(subject, "examples", subject.old.manual(), run)

@@ -1,0 +1,80 @@
+"""The parts that load both releases: the soak test, the benchmark and the overload test."""
+
+import re
+import sys
+from collections.abc import Sequence
+
+from release.findings import Findings, skipped
+from release.subject import SKIP_STATUS, Subject, run_logged
+from release.trees import CTL, ROOT, SERVER, CannotRun
+
+SEED = "1"
+ROUNDS = ("upgrade", "full_rollback")
+SLOWER_FACTOR = 1.2  # smaller gaps occur between two runs of one program
+OVERLOAD_TEST = "tests/overload/run.py"
+PYTHON_PATH = ("tests/process", "tests/conformance", "tests/ctl", "tests/clients", "tests")
+
+
+def check_upgrade(subject: Subject) -> Findings:
+    """With --old, even the shortest soak has these two rounds."""
+    done = run_logged("upgrade", ROOT / "scripts/soak", "--minutes", "0.1", "--seed", SEED,
+                      "--server", subject.new.program(SERVER), "--ctl", subject.new.program(CTL),
+                      "--old", subject.old.program(SERVER))
+    if done.status == SKIP_STATUS:
+        return skipped(done.last_line().removeprefix("skipped: "))
+    rounds = [line for line in done.lines if re.match(r"round \d+: ", line)]
+    print(*rounds, sep="\n")
+    if done.status != 0 or tuple(re.split("[:;] ", line)[1] for line in rounds) != ROUNDS:
+        raise CannotRun(f"the soak test has not passed {' and '.join(ROUNDS)}: {done.failure()}")
+    return Findings("upgraded, rolled back, and upgraded again")
+
+
+def compare_rows(report: Sequence[str]) -> Findings:
+    """Reads the benchmark's tables. A row that is "level" has overlapping ranges."""
+    findings, section, count = Findings(), "", 0
+    for line in report:
+        cells = [cell.strip() for cell in line.split("|")[1:-1]]
+        if len(cells) < 5 or cells[1] == "---":
+            continue
+        if cells[1] == "unit":
+            section = cells[0]
+            continue
+        count += 1
+        name = f"{section}: {cells[0]}"
+        worse = re.match(r"([\d.]+)× worse", cells[4])
+        if worse and float(worse[1]) >= SLOWER_FACTOR:
+            findings.differences[name] = cells[4]
+        elif "×" not in cells[4]:
+            findings.skipped[name] = "the benchmark gives no ratio"
+    if not count:
+        raise CannotRun("the benchmark has printed no row")
+    findings.summary = f"{count} rows"
+    return findings
+
+
+def check_bench(subject: Subject) -> Findings:
+    done = run_logged("bench", ROOT / "scripts/bench", "--baseline", subject.old.program(SERVER),
+                      "--quorate", subject.new.program(SERVER),
+                      "--quoratectl", subject.new.program(CTL))
+    if done.status != 0:
+        raise CannotRun(f"the benchmark has failed: {done.failure()}")
+    print(*(line for line in done.lines if not re.match(r" *\d+ s  (?!done)", line)), sep="\n")
+    return compare_rows(done.lines)
+
+
+def check_overload(subject: Subject) -> Findings:
+    """The previous release is only shown. It may fail."""
+    if not (ROOT / OVERLOAD_TEST).exists():
+        return skipped(f"there is no {OVERLOAD_TEST}")
+    path = ":".join(str(ROOT / folder) for folder in PYTHON_PATH)
+    before, today = (
+        run_logged(name, sys.executable, "-B", ROOT / OVERLOAD_TEST, "--seed", SEED, "--server",
+                   tree.program(SERVER), "--ctl", tree.program(CTL), PYTHONPATH=path)
+        for name, tree in (("overload-previous", subject.old), ("overload", subject.new)))
+    for name, done in (("previous", before), ("today", today)):
+        print(f"{name:8}  status {done.status}  {done.last_line()}")
+    if today.status == SKIP_STATUS:
+        return skipped(today.last_line().removeprefix("skipped: "))
+    if today.status != 0:
+        raise CannotRun(f"the overload test has failed: {today.failure()}")
+    return Findings(today.last_line())

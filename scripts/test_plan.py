@@ -27,7 +27,7 @@ COMMIT_TESTS = {
     "ctl_comforts",
     "cluster",  # kills a leader
     "restoring",
-    "lint", "summary", "test_plan",
+    "lint", "release_check", "summary", "test_plan",
 }
 # Programs that Debian's build and test packages do not have, and the tests that run them.
 PROGRAMS = {

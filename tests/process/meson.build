@@ -159,6 +159,7 @@ process_tests = {
   'limits/large_requests' : {},
   'limits/last_bytes' : {},
   'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
+  'limits/many_keep_alives' : {'timeout' : 180},
   'limits/members_first' : {},
   'limits/write_burst' : {},
   'plain/http_access' : {},

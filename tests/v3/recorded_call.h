@@ -21,6 +21,7 @@ class RecordedCall final : public v3::Call {
   [[nodiscard]] std::size_t unsent_bytes() const override { return 0; }
   [[nodiscard]] net::TimerWheel& timers() override { return wheel; }
   void will_last() override {}
+  void hold_requests(bool /*is_held*/) override {}
 
   net::TimerWheel wheel;
   std::optional<Error> error;

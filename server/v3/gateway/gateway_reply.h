@@ -47,6 +47,7 @@ class GatewayCall : public Call {
   }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }
   void will_last() override { exchange_->response_may_last(); }
+  void hold_requests(bool is_held) override { exchange_->hold_body(is_held); }
 
   // ---- For the responder
 

@@ -99,6 +99,8 @@ class Call : public net::Counted<Call>, public LastingHook {
   [[nodiscard]] virtual net::TimerWheel& timers() = 0;
   // Marks a call whose response may take any length of time.
   virtual void will_last() = 0;
+  // Makes the client of a stream wait with its requests: see net::Exchange::hold_body().
+  virtual void hold_requests(bool is_held) = 0;
 
   // A call holds one callback of each kind and drops both when it ends. The on_cancelled callback
   // runs when the client is gone or the deadline has passed; no response can be sent then.

@@ -111,9 +111,11 @@ class GrpcCall final : public Call {
   [[nodiscard]] std::size_t unsent_bytes() const override { return exchange_->unsent_bytes(); }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }
   void will_last() override { exchange_->response_may_last(); }
+  void hold_requests(bool is_held) override { hold(is_service_behind_, is_held); }
 
   // ---- For the responder
 
+  void hold_compressed(bool is_held) { hold(is_decompressor_behind_, is_held); }
   void set_deadline(std::chrono::nanoseconds after) {
     exchange_->timers().arm(deadline_, after, [this] { end(deadline_exceeded()); });
   }
@@ -138,6 +140,11 @@ class GrpcCall final : public Call {
 
  private:
   static constexpr std::size_t kResponseBytesMax = std::numeric_limits<std::int32_t>::max();
+
+  void hold(bool& cause, bool is_held) {
+    if (std::exchange(cause, is_held) == is_held) return;
+    exchange_->hold_body(is_service_behind_ || is_decompressor_behind_);
+  }
 
   void begin() {
     if (std::exchange(is_begun_, true)) return;
@@ -185,6 +192,8 @@ class GrpcCall final : public Call {
   net::Timer body_deadline_;
   bool is_begun_ = false;
   bool is_closed_ = false;
+  bool is_service_behind_ = false;
+  bool is_decompressor_behind_ = false;
 };
 
 class GrpcResponder final : public net::Responder {
@@ -279,10 +288,7 @@ class GrpcResponder final : public net::Responder {
   }
 
   // A stream must not send faster than the worker decompresses.
-  void pace_client() {
-    const bool is_behind = stream_ != nullptr && !decompressor_->is_idle();
-    if (std::exchange(is_held_, is_behind) != is_behind) exchange_->hold_body(is_behind);
-  }
+  void pace_client() { call_->hold_compressed(stream_ != nullptr && !decompressor_->is_idle()); }
 
   void take_decompressed(const Result<std::string>& message) {
     const net::ResponderPtr self{this};  // the end of the call may drop the last other reference
@@ -321,7 +327,6 @@ class GrpcResponder final : public net::Responder {
   std::unique_ptr<StreamHandler> stream_;
   std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
   bool is_handled_ = false;
-  bool is_held_ = false;
   bool is_end_waiting_ = false;  // the request has ended behind messages that are still compressed
 };
 

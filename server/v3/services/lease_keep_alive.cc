@@ -13,8 +13,12 @@
 namespace quorate::v3 {
 namespace {
 
-// Limits the ids that queue up behind an expiring lease, or while the client does not read.
-constexpr std::size_t kWaitingMax = 4096;
+// Ids queue up at a follower, behind an expiring lease, or while the client does not read. With so
+// many, the stream is not read until half of them are done.
+constexpr std::size_t kHeldFrom = 4096;
+// An HTTP/2 client may still use up its window: 1 MiB, or 210,000 of the shortest requests. So only
+// a WebSocket, which cannot be held, reaches this limit. Its ids take 4 MiB.
+constexpr std::size_t kWaitingMax = 524'288;
 
 Error too_many_waiting() {
   return {Code::unknown, "etcdserver: too many requests"};
@@ -57,7 +61,13 @@ class KeepAlives : public net::Counted<KeepAlives> {
       renew_for_caller(*renewal);
     }
     is_in_turn_ = false;
+    pace_client();
     if (is_half_closed_ && window_.size() == 0 && call_->is_open()) call_->finish();
+  }
+
+  void pace_client() {
+    const bool is_behind = window_.size() >= (is_held_ ? kHeldFrom / 2 : kHeldFrom);
+    if (std::exchange(is_held_, is_behind) != is_behind) call_->hold_requests(is_behind);
   }
 
   void renew_for_caller(Renewal renewal) {
@@ -114,6 +124,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
   RenewalWindow window_;
   std::size_t at_gate_ = 0;  // renewals that wait there
   bool is_in_turn_ = false;
+  bool is_held_ = false;
   bool is_half_closed_ = false;
 };
 

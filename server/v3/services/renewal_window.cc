@@ -1,12 +1,15 @@
 #include "server/v3/services/renewal_window.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace quorate::v3 {
 
+void RenewalWindow::add(LeaseId id) {
+  slots_.size() < kSize ? slots_.push_back({.id = id}) : queued_.push_back(id);
+}
+
 std::optional<RenewalWindow::Renewal> RenewalWindow::next_renewal() {
-  for (std::size_t i = 0; i < std::min(slots_.size(), kSize); ++i) {
+  for (std::size_t i = 0; i < slots_.size(); ++i) {
     Slot& slot = slots_[i];
     if (slot.ttl && slot.ttl->has_error()) break;  // the stream ends with this error
     if (!std::exchange(slot.has_begun, true)) return Renewal{responded_ + i, slot.id};
@@ -26,8 +29,7 @@ std::optional<RenewalWindow::Response> RenewalWindow::next_response(Clock::Stead
   if (!first.ttl) return {};
   if (first.ttl->has_value() && now - first.finished_at > kHeldMax) {
     // The later responses would get too old while the first is renewed, so repeat them all.
-    for (std::size_t i = 0; i < std::min(slots_.size(), kSize); ++i) {
-      Slot& slot = slots_[i];
+    for (Slot& slot : slots_) {
       if (slot.ttl && slot.ttl->has_value()) slot = {.id = slot.id};
     }
     return {};
@@ -35,6 +37,10 @@ std::optional<RenewalWindow::Response> RenewalWindow::next_response(Clock::Stead
   Response response{first.id, *std::move(first.ttl)};
   slots_.pop_front();
   ++responded_;
+  if (!queued_.empty()) {
+    slots_.push_back({.id = queued_.front()});
+    queued_.pop_front();
+  }
   return response;
 }
 

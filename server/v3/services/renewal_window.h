@@ -32,9 +32,9 @@ class RenewalWindow {
     Result<std::int64_t> ttl;
   };
 
-  void add(LeaseId id) { slots_.push_back({.id = id}); }
+  void add(LeaseId id);
   // The keep-alives without a response.
-  [[nodiscard]] std::size_t size() const { return slots_.size(); }
+  [[nodiscard]] std::size_t size() const { return slots_.size() + queued_.size(); }
 
   // Returns a renewal that the caller must carry out, and report once with finished().
   [[nodiscard]] std::optional<Renewal> next_renewal();
@@ -49,7 +49,8 @@ class RenewalWindow {
     Clock::Steady finished_at{};
   };
 
-  std::deque<Slot> slots_;
+  std::deque<Slot> slots_;       // at most kSize
+  std::deque<LeaseId> queued_;   // behind the slots
   std::uint64_t responded_ = 0;  // the number of the first slot
 };
 

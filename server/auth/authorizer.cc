@@ -75,6 +75,18 @@ class Authorizer::Rights {
     return {};
   }
 
+  // All keys from `key` up to the result are permitted. Nothing: there is no end.
+  // Requires: check() permits the key.
+  [[nodiscard]] std::optional<std::string_view> permitted_until(Access access,
+                                                                std::string_view key) const {
+    if (permissions_ == nullptr || permissions_->is_root) return {};
+    const auto* span =
+        (access == Access::read ? permissions_->read : permissions_->write).span_of(key);
+    ENSURE(span != nullptr);
+    if (span->is_open) return {};
+    return span->end;
+  }
+
   [[nodiscard]] Result<const IntervalSet*> readable() const {
     if (refusal_) return *refusal_;
     const bool reads_all = permissions_ == nullptr || permissions_->is_root;
@@ -215,14 +227,15 @@ Status Authorizer::claim(const Identity& who, const ClaimAccess& claim) const {
 
 Status Authorizer::check_lease(const Identity& who, const Rights& rights, Access access,
                                LeaseId lease) const {
-  // Root skips the walk over the keys. As in etcd, root passes even with an old auth revision.
+  // As in etcd, root passes even with an old auth revision.
   if (lease == LeaseId{} || check_root(who)) return {};
-  Status status;
-  leases_.visit_keys(lease, [&](std::string_view key) {
-    status = rights.check(access, key);
-    return status.has_value();
-  });
-  return status;
+  // etcd checks every key. One key for each permitted range gives the same result.
+  for (auto key = leases_.first_key(lease, {}); key;) {
+    if (Status status = rights.check(access, *key); !status) return status;
+    const auto end = rights.permitted_until(access, *key);
+    key = end ? leases_.first_key(lease, *end) : std::nullopt;
+  }
+  return {};
 }
 
 Status Authorizer::lease_revoke(const Identity& who, LeaseId lease) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "common/function_ref.h"
@@ -18,8 +19,10 @@ namespace quorate::auth {
 class LeaseKeys {
  public:
   virtual ~LeaseKeys() = default;
-  // Stops when `visit` returns false. A lease that does not exist has no keys.
-  virtual void visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const = 0;
+  // The lease's least key that is not less than `from`. A lease that does not exist has no keys.
+  [[nodiscard]] virtual std::optional<std::string_view> first_key(LeaseId lease,
+                                                                  std::string_view from) const = 0;
+  // Stops when `visit` returns false.
   virtual void visit_leases(FunctionRef<bool(LeaseId)> visit) const = 0;
 };
 

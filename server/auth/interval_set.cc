@@ -40,15 +40,19 @@ void IntervalSet::add(Span span) {
   if (last.end < span.end) last.end = std::move(span.end);
 }
 
-bool IntervalSet::covers(std::string_view key, std::string_view range_end) const {
+const IntervalSet::Span* IntervalSet::span_of(std::string_view key) const {
   const auto after =
       std::upper_bound(spans_.begin(), spans_.end(), key,
                        [](std::string_view k, const Span& span) { return k < span.begin; });
-  if (after == spans_.begin()) return false;
+  if (after == spans_.begin()) return nullptr;
   const Span& span = *std::prev(after);
-  if (span.is_open) return true;
-  if (is_open_end(range_end)) return false;
-  return key < span.end && range_end <= span.end;
+  return span.is_open || key < span.end ? &span : nullptr;
+}
+
+bool IntervalSet::covers(std::string_view key, std::string_view range_end) const {
+  const Span* span = span_of(key);
+  if (span == nullptr) return false;
+  return span->is_open || (!is_open_end(range_end) && range_end <= span->end);
 }
 
 }  // namespace quorate::auth

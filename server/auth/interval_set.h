@@ -34,6 +34,8 @@ class IntervalSet {
     bool is_open = false;
   };
   [[nodiscard]] const std::vector<Span>& spans() const { return spans_; }
+  // Null if the key is not in the set. O(log n).
+  [[nodiscard]] const Span* span_of(std::string_view key) const;
 
  private:
   void add(Span span);

@@ -16,8 +16,8 @@ namespace quorate::lease {
 struct AttachedKeys::Entry {
   static constexpr std::size_t kInlineMax = KeyBlocks::kBlockBytesMax - 4 * sizeof(std::uint32_t);
 
-  Address next = 0;
-  Address previous = 0;
+  Address left = 0;
+  Address right = 0;
   Lease lease = 0;
   std::uint32_t size = 0;  // of the key
 
@@ -77,19 +77,22 @@ void AttachedKeys::detach(std::string_view key) {
 }
 
 void AttachedKeys::detach_all(Lease lease) {
-  if (lease >= first_.size()) return;
-  for (Address at = std::exchange(first_[lease], 0); at != 0;) {
-    const Address next = entry(at).next;
-    table_.erase(at);
-    free_entry(at);
-    at = next;
-  }
+  if (lease >= roots_.size()) return;
+  free_tree(std::exchange(roots_[lease], 0));
   free_blocks_if_empty();
 }
 
+void AttachedKeys::free_tree(Address root) {
+  if (root == 0) return;
+  free_tree(entry(root).left);
+  free_tree(entry(root).right);
+  table_.erase(root);
+  free_entry(root);
+}
+
 void AttachedKeys::clear() {
-  for (Lease lease = 0; lease < first_.size(); ++lease) detach_all(lease);
-  first_.clear();
+  for (Lease lease = 0; lease < roots_.size(); ++lease) detach_all(lease);
+  roots_.clear();
 }
 
 std::optional<AttachedKeys::Lease> AttachedKeys::lease_of(std::string_view key) const {
@@ -100,14 +103,25 @@ std::optional<AttachedKeys::Lease> AttachedKeys::lease_of(std::string_view key) 
 }
 
 void AttachedKeys::visit(Lease lease, Visitor visitor) const {
-  if (lease >= first_.size()) return;
-  for (Address at = first_[lease]; at != 0; at = entry(at).next) visitor(key_at(at));
+  if (lease < roots_.size()) visit_tree(roots_[lease], visitor);
 }
 
-std::optional<std::string_view> AttachedKeys::next_key(Lease lease, Cursor& cursor) const {
-  if (!std::exchange(cursor.is_begun, true) && lease < first_.size()) cursor.next = first_[lease];
-  if (cursor.next == 0) return {};
-  return key_at(std::exchange(cursor.next, entry(cursor.next).next));
+void AttachedKeys::visit_tree(Address root, Visitor visitor) const {
+  for (Address at = root; at != 0; at = entry(at).right) {
+    visit_tree(entry(at).left, visitor);
+    visitor(key_at(at));
+  }
+}
+
+std::optional<std::string_view> AttachedKeys::first_key(Lease lease, std::string_view from) const {
+  std::optional<std::string_view> least;
+  for (Address at = lease < roots_.size() ? roots_[lease] : 0; at != 0;) {
+    const std::string_view key = key_at(at);
+    const bool is_less = key < from;
+    if (!is_less) least = key;
+    at = is_less ? entry(at).right : entry(at).left;
+  }
+  return least;
 }
 
 AttachedKeys::Address AttachedKeys::make_entry(std::string_view key) {
@@ -132,20 +146,60 @@ void AttachedKeys::free_entry(Address at) {
   blocks_.give(at, old.block_bytes());
 }
 
-void AttachedKeys::link(Lease lease, Address at) {
-  if (lease >= first_.size()) first_.resize(lease + 1, 0);
-  Entry& linked = entry(at);
-  linked.lease = lease;
-  linked.previous = 0;
-  linked.next = first_[lease];
-  if (linked.next != 0) entry(linked.next).previous = at;
-  first_[lease] = at;
+// A hash of the entry's place in memory: it takes no space, and a client cannot choose it. The
+// tree's shape thus differs between members, but no result depends on the shape. The mixer is
+// splitmix64's.
+std::uint64_t AttachedKeys::priority(Address at) const {
+  std::uint64_t bits = reinterpret_cast<std::uintptr_t>(blocks_.at(at));
+  bits = (bits ^ (bits >> 30)) * 0xbf58476d1ce4e5b9;
+  return (bits ^ (bits >> 27)) * 0x94d049bb133111eb;
 }
 
+// The entry replaces the first subtree of lower priority on its way, and splits it by its key.
+void AttachedKeys::link(Lease lease, Address at) {
+  if (lease >= roots_.size()) roots_.resize(lease + 1, 0);
+  const std::string_view key = key_at(at);
+  const std::uint64_t own = priority(at);
+  Address* place = &roots_[lease];
+  while (*place != 0 && priority(*place) > own) {
+    place = key < key_at(*place) ? &entry(*place).left : &entry(*place).right;
+  }
+  entry(at).lease = lease;
+  Address* less = &entry(at).left;
+  Address* greater = &entry(at).right;
+  for (Address rest = std::exchange(*place, at); rest != 0;) {
+    if (key_at(rest) < key) {
+      *less = rest;
+      less = &entry(rest).right;
+      rest = *less;
+    } else {
+      *greater = rest;
+      greater = &entry(rest).left;
+      rest = *greater;
+    }
+  }
+  *less = *greater = 0;
+}
+
+// The entry's two subtrees merge in its place.
 void AttachedKeys::unlink(Address at) {
-  const Entry& old = entry(at);
-  (old.previous != 0 ? entry(old.previous).next : first_[old.lease]) = old.next;
-  if (old.next != 0) entry(old.next).previous = old.previous;
+  const std::string_view key = key_at(at);
+  Address* place = &roots_[entry(at).lease];
+  while (*place != at) place = key < key_at(*place) ? &entry(*place).left : &entry(*place).right;
+  Address less = entry(at).left;
+  Address greater = entry(at).right;
+  while (less != 0 && greater != 0) {
+    if (priority(less) > priority(greater)) {
+      *place = less;
+      place = &entry(less).right;
+      less = *place;
+    } else {
+      *place = greater;
+      place = &entry(greater).left;
+      greater = *place;
+    }
+  }
+  *place = less != 0 ? less : greater;
 }
 
 void AttachedKeys::free_blocks_if_empty() {

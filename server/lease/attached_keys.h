@@ -1,6 +1,6 @@
 // Maps keys to their leases, and leases to their keys. Each key is stored once, in an entry that a
-// hash table finds and that is linked to the other entries of its lease. Besides the key itself, an
-// entry costs 16 bytes, and about 8 in the hash table.
+// hash table finds. The entries of a lease form a treap: a search tree by key, and a heap by random
+// priority. Besides the key itself, an entry costs 16 bytes, and about 8 in the hash table.
 #pragma once
 
 #include <cstdint>
@@ -34,14 +34,10 @@ class AttachedKeys {
   void clear();
 
   [[nodiscard]] std::optional<Lease> lease_of(std::string_view key) const;
-  // In no particular order. The visitor must not change anything here.
+  // In ascending order. The visitor must not change anything here.
   void visit(Lease lease, Visitor visitor) const;
-  // The same, one key at a time. The lease's keys must not change before the last one is returned.
-  struct Cursor {
-    KeyBlocks::Address next = 0;
-    bool is_begun = false;
-  };
-  [[nodiscard]] std::optional<std::string_view> next_key(Lease lease, Cursor& cursor) const;
+  // The lease's least key that is not less than `from`, in O(log n). Valid until that key changes.
+  [[nodiscard]] std::optional<std::string_view> first_key(Lease lease, std::string_view from) const;
   [[nodiscard]] std::size_t size() const { return table_.size(); }
 
  private:
@@ -65,13 +61,16 @@ class AttachedKeys {
   [[nodiscard]] std::string_view key_at(Address at) const;
   [[nodiscard]] Address make_entry(std::string_view key);
   void free_entry(Address at);
+  [[nodiscard]] std::uint64_t priority(Address at) const;
   void link(Lease lease, Address at);
   void unlink(Address at);
+  void visit_tree(Address root, Visitor visitor) const;
+  void free_tree(Address root);
   void free_blocks_if_empty();
 
   KeyBlocks blocks_;
   boost::unordered_flat_set<Address, Hash, Equal> table_;
-  std::vector<Address> first_;  // by lease
+  std::vector<Address> roots_;  // by lease
 };
 
 }  // namespace quorate::lease

@@ -103,10 +103,9 @@ void LeaseTable::visit_keys(LeaseId id, AttachedKeys::Visitor visitor) const {
   if (const auto slot = slot_of(id)) keys_.visit(*slot, visitor);
 }
 
-std::optional<std::string_view> LeaseTable::next_key(LeaseId id,
-                                                     AttachedKeys::Cursor& cursor) const {
+std::optional<std::string_view> LeaseTable::first_key(LeaseId id, std::string_view from) const {
   const auto slot = slot_of(id);
-  return slot ? keys_.next_key(*slot, cursor) : std::nullopt;
+  return slot ? keys_.first_key(*slot, from) : std::nullopt;
 }
 
 LeaseId LeaseTable::lease_of(std::string_view key) const {

@@ -75,11 +75,10 @@ class LeaseTable final : public mvcc::LeaseLookup {
   using Orphans = std::map<std::string, LeaseId, std::less<>>;
   [[nodiscard]] const Orphans& orphans() const { return orphans_; }
   void visit(FunctionRef<void(const Record&)> visitor) const;
-  // Visits the keys of a lease in no particular order, as etcd does. An unknown lease has none.
+  // Visits the keys of a lease in ascending order. An unknown lease has none.
   void visit_keys(LeaseId id, AttachedKeys::Visitor visitor) const;
-  // The same, one key at a time: see AttachedKeys.
-  [[nodiscard]] std::optional<std::string_view> next_key(LeaseId id,
-                                                         AttachedKeys::Cursor& cursor) const;
+  // The lease's least key that is not less than `from`: see AttachedKeys.
+  [[nodiscard]] std::optional<std::string_view> first_key(LeaseId id, std::string_view from) const;
   // An id for a grant that names none. It is unused and, as in etcd, positive.
   [[nodiscard]] LeaseId unused_id(Rng& rng) const;
 

@@ -5,6 +5,7 @@
 #include "proto/rpc.pb.h"
 #include "server/auth/errors.h"
 #include "tests/auth/store_world.h"
+#include "tests/common/test_seed.h"
 
 using namespace quorate;
 using namespace quorate::auth;
@@ -176,6 +177,58 @@ TEST_CASE("a call about a lease needs the permissions for the lease's keys") {
   CHECK(a.lease_list(world.u()).has_value());
   CHECK(is_denied(a.lease_list(world.as("other"))));
   CHECK(a.lease_list(world.as("root")).has_value());
+}
+
+TEST_CASE("the check of a lease looks up one key for each permitted range") {
+  StoreWorld world;
+  world.set_up({{"u", {{kReadWrite, "a", "b"}, {kReadWrite, "c", "d"}}}});
+  const LeaseId lease{1};
+  auto& keys = world.leases.keys[lease];
+  for (int i = 0; i < 1000; ++i) keys.insert((i % 2 == 0 ? "a" : "c") + std::to_string(i));
+  const Authorizer& a = world.authorizer;
+  const Identity u = world.as("u");
+  const auto check_all = [&](bool is_permitted) {
+    world.leases.lookups = 0;
+    const Status results[] = {a.put(u, {"a", lease}),
+                              a.claim(u, {"a", "a/1", lease}),
+                              a.lease_keep_alive(u, lease),
+                              a.lease_revoke(u, lease),
+                              a.lease_time_to_live(u, lease, Authorizer::Shows::keys),
+                              a.lease_list(u)};
+    for (const Status& result : results) CHECK(result.has_value() == is_permitted);
+    CHECK(world.leases.lookups <= 3 * std::size(results));
+  };
+  check_all(true);
+  keys.insert("d");
+  check_all(false);
+}
+
+TEST_CASE("the check of a lease agrees with a check of each of its keys") {
+  for (const std::uint64_t seed : test_seeds(300)) {
+    INFO("again: QUORATE_SEED=", seed, " auth_test -tc='the check of a lease agrees*'");
+    Rng rng{seed};
+    const auto any_key = [&] {
+      std::string key(1, "abc\xff"[rng.below(4)]);
+      if (rng.chance(1, 2)) key += "\0a"[rng.below(2)];
+      return key;
+    };
+    std::vector<StoreWorld::Grant> grants;
+    for (auto n = rng.below(8); n > 0; --n) {
+      const std::string key = any_key();
+      const std::string ends[] = {"", std::max(key + 'a', any_key()), std::string(1, '\0')};
+      grants.push_back({rng.chance(1, 4) ? kRead : kWrite, key, ends[rng.below(5) / 2]});
+    }
+    StoreWorld world;
+    world.set_up({{"u", grants}});
+    bool are_all_permitted = true;
+    for (int i = 0; i < 6; ++i) {
+      const std::string key = any_key();
+      world.leases.keys[LeaseId{1}].insert(key);
+      are_all_permitted &= world.authorizer.put(world.as("u"), {key, {}}).has_value();
+      REQUIRE(world.authorizer.lease_revoke(world.as("u"), LeaseId{1}).has_value() ==
+              are_all_permitted);
+    }
+  }
 }
 
 TEST_CASE("root revokes leases even while users change") {

@@ -4,12 +4,13 @@
 
 namespace quorate::auth {
 
-void FakeLeases::visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const {
+std::optional<std::string_view> FakeLeases::first_key(LeaseId lease, std::string_view from) const {
+  ++lookups;
   const auto found = keys.find(lease);
-  if (found == keys.end()) return;
-  for (const std::string& key : found->second) {
-    if (!visit(key)) return;
-  }
+  if (found == keys.end()) return {};
+  const auto least = found->second.lower_bound(from);
+  if (least == found->second.end()) return {};
+  return *least;
 }
 
 void FakeLeases::visit_leases(FunctionRef<bool(LeaseId)> visit) const {

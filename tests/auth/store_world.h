@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,9 +33,11 @@ class SeededSecrets final : public SecretSource {
 
 class FakeLeases final : public LeaseKeys {
  public:
-  std::map<LeaseId, std::vector<std::string>> keys;
+  std::map<LeaseId, std::set<std::string, std::less<>>> keys;
+  mutable std::size_t lookups = 0;
 
-  void visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const override;
+  [[nodiscard]] std::optional<std::string_view> first_key(LeaseId lease,
+                                                          std::string_view from) const override;
   void visit_leases(FunctionRef<bool(LeaseId)> visit) const override;
 };
 

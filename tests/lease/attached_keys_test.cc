@@ -18,7 +18,10 @@ using Lease = AttachedKeys::Lease;
 
 std::multiset<std::string> keys_of(const AttachedKeys& keys, Lease lease) {
   std::multiset<std::string> found;
-  keys.visit(lease, [&](std::string_view key) { found.emplace(key); });
+  keys.visit(lease, [&](std::string_view key) {
+    REQUIRE((found.empty() || *found.rbegin() < key));
+    found.emplace(key);
+  });
   return found;
 }
 
@@ -93,7 +96,24 @@ TEST_CASE("attached keys behave as a map from keys to leases") {
           if (owner == any) expected.insert(text);
         }
         REQUIRE(keys_of(keys, any) == expected);
+        const auto least = expected.lower_bound(key);
+        REQUIRE(keys.first_key(any, key).value_or("none") ==
+                (least == expected.end() ? "none" : *least));
       }
     }
   }
+}
+
+// In an unbalanced tree, this would take 10^11 steps and overflow the stack.
+TEST_CASE("a lease takes half a million keys in descending order") {
+  constexpr int kFirst = 1'000'000;
+  constexpr int kCount = 500'000;
+  AttachedKeys keys;
+  for (int i = kCount; i-- > 0;) keys.attach(0, std::to_string(kFirst + i));
+  int in_order = 0;
+  keys.visit(0, [&](std::string_view key) {
+    if (key == std::to_string(kFirst + in_order)) ++in_order;
+  });
+  CHECK(in_order == kCount);
+  CHECK(keys.first_key(0, "1234567x") == "1234568");
 }

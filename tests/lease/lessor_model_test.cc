@@ -124,8 +124,7 @@ class Duel {
   }
   void apply_revoke(LeaseId id) {
     std::set<std::string> keys;
-    AttachedKeys::Cursor cursor;
-    while (const auto key = leader_->lease_table().next_key(id, cursor)) keys.emplace(*key);
+    leader_->lease_table().visit_keys(id, [&](std::string_view key) { keys.emplace(key); });
     const bool is_revoked = leader_->revoke(id).has_value();
     const auto known = model_.find(id);
     REQUIRE(is_revoked == (known != model_.end()));

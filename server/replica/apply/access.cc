@@ -44,13 +44,6 @@ auth::Identity Access::root() const {
   return is_on() ? auth::Identity{auth::kRoot, store_.revision()} : auth::Identity{};
 }
 
-void Access::LeaseKeys::visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const {
-  lease::AttachedKeys::Cursor cursor;
-  while (const auto key = lease_table_.next_key(lease, cursor)) {
-    if (!visit(*key)) return;
-  }
-}
-
 void Access::LeaseKeys::visit_leases(FunctionRef<bool(LeaseId)> visit) const {
   bool goes_on = true;
   lease_table_.visit([&](const lease::Record& record) { goes_on = goes_on && visit(record.id); });

@@ -44,7 +44,10 @@ class Access {
   class LeaseKeys final : public auth::LeaseKeys {
    public:
     explicit LeaseKeys(const lease::LeaseTable& lease_table) : lease_table_{lease_table} {}
-    void visit_keys(LeaseId lease, FunctionRef<bool(std::string_view)> visit) const override;
+    [[nodiscard]] std::optional<std::string_view> first_key(LeaseId lease,
+                                                            std::string_view from) const override {
+      return lease_table_.first_key(lease, from);
+    }
     void visit_leases(FunctionRef<bool(LeaseId)> visit) const override;
 
    private:

@@ -4,16 +4,12 @@ namespace quorate::replica {
 
 bool Revocation::advance(const lease::LeaseTable& leases, mvcc::Store& store,
                          mvcc::Effort& effort) {
-  while (const auto key = leases.next_key(lease_, cursor_)) {
-    keys_.add(std::string{*key}, key->size());
-    effort.spend(mvcc::Effort::kRow, key->size());
+  while (const auto key = leases.first_key(lease_, from_)) {
     if (effort.is_spent()) return false;
-  }
-  while (!keys_.is_empty()) {
-    if (effort.is_spent()) return false;
-    const std::string key = keys_.take();
-    store.stage_removal(key);
-    effort.spend(mvcc::Effort::kChange + mvcc::Effort::kRow, key.size());
+    from_ = *key;  // a copy, because the removal detaches the key
+    store.stage_removal(from_);
+    effort.spend(mvcc::Effort::kChange + mvcc::Effort::kRow, from_.size());
+    from_ += '\0';
   }
   return true;
 }

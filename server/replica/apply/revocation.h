@@ -4,7 +4,7 @@
 #include <string>
 
 #include "server/lease/lease_table.h"
-#include "server/mvcc/slices/sorted_runs.h"
+#include "server/mvcc/slices/effort.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::replica {
@@ -21,8 +21,7 @@ class Revocation {
 
  private:
   LeaseId lease_;
-  lease::AttachedKeys::Cursor cursor_;
-  mvcc::SortedRuns<std::string> keys_;
+  std::string from_;  // the keys before this one are deleted
 };
 
 }  // namespace quorate::replica

@@ -42,7 +42,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       hasher_{store(), gate_, compaction_hashes_, whole_history(),
               std::bind_front(&Replica::sum_rows, this)},
       watches_{core_, reads_, ports_.tasks, rng_.fork()},
-      flusher_{core_, ports_, reads_.pins(), compaction_hashes_},
+      flusher_{core_, ports_, reads_.pins(), compaction_hashes_, watches_},
       quota_{core_, flusher_},
       leases_{core_, ports_.peers, rng_},
       v2_expiry_{core_},
@@ -155,6 +155,7 @@ void Replica::flush() {
   publication_.end_turn();
   history_check_.end_turn();
   watches_.end_turn();
+  if (installer_.is_waiting()) watches_.release_compaction();  // members come before clients
   if (!installer_.is_busy()) flusher_.end_turn();
   apply_loop_.end_turn();
   if (apply_loop_.waiting() == 0) installer_.end_turn();

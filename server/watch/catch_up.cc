@@ -152,8 +152,9 @@ bool CatchUp::can_join(const Watcher& watcher, const Scan& scan) {
   return false;
 }
 
-Revision CatchUp::cursor_of(const Watcher& watcher, const Scan& scan) const {
-  return std::max(watcher.cursor, scan.position);
+Revision CatchUp::cursor_of(const Watcher& watcher) const {
+  if (watcher.scan == kWaiting) return watcher.cursor;
+  return std::max(watcher.cursor, scans_[watcher.scan].position);
 }
 
 // ---- One slice
@@ -189,14 +190,14 @@ void CatchUp::load(Scan& scan) {
 // the ring nor the history.
 void CatchUp::drop_compacted(Scan& scan) {
   const Revision compacted = context_.history.compacted();
-  const Revision readable = std::min(compacted, context_.ring.oldest());
+  const Revision readable = std::min(context_.history.dropped(), context_.ring.oldest());
   if (scan.position >= readable) return;
   for (std::size_t i = scan.members.size(); i-- > 0;) {
     Watcher& watcher = *scan.members[i];
-    if (cursor_of(watcher, scan) < readable) watcher.stream->end_compacted(watcher, compacted);
+    if (cursor_of(watcher) < readable) watcher.stream->end_compacted(watcher, compacted);
   }
   Revision first = context_.revision.next();
-  for (const Watcher* watcher : scan.members) first = std::min(first, cursor_of(*watcher, scan));
+  for (const Watcher* watcher : scan.members) first = std::min(first, cursor_of(*watcher));
   scan.position = first;
 }
 
@@ -280,7 +281,7 @@ bool CatchUp::deliver(Scan& scan) {
   const auto is_large_next = [&] {
     return !scan.large.empty() && scan.large.front().revision() < next_revision();
   };
-  const bool is_torn = scan.is_from_history && scan.position < context_.history.compacted();
+  const bool is_torn = scan.is_from_history && scan.position < context_.history.dropped();
   if (is_torn) {
     scan.slice.clear();
     scan.large.clear();
@@ -332,7 +333,7 @@ bool CatchUp::deliver_large(Scan& scan, Matcher::Eligible eligible) {
   if (!large.is_done()) return true;
   const std::vector<Watcher*> members = scan.members;  // parking removes a member
   for (Watcher* watcher : members) {
-    if (eligible(*watcher, large.revision())) large.send(context_, *watcher);
+    if (eligible(*watcher, large.revision())) large.send(*watcher);
   }
   scan.large.pop_front();
   return true;
@@ -340,7 +341,7 @@ bool CatchUp::deliver_large(Scan& scan, Matcher::Eligible eligible) {
 
 void CatchUp::finish(Scan& scan) {
   for (Watcher* watcher : scan.members) {
-    watcher->cursor = cursor_of(*watcher, scan);
+    watcher->cursor = cursor_of(*watcher);
     watcher->place = Watcher::kNone;
     --size_;
     watcher->stream->synced(*watcher);

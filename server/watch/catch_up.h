@@ -34,12 +34,14 @@ class CatchUp {
   void add(Watcher& watcher);
   void remove(Watcher& watcher);
   // The rows of the newest revision, which is not in the ring. If a scan is free, the watchers need
-  // not read them from the history, where a compaction could overtake them.
+  // not read them from the history, which takes longer.
   void offer(std::vector<mvcc::RowPtr> rows);
 
   // Each scan delivers one slice at most. True if more work can be done without waiting.
   bool run();
 
+  // The watcher has got all its events before this revision. Requires: it was added.
+  [[nodiscard]] Revision cursor_of(const Watcher& watcher) const;
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
@@ -58,7 +60,6 @@ class CatchUp {
     std::optional<std::string> end;  // up to here; nothing: no upper bound
   };
 
-  [[nodiscard]] Revision cursor_of(const Watcher& watcher, const Scan& scan) const;
   void place_waiting();
   [[nodiscard]] Scan* choose(const Watcher& watcher);
   [[nodiscard]] static bool can_join(const Watcher& watcher, const Scan& scan);

@@ -25,6 +25,11 @@ struct Config {
   // --- Behaviour
   std::size_t fragment_bytes = 1'572'864 + (512 << 10);  // etcd: the request limit and 512 KiB
   std::chrono::nanoseconds progress_interval = std::chrono::minutes{10};
+  // A compaction no longer waits for a stream's watchers once their client has delayed them this
+  // long in all. Less than the 5 s that etcdctl gives a `compaction --physical`.
+  std::chrono::nanoseconds client_delay_max = std::chrono::seconds{3};
+  // A stream keeps the encoded events of a large revision until its client has stalled this long.
+  std::chrono::nanoseconds held_max = std::chrono::seconds{10};
   SliceLimit slice;           // etcd: 1000 revisions a response
   std::size_t scans_max = 4;  // concurrent catch-up scans; 250 at most
 

@@ -26,9 +26,10 @@
 namespace quorate::watch {
 
 struct Context {
-  Context(const Config& numbers, History& past, const Clock& clock, Rng rng, Revision newest)
+  Context(const Config& numbers, History& past, const Clock& time, Rng rng, Revision newest)
       : config{numbers},
         history{past},
+        clock{time},
         index{rng.fork()},
         ring{config.ring_bytes_max, newest},
         header{config.cluster, config.member},
@@ -41,12 +42,18 @@ struct Context {
   [[nodiscard]] std::string_view header_at(Revision at) {
     return header.encoded(at, history.term());
   }
+  // The watcher gets no previous rows with the events up to this revision.
+  [[nodiscard]] Revision compacted_for(const Watcher& watcher) const {
+    if (!watcher.wants_previous) return {};
+    return watcher.had_kept_up ? history.dropped() : history.compacted();
+  }
   [[nodiscard]] std::size_t watch_bytes() const {
     return index.memory_bytes() + watchers.in_use() * sizeof(Watcher);
   }
 
   Config config;
   History& history;
+  const Clock& clock;
   RangeIndex index;
   EventRing ring;
   WatcherPool watchers;

@@ -85,6 +85,11 @@ void Hub::on_restored(Revision newest) {
   for (WatchStream& stream : context_->streams) stream.fall_behind_all(first_missed);
 }
 
+bool Hub::needs_history(Revision at) const {
+  return std::ranges::any_of(context_->streams,
+                             [at](const WatchStream& stream) { return stream.needs_history(at); });
+}
+
 void Hub::on_time() {
   thread_checker_.check();
   while (WatchStream* stream = context_->progress.take_due()) stream->send_progress();

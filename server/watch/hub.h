@@ -57,6 +57,9 @@ class Hub {
   void on_applied_many(std::vector<mvcc::RowPtr> rows);
   // The store has jumped to `newest`, as after a snapshot. Watchers read the gap from the history.
   void on_restored(Revision newest);
+  // True while a compaction at `at` should keep its rows: a watcher that had kept up still needs
+  // them, and its client is not the cause. Visits every stream.
+  [[nodiscard]] bool needs_history(Revision at) const;
   // Sends the progress notifications that are due. None is due before next_deadline().
   void on_time();
   [[nodiscard]] std::optional<Clock::Steady> next_deadline() const;

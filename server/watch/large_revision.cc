@@ -16,7 +16,8 @@ LargeRevision::LargeRevision(std::vector<mvcc::RowPtr> rows, std::size_t first)
     : rows_{std::move(rows)}, next_{first}, revision_{rows_.back()->mod_revision()} {}
 
 LargeRevision::Kind LargeRevision::kind_of(const Watcher& watcher) {
-  return {watcher.interest, watcher.skips_puts, watcher.skips_deletes, watcher.wants_previous};
+  return {watcher.interest, watcher.skips_puts, watcher.skips_deletes, watcher.wants_previous,
+          watcher.wants_previous && watcher.had_kept_up};
 }
 
 bool LargeRevision::advance(Context& context, Matcher::Eligible eligible) {
@@ -36,37 +37,33 @@ bool LargeRevision::advance(Context& context, Matcher::Eligible eligible) {
   }
   ++slices_;
   const std::size_t block_bytes = context.config.fragment_bytes / kBlocksPerFragment;
-  const Revision compacted = context.history.compacted();
   matcher.visit([&](Watcher& watcher, std::span<Event* const> events) {
     Encoded& encoded = encoded_[kind_of(watcher)];
     if (std::exchange(encoded.slice, slices_) == slices_) return;
+    const Revision compacted = context.compacted_for(watcher);
     for (Event* event : events) encoded.add(watcher.bytes_of(*event, compacted), block_bytes);
   });
   events_.erase(events_.begin(), events_.begin() + static_cast<std::ptrdiff_t>(matched));
   return true;
 }
 
-void LargeRevision::send(Context& context, Watcher& watcher) {
+void LargeRevision::send(Watcher& watcher) {
   const auto found = encoded_.find(kind_of(watcher));
   if (found == encoded_.end()) return;
-  if (watcher.stream->is_full()) return watcher.stream->park(watcher, revision_);
-  Encoded& encoded = found->second;
-  encoded.close_block();
-  context.parts.clear();
-  for (const SharedBytes& block : encoded.blocks) context.parts.push_back(&block);
-  watcher.stream->send_parts(watcher, encoded.events, context.revision);
+  found->second.close_block();
+  watcher.stream->send_or_hold(watcher, revision_, found->second.events);
 }
 
 void LargeRevision::Encoded::add(const SharedBytes& event, std::size_t block_bytes) {
-  ++events;
+  ++events->count;
   if (open.size() + event.size() > block_bytes) close_block();
-  if (event.size() > block_bytes) return blocks.push_back(event);
+  if (event.size() > block_bytes) return events->blocks.push_back(event);
   open += event.view();
 }
 
 void LargeRevision::Encoded::close_block() {
   if (open.empty()) return;
-  blocks.emplace_back(open);
+  events->blocks.emplace_back(open);
   open.clear();
 }
 

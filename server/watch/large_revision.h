@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <tuple>
@@ -17,6 +18,12 @@
 namespace quorate::watch {
 
 struct Context;
+
+// All events of one revision for the watchers with one range and the same options.
+struct EncodedEvents {
+  std::vector<SharedBytes> blocks;  // of whole events
+  std::size_t count = 0;
+};
 
 // Thread: main.
 class LargeRevision {
@@ -32,22 +39,21 @@ class LargeRevision {
   [[nodiscard]] bool advance(Context& context, Matcher::Eligible eligible);
   [[nodiscard]] bool is_done() const { return next_ == rows_.size() && events_.empty(); }
 
-  // Sends the watcher its events, or parks it if its stream is full.
+  // Gives the watcher's events to its stream.
   // Requires: is_done(), and the watcher is eligible.
-  void send(Context& context, Watcher& watcher);
+  void send(Watcher& watcher);
 
  private:
-  // The events of the watchers with one range and the same options.
   struct Encoded {
     void add(const SharedBytes& event, std::size_t block_bytes);
     void close_block();
 
-    std::vector<SharedBytes> blocks;  // of whole events
-    std::string open;                 // follows the blocks
-    std::size_t events = 0;
+    // Shared with the streams that cannot send them yet.
+    std::shared_ptr<EncodedEvents> events = std::make_shared<EncodedEvents>();
+    std::string open;         // follows the blocks
     std::uint64_t slice = 0;  // the last one that was added
   };
-  using Kind = std::tuple<const Interest*, bool, bool, bool>;
+  using Kind = std::tuple<const Interest*, bool, bool, bool, bool>;
   [[nodiscard]] static Kind kind_of(const Watcher& watcher);
 
   std::vector<mvcc::RowPtr> rows_;

@@ -37,19 +37,21 @@ class History {
  public:
   virtual ~History() = default;
 
-  // Nothing older can be read any more; -1 when nothing was ever compacted.
+  // Clients may not ask for anything older; -1 when nothing was ever compacted.
   [[nodiscard]] virtual Revision compacted() const = 0;
+  // Nothing older can be read any more. It trails compacted(): see Hub::needs_history().
+  [[nodiscard]] virtual Revision dropped() const = 0;
   [[nodiscard]] virtual Term term() const = 0;
 
   // The row that a read of the key at the revision before `mod` finds; nothing when the key did not
-  // exist then or that revision is compacted.
+  // exist then or that revision is dropped.
   [[nodiscard]] virtual std::optional<RowNumber> previous(std::string_view key,
                                                           Revision mod) const = 0;
   // Rows that previous() named, in the order asked for. Compaction keeps them until they are read.
   using Rows = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void fetch(std::vector<RowNumber> rows, Rows done) = 0;
 
-  // Everything that was applied can be read, flushed or not. What is compacted meanwhile may be
+  // Everything that was applied can be read, flushed or not. What is dropped meanwhile may be
   // missing. Ensures: query.from < slice.end <= query.to + 1.
   using Slice = Callback<void(Result<HistorySlice>)>;
   virtual void read(HistoryQuery query, Slice done) = 0;

@@ -135,9 +135,23 @@ void WatchStream::respond(Revision header, const ResponseFields& fields) {
 void WatchStream::send_events(Watcher& watcher, std::span<Event* const> events, Revision header) {
   if (has_failed_) return;
   context_.parts.clear();
-  const Revision compacted = watcher.wants_previous ? context_.history.compacted() : Revision{};
+  const Revision compacted = context_.compacted_for(watcher);
   for (Event* event : events) context_.parts.push_back(&watcher.bytes_of(*event, compacted));
   send_parts(watcher, events.size(), header);
+}
+
+void WatchStream::send_or_hold(Watcher& watcher, Revision revision,
+                               std::shared_ptr<const EncodedEvents> events) {
+  if (has_failed_) return;
+  if (!is_full()) return send_encoded(watcher, *events);
+  park(watcher, revision);
+  held_.emplace(watcher.id, std::move(events));
+}
+
+void WatchStream::send_encoded(Watcher& watcher, const EncodedEvents& events) {
+  context_.parts.clear();
+  for (const SharedBytes& block : events.blocks) context_.parts.push_back(&block);
+  send_parts(watcher, events.count, context_.revision);
 }
 
 void WatchStream::send_parts(Watcher& watcher, std::size_t events, Revision header) {
@@ -172,7 +186,22 @@ void WatchStream::send_progress() {
 }
 
 bool WatchStream::is_full() const {
-  return outbox_.bytes() >= context_.config.stream_bytes_max || port_.is_backlogged();
+  return outbox_.bytes() >= context_.config.stream_bytes_max || !held_.empty() ||
+         port_.is_backlogged();
+}
+
+bool WatchStream::needs_history(Revision at) const {
+  if (unsynced_count_ == 0) return false;
+  const Clock::Steady now = context_.clock.now();
+  const auto delay = client_delay_ + (now - stalled_since_.value_or(now));
+  if (delay >= context_.config.client_delay_max) return false;
+  // The events of revision `at` stay, but their previous rows do not.
+  return std::ranges::any_of(watchers_, [&](const auto& entry) {
+    const Watcher& watcher = *entry.second;
+    if (!watcher.had_kept_up) return false;
+    if (watcher.state == WatcherState::parked) return watcher.cursor <= at;
+    return watcher.state == WatcherState::behind && context_.catch_up.cursor_of(watcher) <= at;
+  });
 }
 
 void WatchStream::mark_ready() {
@@ -184,10 +213,36 @@ bool WatchStream::flush() {
     drop_all();
     return false;
   }
-  if (port_.is_backlogged()) return false;  // on_writable() marks the stream ready again
-  const bool has_more = unpark();
+  if (port_.is_backlogged()) {
+    wait_for_client();
+    return false;
+  }
+  if (stalled_since_) client_delay_ += context_.clock.now() - *stalled_since_;
+  stalled_since_.reset();
+  const bool has_more = held_.empty() ? unpark() : send_held();
   if (!outbox_.is_empty()) port_.send(outbox_.take());
   return has_more;
+}
+
+// on_writable() marks the stream ready again.
+void WatchStream::wait_for_client() {
+  if (parked_.empty()) return;
+  const Clock::Steady now = context_.clock.now();
+  if (!stalled_since_) stalled_since_ = now;
+  if (now - *stalled_since_ >= context_.config.held_max) held_.clear();
+  if (!held_.empty()) mark_ready();  // to look at the time again
+}
+
+// The watchers stay parked until nothing is held. Then they resume together, and share one scan.
+bool WatchStream::send_held() {
+  while (!held_.empty() && outbox_.bytes() < context_.config.stream_bytes_max) {
+    const auto held = held_.extract(held_.begin());
+    Watcher& watcher = *watchers_.at(held.key());
+    send_encoded(watcher, *held.mapped());
+    watcher.cursor = watcher.cursor.next();
+  }
+  mark_ready();
+  return true;
 }
 
 void WatchStream::fail(const Error& error) {
@@ -215,6 +270,7 @@ void WatchStream::fall_behind(Watcher& watcher, Revision cursor, Cause cause) {
   ENSURE(watcher.state == WatcherState::synced);
   watcher.cursor = cursor;
   watcher.state = WatcherState::behind;
+  watcher.had_kept_up = true;
   ++unsynced_count_;
   if (cause == Cause::slow_client) mark_late(watcher);
   context_.catch_up.add(watcher);
@@ -238,6 +294,7 @@ void WatchStream::park(Watcher& watcher, Revision cursor) {
   watcher.state = WatcherState::parked;
   watcher.place = static_cast<std::uint32_t>(parked_.size());
   parked_.push_back(&watcher);
+  mark_ready();
 }
 
 // Resumes the watchers that have waited longest, about as many as fill a stream with responses.
@@ -249,7 +306,7 @@ bool WatchStream::unpark() {
   std::for_each_n(parked_.begin(), count, [this](Watcher* watcher) {
     watcher->state = WatcherState::behind;
     list(*watcher);
-    context_.catch_up.add(*watcher);
+    watcher->cursor > context_.revision ? synced(*watcher) : context_.catch_up.add(*watcher);
   });
   parked_.erase(parked_.begin(), parked_.begin() + count);
   for (std::uint32_t place = 0; place < parked_.size(); ++place) parked_[place]->place = place;
@@ -259,7 +316,7 @@ bool WatchStream::unpark() {
 
 void WatchStream::synced(Watcher& watcher) {
   watcher.state = WatcherState::synced;
-  --unsynced_count_;
+  if (--unsynced_count_ == 0) client_delay_ = {};
   clear_late(watcher);
   respond_with_progress();
 }
@@ -271,6 +328,7 @@ void WatchStream::end_compacted(Watcher& watcher, Revision compacted) {
 }
 
 void WatchStream::leave_parked(Watcher& watcher) {
+  held_.erase(watcher.id);
   parked_[watcher.place] = parked_.back();
   parked_[watcher.place]->place = watcher.place;
   parked_.pop_back();

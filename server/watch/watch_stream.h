@@ -1,7 +1,11 @@
 // All watches of one client's stream: its requests in, its responses out, in etcd's order.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -9,6 +13,7 @@
 #include <boost/intrusive/list.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "common/clock.h"
 #include "common/result.h"
 #include "server/watch/outbox.h"
 #include "server/watch/progress_timer.h"
@@ -18,6 +23,7 @@
 namespace quorate::watch {
 
 struct Context;
+struct EncodedEvents;
 struct ResponseFields;
 class StreamPort;
 
@@ -56,10 +62,13 @@ class WatchStream : public InStreams, public InReady {
   // True if some watches are behind because the client reads slowly. Newer events must then wait
   // too, or they would starve the older ones.
   [[nodiscard]] bool is_late() const { return late_count_ > 0; }
+  [[nodiscard]] bool needs_history(Revision at) const;  // see Hub
 
   void send_events(Watcher& watcher, std::span<Event* const> events, Revision header);
-  // The same for Context::parts, which hold this many encoded events.
-  void send_parts(Watcher& watcher, std::size_t events, Revision header);
+  // The same for a large revision. A full stream parks the watcher, and holds its events.
+  // Otherwise the revision would be read and encoded again each time that the stream has drained.
+  void send_or_hold(Watcher& watcher, Revision revision,
+                    std::shared_ptr<const EncodedEvents> events);
   void send_progress();  // to idle watches that want it
   enum class Cause : std::uint8_t { slow_client, missing_row, restored };
   void fall_behind(Watcher& watcher, Revision cursor, Cause cause);
@@ -68,7 +77,7 @@ class WatchStream : public InStreams, public InReady {
   void synced(Watcher& watcher);
   void end_compacted(Watcher& watcher, Revision compacted);
 
-  // Call at the end of the turn. True if parked watches were resumed. May destroy the stream.
+  // Call at the end of the turn. True if parked watches were served. May destroy the stream.
   bool flush();
   void fail(const Error& error);
 
@@ -77,12 +86,17 @@ class WatchStream : public InStreams, public InReady {
   [[nodiscard]] std::int64_t free_id();
   void respond(Revision header, const ResponseFields& fields);
   void respond_with_progress();
+  void send_encoded(Watcher& watcher, const EncodedEvents& events);
+  // Sends Context::parts, which hold this many encoded events.
+  void send_parts(Watcher& watcher, std::size_t events, Revision header);
   void mark_ready();
   void mark_late(Watcher& watcher);
   void clear_late(Watcher& watcher);
   void add(const CreateRequest& request, std::int64_t id, std::string_view key);
   void detach(Watcher& watcher);
   void leave_parked(Watcher& watcher);
+  void wait_for_client();
+  bool send_held();
   bool unpark();
   void drop_all();
 
@@ -90,6 +104,10 @@ class WatchStream : public InStreams, public InReady {
   StreamPort& port_;
   boost::unordered_flat_map<std::int64_t, Watcher*> watchers_;
   std::vector<Watcher*> parked_;
+  // By the id of a parked watcher: its events of the revision at its cursor.
+  std::map<std::int64_t, std::shared_ptr<const EncodedEvents>> held_;
+  std::optional<Clock::Steady> stalled_since_;  // parked watchers wait for the client
+  std::chrono::nanoseconds client_delay_{};     // the earlier waits since all watchers were synced
   Outbox outbox_;
   ProgressTimer::Entry progress_entry_;
   std::int64_t next_id_ = 0;

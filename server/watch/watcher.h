@@ -35,7 +35,8 @@ struct Watcher {
   WatcherState state = WatcherState::synced;
   std::uint8_t scan = 0;  // while behind: the number of its scan; see CatchUp
   bool is_listed : 1 = false;
-  bool is_late : 1 = false;  // behind because its client reads slowly
+  bool is_late : 1 = false;      // behind because its client reads slowly
+  bool had_kept_up : 1 = false;  // was synced before it fell behind
   bool skips_puts : 1 = false;
   bool skips_deletes : 1 = false;
   bool wants_previous : 1 = false;

@@ -26,6 +26,7 @@ double now_ns() {
 class NoHistory final : public History {
  public:
   [[nodiscard]] Revision compacted() const override { return Revision{-1}; }
+  [[nodiscard]] Revision dropped() const override { return Revision{-1}; }
   [[nodiscard]] Term term() const override { return Term{2}; }
   [[nodiscard]] std::optional<RowNumber> previous(std::string_view /*key*/,
                                                   Revision /*mod*/) const override {

@@ -1,4 +1,5 @@
 // Writes that take many turns.
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -72,6 +73,19 @@ struct Crowded {
   HandMember member{options()};
 };
 
+class WatchingClient final : public watch::StreamPort {
+ public:
+  explicit WatchingClient(HandMember& member) : stream{member.replica->watches().open(*this)} {
+    stream->create({.key = "k", .range_end = "l", .wants_previous = true}, {});
+  }
+  [[nodiscard]] bool is_backlogged() const override { return is_stalled; }
+  void send(watch::Frames /*frames*/) override {}
+  void fail(const Error& error) override { FAIL_CHECK(error.message); }
+
+  bool is_stalled = false;
+  std::unique_ptr<watch::WatchStream> stream;
+};
+
 }  // namespace
 
 TEST_CASE_FIXTURE(Crowded, "during a large write, reads see none of it and keep-alives go on") {
@@ -125,6 +139,34 @@ TEST_CASE_FIXTURE(Crowded, "the backend gets no part of a large write, and a res
     REQUIRE(row != nullptr);
     CHECK((*row)->key() == "k" + std::to_string(1000 + i));
   }
+}
+
+TEST_CASE_FIXTURE(Crowded, "a compaction keeps its rows for a watcher, but not for long") {
+  WatchingClient client{member};
+  client.is_stalled = true;
+  (void)begin_any_removal();
+  member.run();
+  (void)member.put("k", "later");
+  (void)member.put("k", "last");
+  const ResponsePtr compaction = member.compact(5);
+  member.run();
+  CHECK(compaction->error() == "ok");
+  CHECK(member.replica->is_compacting());
+
+  client.is_stalled = false;
+  client.stream->on_writable();
+  member.run();
+  CHECK(member.replica->watches().hub().events_sent() == kKeys + 2);
+  CHECK_FALSE(member.replica->is_compacting());
+
+  client.is_stalled = true;
+  (void)member.put("k", "unread");
+  (void)member.compact(6);
+  member.run();
+  CHECK(member.replica->is_compacting());
+  member.clock.advance(watch::Config{}.client_delay_max);
+  member.run();
+  CHECK_FALSE(member.replica->is_compacting());
 }
 
 TEST_CASE_FIXTURE(Crowded, "a sorted range delivers its rows over many turns") {

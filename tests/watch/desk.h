@@ -19,8 +19,16 @@ struct Desk {
     const auto rows = store.apply(changes);
     if (!rows.empty()) hub.on_applied(rows);
   }
+  // Drops the rows of a begun compaction as early as the hub allows.
+  bool end_turn() {
+    const bool has_more = hub.flush();
+    if (store.dropped() < store.compacted() && !hub.needs_history(store.compacted())) {
+      store.drop_rows();
+    }
+    return has_more;
+  }
   void flush() {
-    while (hub.flush()) {
+    while (end_turn()) {
     }
   }
   void apply_and_flush(const std::vector<Change>& changes) {

@@ -31,8 +31,17 @@ std::vector<mvcc::RowPtr> FakeHistory::apply(const std::vector<Change>& changes)
 }
 
 void FakeHistory::compact(Revision at) {
+  begin_compaction(at);
+  drop_rows();
+}
+
+void FakeHistory::begin_compaction(Revision at) {
   ENSURE(at > compacted_);
   compacted_ = at;
+}
+
+void FakeHistory::drop_rows() {
+  const Revision at = dropped_ = compacted_;
   for (const auto& [key, rows] : by_key_) {
     for (std::size_t i = 0; i < rows.size() && rows[i]->mod_revision() <= at; ++i) {
       const bool is_newest = i + 1 == rows.size() || rows[i + 1]->mod_revision() > at;
@@ -53,7 +62,7 @@ const mvcc::Row* FakeHistory::row_at(std::string_view key, Revision at) const {
 }
 
 std::optional<RowNumber> FakeHistory::previous(std::string_view key, Revision mod) const {
-  if (mod.prev() < compacted_) return {};
+  if (mod.prev() < dropped_) return {};
   const mvcc::Row* row = row_at(key, mod.prev());
   if (row == nullptr) return {};
   return row->number();

@@ -31,6 +31,9 @@ class FakeHistory final : public History {
   // without rows makes no revision.
   std::vector<mvcc::RowPtr> apply(const std::vector<Change>& changes);
   void compact(Revision at);  // at once drops the rows that etcd would drop
+  // The same in two steps, as the replica does it.
+  void begin_compaction(Revision at);
+  void drop_rows();
 
   [[nodiscard]] Revision revision() const { return revision_; }
   [[nodiscard]] const std::vector<mvcc::RowPtr>& all_rows() const { return all_; }
@@ -48,6 +51,7 @@ class FakeHistory final : public History {
 
   // ---- History
   [[nodiscard]] Revision compacted() const override { return compacted_; }
+  [[nodiscard]] Revision dropped() const override { return dropped_; }
   [[nodiscard]] Term term() const override { return current_term; }
   [[nodiscard]] std::optional<RowNumber> previous(std::string_view key,
                                                   Revision mod) const override;
@@ -60,6 +64,7 @@ class FakeHistory final : public History {
 
   Revision revision_{1};
   Revision compacted_{-1};
+  Revision dropped_{-1};
   std::vector<mvcc::RowPtr> all_;             // row n at n - 1
   std::map<RowNumber, mvcc::RowPtr> stored_;  // what compaction left
   std::map<std::string, std::vector<mvcc::RowPtr>, std::less<>> by_key_;

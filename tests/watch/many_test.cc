@@ -69,22 +69,3 @@ TEST_CASE("events wait if a client has too many watches for one send, and none i
   CHECK(events == 8 * kWatches);
   CHECK(desk.hub.stats().slow_watchers == 0);
 }
-
-TEST_CASE("a large revision takes many turns, and a compaction does not overtake its watchers") {
-  Config config;
-  config.revision_rows_max = 100;
-  config.slice.rows_max = 10;
-  Desk desk{config};
-  Client client{desk};
-  client.create({.key = "k", .range_end = "l"});
-  (void)client.told();
-  std::vector<Change> changes;
-  for (int i = 0; i < 200; ++i) changes.push_back({"k" + std::to_string(i), "v"});
-  desk.apply(changes);
-  desk.apply({{"k", "later"}});
-  desk.store.compact(desk.store.revision());
-  for (int turn = 0; turn < 19; ++turn) REQUIRE(desk.hub.flush());
-  CHECK(desk.hub.events_sent() == 0);
-  CHECK(client.told().size() == 2);
-  CHECK(desk.hub.events_sent() == 201);
-}

@@ -5,6 +5,7 @@ test(
     'fake_history.cc',
     'recorder.cc',
     'hub_test.cc',
+    'large_revision_test.cc',
     'many_test.cc',
     'model_test.cc',
     'range_index_test.cc',

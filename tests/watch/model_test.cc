@@ -279,7 +279,8 @@ class Run {
     const std::int64_t newest = desk_.store.revision().value();
     const std::int64_t oldest = std::max<std::int64_t>(desk_.store.compacted().value() + 1, 1);
     if (!rng_.chance(1, 5) || oldest > newest) return;
-    desk_.store.compact(Revision{rng_.between(oldest, newest)});
+    desk_.store.begin_compaction(Revision{rng_.between(oldest, newest)});
+    if (rng_.chance(1, 2)) desk_.store.drop_rows();
   }
 
   void respond() {
@@ -298,7 +299,7 @@ class Run {
   }
 
   void flush_once() {
-    desk_.hub.flush();
+    desk_.end_turn();
     for (const auto& owner : clients_) check(*owner);
   }
 

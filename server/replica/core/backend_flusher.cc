@@ -1,11 +1,13 @@
 #include "server/replica/core/backend_flusher.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "common/ensure.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/core/consensus.h"
+#include "server/replica/core/watches.h"
 
 namespace quorate::replica {
 namespace {
@@ -27,7 +29,7 @@ constexpr std::uint64_t kTicksPerCompactionMax = 30;
 }  // namespace
 
 BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins,
-                               CompactionHashes& hashes)
+                               CompactionHashes& hashes, Watches& watches)
     : core_{core},
       wal_{ports.log},
       backend_{ports.backend},
@@ -36,6 +38,7 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
                   ports.index,
                   pins,
                   ports.tasks,
+                  std::bind_front(&Watches::before_compaction, &watches),
                   [this](mvcc::RowSet rows, Callback<void()> done) {
                     drop_rows(std::move(rows), std::move(done));
                   },

@@ -19,11 +19,14 @@
 
 namespace quorate::replica {
 
+class Watches;
+
 // Thread: main.
 class BackendFlusher {
  public:
   // The arguments must outlive this flusher.
-  BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins, CompactionHashes& hashes);
+  BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins, CompactionHashes& hashes,
+                 Watches& watches);
 
   // Call after each entry. Ends the batch if it is large, or holds a compaction.
   void entry_applied();

@@ -39,6 +39,7 @@ class SnapshotInstaller {
   void add(const raft::SnapshotMeta& snapshot) { next_ = snapshot; }
   // Call at the end of each turn in which no command waits for rows.
   void end_turn();
+  [[nodiscard]] bool is_waiting() const { return next_.has_value(); }
   [[nodiscard]] bool is_busy() const { return is_busy_; }
 
   // Calls back when the backend has everything applied so far. During an installation, that is

@@ -1,5 +1,8 @@
 #include "server/replica/core/watches.h"
 
+#include <chrono>
+#include <utility>
+
 #include <boost/container/small_vector.hpp>
 
 #include "common/ensure.h"
@@ -8,6 +11,9 @@
 
 namespace quorate::replica {
 namespace {
+
+// Writes that outpace the catch-up of watchers must not hold off a compaction for ever.
+constexpr std::chrono::minutes kCompactionDelayMax{1};
 
 // Making, matching and encoding an event takes as long as a change. Its turn may take ten slices.
 std::size_t revision_rows_max(const Config& config) {
@@ -62,9 +68,34 @@ void Watches::applied(std::size_t first_row) {
   hub_.on_applied(shown);
 }
 
+void Watches::restored() {
+  history_.set_dropped(core_.state.store().compacted());
+  hub_.on_restored(core_.state.store().revision());
+}
+
+void Watches::before_compaction(Revision at, Callback<void()> begin) {
+  ENSURE(!compaction_);
+  compaction_ = {at, core_.clock.now() + kCompactionDelayMax, std::move(begin)};
+  check_compaction();
+}
+
+void Watches::check_compaction() {
+  if (!compaction_) return;
+  if (core_.clock.now() < compaction_->deadline && hub_.needs_history(compaction_->at)) return;
+  release_compaction();
+}
+
+void Watches::release_compaction() {
+  auto waiting = std::exchange(compaction_, std::nullopt);
+  if (!waiting) return;
+  history_.set_dropped(waiting->at);
+  waiting->begin();
+}
+
 void Watches::end_turn() {
   const bool has_more = hub_.has_streams() ? timed_flush() : hub_.flush();
   if (has_more) tasks_.later([] {});  // starts another turn, which calls this again
+  check_compaction();
 }
 
 // Sends the due progress notifications and the queued responses, and times that for the metrics.

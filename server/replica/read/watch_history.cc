@@ -158,7 +158,7 @@ class Search : public HistoryConsumer, public std::enable_shared_from_this<Searc
 
 std::optional<RowNumber> WatchHistory::previous(std::string_view key, Revision mod) const {
   const Revision before{mod.value() - 1};
-  if (before <= Revision{} || before < context_.store.compacted()) return {};
+  if (before <= Revision{} || before < dropped_) return {};
   const auto found = context_.store.index().find_at(key, before);
   return found ? std::optional{found->row} : std::nullopt;
 }

@@ -9,13 +9,14 @@ constexpr std::size_t kWorkPerSlice = 1000;
 }  // namespace
 
 Compaction::Compaction(mvcc::Store& store, CompactionHashes& hashes, IndexPort* index,
-                       ReadPins& pins, TaskPort& tasks, Drop drop, Finished finished,
-                       const Clock& clock, Counters& counters)
+                       ReadPins& pins, TaskPort& tasks, AwaitWatchers await_watchers, Drop drop,
+                       Finished finished, const Clock& clock, Counters& counters)
     : store_{store},
       hashes_{hashes},
       index_{index},
       pins_{pins},
       tasks_{tasks},
+      await_watchers_{std::move(await_watchers)},
       drop_{std::move(drop)},
       finished_{std::move(finished)},
       clock_{clock},
@@ -40,7 +41,10 @@ void Compaction::add(const Task& task) {
 
 void Compaction::begin_next() {
   current_ = std::exchange(next_, std::nullopt);
-  if (!current_) return;
+  if (current_) await_watchers_(current_->at, [this] { begin(); });
+}
+
+void Compaction::begin() {
   begun_ = clock_.now();
   epoch_ = pins_.begin_epoch();
   from_.clear();

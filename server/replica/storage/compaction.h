@@ -20,6 +20,8 @@ namespace quorate::replica {
 // next.
 class Compaction {
  public:
+  // Calls `begin` when no watcher needs the rows of a compaction at this revision any more.
+  using AwaitWatchers = std::function<void(Revision, Callback<void()> begin)>;
   // Has the backend delete these rows, and calls `done` when they are gone.
   using Drop = std::function<void(mvcc::RowSet rows, Callback<void()> done)>;
   // Called when the compaction at this revision is complete, in the index and in the backend.
@@ -27,7 +29,8 @@ class Compaction {
 
   // `index` may be null.
   Compaction(mvcc::Store& store, CompactionHashes& hashes, IndexPort* index, ReadPins& pins,
-             TaskPort& tasks, Drop drop, Finished finished, const Clock& clock, Counters& counters);
+             TaskPort& tasks, AwaitWatchers await_watchers, Drop drop, Finished finished,
+             const Clock& clock, Counters& counters);
   ~Compaction() { pins_.on_cleared({}); }
   Compaction(const Compaction&) = delete;
   Compaction& operator=(const Compaction&) = delete;
@@ -48,6 +51,7 @@ class Compaction {
 
   void add(const Task& task);
   void begin_next();
+  void begin();
   void wait_or_walk();
   void walk();
 
@@ -56,6 +60,7 @@ class Compaction {
   IndexPort* index_;
   ReadPins& pins_;
   TaskPort& tasks_;
+  AwaitWatchers await_watchers_;
   Drop drop_;
   Finished finished_;
   const Clock& clock_;

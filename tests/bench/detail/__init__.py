@@ -45,6 +45,8 @@ SCENARIOS = [
     *threads.SCENARIOS,
     Scenario("details", 1, [Step("stalls, keys", stalls.measure_keys)], repetitions=1,
              is_published=False, is_compared=False),
+    Scenario("details", 1, [Step("stalls, a limited user", stalls.measure_limited_user)],
+             repetitions=1, is_published=False, is_compared=False),
     Scenario("details", 1, [Step("stalls, audit and archive", stalls.measure_records)],
              repetitions=1, is_published=False, is_compared=False),
     Scenario("details", 1, [Step("stalls, leases and v2", stalls.measure_others)], repetitions=1,

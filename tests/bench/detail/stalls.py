@@ -1,18 +1,21 @@
-"""How long one large request keeps a member from serving others.
+"""How long one large request, or a batch of small ones, keeps a member from serving others.
 
 A probe asks for /livez again and again. The figure is the most CPU time that the server's main
 thread has used between two answers. The probe has real-time priority if the user may give it, so
 other programs on the machine play no part.
 """
 
+import base64
 import contextlib
 import http.client
 import json
 import os
+import re
 import subprocess
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from typing import Any
 
 from results import Sample
 from scenario import Bench
@@ -21,6 +24,9 @@ from servers import TIMEOUT, Failure
 
 LEASE = 7
 WATCHERS = 10
+BATCH = 800  # small requests that arrive at once
+USER = "limited"
+PASSWORD = "secret"
 FAN_OUT = 32  # of nested transactions; three levels stay within the limit of 128 operations
 QUIET_SECONDS = 0.3  # the work that a request has left behind is over after so long a pause
 
@@ -71,6 +77,10 @@ def puts(numbers: range) -> bytes:
 
 # ---- Clients
 
+def text(key: bytes) -> str:
+    return base64.b64encode(key).decode()
+
+
 class Clients:
     """Each request is a curl of its own, so that reading its response does not delay the probe."""
 
@@ -79,23 +89,58 @@ class Clients:
         self.stack = stack
         self.probe = stack.enter_context(contextlib.closing(self.server.new_connection(TIMEOUT)))
         self.files = 0
+        self.token = ""  # empty while authentication is off
+
+    def call(self, path: str, **request: object) -> Any:
+        """A short call, on the probe's connection."""
+        headers = {"Authorization": self.token} if self.token else {}
+        self.probe.request("POST", f"/v3/{path}", json.dumps(request), headers)
+        response = self.probe.getresponse()
+        body = response.read()
+        if response.status != http.client.OK:
+            raise Failure(f"{path} failed: {body!r}")
+        return json.loads(body)
+
+    def limit(self) -> None:
+        """Turns authentication on, and goes on as a user who may touch only the measured keys."""
+        for name in ("root", USER):
+            self.call("auth/user/add", name=name, password=PASSWORD)
+            self.call("auth/role/add", name=name)
+            self.call("auth/user/grant", user=name, role=name)
+        for key, end in ((b"/k/", b"/k0"), (b"other", b"")):
+            self.call("auth/role/grant", name=USER,
+                      perm={"permType": "READWRITE", "key": text(key), "range_end": text(end)})
+        self.call("auth/enable")
+        self.token = self.call("auth/authenticate", name=USER, password=PASSWORD)["token"]
+
+    def file_of(self, body: bytes) -> Path:
+        self.files += 1
+        file = self.directory / f"request{self.files}"
+        file.write_bytes(body)
+        return file
 
     def http(self, path: str, body: bytes = b"", *flags: str) -> "subprocess.Popen[bytes]":
         if body:
-            self.files += 1
-            file = self.directory / f"request{self.files}"
-            file.write_bytes(body)
-            flags += ("--data-binary", f"@{file}")
-        command = ["curl", "--silent", "--fail", "--noproxy", "*", "--output", os.devnull,
-                   "--dump-header", "-", *flags, self.server.url + path]
+            flags += ("--data-binary", f"@{self.file_of(body)}")
+        return self.spawn("curl", "--silent", "--fail", "--noproxy", "*", "--output", os.devnull,
+                          "--dump-header", "-", *flags, self.server.url + path)
+
+    def batch(self, path: str, **request: object) -> "subprocess.Popen[bytes]":
+        return self.spawn("h2load", "--h1", f"--requests={BATCH}", f"--clients={BATCH}",
+                          f"--data={self.file_of(json.dumps(request).encode())}",
+                          f"{self.server.url}/v3/{path}")
+
+    def spawn(self, *command: str) -> "subprocess.Popen[bytes]":
+        if self.token:
+            command += ("--header", f"authorization: {self.token}")
         process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         return process
 
-    def grpc(self, method: str, message: bytes) -> "subprocess.Popen[bytes]":
+    def grpc(self, method: str, message: bytes, times: int = 1) -> "subprocess.Popen[bytes]":
         frame = b"\0" + len(message).to_bytes(4, "big") + message
-        return self.http(f"/etcdserverpb.{method}", frame, "--http2-prior-knowledge",
+        return self.http(f"/etcdserverpb.{method}", frame * times, "--http2-prior-knowledge",
                          "--header", "content-type: application/grpc")
 
     def gateway(self, path: str, **request: object) -> "subprocess.Popen[bytes]":
@@ -104,7 +149,7 @@ class Clients:
     @staticmethod
     def finish(process: "subprocess.Popen[bytes]") -> None:
         head = process.communicate(timeout=TIMEOUT)[0]
-        if process.returncode != 0 or (b"grpc-status" in head and b"grpc-status: 0" not in head):
+        if process.returncode != 0 or re.search(rb"grpc-status: [1-9]|[1-9]\d* failed", head):
             raise Failure(f"{process.args!r} failed: {head!r}")
 
     def fill(self, keys: int) -> None:
@@ -129,7 +174,8 @@ class Clients:
                     busy_at, busy_cpu = time.monotonic(), self.server.cpu_seconds()
                 time.sleep(0.002)
         self.finish(request)
-        return Sample(f"longest stall: {name}", longest * 1e3, "ms")
+        who = ", as a limited user" if self.token else ""
+        return Sample(f"longest stall: {name}{who}", longest * 1e3, "ms")
 
     def ask_livez(self) -> None:
         self.probe.request("GET", "/livez")
@@ -161,8 +207,20 @@ def reads(clients: Clients) -> Iterator[Sample]:
     gets = [field(2, field(1, field(1, b"/k/%08d" % n))) for n in range(FAN_OUT**3)]
     yield stall(f"txn, {len(gets):,} gets", grpc("KV/Txn", nested(gets)))
     yield stall("the keys of a lease", grpc("Lease/LeaseTimeToLive", field(1, LEASE) + field(2, 1)))
-    yield stall("hash", grpc("Maintenance/HashKV", b""))
+    if not clients.token:  # only root may
+        yield stall("hash", grpc("Maintenance/HashKV", b""))
     yield stall("space by prefix", clients.gateway("inspect/usage", separator="Lw=="))
+
+
+def batches(clients: Clients) -> Iterator[Sample]:
+    stall, batch = clients.stall, clients.batch
+    put = {"key": text(b"/k/batch"), "lease": LEASE}
+    yield stall(f"{BATCH} gets", batch("kv/range", key=text(b"/k/00000000")))
+    yield stall(f"{BATCH} leased puts", batch("kv/put", **put))
+    yield stall(f"{BATCH} txns, a leased put each", batch("kv/txn", success=[{"request_put": put}]))
+    yield stall(f"{BATCH} keep-alives",
+                clients.grpc("Lease/LeaseKeepAlive", field(1, LEASE), BATCH))
+    yield stall(f"{BATCH} lists of leases", batch("lease/leases"))
 
 
 def writes(clients: Clients, keys: int) -> Iterator[Sample]:
@@ -179,20 +237,28 @@ def writes(clients: Clients, keys: int) -> Iterator[Sample]:
     clients.http("/kv//k/?watch")
     yield stall(f"range delete with its old values, {WATCHERS + 2} watchers",
                 grpc("KV/DeleteRange", ALL + field(3, 1)))
-    revision = int(clients.server.call("maintenance/status", {})["header"]["revision"])
+    revision = int(clients.call("maintenance/status")["header"]["revision"])
     grpc("Watch/Watch", field(1, ALL + field(3, revision)))
     yield stall("a watch from before that delete", clients.http("/version"))
-    yield stall("compaction", grpc("KV/Compact", field(1, revision) + field(2, 1)))
+    if not clients.token:  # only root may
+        yield stall("compaction", grpc("KV/Compact", field(1, revision) + field(2, 1)))
 
 
-def measure_keys(bench: Bench) -> Iterator[Sample]:
+def measure_keys(bench: Bench, is_limited: bool = False) -> Iterator[Sample]:
     keys = bench.size(1_000_000)
     with contextlib.ExitStack() as stack:
         clients = Clients(bench, stack)
         clients.fill(keys)
         bench.cluster.settle()
+        if is_limited:
+            clients.limit()
         yield from reads(clients)
+        yield from batches(clients)
         yield from writes(clients, keys)
+
+
+def measure_limited_user(bench: Bench) -> Iterator[Sample]:
+    return measure_keys(bench, is_limited=True)
 
 
 def measure_records(bench: Bench) -> Iterator[Sample]:

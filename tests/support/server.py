@@ -177,6 +177,10 @@ class Server:
             raise Wrong(f"{path} gets {response.status} {body[:300]}")
         return json.loads(body)
 
+    def disconnect(self):
+        """Closes the connection of ask(). The next call opens another."""
+        self._connection.close()
+
     def status(self):
         return self.ask("maintenance/status", {})
 

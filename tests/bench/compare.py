@@ -22,6 +22,7 @@ import cost_rows
 import detail
 import figures_pages
 import machine
+import overload_rows
 import pod_rows
 import server_rows
 import size_page
@@ -125,8 +126,8 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
 
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
-    usual = (cluster_rows.SCENARIOS + server_rows.SCENARIOS + pod_rows.SCENARIOS
-             + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS)
+    usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
+             + pod_rows.SCENARIOS + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps

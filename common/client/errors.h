@@ -20,7 +20,8 @@ inline constexpr ServerError kAuthFailed{"authentication failed"};  // a reason 
 inline constexpr ServerError kAuthNotEnabled{"authentication is not enabled"};
 inline constexpr ServerError kCompacted{"mvcc: required revision has been compacted"};
 inline constexpr ServerError kCorrupt{"data is damaged"};  // only Quorate, among a status's errors
-inline constexpr ServerError kDiskFailsReads{"disk fails reads"};  // likewise
+inline constexpr ServerError kDiskFailsReads{"disk fails reads"};           // likewise
+inline constexpr ServerError kReadsWaitForMemory{"reads wait for memory"};  // likewise
 inline constexpr ServerError kFutureRevision{"mvcc: required revision is a future revision"};
 inline constexpr ServerError kInvalidToken{"invalid auth token"};
 inline constexpr ServerError kLeaseNotFound{"requested lease not found"};

@@ -63,6 +63,7 @@ struct MemberState {
   bool is_corrupt = false;
   bool is_disk_full = false;
   bool has_read_errors = false;
+  bool lacks_client_memory = false;
   std::int64_t wal_wait_seconds = 0;  // how long its disk has finished no pending write
   std::optional<bool> serves{};       // a linearizable read, if it has a leader and takes reads
   std::int64_t size = 0;

@@ -298,6 +298,12 @@ void Judge::check_member(const MemberState& member) {
         "Look for I/O errors in the kernel log. The member is ready again once it has read all "
         "of its data.");
   }
+  if (member.lacks_client_memory) {
+    add(Health::warning, "client-memory",
+        name + " delays reads, because slow clients hold all of its memory for responses.",
+        "Look for clients that download long responses slowly, and let them paginate. Or raise "
+        "the member's memory limit, or --client-memory-bytes.");
+  }
   if (!has_quorum_) return;
   if (member.is_starting) {
     add(Health::warning, "starting", name + " is starting, and serves no clients yet.",

@@ -156,6 +156,7 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   for (const std::string& error : status.errors()) {
     if (mentions(error, client::kCorrupt)) member.is_corrupt = true;
     if (mentions(error, client::kDiskFailsReads)) member.has_read_errors = true;
+    if (mentions(error, client::kReadsWaitForMemory)) member.lacks_client_memory = true;
   }
   member.size = status.dbsize();
   member.size_in_use = status.dbsizeinuse();

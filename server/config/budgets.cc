@@ -6,13 +6,12 @@ namespace quorate::config {
 
 Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max) {
   constexpr std::uint64_t kMiB = std::uint64_t{1} << 20;
-  constexpr std::uint64_t kStreamBytes = 2048;
   // With less, single entries would fill the budgets.
   const std::uint64_t memory = std::max(memory_bytes, 128 * kMiB);
   const auto share = [memory](std::uint64_t divisor, std::uint64_t most) {
     return std::min(memory / divisor, most);
   };
-  // Bodies get a quarter of the budget for responses, and JSON is longer than the request in it.
+  // Uploads flow freely up to a quarter of this, and JSON is longer than the request in it.
   const std::uint64_t for_one_request = 8 * std::min(request_bytes_max, 256 * kMiB);
   // A few large writes must not get all other writes refused.
   const auto for_writes = [&](std::uint64_t divisor, std::uint64_t most) {
@@ -24,11 +23,9 @@ Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max)
           .proposals = for_writes(8, 1024 * kMiB),
           .backlog = for_writes(16, 256 * kMiB),
           .inflight = share(64, 64 * kMiB),
-          .watches = share(16, 1024 * kMiB),
           .events = share(32, 16 * kMiB),
           // The backlog waits for the archive, and must fit.
           .archive = for_writes(8, 128 * kMiB),
-          .streams = share(16, 250'000 * kStreamBytes) / kStreamBytes,
           // Linux buffers up to 4 MiB for each client that has stopped reading, and cgroup v2
           // charges that to the server.
           .socket_unsent = memory < 8192 * kMiB ? kMiB / 8 : 0};

@@ -6,7 +6,7 @@
 
 namespace quorate::config {
 
-// All in bytes, except `streams`.
+// All in bytes.
 struct Budgets {
   std::uint64_t responses = 0;    // the default of --client-memory-bytes
   std::uint64_t value_cache = 0;  // the default of --value-cache-bytes
@@ -14,10 +14,8 @@ struct Budgets {
   std::uint64_t proposals = 0;    // that are not committed yet
   std::uint64_t backlog = 0;      // of the backend
   std::uint64_t inflight = 0;     // entries on their way to or from one member
-  std::uint64_t watches = 0;
-  std::uint64_t events = 0;   // the newest ones, for watches
-  std::uint64_t archive = 0;  // changes that wait for the disk of a continuous backup
-  std::uint64_t streams = 0;  // of all HTTP/2 connections
+  std::uint64_t events = 0;       // the newest ones, for watches
+  std::uint64_t archive = 0;      // changes that wait for the disk of a continuous backup
   // Output that the kernel holds for one connection; 0: the kernel decides.
   std::uint64_t socket_unsent = 0;
 };

@@ -29,6 +29,7 @@ class ForwardingExchange : public net::Exchange {
   [[nodiscard]] std::size_t unsent_bytes() const override { return exchange_->unsent_bytes(); }
   [[nodiscard]] bool is_open() const override { return exchange_->is_open(); }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }
+  [[nodiscard]] net::Holder& holder() const override { return exchange_->holder(); }
 
  private:
   net::ExchangePtr exchange_;

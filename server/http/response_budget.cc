@@ -7,88 +7,114 @@
 namespace quorate::http {
 namespace {
 
+using net::Use;
+
 // Building responses takes the event loop's time: one value of a megabyte for ten thousand watchers
 // takes seconds. Only this many bytes are granted per tick, so that heartbeats get their turn.
 constexpr std::size_t kBegunBytesMax = std::size_t{16} << 20;
-// The same limit, as a count, for waiting responses whose length is not known yet.
-constexpr int kBegunUnsizedMax = 100;
+// Most clients have given up by then.
+constexpr std::chrono::seconds kStarvedAfter{5};
+
+bool keeps_up(const net::Holder& holder) {
+  return holder.bytes(Use::output) <= net::kOwnBytes;
+}
+
+bool always_has_room(const net::Holder& holder, std::size_t bytes) {
+  return bytes <= ResponseBudget::kSmallBytes && keeps_up(holder);
+}
 
 }  // namespace
 
 // ---- Share
 
-ResponseBudget::Share::Share(ResponseBudget& budget, Queue queue, std::size_t bytes)
-    : budget_{&budget}, queue_{queue}, bytes_{bytes} {
+ResponseBudget::Share::Share(ResponseBudget& budget, const net::Holder* holder, std::size_t bytes)
+    : budget_{&budget}, holder_{holder}, bytes_{bytes}, has_turn_{bytes > kSmallBytes} {
   budget.shared_ += bytes;
 }
 
 ResponseBudget::Share::~Share() {
-  if (budget_ != nullptr) budget_->shared_ -= bytes_;
+  if (budget_ == nullptr) return;
+  ENSURE(budget_->shared_ >= bytes_);
+  budget_->shared_ -= bytes_;
 }
 
 bool ResponseBudget::Share::grow_to(std::size_t bytes) {
-  ENSURE(budget_ != nullptr);
+  ENSURE(holder_ != nullptr);
   if (bytes <= bytes_) return true;
-  const std::size_t more = bytes - bytes_;
-  if (more > budget_->free_bytes(queue_)) return false;
-  budget_->shared_ += more;
-  bytes_ = bytes;
-  return true;
+  const bool may_grow = has_turn_ ? budget_->has_room(*holder_, bytes, bytes_)
+                                  : budget_->may_begin(*holder_, bytes, bytes_);
+  if (may_grow) budget_->shared_ += bytes - std::exchange(bytes_, bytes);
+  return may_grow;
 }
 
 bool ResponseBudget::Share::overdraw_to(std::size_t bytes) {
   if (grow_to(bytes)) return true;
   ResponseBudget& budget = *budget_;
   const std::size_t others = budget.held_bytes() - bytes_;
-  const bool is_alone = bytes_ > budget.bytes_max_ || others <= budget.bytes_max_ / 8;
+  const bool is_alone = bytes_ > budget.bytes_max() || others <= budget.bytes_max() / 8;
   if (!is_alone || !budget.has_free_memory_ || !budget.has_free_memory_()) return false;
   budget.shared_ += bytes - std::exchange(bytes_, bytes);
   budget.overdraft_ = bytes - std::min(bytes, budget.awaited_bytes_max());
   return true;
 }
 
+void ResponseBudget::Place::on_turn() {
+  timeout_.disarm();
+  std::exchange(begin_, nullptr)(std::move(share_));
+}
+
 // ---- ResponseBudget
 
 std::size_t ResponseBudget::held_bytes() const {
-  return shared_ + (load_ == nullptr ? 0 : load_->unsent_bytes.load());
+  return shared_ + account_->bytes(Use::output);
 }
 
-std::size_t ResponseBudget::free_bytes(Queue queue) const {
-  const std::size_t most = bytes_max_ + (queue == Queue::one_row ? bytes_max_ / 8 + overdraft_ : 0);
-  return most - std::min(held_bytes(), most);
+std::size_t ResponseBudget::free_bytes() const {
+  return bytes_max() - std::min(held_bytes(), bytes_max());
 }
 
-bool ResponseBudget::has_capacity_for(Queue queue, std::size_t bytes) const {
-  return free_bytes(queue) >= std::max(std::min(bytes, awaited_bytes_max()), std::size_t{1});
+// `held`: the part of `bytes` that the response has already.
+bool ResponseBudget::has_room(const net::Holder& holder, std::size_t bytes,
+                              std::size_t held) const {
+  if (always_has_room(holder, bytes)) return true;
+  // One connection leaves the other half to the rest.
+  if (bytes > kSmallBytes && holder.bytes(Use::output) > bytes_max() / 2) return false;
+  const std::size_t extra = is_short(bytes) ? bytes_max() / 8 + overdraft_ : 0;
+  return held_bytes() - held + bytes <= bytes_max() + extra;
 }
 
-std::optional<ResponseBudget::Share> ResponseBudget::share_out(Queue queue, std::size_t wanted) {
+bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
+                               std::size_t held) const {
+  return always_has_room(holder, bytes) ||
+         (!lacks_room_[is_short(bytes)] && has_room(holder, bytes, held));
+}
+
+ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::size_t bytes) {
   if (overdraft_ > 0 && held_bytes() <= awaited_bytes_max()) overdraft_ = 0;
-  if (!has_capacity_for(queue, wanted)) return {};
-  const std::size_t bytes = std::min(wanted, awaited_bytes_max());
-  if (bytes > 0) {
-    if (begun_bytes_ >= kBegunBytesMax) return {};
-    begun_bytes_ += bytes;
-    look_again();
-  }
-  return Share{*this, queue, bytes};
+  begun_bytes_ += bytes;
+  if (bytes > 0) look_again();
+  return {*this, &holder, bytes};
 }
 
-std::optional<ResponseBudget::Share> ResponseBudget::take(Queue queue, std::size_t bytes) {
-  if (line(queue).lacks_capacity) return {};
-  return share_out(queue, bytes);
+std::optional<ResponseBudget::Share> ResponseBudget::take(const net::Holder& holder,
+                                                          std::size_t bytes) {
+  bytes = std::min(bytes, awaited_bytes_max());
+  if (!may_begin(holder, bytes) || (bytes > 0 && begun_bytes_ >= kBegunBytesMax)) return {};
+  return share_out(holder, bytes);
 }
 
-std::unique_ptr<ResponseBudget::Place> ResponseBudget::wait(Queue queue, std::size_t bytes,
-                                                            Begin begin, Callback<void()> give_up) {
+std::unique_ptr<ResponseBudget::Place> ResponseBudget::wait(const net::Holder& holder,
+                                                            std::size_t bytes, Begin begin,
+                                                            Callback<void()> give_up) {
   auto place = std::make_unique<Place>();
-  place->bytes_ = bytes;
+  place->holder_ = &holder;
+  place->wanted_bytes_ = std::min(bytes, awaited_bytes_max());
+  place->since_ = timers_.now();
   place->begin_ = std::move(begin);
-  line(queue).places.push_back(*place);
-  if (!has_capacity_for(queue, bytes)) line(queue).lacks_capacity = true;
+  queue_.add(*place, holder, Use::output, place->wanted_bytes_);
   timers_.arm(place->timeout_, timeout_,
               [place = place.get(), give_up = std::move(give_up)]() mutable {
-                place->unlink();
+                place->leave_queue();
                 give_up();
               });
   look_again();
@@ -99,26 +125,37 @@ std::unique_ptr<ResponseBudget::Place> ResponseBudget::wait(Queue queue, std::si
 void ResponseBudget::look_again() {
   if (next_look_.is_armed()) return;
   timers_.arm(next_look_, net::TimerWheel::kTick, [this] {
-    begun_bytes_ = 0;
-    for (const Queue queue : {Queue::one_row, Queue::many_rows}) serve(queue);
-    const bool is_idle =
-        std::ranges::all_of(lines_, [](const Line& each) { return each.places.empty(); });
-    if (!is_idle) look_again();
+    serve();
+    if (!queue_.is_empty()) look_again();
   });
 }
 
-void ResponseBudget::serve(Queue queue) {
-  auto& [places, lacks_capacity] = line(queue);
-  for (int unsized = 0; !places.empty() && unsized < kBegunUnsizedMax;) {
-    Place& next = places.front();
-    auto share = share_out(queue, next.bytes_);
-    if (!share) break;
-    if (next.bytes_ == 0) ++unsized;
-    places.pop_front();
-    next.timeout_.disarm();
-    std::exchange(next.begin_, nullptr)(*std::move(share));
-  }
-  lacks_capacity = !places.empty() && !has_capacity_for(queue, places.front().bytes_);
+// The response to a client that is behind holds up nobody, and nobody is closed for it.
+void ResponseBudget::serve() {
+  using Choice = FairQueue::Choice;
+  const auto now = timers_.now();
+  begun_bytes_ = 0;
+  lacks_room_ = {};
+  is_starved_ = false;
+  std::size_t wanted_bytes = 0;
+  queue_.serve([&](FairQueue::Place& each) {
+    auto& place = static_cast<Place&>(each);
+    const std::size_t bytes = place.wanted_bytes_;
+    if (begun_bytes_ >= kBegunBytesMax) return Choice::stop;
+    if (may_begin(*place.holder_, bytes)) {
+      place.share_ = share_out(*place.holder_, bytes);
+      begun_bytes_ += kSmallBytes - std::min(bytes, kSmallBytes);  // its length may be unknown
+      return Choice::take;
+    }
+    if (!keeps_up(*place.holder_)) return Choice::skip;
+    lacks_room_[is_short(bytes)] = true;
+    is_starved_ |= is_short(bytes) && now - place.since_ >= kStarvedAfter;
+    wanted_bytes += bytes;
+    return Choice::skip;
+  });
+  const std::size_t needed = held_bytes() + wanted_bytes;
+  if (wanted_bytes > 0 && needed > bytes_max())
+    account_->reclaim(Use::output, needed - bytes_max());
 }
 
 }  // namespace quorate::http

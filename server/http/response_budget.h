@@ -1,55 +1,51 @@
-// The memory for responses (--client-memory-bytes), shared by all clients.
+// Decides when a response may be built, by the output in the clients' account.
 //
-// The length of a response is unknown until its rows are read. So a response begins with a small
+// The length of a response is unknown until its rows are read. So a response begins with an empty
 // share, which grows while memory is free. A response that cannot grow gives its whole share back
-// and waits for twice as much. No response keeps memory while it waits. So two long responses
-// cannot block each other for ever, and each gets through when it is first in the queue.
-//
-// Example, with a budget of 100 MB: A and B are 80 MB each and begin together. At 50 MB each the
-// budget is used up, and B cannot grow: it gives its 50 MB back and waits for 100. A goes on. Once
-// A has been sent, B begins anew and has all the memory it needs.
+// and waits for twice as much. No response keeps memory while it waits, so two long responses
+// cannot block each other for ever. Meanwhile the account closes stalled clients to make room.
 #pragma once
 
 #include <array>
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
 
-#include <boost/intrusive/list.hpp>
-
 #include "common/callback.h"
-#include "server/net/http.h"
+#include "server/http/fair_queue.h"
 #include "server/net/loop/timer_wheel.h"
 
 namespace quorate::http {
 
-// Thread: main. Outlives the shares.
+// Thread: main. Outlives the shares. A holder outlives its shares and places.
 class ResponseBudget {
  public:
+  // A response of up to this size waits only if its own client does not read.
+  static constexpr std::size_t kSmallBytes = 64 * 1024;
+
   // `timeout`: how long a response waits for memory before it is given up.
   ResponseBudget(std::size_t bytes_max, std::chrono::nanoseconds timeout, net::TimerWheel& timers)
-      : bytes_max_{bytes_max}, timeout_{timeout}, timers_{timers} {}
+      : account_{std::make_shared<net::Account>(bytes_max)}, timeout_{timeout}, timers_{timers} {}
 
-  // The unsent bytes of the connections count against the budget too. The application sets this.
-  void set_load(const net::Load& load) { load_ = &load; }
   // Lets one response at a time exceed the budget, as long as `has_free_memory` returns true.
   void allow_overdraft(std::function<bool()> has_free_memory) {
     has_free_memory_ = std::move(has_free_memory);
   }
+  // Call after every turn. The account closes connections if it exceeds `ceiling`.
+  void end_turn(std::size_t ceiling) { account_->end_turn(timers_.now(), ceiling + overdraft_); }
 
-  // Responses of one row have their own queue, and an extra eighth of the budget that only they may
-  // use. So they never wait for long responses.
-  enum class Queue : std::uint8_t { one_row, many_rows };
-
+  [[nodiscard]] const std::shared_ptr<net::Account>& account() const { return account_; }
+  [[nodiscard]] net::TimerWheel& timers() const { return timers_; }
   [[nodiscard]] std::chrono::nanoseconds timeout() const { return timeout_; }
-  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
-  [[nodiscard]] std::size_t free_bytes(Queue queue = Queue::many_rows) const;
+  [[nodiscard]] std::size_t bytes_max() const { return account_->limit(); }
+  [[nodiscard]] std::size_t free_bytes() const;
   // A wait for more than this might never end, because some bytes are always being sent.
-  [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max_ - bytes_max_ / 8; }
+  [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max() - bytes_max() / 8; }
+  // True if an ordinary read has waited for seconds, although its client reads.
+  [[nodiscard]] bool is_starved() const { return is_starved_; }
 
   // Part of the memory, for as long as this exists.
   class Share {
@@ -62,68 +58,72 @@ class ResponseBudget {
     }
     ~Share();
 
-    // Grows the share to `bytes` in all. False if the budget has too little free memory.
+    // Grows the share to `bytes` in all. False if the budget has too little free memory. A share
+    // that began small does not overtake waiting responses either.
     [[nodiscard]] bool grow_to(std::size_t bytes);
     // The same, but a share that is nearly alone may overdraw. The bytes must be allocated already.
     [[nodiscard]] bool overdraw_to(std::size_t bytes);
 
    private:
     friend class ResponseBudget;
-    Share(ResponseBudget& budget, Queue queue, std::size_t bytes);
+    Share(ResponseBudget& budget, const net::Holder* holder, std::size_t bytes);
     void swap(Share& other) noexcept {
       std::swap(budget_, other.budget_);
-      std::swap(queue_, other.queue_);
+      std::swap(holder_, other.holder_);
       std::swap(bytes_, other.bytes_);
+      std::swap(has_turn_, other.has_turn_);
     }
     ResponseBudget* budget_ = nullptr;
-    Queue queue_ = Queue::many_rows;
+    const net::Holder* holder_ = nullptr;
     std::size_t bytes_ = 0;
+    bool has_turn_ = false;
   };
 
   using Begin = Callback<void(Share)>;
 
-  // A place in a queue. Destroying it leaves the queue, and nothing is called then.
-  class Place : public boost::intrusive::list_base_hook<
-                    boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+  // A place in the queue. Destroying it leaves the queue, and nothing is called then.
+  class Place final : public FairQueue::Place {
     friend class ResponseBudget;
-    std::size_t bytes_ = 0;
+    void on_turn() override;
+
+    const net::Holder* holder_ = nullptr;
+    std::size_t wanted_bytes_ = 0;
+    std::chrono::nanoseconds since_{};
     Begin begin_;
+    Share share_;
     net::Timer timeout_;
   };
 
-  // Grants a share at once, if the memory is free and this queue is not waiting for memory.
-  [[nodiscard]] std::optional<Share> take(Queue queue, std::size_t bytes);
-  // Counts bytes that are in memory already, even if they exceed the budget.
-  [[nodiscard]] Share charge(std::size_t bytes) { return {*this, Queue::many_rows, bytes}; }
+  // Grants a share at once, if the memory is free and no response of that size waits for memory.
+  [[nodiscard]] std::optional<Share> take(const net::Holder& holder, std::size_t bytes);
+  // Counts bytes that are in memory already, even if they exceed the budget. It cannot grow.
+  [[nodiscard]] Share charge(std::size_t bytes) { return {*this, nullptr, bytes}; }
   // Calls `begin` with the share in a later turn, or `give_up` after the timeout. Both may destroy
   // the place. Here and in take(), `bytes` is capped at awaited_bytes_max().
-  [[nodiscard]] std::unique_ptr<Place> wait(Queue queue, std::size_t bytes, Begin begin,
-                                            Callback<void()> give_up);
+  [[nodiscard]] std::unique_ptr<Place> wait(const net::Holder& holder, std::size_t bytes,
+                                            Begin begin, Callback<void()> give_up);
 
  private:
-  struct Line {
-    boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>> places;
-    // False while the places wait only for the next tick. New responses may then overtake them.
-    // Otherwise clients that ask again at once would keep the queue long and slow for ever.
-    bool lacks_capacity = false;
-  };
-
+  // Short responses never wait for long ones, and have an extra eighth of the budget.
+  [[nodiscard]] bool is_short(std::size_t bytes) const { return bytes <= bytes_max() / 16; }
   [[nodiscard]] std::size_t held_bytes() const;
-  [[nodiscard]] bool has_capacity_for(Queue queue, std::size_t bytes) const;
-  [[nodiscard]] std::optional<Share> share_out(Queue queue, std::size_t bytes);
-  [[nodiscard]] Line& line(Queue queue) { return lines_[static_cast<std::size_t>(queue)]; }
+  [[nodiscard]] bool has_room(const net::Holder& holder, std::size_t bytes, std::size_t held) const;
+  [[nodiscard]] bool may_begin(const net::Holder& holder, std::size_t bytes,
+                               std::size_t held = 0) const;
+  [[nodiscard]] Share share_out(const net::Holder& holder, std::size_t bytes);
   void look_again();
-  void serve(Queue queue);
+  void serve();
 
-  std::size_t bytes_max_;
+  std::shared_ptr<net::Account> account_;  // shared with the connections
   std::chrono::nanoseconds timeout_;
   net::TimerWheel& timers_;
-  const net::Load* load_ = nullptr;
   std::function<bool()> has_free_memory_;
   std::size_t overdraft_ = 0;    // one response holds up to this much beyond the budget
   std::size_t shared_ = 0;       // bytes of all shares
   std::size_t begun_bytes_ = 0;  // granted since the last tick
-  std::array<Line, 2> lines_;
+  FairQueue queue_;
+  std::array<bool, 2> lacks_room_{};  // by is_short(): such a response waits, and none overtakes it
+  bool is_starved_ = false;
   net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
 };
 

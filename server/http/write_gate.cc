@@ -12,6 +12,13 @@
 namespace quorate::http {
 namespace {
 
+using net::Use;
+
+// A lock or a short put does not wait even for a burst on its own connection.
+constexpr std::size_t kTinyBytes = 1024;
+// A gRPC message begins with a flag and its length.
+constexpr std::size_t kPrefixBytes = 5;
+
 std::optional<std::size_t> content_length(const net::RequestHead& head) {
   const std::string_view text = head.headers->find("content-length");
   std::size_t length = 0;
@@ -19,19 +26,12 @@ std::optional<std::size_t> content_length(const net::RequestHead& head) {
   return length;
 }
 
-// A gRPC message begins with a flag and its length.
-std::optional<std::size_t> framed_length(std::string_view start) {
-  constexpr std::size_t kPrefixBytes = 5;
-  if (start.size() < kPrefixBytes) return {};
-  return kPrefixBytes + get_big_endian<std::uint32_t>(start.data() + 1);
-}
-
 }  // namespace
 
-//   small --more than kSmallBytes--> waiting --its turn--> admitted --next tick--> passing
-//     '------------------------------------'--------------------------------------^
-//       its turn has come at once            it cannot wait any longer
-class WriteGate::Write final : public net::Responder, public Place {
+//   flowing --the input is full--> held --> turn --kTurnTime--> flowing
+//
+//   any of these --the body is complete--> ready --> passed
+class WriteGate::Write final : public net::Responder, public FairQueue::Place {
  public:
   Write(WriteGate& gate, Framing framing, std::optional<std::size_t> length,
         net::ExchangePtr exchange, net::ResponderPtr responder)
@@ -40,147 +40,175 @@ class WriteGate::Write final : public net::Responder, public Place {
         length_{length},
         exchange_{std::move(exchange)},
         responder_{std::move(responder)} {}
-  ~Write() override { leave(); }
+  ~Write() override { enter(State::passed); }
 
   void on_body(std::string_view bytes) override {
+    if (state_ == State::ready) return;  // a unary call has one message
     const net::ResponderPtr self{this};
-    if (received_bytes_ == 0 && framing_ == Framing::grpc) length_ = framed_length(bytes);
+    if (framing_ == Framing::grpc && !length_) read_prefix(bytes);
     received_bytes_ += bytes.size();
-    if (state_ == State::small && received_bytes_ > kSmallBytes) enter();
-    if (is_held() && gate_.waiting_bytes_ + bytes.size() > gate_.limits_.waiting_bytes) pass();
-    if (is_held()) {
-      gate_.waiting_bytes_ += bytes.size();
-      body_ += bytes;
-    } else if (exchange_->is_open()) {
-      watch_client();
-      responder_->on_body(bytes);
+    const bool is_last = framing_ == Framing::grpc && length_ && received_bytes_ >= *length_;
+    if (is_last && !may_pass()) {
+      last_chunk_ = bytes;
+      return last_chunk_charge_.set(exchange_->holder(), bytes.size());
     }
+    responder_->on_body(bytes);
+    if (state_ == State::held) excuse();
+    if (state_ == State::flowing && exchange_->is_open() && !is_small()) pace();
   }
   void on_end() override {
     const net::ResponderPtr self{this};
-    is_complete_ = true;
-    length_ = received_bytes_;
-    if (reserved_bytes_ > received_bytes_) {
-      gate_.admitted_bytes_ -= std::exchange(reserved_bytes_, received_bytes_) - received_bytes_;
-      gate_.admit_waiting();
-    }
-    if (is_held()) return;
-    watch_client();
-    responder_->on_end();
+    is_ended_ = true;
+    if (state_ != State::ready && may_pass()) responder_->on_end();
   }
   void on_writable() override {
     const net::ResponderPtr self{this};
     responder_->on_writable();
   }
+  void on_responded() override { enter(State::passed); }
   void on_abandoned() override {
     const net::ResponderPtr self{this};
     is_abandoned_ = true;
-    if (!is_held()) responder_->on_abandoned();
+    if (state_ != State::ready) responder_->on_abandoned();
   }
   void on_cancelled() override {
     const net::ResponderPtr self{this};
-    leave();
+    enter(State::passed);
     responder_->on_cancelled();
   }
 
-  // False if the writes in progress leave too little.
+  [[nodiscard]] bool is_ready() const { return state_ == State::ready; }
+  // Takes a part of the gate, for a turn or for the commit. False if too little is left.
   [[nodiscard]] bool reserve() {
-    const Limits& limits = gate_.limits_;
-    // Anybody can declare a length that would close the gate for all others.
-    const std::size_t bytes = std::min(
-        {length_.value_or(limits.unknown_bytes), limits.unknown_bytes, limits.admitted_bytes});
-    if (gate_.admitted_bytes_ + bytes > limits.admitted_bytes) return false;
-    gate_.admitted_bytes_ += bytes;
-    reserved_bytes_ = bytes;
+    std::size_t& used = is_complete_ ? gate_.proposed_bytes_ : gate_.turn_bytes_;
+    if (used > 0 && used + wanted_bytes() > gate_.limits_.admitted_bytes) return false;
+    reserved_in_ = &used;
+    used += reserved_bytes_ = wanted_bytes();
     return true;
-  }
-  // Another write's response is being sent right now, so this one must not be proposed here.
-  void pass_soon() {
-    unlink();
-    state_ = State::admitted;
-    exchange_->timers().arm(timer_, net::TimerWheel::kTick, [this] { pass(); });
   }
 
  private:
-  enum class State : std::uint8_t { small, waiting, admitted, passing };
+  enum class State : std::uint8_t { flowing, held, turn, ready, passed };
 
-  [[nodiscard]] bool is_held() const {
-    return state_ == State::waiting || state_ == State::admitted;
+  void read_prefix(std::string_view bytes) {
+    prefix_ += bytes.substr(0, kPrefixBytes - prefix_.size());
+    if (prefix_.size() < kPrefixBytes) return;
+    length_ = kPrefixBytes + get_big_endian<std::uint32_t>(prefix_.data() + 1);
+  }
+  [[nodiscard]] bool is_small() const {
+    const std::size_t bytes = std::max(received_bytes_, length_.value_or(0));
+    return bytes <= kTinyBytes ||
+           (bytes <= net::kSmallBytes && exchange_->holder().bytes(Use::input) <= net::kOwnBytes);
+  }
+  [[nodiscard]] std::size_t wanted_bytes() const {
+    if (is_complete_) return received_bytes_;
+    const std::size_t most = gate_.limits_.unknown_bytes;
+    return length_ > received_bytes_ ? std::min(*length_ - received_bytes_, most) : most;
   }
 
-  void enter() {
-    const bool has_turn = gate_.waiting_.empty() && reserve();
-    state_ = has_turn ? State::passing : State::waiting;
-    exchange_->hold_body(!has_turn);
-    if (has_turn) return;
-    gate_.waiting_.push_back(*this);
-    exchange_->timers().arm(timer_, gate_.limits_.wait, [this] { pass(); });
+  // Gives back all that the previous state had.
+  void enter(State state) {
+    leave_queue();
+    turn_end_.disarm();
+    excused_.clear();
+    if (reserved_in_ != nullptr) *std::exchange(reserved_in_, nullptr) -= reserved_bytes_;
+    if (state_ == State::ready) --gate_.ready_count_;
+    if (state == State::ready) ++gate_.ready_count_;
+    state_ = state;
+  }
+  void excuse() { excused_.set(exchange_->holder(), received_bytes_); }
+  void wait(State state) {
+    enter(state);
+    excuse();
+    responder_->on_held(true);
+    gate_.queue_.add(*this, exchange_->holder(), Use::input, wanted_bytes());
+    gate_.serve_soon();
   }
 
-  void pass() {
-    const net::ResponderPtr self{this};
-    const std::string body = stop_waiting();
-    gate_.admit_waiting();
+  // An upload that has hardly used its last turn gets no other. It counts as stalled instead.
+  void pace() {
+    if (received_bytes_ < next_turn_at_) return;
+    if (gate_.queue_.is_empty() && reserve()) return begin_turn();
+    if (!exchange_->holder().account().is_input_full()) return;
+    wait(State::held);
+    exchange_->hold_body(true);
+  }
+  // Releasing a body also widens its HTTP/2 window.
+  void begin_turn() {
+    if (std::exchange(state_, State::turn) == State::held) responder_->on_held(false);
+    excused_.clear();
+    next_turn_at_ = received_bytes_ + net::kSmallBytes;
     exchange_->hold_body(false);
-    watch_client();
-    if (!body.empty() && exchange_->is_open()) responder_->on_body(body);
-    if (is_complete_ && exchange_->is_open()) responder_->on_end();
+    gate_.timers_.arm(turn_end_, kTurnTime, [this] { enter(State::flowing); });
+  }
+
+  // Call when the body is complete. False if the write has to wait.
+  [[nodiscard]] bool may_pass() {
+    if (state_ == State::passed) return true;
+    if (state_ == State::held) exchange_->hold_body(false);
+    enter(State::passed);
+    is_complete_ = true;
+    excuse();
+    if (is_small() || (gate_.ready_count_ == 0 && reserve())) return true;
+    wait(State::ready);
+    return false;
+  }
+
+  void on_turn() override {
+    if (state_ == State::held) return begin_turn();
+    const net::ResponderPtr self{this};
+    state_ = State::passed;
+    --gate_.ready_count_;
+    last_chunk_charge_.clear();
+    if (const std::string chunk = std::move(last_chunk_); !chunk.empty() && exchange_->is_open()) {
+      responder_->on_body(chunk);
+    }
+    if (is_ended_ && exchange_->is_open()) responder_->on_end();
     if (is_abandoned_ && exchange_->is_open()) responder_->on_abandoned();
-  }
-
-  // Ends the reservation if the client hardly sends its body, or does not read its response.
-  void watch_client() {
-    if (reserved_bytes_ == 0 || timer_.is_armed()) return;
-    exchange_->timers().arm(timer_, kIdleMax, [this, before = received_bytes_] {
-      const bool is_slow =
-          is_complete_ ? exchange_->unsent_bytes() > 0 : received_bytes_ - before < kSmallBytes;
-      is_slow ? leave() : watch_client();
-    });
-  }
-
-  // Returns the part of the body that has arrived meanwhile.
-  std::string stop_waiting() {
-    unlink();
-    timer_.disarm();
-    state_ = State::passing;
-    gate_.waiting_bytes_ -= body_.size();
-    return std::exchange(body_, {});
-  }
-
-  void leave() {
-    if (state_ == State::small) return;
-    stop_waiting();
-    gate_.admitted_bytes_ -= std::exchange(reserved_bytes_, 0);
-    gate_.admit_waiting();
   }
 
   WriteGate& gate_;
   Framing framing_;
+  State state_ = State::flowing;
+  bool is_complete_ = false;
+  bool is_ended_ = false;
+  bool is_abandoned_ = false;
   std::optional<std::size_t> length_;
   net::ExchangePtr exchange_;
   net::ResponderPtr responder_;
-  State state_ = State::small;
   std::size_t received_bytes_ = 0;
+  std::size_t next_turn_at_ = 0;        // in received bytes
+  std::size_t* reserved_in_ = nullptr;  // a counter of the gate
   std::size_t reserved_bytes_ = 0;
-  std::string body_;  // while it is held
-  bool is_complete_ = false;
-  bool is_abandoned_ = false;
-  net::Timer timer_;
+  std::string prefix_;
+  std::string last_chunk_;  // gRPC serves a message as soon as it has the last byte
+  net::Charge last_chunk_charge_{Use::input};
+  net::Charge excused_{Use::excused};
+  net::Timer turn_end_;
 };
 
 net::ResponderPtr WriteGate::pace(const net::RequestHead& head, Framing framing,
                                   net::ExchangePtr exchange, net::ResponderPtr responder) {
   const auto length = framing == Framing::http ? content_length(head) : std::nullopt;
-  if (responder == nullptr || (length && *length <= kSmallBytes)) return responder;
+  if (responder == nullptr || (length && *length <= kTinyBytes)) return responder;
   return new Write{*this, framing, length, std::move(exchange), std::move(responder)};
 }
 
-void WriteGate::admit_waiting() {
-  while (!waiting_.empty()) {
-    auto& next = static_cast<Write&>(waiting_.front());
-    if (!next.reserve()) return;
-    next.pass_soon();
-  }
+// No upload overtakes a complete write that has to wait, so complete writes do not pile up.
+void WriteGate::serve_soon() {
+  if (next_look_.is_armed() || queue_.is_empty()) return;
+  timers_.arm(next_look_, net::TimerWheel::kTick, [this] {
+    using Choice = FairQueue::Choice;
+    bool has_turns = true;
+    queue_.serve([&](FairQueue::Place& place) {
+      auto& write = static_cast<Write&>(place);
+      if (write.is_ready()) return write.reserve() ? Choice::take : Choice::stop;
+      has_turns = has_turns && write.reserve();
+      if (has_turns) return Choice::take;
+      return ready_count_ > 0 ? Choice::skip : Choice::stop;
+    });
+    serve_soon();
+  });
 }
 
 }  // namespace quorate::http

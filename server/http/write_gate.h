@@ -1,17 +1,17 @@
-// Backpressure for large writes. A write takes memory from its first byte until its response, so
-// only a few large ones are read at a time. The others wait in order, and most of their bodies stay
-// with their clients.
+// Flow control for writes. It only delays them, and refuses none.
 //
-// The gate only delays. A write that cannot wait goes on without a reservation, and the request
-// budget or the proposer refuses it if it does not fit.
+// An upload flows freely until the account's input is full. Then it waits for a turn, and most of
+// its body stays with its client. A turn needs no free memory, so partly received uploads cannot
+// block each other. It is short, so a stalled upload cannot keep it.
+//
+// A complete write waits while many others are being committed, or the proposer would refuse it.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 
-#include <boost/intrusive/list.hpp>
-
+#include "server/http/fair_queue.h"
 #include "server/net/http.h"
 
 namespace quorate::http {
@@ -19,37 +19,32 @@ namespace quorate::http {
 // Thread: main. Outlives the requests.
 class WriteGate {
  public:
-  // A body of up to this size never waits.
-  static constexpr std::size_t kSmallBytes = 16 * 1024;
-  // A client that sends less than kSmallBytes in this time loses its reservation.
-  static constexpr std::chrono::seconds kIdleMax{1};
+  static constexpr std::chrono::milliseconds kTurnTime{250};
 
   struct Limits {
-    std::size_t admitted_bytes = 0;  // of the writes in progress; a larger write goes alone
-    std::size_t waiting_bytes = 0;   // that have arrived of the waiting writes
-    std::size_t unknown_bytes = 0;   // reserved for a body without a length, and at most for any
-    std::chrono::nanoseconds wait{};
+    // Of the uploads that have a turn, and of the writes being committed. A larger one goes alone.
+    std::size_t admitted_bytes = 0;
+    std::size_t unknown_bytes = 0;  // expected of a body without a length, and at most of any
   };
-  explicit WriteGate(const Limits& limits) : limits_{limits} {}
+  WriteGate(const Limits& limits, net::TimerWheel& timers) : limits_{limits}, timers_{timers} {}
 
   // Where a body declares its length: in Content-Length, or in the prefix of its message.
   enum class Framing : std::uint8_t { http, grpc };
-  // Returns a responder that passes the body on to `responder` when the write's turn has come.
+  // Returns a responder that passes the request on to `responder`.
   [[nodiscard]] net::ResponderPtr pace(const net::RequestHead& head, Framing framing,
                                        net::ExchangePtr exchange, net::ResponderPtr responder);
 
  private:
   class Write;
-  using Link =
-      boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
-  struct Place : Link {};
-
-  void admit_waiting();
+  void serve_soon();
 
   Limits limits_;
-  std::size_t admitted_bytes_ = 0;
-  std::size_t waiting_bytes_ = 0;
-  boost::intrusive::list<Place, boost::intrusive::constant_time_size<false>> waiting_;
+  net::TimerWheel& timers_;
+  std::size_t turn_bytes_ = 0;      // that the uploads with a turn may still send
+  std::size_t proposed_bytes_ = 0;  // of the writes that wait for their responses
+  std::size_t ready_count_ = 0;     // complete writes in the queue
+  FairQueue queue_;
+  net::Timer next_look_;  // armed while the queue is not empty
 };
 
 }  // namespace quorate::http

@@ -22,6 +22,8 @@ struct Server {
   Gauge is_learner;
   Gauge is_corrupt;                 // quorate_server_is_damaged: 0 or 1
   Counter direct_reads;             // quorate_server_direct_reads_total
+  Gauge client_memory_bytes;        // quorate_client_memory_bytes
+  Counter connections_shed;         // quorate_client_connections_shed_total
   Counter leader_changes_seen;      // .._total
   Counter heartbeat_send_failures;  // .._total
   Gauge proposals_committed;        // .._total: the log's commit index, hence a gauge

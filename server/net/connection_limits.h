@@ -27,8 +27,6 @@ struct Limits {
   std::size_t header_bytes_max = 1024 * 1024;
   // Streams of one HTTP/2 connection at the same time; more are refused.
   std::uint32_t streams_max = 0xffffffff;
-  // Streams of all connections together; more are refused. Each takes some 2 KB.
-  std::size_t all_streams_max = 250'000;
   // Unread input of one HTTP/2 stream and of a whole connection that a client may send ahead.
   std::uint32_t stream_window_bytes = 1024 * 1024;
   std::uint32_t connection_window_bytes = 4 * 1024 * 1024;

@@ -8,7 +8,6 @@
 // Thread, for everything here: the loop that owns the connection.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -18,6 +17,7 @@
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 #include <boost/smart_ptr/intrusive_ref_counter.hpp>
 
+#include "server/net/account.h"
 #include "server/net/headers.h"
 #include "server/net/loop/timer_wheel.h"
 
@@ -99,6 +99,8 @@ class Exchange : public Counted<Exchange> {
   [[nodiscard]] virtual std::size_t unsent_bytes() const = 0;
   [[nodiscard]] virtual bool is_open() const = 0;  // false once the client is gone
   [[nodiscard]] virtual TimerWheel& timers() = 0;
+  // The connection counts its output. The application charges what it keeps of the request.
+  [[nodiscard]] virtual Holder& holder() const = 0;
 };
 using ExchangePtr = boost::intrusive_ptr<Exchange>;
 
@@ -114,14 +116,13 @@ class Responder : public Counted<Responder> {
   // A client of HTTP/1.1 has closed its side a moment ago, and the response is still missing. The
   // client has probably gone, but it may still read a response.
   virtual void on_abandoned() {}
+  // HTTP/2 keeps the responder until the client has read the response. This says that the response
+  // is complete. It runs inside the call to the exchange.
+  virtual void on_responded() {}
+  // The server makes the body wait, or lets it go on. The wait does not count as the client's time.
+  virtual void on_held(bool /*is_held*/) {}
 };
 using ResponderPtr = boost::intrusive_ptr<Responder>;
-
-// What all connections hold for their clients at the moment, whichever threads they are on.
-struct Load {
-  std::atomic<std::size_t> unsent_bytes{0};  // memory of responses that are not fully sent
-  std::atomic<std::size_t> streams{0};       // of HTTP/2
-};
 
 struct Shortcut;
 
@@ -135,11 +136,11 @@ class Application {
   [[nodiscard]] virtual std::unique_ptr<Application> make_shortcut(const Shortcut& /*place*/) {
     return nullptr;
   }
-  // The sessions update these counts.
-  [[nodiscard]] virtual Load& load() { return load_; }
+  // The sessions charge this. The default has no limit, as peers and monitors need.
+  [[nodiscard]] virtual const std::shared_ptr<Account>& account() { return account_; }
 
  private:
-  Load load_;
+  std::shared_ptr<Account> account_ = std::make_shared<Account>();
 };
 
 }  // namespace quorate::net

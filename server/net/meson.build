@@ -1,6 +1,7 @@
 # Connections: one port for HTTP/2 and HTTP/1.1, with and without TLS.
 net_lib = static_library(
   'net',
+  'account.cc',
   'tls/address_check.cc',
   'connections/admission.cc',
   'tls/client_rules.cc',

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 
 #include "server/net/transport.h"
 
@@ -21,6 +22,8 @@ class SessionOwner {
   virtual void has_response(Session& /*session*/) {}
   // The session is over; it is destroyed soon, not inside this call.
   virtual void finished(Session& session) = 0;
+  // Returns a function that closes the connection soon. Any thread may call that function.
+  [[nodiscard]] virtual std::function<void()> closer() { return {}; }
 };
 
 class Session : public TransportUser {

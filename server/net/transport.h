@@ -26,6 +26,9 @@ class TransportUser {
   virtual void on_closed(const std::string& why) = 0;
 };
 
+// The memory of a connection's TLS state and record buffers.
+inline constexpr std::size_t kTlsBytes = 24 * 1024;
+
 // Whether the client may still send while its connection closes.
 enum class ClientInput : std::uint8_t { is_over, goes_on };
 

@@ -40,10 +40,9 @@ constexpr std::size_t kDescriptorsKept = 150;
 net::Limits connection_limits(const config::Config& config) {
   const config::ClientLimits& limits = config.limits;
   net::Limits out;
-  out.all_streams_max = config.budgets.streams;
-  // A write that waits for its turn may have sent one window. 512 of those fit: see WriteGate.
+  // A write that waits for its turn may have sent one window: see WriteGate.
   out.stream_window_bytes = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(
-      config.budgets.responses / 1024, std::uint64_t{64} << 10, out.stream_window_bytes));
+      limits.client_memory_bytes / 1024, std::uint64_t{64} << 10, out.stream_window_bytes));
   out.socket_unsent_bytes_max = static_cast<int>(config.budgets.socket_unsent);
   out.connections_max = config::file_descriptors_max() - kDescriptorsKept;
   out.handshake_timeout = limit_of(limits.handshake_timeout);
@@ -102,7 +101,6 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.request_bytes_max = request_bytes_max(config.limits);
   out.cache_bytes_max = config.storage.value_cache_bytes;
   out.unflushed_bytes_max = config.budgets.backlog;
-  out.watch_bytes_max = config.budgets.watches;
   out.event_bytes_max = config.budgets.events;
   out.quota_bytes = config.storage.quota_backend_bytes;
   out.election_timeout = duration_cast<milliseconds>(config.raft.election_timeout);
@@ -144,10 +142,8 @@ void say_budgets(const config::Config& config, const Log& log) {
             {"proposal-bytes", budgets.proposals},
             {"backlog-bytes", budgets.backlog},
             {"inflight-bytes", budgets.inflight},
-            {"watch-bytes", budgets.watches},
             {"event-bytes", budgets.events},
             {"archive-bytes", budgets.archive},
-            {"streams", budgets.streams},
             {"client-threads", client_threads(config)},
             {"reader-threads", reader_count(config)}});
 }

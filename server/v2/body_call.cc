@@ -2,10 +2,8 @@
 
 #include <utility>
 
-#include "server/replica/base/errors.h"
 #include "server/replica/propose/dialect.h"
 #include "server/v2/guests.h"
-#include "server/v2/respond.h"
 
 namespace quorate::v2 {
 
@@ -13,17 +11,12 @@ void BodyCall::on_body(std::string_view bytes) {
   if (body_.is_too_large || bytes_max_ == 0 || !exchange_->is_open()) return;
   const std::size_t size = body_.bytes.size() + bytes.size();
   if (size > bytes_max_) {
-    forget_body();
+    std::string{}.swap(body_.bytes);
+    input_.clear();
     body_.is_too_large = true;
     return;
   }
-  if (size > kShortBytes) {
-    if (!context_.request_budget.has_capacity_for(size - counted_bytes_)) {
-      forget_body();
-      return respond_busy(context_, *exchange_, replica::too_many_requests());
-    }
-    context_.request_budget.take(size - std::exchange(counted_bytes_, size));
-  }
+  input_.set(exchange_->holder(), size);
   body_.bytes += bytes;
 }
 
@@ -68,11 +61,6 @@ void BodyCall::own_last_proposal() {
 void BodyCall::withdraw_proposal() {
   const net::ResponderPtr self{this};
   if (proposal_ != RequestId{}) context_.replica.proposer().withdraw(std::exchange(proposal_, {}));
-}
-
-void BodyCall::forget_body() {
-  std::string{}.swap(body_.bytes);
-  context_.request_budget.give_back(std::exchange(counted_bytes_, 0));
 }
 
 }  // namespace quorate::v2

@@ -1,6 +1,6 @@
-// A request that is served once its whole body has arrived. A long body is charged to the request
-// budget until the call ends, because the parsed request may wait for a password check, the log or
-// the client.
+// A request that is served once its whole body has arrived. The body is charged to its connection
+// until the call ends, because the parsed request may wait for a password check, the log or the
+// client.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,6 @@ class BodyCall : public net::Responder {
       : context_{context}, exchange_{std::move(exchange)}, bytes_max_{bytes_max} {
     exchange_->limit_body_time();
   }
-  ~BodyCall() override { forget_body(); }
 
   struct Body {
     std::string bytes{};
@@ -45,14 +44,13 @@ class BodyCall : public net::Responder {
 
  private:
   void propose_now(v2store::Command command, replica::V2Done done);
-  void forget_body();
   void withdraw_proposal();
 
   Context& context_;
   net::ExchangePtr exchange_;
   std::size_t bytes_max_;
   Body body_;
-  std::size_t counted_bytes_ = 0;
+  net::Charge input_{net::Use::input};
   RequestId proposal_;  // the latest
 };
 

@@ -3,7 +3,6 @@
 
 #include "common/clock.h"
 #include "server/auth/password/password_checker.h"
-#include "server/http/request_budget.h"
 #include "server/http/response_budget.h"
 #include "server/peer/base/traffic.h"
 #include "server/replica/replica.h"
@@ -20,7 +19,6 @@ struct Context {
   replica::Replica& replica;
   auth::PasswordChecker& passwords;
   http::ResponseBudget& response_budget;
-  http::RequestBudget& request_budget;
   const Clock& clock;
   const peer::Traffic& traffic;
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users

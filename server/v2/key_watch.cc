@@ -33,9 +33,9 @@ void KeyWatch::on_writable() {
 bool KeyWatch::on_event(const v2store::EventPtr& event) {
   const KeyWatchPtr self{this};
   const std::size_t bytes = text_bytes(*event);
-  if (has_capacity_for_response(context_, bytes)) return send(*event);
+  if (has_capacity_for_response(context_, *exchange_, bytes)) return send(*event);
   place_ = context_.response_budget.wait(
-      http::ResponseBudget::Queue::many_rows, bytes,
+      exchange_->holder(), bytes,
       [this, event](http::ResponseBudget::Share /*share*/) {
         const KeyWatchPtr held{this};
         place_ = nullptr;

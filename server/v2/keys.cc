@@ -172,7 +172,7 @@ class KeyCall final : public BodyCall {
     } else {
       bytes = text_bytes(node, listing());
     }
-    if (has_capacity_for_response(context(), bytes)) return send(node, bytes);
+    if (has_capacity_for_response(context(), exchange(), bytes)) return send(node, bytes);
     await_capacity(bytes, [this, key = path_of(node)] {
       const auto now = context().v2_store().get(key);
       if (!now) return respond(context(), exchange(), now.error());
@@ -219,13 +219,14 @@ class KeyCall final : public BodyCall {
       return send(*event, json::Object{}.add("action", name_of(event->action)).text());
     }
     const std::size_t bytes = text_bytes(*event);
-    if (has_capacity_for_response(context(), bytes)) return send(*event, event_text(*event));
+    if (has_capacity_for_response(context(), exchange(), bytes))
+      return send(*event, event_text(*event));
     await_capacity(bytes, [this, event] { send(*event, event_text(*event)); });
   }
 
   void await_capacity(std::size_t bytes, Callback<void()> go_on) {
     place_ = context().response_budget.wait(
-        http::ResponseBudget::Queue::many_rows, bytes,
+        exchange().holder(), bytes,
         [this, go_on = std::move(go_on)](http::ResponseBudget::Share /*share*/) mutable {
           const Ptr self{this};
           go_on();

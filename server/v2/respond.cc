@@ -67,9 +67,9 @@ std::string event_text(const v2store::Event& event) {
   return text;
 }
 
-bool has_capacity_for_response(const Context& context, std::size_t bytes) {
-  return bytes <= kShortBytes ||
-         context.response_budget.take(http::ResponseBudget::Queue::many_rows, bytes).has_value();
+bool has_capacity_for_response(const Context& context, const net::Exchange& exchange,
+                               std::size_t bytes) {
+  return bytes <= kShortBytes || context.response_budget.take(exchange.holder(), bytes).has_value();
 }
 
 void respond(const Context& context, net::Exchange& exchange, const v2store::Failure& failure) {
@@ -80,7 +80,7 @@ void respond(const Context& context, net::Exchange& exchange, const v2store::Fai
         {Code::unknown, is_internal ? failure.cause : std::string{message_of(failure.code)}});
   }
   std::string body;
-  if (has_capacity_for_response(context, failure.cause.size())) {
+  if (has_capacity_for_response(context, exchange, failure.cause.size())) {
     append_failure(failure, v2store::kKeys, body);
   } else {
     const std::string cause = failure.cause.substr(0, kShortBytes) + "...";

@@ -38,13 +38,13 @@ class Head {
 // The event in JSON as clients see it, without a newline.
 [[nodiscard]] std::string event_text(const v2store::Event& event);
 
-// Requests and responses up to this size never wait for memory, and are never refused for lack of
-// it: a client that holds a lock must be able to renew it. The limits of a connection bound their
-// total.
+// Responses up to this size never wait for memory: a client that holds a lock must be able to renew
+// it.
 inline constexpr std::size_t kShortBytes = std::size_t{16} << 10;
 
 // True if the budget allows a response of about `bytes` now.
-[[nodiscard]] bool has_capacity_for_response(const Context& context, std::size_t bytes);
+[[nodiscard]] bool has_capacity_for_response(const Context& context, const net::Exchange& exchange,
+                                             std::size_t bytes);
 
 // Responds with {"errorCode":..} and the HTTP status for that code. A failed compare quotes the
 // value; if the budget has no capacity for it, the cause is truncated.

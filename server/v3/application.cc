@@ -15,8 +15,10 @@
 #include "server/v3/gateway/gateway_reply.h"
 #include "server/v3/gateway/gateway_websocket.h"
 #include "server/v3/handlers/handlers.h"
+#include "server/v3/plain/login.h"
 #include "server/v3/plain/routes.h"
 #include "server/v3/rpc/audit.h"
+#include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/services.h"
 
 namespace quorate::v3 {
@@ -38,6 +40,15 @@ bool is_write(const net::RequestHead& head) {
          (path == "/etcdserverpb.KV/Put" || path == "/etcdserverpb.KV/Txn" ||
           path.starts_with("/v2/keys") ||
           (is_gateway_path(path) && (path.ends_with("/kv/put") || path.ends_with("/kv/txn"))));
+}
+
+// A valid token or certificate gives its connection precedence before the body has arrived.
+void note_credentials(const Services& services, const net::RequestHead& head, net::Holder& holder) {
+  if (!services.replica.access().is_on() || holder.is_authenticated()) return;
+  const auto who = caller_of(services, is_grpc(head)                ? grpc_context_of(head)
+                                       : plain::is_route(head.path) ? plain::call_context_of(head)
+                                                                    : gateway_context(head));
+  if (who && !who->is_nobody()) holder.set_authenticated();
 }
 
 // The console can tell why a member does not get ready.
@@ -78,15 +89,11 @@ std::unique_ptr<net::Application> Application::make_shortcut(const net::Shortcut
   return std::make_unique<DirectReads>(context_, place);
 }
 
-// The admitted writes take at most half of the request budget and half of the backlog, so neither
-// refuses them. A write that has waited still has half of the body timeout.
+// The admitted writes take at most half of the backlog, so the proposer does not refuse them.
 http::WriteGate::Limits Application::gate_limits() const {
-  const std::size_t responses = context_.services.budget.bytes_max();
   const std::size_t backlog = context_.services.replica.config().unflushed_bytes_max;
-  return {.admitted_bytes = std::min(responses / 8, backlog / 2),
-          .waiting_bytes = responses / 2,
-          .unknown_bytes = context_.message_bytes_max,
-          .wait = context_.body_timeout / 2};
+  return {.admitted_bytes = std::min(context_.services.budget.bytes_max() / 8, backlog / 2),
+          .unknown_bytes = context_.message_bytes_max};
 }
 
 bool Application::must_wait(const net::RequestHead& head) const {
@@ -102,6 +109,7 @@ bool Application::must_wait(const net::RequestHead& head) const {
 }
 
 net::ResponderPtr Application::open_now(const net::RequestHead& head, net::ExchangePtr exchange) {
+  note_credentials(context_.services, head, exchange->holder());
   if (!is_write(head)) return route(head, std::move(exchange));
   using Framing = http::WriteGate::Framing;
   net::ResponderPtr responder = route(head, exchange);

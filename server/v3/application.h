@@ -19,13 +19,14 @@ namespace quorate::v3 {
 class Application final : public net::Application {
  public:
   Application(const GrpcContext& context, http::Policy policy, HandlerSources handlers)
-      : context_{context}, policy_{std::move(policy)}, handlers_{std::move(handlers)} {
-    context_.services.budget.set_load(load());
-  }
+      : context_{context}, policy_{std::move(policy)}, handlers_{std::move(handlers)} {}
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
   [[nodiscard]] std::unique_ptr<net::Application> make_shortcut(
       const net::Shortcut& place) override;
+  [[nodiscard]] const std::shared_ptr<net::Account>& account() override {
+    return context_.services.budget.account();
+  }
   [[nodiscard]] const HandlerSources& handlers() const { return handlers_; }
   // Opens the waiting requests. Call when the member is ready, or stops before it became ready.
   void release_early_requests() { early_.release(); }
@@ -41,11 +42,10 @@ class Application final : public net::Application {
   http::Policy policy_;
   HandlerSources handlers_;
   net::Websockets websockets_;
-  http::WriteGate write_gate_{gate_limits()};
-  EarlyRequests early_{context_.services.request_budget,
-                       [this](const net::RequestHead& head, net::ExchangePtr exchange) {
-                         return open_now(head, std::move(exchange));
-                       }};
+  http::WriteGate write_gate_{gate_limits(), context_.services.budget.timers()};
+  EarlyRequests early_{[this](const net::RequestHead& head, net::ExchangePtr exchange) {
+    return open_now(head, std::move(exchange));
+  }};
 };
 
 }  // namespace quorate::v3

@@ -58,7 +58,6 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,
                   .response_budget = response_budget_,
-                  .request_budget = request_budget_,
                   .clock = runtime.clock,
                   .traffic = cluster.transport().traffic(),
                   .has_certificate_users = runtime.config.client_tls.client_cert_auth,
@@ -83,11 +82,31 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       return heap_use().used_bytes <= memory - memory / 8;
     });
   }
+  const std::size_t ceiling =
+      std::max(runtime.config.resources.memory_bytes / 2, 2 * response_budget_.bytes_max());
+  runtime.loop.at_turn_end([this, ceiling] {
+    response_budget_.end_turn(ceiling);
+    log_closed_connections();
+  });
   if (auditing.log() != nullptr) services_.auditor = &auditor_.emplace(*auditing.log(), services_);
   if (!runtime.config.http.enable_v2) return;
   runtime.loop.at_turn_end([this] {
     if (services_.phase == v3::Phase::serving) v2::warn_of_guests(v2_context_, runtime_.log);
   });
+}
+
+// At most one line a second.
+void Frontend::log_closed_connections() {
+  const net::Account& account = *response_budget_.account();
+  const net::Account::Closed& closed = account.closed();
+  if (closed.connections == logged_closed_.connections || log_silence_.is_armed()) return;
+  runtime_.log.warn("closed client connections to free memory",
+                    {{"connections", closed.connections - logged_closed_.connections},
+                     {"held-bytes", closed.bytes - logged_closed_.bytes},
+                     {"last-remote-addr", closed.last_address},
+                     {"client-memory-bytes", account.limit()}});
+  logged_closed_ = closed;
+  runtime_.timers.arm(log_silence_, std::chrono::seconds{1}, [] {});
 }
 
 v3::Services Frontend::make_services(Storage& storage) {
@@ -96,7 +115,6 @@ v3::Services Frontend::make_services(Storage& storage) {
           .maintenance = storage.backend(),
           .passwords = *passwords_,
           .budget = response_budget_,
-          .request_budget = request_budget_,
           .limits = {.txn_ops_max = static_cast<int>(config.limits.max_txn_ops),
                      .slow_request = config.checks.warning_unary_request_duration,
                      .response_timeout = listeners_.limits.response_timeout},
@@ -122,6 +140,10 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend,
   sources.scrape = [this, &metrics, &backend](std::function<void(std::string)> done) {
     sample(replica_, metrics);
     auditing_.count_lost_lines();
+    const net::Account& account = *response_budget_.account();
+    metrics::Counter& shed = metrics.server.connections_shed;
+    shed.add(account.closed().connections - shed.value());
+    metrics.server.client_memory_bytes.set(static_cast<double>(account.total()));
     metrics.server.snapshot_apply_in_progress.set(replica_.is_installing_snapshot() ? 1 : 0);
     metrics.disk.defrag_inflight.set(backend.is_defragmenting() ? 1 : 0);
     // Rendering takes a millisecond, so it runs on the helper thread.

@@ -60,6 +60,7 @@ class Frontend {
   void close();
 
  private:
+  void log_closed_connections();
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
                                                    const peer::Transport& transport);
@@ -73,7 +74,8 @@ class Frontend {
   WorkerThread text_worker_{"long-text"};
   std::unique_ptr<auth::PasswordChecker> passwords_;  // until close()
   http::ResponseBudget response_budget_;
-  http::RequestBudget request_budget_{response_budget_.bytes_max()};
+  net::Account::Closed logged_closed_;
+  net::Timer log_silence_;  // armed after a line about closed connections
   Inspector inspector_;
   RolloutPoll rollout_poll_;
   v3::Services services_;

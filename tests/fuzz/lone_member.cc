@@ -92,10 +92,9 @@ struct LoneMember::Parts {
   net::Limits limits;
   net::TimerWheel timers;
   http::ResponseBudget space{4 << 20, limits.response_timeout, timers};
-  http::RequestBudget request_budget{space.bytes_max()};
-  v3::Services services{replica, ports, passwords, space, request_budget, {}};
+  v3::Services services{replica, ports, passwords, space, {}};
   peer::Traffic traffic;
-  v2::Context v2_context{replica, passwords, space, request_budget, clock, traffic};
+  v2::Context v2_context{replica, passwords, space, clock, traffic};
   v3::Application application{
       v3::GrpcContext{services, methods, metrics, 1 << 20, limits.body_timeout}, http::Policy{},
       pages()};
@@ -125,8 +124,7 @@ void LoneMember::overload_password_checker() {
 }
 
 bool LoneMember::is_quiet() const {
-  const net::Load& load = parts_->application.load();
-  return load.unsent_bytes == 0 && load.streams == 0 && parts_->request_budget.bytes() == 0 &&
+  return parts_->space.account()->total() == 0 &&
          parts_->space.free_bytes() == parts_->space.bytes_max();
 }
 

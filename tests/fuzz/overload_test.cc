@@ -28,16 +28,16 @@ constexpr std::string_view kBusy = "etcdserver: too many requests";
 
 }  // namespace
 
-TEST_CASE("an incomplete request of a JSON stream counts against the request budget") {
+TEST_CASE("a long incomplete request of a JSON stream is not refused, and leaves the account") {
   const std::string beyond_budget = R"({"key":")" + std::string(2 << 20, 'A');
   for (const auto* line : {"POST /v3/watch", "POST /v3/election/observe"}) {
     LoneMember member;
-    CHECK(mentions(response_of(member, request_text(line, beyond_budget, 1)), kBusy));
+    CHECK_FALSE(mentions(response_of(member, request_text(line, beyond_budget, 1)), kBusy));
     CHECK(member.is_quiet());
   }
 }
 
-TEST_CASE("the complete requests of a JSON stream leave the request budget") {
+TEST_CASE("a JSON stream may send more than the budget in all") {
   std::string body;
   for (int i = 0; i < 8; ++i) body += "{" + std::string(256 << 10, ' ') + R"("ID":"1"})";
   LoneMember member;

@@ -1,23 +1,37 @@
 #include "server/http/response_budget.h"
 
+#include <algorithm>
+#include <deque>
 #include <memory>
 #include <vector>
 
 #include <doctest/doctest.h>
 
+#include "tests/net/holding_client.h"
+
 using namespace quorate;
 using namespace quorate::http;
 using namespace std::chrono_literals;
-using Queue = ResponseBudget::Queue;
+using quorate::net::Use;
+using quorate::test::HoldingClient;
 using Share = ResponseBudget::Share;
 
 namespace {
 
+// Sizes are in this unit. So 50 is short, and none is small.
+constexpr std::size_t kUnit = 128 * 1024;
+
 // Asks the budget for one response after another. The responses are numbered from 0.
 struct BudgetWorld {
-  explicit BudgetWorld(std::size_t bytes_max = 800) : budget{bytes_max, 60s, timers} {}
+  explicit BudgetWorld(std::size_t units = 800) : budget{units * kUnit, 60s, timers} {}
 
-  void ask(std::size_t bytes, Queue queue = Queue::many_rows) {
+  HoldingClient& connect() { return clients.emplace_back(budget.account()); }
+  // A response begins in the next tick at the latest, if there is room.
+  void ask(std::size_t units) {
+    ask(connect(), units * kUnit);
+    wait();
+  }
+  void ask(const HoldingClient& client, std::size_t bytes) {
     const std::size_t number = shares.size();
     shares.emplace_back();
     places.emplace_back();
@@ -25,16 +39,22 @@ struct BudgetWorld {
       begun.push_back(number);
       shares[number] = std::move(share);
     };
-    if (auto share = budget.take(queue, bytes)) return begin(*std::move(share));
+    if (auto share = budget.take(*client.holder, bytes)) return begin(*std::move(share));
     places[number] =
-        budget.wait(queue, bytes, begin, [this, number] { given_up.push_back(number); });
+        budget.wait(*client.holder, bytes, begin, [this, number] { given_up.push_back(number); });
   }
-  void wait(std::chrono::milliseconds time = 20ms) {
-    timers.advance(static_cast<std::uint64_t>(time / net::TimerWheel::kTick));
+  // `reader` reads 100 units a second.
+  void wait(std::chrono::milliseconds time = 20ms, const HoldingClient* reader = nullptr) {
+    for (auto ticks = time / net::TimerWheel::kTick; ticks > 0; --ticks) {
+      if (reader != nullptr) reader->holder->moved(kUnit);
+      timers.advance(1);
+      budget.end_turn(net::Account::kNoLimit);
+    }
   }
 
   net::TimerWheel timers;
   ResponseBudget budget;
+  std::deque<HoldingClient> clients;
   std::vector<Share> shares;
   std::vector<std::unique_ptr<ResponseBudget::Place>> places;
   std::vector<std::size_t> begun;
@@ -45,63 +65,95 @@ using Numbers = std::vector<std::size_t>;
 
 }  // namespace
 
-TEST_CASE("responses begin at once while the budget lasts, and then in turn") {
+TEST_CASE("responses begin at once while the budget lasts, and then the shortest first") {
   BudgetWorld world;
-  for (const std::size_t bytes : {500u, 300u, 400u, 100u, 0u}) world.ask(bytes);
+  for (const std::size_t units : {500u, 300u, 400u, 100u}) world.ask(units);
   CHECK(world.begun == Numbers{0, 1});
   world.shares[1] = {};
   world.wait();
-  CHECK(world.begun == Numbers{0, 1});  // response 2 does not fit; none overtakes it
+  CHECK(world.begun == Numbers{0, 1, 3});
   world.shares[0] = {};
   world.wait();
-  CHECK(world.begun == Numbers{0, 1, 2, 3, 4});
+  CHECK(world.begun == Numbers{0, 1, 3, 2});
 }
 
-TEST_CASE("responses of one row do not wait for long ones, which leave them some budget") {
+TEST_CASE("shorter responses do not overtake a long one for ever") {
+  BudgetWorld world;
+  world.ask(200);
+  world.ask(700);
+  // Two of the shorter ones always overlap.
+  for (std::size_t last = 0; std::ranges::count(world.begun, 1) == 0;) {
+    REQUIRE(world.shares.size() < 200);
+    world.ask(200);
+    world.shares[std::exchange(last, world.shares.size() - 1)] = {};
+  }
+}
+
+TEST_CASE("short responses do not wait for long ones, which leave them some budget") {
   BudgetWorld world;
   world.ask(700);
-  CHECK(world.shares[0].grow_to(800));
-  CHECK_FALSE(world.shares[0].grow_to(801));
-  world.ask(100);
-  world.ask(0, Queue::one_row);
-  CHECK(world.begun == Numbers{0, 2});
-  CHECK(world.shares[2].grow_to(100));
-  CHECK_FALSE(world.shares[2].grow_to(101));
-  world.ask(0, Queue::one_row);
-  CHECK(world.begun == Numbers{0, 2});
+  CHECK(world.shares[0].grow_to(800 * kUnit));
+  CHECK_FALSE(world.shares[0].grow_to(801 * kUnit));
+  for (const std::size_t units : {100u, 50u, 50u, 1u}) world.ask(units);
+  CHECK(world.begun == Numbers{0, 2, 3});
 }
 
 TEST_CASE("a share grows while the budget lasts, and is given back whole") {
   BudgetWorld world;
   world.ask(0);
   world.ask(0);
-  CHECK(world.shares[0].grow_to(500));
-  CHECK_FALSE(world.shares[1].grow_to(301));
-  CHECK(world.shares[1].grow_to(300));
-  CHECK(world.shares[0].grow_to(100));  // a share never shrinks
+  CHECK(world.shares[0].grow_to(500 * kUnit));
+  CHECK_FALSE(world.shares[1].grow_to(301 * kUnit));
+  CHECK(world.shares[1].grow_to(300 * kUnit));
+  CHECK(world.shares[0].grow_to(100 * kUnit));  // a share never shrinks
   CHECK(world.budget.free_bytes() == 0);
   world.shares[1] = {};
-  CHECK(world.budget.free_bytes() == 300);
+  CHECK(world.budget.free_bytes() == 300 * kUnit);
 }
 
-TEST_CASE("bytes that connections have not sent yet count against the budget") {
+TEST_CASE("a small response always has room, unless its own client does not read") {
   BudgetWorld world;
-  net::Load load;
-  load.unsent_bytes = 800;
-  world.budget.set_load(load);
-  world.ask(0);
-  CHECK(world.begun.empty());
-  load.unsent_bytes = 799;
+  const HoldingClient& stalled = world.connect().hold(Use::output, 1000 * kUnit);
+  world.ask(stalled, 100);
+  world.ask(world.connect(), ResponseBudget::kSmallBytes);
+  CHECK(world.begun == Numbers{1});
+}
+
+TEST_CASE("a stalled client is closed for another client's response, but not for its own") {
+  BudgetWorld world;
+  const HoldingClient& stalled = world.connect().hold(Use::output, 500 * kUnit);
+  world.ask(stalled, 100 * kUnit);
+  world.wait(10s);
+  world.ask(200);
+  CHECK(world.begun == Numbers{1});
+  CHECK_FALSE(stalled.is_closed);
+  world.ask(200);
+  CHECK(stalled.is_closed);
+  CHECK(std::ranges::count(world.begun, 2) == 1);
+}
+
+TEST_CASE("the budget is starved while live clients keep short responses waiting for seconds") {
+  BudgetWorld world;
+  HoldingClient& slow = world.connect().hold(Use::output, 900 * kUnit);
+  world.ask(700);
+  world.wait(6s, &slow);
+  CHECK_FALSE(world.budget.is_starved());
+  world.ask(1);
+  world.wait(6s, &slow);
+  CHECK(world.budget.is_starved());
+  CHECK_FALSE(slow.is_closed);
+  slow.charges.clear();
   world.wait();
-  CHECK(world.begun == Numbers{0});
+  CHECK_FALSE(world.budget.is_starved());
 }
 
 TEST_CASE("a client that hangs up leaves the queue") {
   BudgetWorld world;
   world.ask(700);
   world.ask(700);
-  world.ask(50);
+  world.ask(700);
   world.places[1] = nullptr;
+  world.shares[0] = {};
   world.wait();
   CHECK(world.begun == Numbers{0, 2});
 }
@@ -141,10 +193,9 @@ TEST_CASE("a response larger than the budget begins when the budget is nearly un
 }
 
 TEST_CASE("only some megabytes of responses begin at a time, however large the budget is") {
-  constexpr std::size_t kMegabyte = 1 << 20;
-  BudgetWorld world{1000 * kMegabyte};
-  for (int i = 0; i < 5; ++i) world.ask(10 * kMegabyte);
-  world.ask(0);  // a response of size 0 need not wait for the large ones
+  BudgetWorld world{8000};
+  for (int i = 0; i < 5; ++i) world.ask(world.connect(), 10 << 20);
+  world.ask(world.connect(), 0);  // a response of size 0 need not wait for the large ones
   CHECK(world.begun == Numbers{0, 1, 5});
   world.wait();
   CHECK(world.begun == Numbers{0, 1, 5, 2, 3});
@@ -152,35 +203,22 @@ TEST_CASE("only some megabytes of responses begin at a time, however large the b
   CHECK(world.begun == Numbers{0, 1, 5, 2, 3, 4});
 }
 
-TEST_CASE("a long queue does not hold up new responses once the budget is free again") {
-  BudgetWorld world;
-  world.ask(700);
-  REQUIRE(world.shares[0].grow_to(800));
-  for (int i = 0; i < 250; ++i) world.ask(0);
-  world.shares[0] = {};
-  world.wait();
-  REQUIRE(world.begun.size() < 251);
-  world.ask(0);
-  CHECK(world.begun.back() == 251);
-  world.wait(100ms);
-  CHECK(world.begun.size() == 252);
-}
-
 TEST_CASE("a response that is alone may exceed the budget while the process has memory") {
   BudgetWorld world;
   world.ask(100);
-  CHECK_FALSE(world.shares[0].overdraw_to(900));
+  CHECK_FALSE(world.shares[0].overdraw_to(900 * kUnit));
   bool has_free_memory = true;
   world.budget.allow_overdraft([&] { return has_free_memory; });
   world.ask(200);
-  CHECK_FALSE(world.shares[0].overdraw_to(900));
+  CHECK_FALSE(world.shares[0].overdraw_to(900 * kUnit));
   world.shares[1] = {};
-  CHECK(world.shares[0].overdraw_to(2000));
-  CHECK_FALSE(world.budget.take(Queue::many_rows, 1).has_value());
-  CHECK(world.budget.take(Queue::one_row, 100).has_value());
+  CHECK(world.shares[0].overdraw_to(2000 * kUnit));
+  const net::Holder& other = *world.connect().holder;
+  world.wait();
+  CHECK_FALSE(world.budget.take(other, 100 * kUnit).has_value());
+  CHECK(world.budget.take(other, 50 * kUnit).has_value());
   has_free_memory = false;
-  CHECK_FALSE(world.shares[0].overdraw_to(2001));
+  CHECK_FALSE(world.shares[0].overdraw_to(2001 * kUnit));
   world.shares[0] = {};
-  CHECK(world.budget.take(Queue::many_rows, 1).has_value());
-  CHECK(world.budget.free_bytes(Queue::one_row) == 900);
+  CHECK(world.budget.take(other, 100 * kUnit).has_value());
 }

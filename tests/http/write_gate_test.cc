@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include "server/http/forwarding_exchange.h"
+#include "tests/net/holding_client.h"
 
 namespace quorate::http {
 namespace {
@@ -14,62 +15,62 @@ constexpr std::size_t kWrite = 100'000;
 constexpr std::size_t kPart = 20'000;
 
 struct HeldExchange final : ForwardingExchange {
-  explicit HeldExchange(net::TimerWheel& timers) : ForwardingExchange{nullptr}, wheel{timers} {}
+  explicit HeldExchange(net::HolderPtr h) : ForwardingExchange{nullptr}, connection{std::move(h)} {}
   void hold_body(bool holds) override { is_held = holds; }
   [[nodiscard]] bool is_open() const override { return true; }
-  [[nodiscard]] std::size_t unsent_bytes() const override { return unsent; }
-  [[nodiscard]] net::TimerWheel& timers() override { return wheel; }
+  [[nodiscard]] net::Holder& holder() const override { return *connection; }
 
-  net::TimerWheel& wheel;
+  net::HolderPtr connection;
   bool is_held = false;
-  std::size_t unsent = 0;
 };
 
 struct BodyCounter final : net::Responder {
-  void on_body(std::string_view chunk) override { bytes += chunk.size(); }
+  explicit BodyCounter(net::Holder& h) : holder{h} {}
+  void on_body(std::string_view chunk) override { input.set(holder, bytes += chunk.size()); }
   void on_end() override { is_ended = true; }
-  void on_cancelled() override { is_cancelled = true; }
+  void on_cancelled() override { input.clear(); }
+  void on_held(bool is_held) override { has_timeout = !is_held; }
 
+  net::Holder& holder;
+  net::Charge input{net::Use::input};
   std::size_t bytes = 0;
   bool is_ended = false;
-  bool is_cancelled = false;
+  bool has_timeout = true;
 };
 
 struct Upload {
   void send(std::size_t bytes) const { paced->on_body(std::string(bytes, 'v')); }
-  [[nodiscard]] bool waits() const { return exchange->is_held && seen->bytes == 0; }
+  [[nodiscard]] bool is_held() const { return exchange->is_held; }
 
   boost::intrusive_ptr<HeldExchange> exchange;
   boost::intrusive_ptr<BodyCounter> seen;
-  net::ResponderPtr paced;  // the connection drops it with the response
+  net::ResponderPtr paced;
 };
 
-// Two writes are admitted at a time, and the first parts of three can wait.
+// Two writes are admitted at a time, and ten fill the input.
 struct GateWorld {
-  explicit GateWorld(std::size_t unknown_bytes = 2 * kWrite)
-      : gate{{.admitted_bytes = 2 * kWrite,
-              .waiting_bytes = 3 * kPart,
-              .unknown_bytes = unknown_bytes,
-              .wait = std::chrono::seconds{5}}} {}
+  test::HoldingClient& connect() { return clients.emplace_back(account); }
+  void fill_input() { connect().hold(net::Use::input, 11 * kWrite); }
 
-  Upload& open(std::size_t length, WriteGate::Framing framing = WriteGate::Framing::http) {
+  Upload& open(std::size_t length, const test::HoldingClient& client,
+               WriteGate::Framing framing = WriteGate::Framing::http) {
     net::Headers headers;
     if (length > 0) headers.add("content-length", std::to_string(length));
     net::RequestHead head;
     head.headers = &headers;
     Upload& upload = uploads.emplace_back();
-    upload.exchange = new HeldExchange{timers};
-    upload.seen = new BodyCounter;
+    upload.exchange = new HeldExchange{client.holder};
+    upload.seen = new BodyCounter{*client.holder};
     upload.paced = gate.pace(head, framing, upload.exchange, upload.seen);
     return upload;
   }
   Upload& begin(std::size_t length = kWrite) {
-    Upload& upload = open(length);
+    Upload& upload = open(length, connect());
     upload.send(kPart);
     return upload;
   }
-  Upload& complete(std::size_t length = kWrite) {
-    Upload& upload = open(length);
+  Upload& complete(std::size_t length = kWrite, const test::HoldingClient* client = nullptr) {
+    Upload& upload = open(length, client != nullptr ? *client : connect());
     upload.send(length);
     upload.paced->on_end();
     return upload;
@@ -79,106 +80,113 @@ struct GateWorld {
   }
 
   net::TimerWheel timers;
-  WriteGate gate;
+  std::shared_ptr<net::Account> account = std::make_shared<net::Account>(40 * kWrite);
+  std::deque<test::HoldingClient> clients;
+  WriteGate gate{{.admitted_bytes = 2 * kWrite, .unknown_bytes = 2 * kWrite}, timers};
   std::deque<Upload> uploads;
 };
 
-TEST_CASE("large writes wait in order until earlier ones have their responses") {
+TEST_CASE("complete large writes wait until earlier ones have their responses; small ones do not") {
   GateWorld world;
-  Upload& first = world.complete();
+  const Upload& first = world.complete();
   CHECK(world.complete().seen->is_ended);
-  const Upload& third = world.begin();
-  const Upload& fourth = world.complete(kPart);
-  CHECK(world.complete(WriteGate::kSmallBytes).seen->is_ended);
-  world.wait(2 * WriteGate::kIdleMax);
-  CHECK(third.waits());
-  first.paced = nullptr;
+  const Upload& third = world.complete();
+  CHECK(world.complete(net::kSmallBytes).seen->is_ended);
+  world.wait(std::chrono::minutes{1});
+  CHECK_FALSE(third.seen->is_ended);
+  CHECK_FALSE(third.seen->has_timeout);
+  CHECK(world.account->owed(net::Use::input) == 0);
+  first.paced->on_responded();
   world.wait();
-  CHECK_FALSE(third.exchange->is_held);
-  CHECK(third.seen->bytes == kPart);
-  CHECK(fourth.waits());
-  third.paced->on_cancelled();
+  CHECK(third.seen->is_ended);
+}
+
+TEST_CASE("a write that exceeds the gate goes alone") {
+  GateWorld world;
+  CHECK(world.complete(5 * kWrite).seen->is_ended);
+  CHECK_FALSE(world.complete().seen->is_ended);
+}
+
+TEST_CASE("a waiting write of gRPC lacks its last chunk, wherever its prefix was cut") {
+  GateWorld world;
+  const Upload& first = world.complete(2 * kWrite);
+  const Upload& upload = world.open(0, world.connect(), WriteGate::Framing::grpc);
+  upload.paced->on_body({"\0\0", 2});
+  upload.paced->on_body({"\1\0\0", 3});  // 64 KiB
+  upload.send(65'536);
+  CHECK(upload.seen->bytes == 5);
+  first.paced->on_cancelled();
   world.wait();
-  CHECK(third.seen->is_cancelled);
-  CHECK(fourth.seen->bytes == kPart);
-  CHECK(fourth.seen->is_ended);
+  CHECK(upload.seen->bytes == 5 + 65'536);
 }
 
-TEST_CASE("a write that exceeds the gate, or has no declared length, goes alone") {
-  for (const std::size_t length : {10 * kWrite, std::size_t{0}}) {
-    GateWorld world;
-    CHECK_FALSE(world.begin(length).waits());
-    CHECK(world.begin().waits());
-  }
-}
-
-TEST_CASE("a write of gRPC reserves the length of its message") {
+TEST_CASE("announced lengths hold up nobody") {
   GateWorld world;
-  const auto begin = [&]() -> const Upload& {
-    const Upload& upload = world.open(0, WriteGate::Framing::grpc);
-    upload.paced->on_body(std::string{"\0\0\1\0\0", 5} + std::string(kPart, 'v'));  // 64 KiB
-    return upload;
-  };
-  for (int i = 0; i < 3; ++i) CHECK_FALSE(begin().waits());
-  CHECK(begin().waits());
+  for (int i = 0; i < 30; ++i) CHECK_FALSE(world.begin(1000 * kWrite).is_held());
+  CHECK(world.complete().seen->is_ended);
 }
 
-TEST_CASE("a stalled upload loses its reservation") {
+TEST_CASE("uploads take turns while the input is full, and a stalled one loses its turn") {
   GateWorld world;
+  world.fill_input();
   const Upload& stalled = world.begin(2 * kWrite);
   const Upload& next = world.begin();
-  world.wait(WriteGate::kIdleMax);
+  CHECK_FALSE(stalled.is_held());
+  CHECK(next.is_held());
+  CHECK_FALSE(next.seen->has_timeout);
+  CHECK(next.exchange->holder().owed(net::Use::input) == 0);
+  world.wait(WriteGate::kTurnTime);
   world.wait();
-  world.wait();
-  CHECK_FALSE(next.waits());
-  stalled.send(kPart);
-  CHECK(stalled.seen->bytes == 2 * kPart);
+  CHECK_FALSE(next.is_held());
+  CHECK(next.seen->has_timeout);
+  stalled.send(1);
+  CHECK(stalled.exchange->holder().owed(net::Use::input) > 0);
 }
 
-TEST_CASE("an upload keeps its reservation only while it makes progress") {
-  for (const std::size_t bytes : {std::size_t{1}, kPart}) {
-    GateWorld world;
-    const Upload& slow = world.begin(2 * kWrite);
-    const Upload& next = world.begin();
-    for (int i = 0; i < 6; ++i) {
-      world.wait(std::chrono::milliseconds{500});
-      slow.send(bytes);
+TEST_CASE("partly received uploads that fill the input all finish") {
+  GateWorld world;
+  for (int i = 0; i < 100; ++i) world.begin();
+  REQUIRE(world.account->is_input_full());
+  for (std::size_t done = 0, ticks = 0; done < 100; ++ticks) {
+    REQUIRE(ticks < 1000);
+    for (Upload& each : world.uploads) {
+      if (each.paced != nullptr && each.seen->is_ended) {
+        std::exchange(each.paced, nullptr)->on_cancelled();
+        ++done;
+      } else if (!each.is_held() && each.seen->bytes < kWrite) {
+        each.send(kPart);
+        if (each.seen->bytes == kWrite) each.paced->on_end();
+      }
     }
-    CHECK(next.waits() == (bytes == kPart));
+    world.wait();
   }
+  CHECK(world.account->total() == 0);
 }
 
-TEST_CASE("a client that does not read its response loses its reservation") {
+TEST_CASE("an authenticated upload overtakes anonymous ones") {
   GateWorld world;
-  world.complete(2 * kWrite).exchange->unsent = 1;
-  const Upload& next = world.begin();
-  world.wait(2 * WriteGate::kIdleMax);
-  CHECK_FALSE(next.waits());
-}
-
-TEST_CASE("a complete body reserves only its real length") {
-  GateWorld world;
-  const Upload& chunked = world.begin(0);
-  const Upload& next = world.begin();
-  chunked.paced->on_end();
+  world.fill_input();
+  for (int i = 0; i < 100; ++i) world.begin(2 * kWrite);
+  const test::HoldingClient& root = world.connect();
+  root.holder->set_authenticated();
+  const Upload& upload = world.open(2 * kWrite, root);
+  upload.send(kPart);
+  world.wait(WriteGate::kTurnTime);
   world.wait();
-  CHECK_FALSE(next.waits());
+  CHECK_FALSE(upload.is_held());
 }
 
-TEST_CASE("a huge declared length does not close the gate") {
-  GateWorld world{kWrite};
-  world.begin(1000 * kWrite);
-  CHECK_FALSE(world.begin().waits());
-}
-
-TEST_CASE("a write that cannot wait is left to the budgets") {
+TEST_CASE("a burst of small writes waits, and another connection overtakes it") {
   GateWorld world;
-  world.complete(2 * kWrite);
-  for (int i = 0; i < 3; ++i) CHECK(world.begin().waits());
-  CHECK(world.begin().seen->bytes == kPart);
-  world.wait(std::chrono::seconds{6});
-  for (const Upload& each : world.uploads) CHECK_FALSE(each.waits());
-  CHECK(world.begin().waits());
+  const test::HoldingClient& burst = world.connect();
+  for (int i = 0; i < 100; ++i) world.complete(10'000, &burst);
+  const Upload& last = world.uploads.back();
+  CHECK(world.complete(100, &burst).seen->is_ended);
+  const Upload& other = world.complete();
+  for (std::size_t i = 0; i < 50; ++i) world.uploads[i].paced->on_responded();
+  world.wait();
+  CHECK(other.seen->is_ended);
+  CHECK_FALSE(last.seen->is_ended);
 }
 
 }  // namespace

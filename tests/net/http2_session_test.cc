@@ -196,6 +196,53 @@ TEST_CASE("a held body stops after one window, and other streams go on") {
   CHECK_FALSE(world.is_closed());
 }
 
+TEST_CASE("a connection that fills the input gets narrow windows, and each body still arrives") {
+  constexpr std::size_t kBodyBytes = 4 << 20;
+  Http2World world;
+  const auto begin_held = [&] {
+    world.client.body_bytes = kBodyBytes;
+    world.client.ask("PUT", "/later");
+    world.session->on_bytes(world.client.output());
+    world.echo.requests.back()->exchange->hold_body(true);
+    world.talk();
+    return kBodyBytes - world.client.body_bytes;
+  };
+  const auto release = [&] {
+    world.echo.requests.back()->exchange->hold_body(false);
+    world.talk();
+    CHECK(world.client.body_bytes == 0);
+  };
+  CHECK(begin_held() >= world.limits.stream_window_bytes);
+  Charge input{Use::input};
+  input.set(world.echo.requests.back()->exchange->holder(), 2 << 20);
+  world.client.ask("GET", "/");
+  world.talk();
+  std::swap(world.echo.requests.front(), world.echo.requests.back());
+  release();  // its window has become negative meanwhile
+  CHECK(begin_held() <= 2048);
+  release();
+
+  input.clear();
+  world.client.ask("GET", "/");
+  world.talk();
+  CHECK(begin_held() >= world.limits.stream_window_bytes);
+}
+
+TEST_CASE("a connection is charged for its streams and its unsent output, until it ends") {
+  Http2World world;
+  const Account& account = *world.echo.memory;
+  const std::size_t idle = account.total();
+  for (int i = 0; i < 10; ++i) world.client.ask("GET", "/later");
+  world.talk();
+  CHECK(account.total() >= idle + 10 * 2048);
+  world.transport.capacity = 0;
+  world.echo.requests.back()->exchange->respond(200, {}, std::string(1 << 20, 'x'));
+  world.talk();
+  CHECK(account.bytes(Use::output) >= 1 << 20);
+  world.session->on_closed({});
+  CHECK(account.total() == 0);
+}
+
 TEST_CASE("an idle client that responds to pings stays, however the two times relate") {
   for (const auto& [interval, timeout] : {std::pair{2000ms, 5000ms}, std::pair{5000ms, 2000ms}}) {
     Http2World world{keepalive(interval, timeout)};

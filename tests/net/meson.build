@@ -2,6 +2,7 @@ test(
   'net',
   executable(
     'net_test',
+    'account_test.cc',
     'address_check_test.cc',
     'admission_test.cc',
     'connections_test.cc',

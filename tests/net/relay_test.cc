@@ -10,6 +10,7 @@
 #include "server/net/threads/relay_back.h"
 #include "server/net/threads/relay_front.h"
 #include "tests/common/test_seed.h"
+#include "tests/net/holding_client.h"
 
 using namespace quorate::net;
 
@@ -43,12 +44,14 @@ struct Socket final : Exchange {
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent; }
   [[nodiscard]] bool is_open() const override { return true; }
   [[nodiscard]] TimerWheel& timers() override { return wheel; }
+  [[nodiscard]] Holder& holder() const override { return *client.holder; }
 
   void add(const HeaderLines& lines) {
     for (const auto& line : lines)
       said.append(" ").append(line.name).append("=").append(line.value);
   }
 
+  quorate::test::HoldingClient client;
   TimerWheel wheel;
   std::string said;
   std::size_t unsent = 0;
@@ -120,7 +123,7 @@ struct Relayed {
   Channel to_connections{connections, [this](MessageBatch& batch) { front.take(batch); }};
   Channel to_application{executor, [this](MessageBatch& batch) { back.take(batch); }};
   RelayBack back{desk, timers, to_connections};
-  RelayFront front{desk.load(), to_application};
+  RelayFront front{desk.account(), to_application};
 };
 
 }  // namespace
@@ -147,7 +150,17 @@ TEST_CASE("requests and responses arrive on the other loop as they were made") {
   CHECK(socket->said.empty());
   relay.let_connections_hear();
   CHECK(socket->said == "404 a=b body end");
-  CHECK(relay.desk.load().unsent_bytes == 0);
+}
+
+TEST_CASE("a chunk is charged to its connection while it is between the loops") {
+  Relayed relay;
+  const SocketPtr socket{new Socket};
+  const ResponderPtr responder = relay.open("/", socket);
+  relay.let_application_hear();
+  relay.desk.last->exchange->respond(200, {}, std::string(4096, 'x'));
+  CHECK(socket->holder().bytes(Use::output) == 4096);
+  relay.let_connections_hear();
+  CHECK(socket->holder().total() == 0);
 }
 
 TEST_CASE("the connection hears when the application holds and releases a body") {
@@ -287,7 +300,6 @@ void mix_requests(std::uint64_t seed) {
   for (const auto& [path, open] : requests) {
     CHECK(open.socket->said == (open.is_gone ? "" : "200" + path + " end"));
   }
-  CHECK(relay.desk.load().unsent_bytes == 0);
 }
 
 }  // namespace

@@ -67,6 +67,9 @@ struct Echo final : net::Application {
     return request;
   }
 
+  const std::shared_ptr<net::Account>& account() override { return memory; }
+
+  std::shared_ptr<net::Account> memory = std::make_shared<net::Account>(4 << 20);
   std::deque<boost::intrusive_ptr<Request>> requests;
   int abandoned = 0;
   int cancelled = 0;

@@ -74,8 +74,7 @@ struct World {
   NoMaintenance maintenance;
   net::TimerWheel timers;
   http::ResponseBudget budget{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
-  http::RequestBudget request_budget{budget.bytes_max()};
-  Services services{*member.replica, maintenance, passwords, budget, request_budget, {}};
+  Services services{*member.replica, maintenance, passwords, budget, {}};
   Method method;
 };
 

@@ -5,6 +5,7 @@
 
 #include "server/net/loop/timer_wheel.h"
 #include "server/v3/rpc/call.h"
+#include "tests/net/holding_client.h"
 
 namespace quorate::test {
 
@@ -20,9 +21,11 @@ class RecordedCall final : public v3::Call {
   [[nodiscard]] bool is_backlogged() const override { return false; }
   [[nodiscard]] std::size_t unsent_bytes() const override { return 0; }
   [[nodiscard]] net::TimerWheel& timers() override { return wheel; }
+  [[nodiscard]] net::Holder& holder() const override { return *client.holder; }
   void will_last() override {}
   void hold_requests(bool /*is_held*/) override {}
 
+  HoldingClient client;
   net::TimerWheel wheel;
   std::optional<Error> error;
 };

@@ -8,14 +8,13 @@ namespace quorate::v3 {
 
 TEST_CASE("a call whose write is applied times out, so that its client does not repeat it") {
   const auto error_after_wait = [](CallEffect effect) {
-    constexpr auto kQueue = ResponseBudget::Queue::many_rows;
     net::TimerWheel timers;
     ResponseBudget budget{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
-    const auto taken = budget.take(kQueue, budget.awaited_bytes_max());
-    REQUIRE(taken.has_value());
     const test::RecordedCallPtr call{new test::RecordedCall{CallContext{}}};
+    const auto taken = budget.take(call->holder(), budget.awaited_bytes_max());
+    REQUIRE(taken.has_value());
     reserve_capacity(
-        budget, kQueue, call, budget.awaited_bytes_max(), [](ResponseBudget::Share) {}, effect);
+        budget, call, budget.awaited_bytes_max(), [](ResponseBudget::Share) {}, effect);
     timers.advance(std::chrono::seconds{2} / net::TimerWheel::kTick);
     return call->error.value().message;
   };

@@ -19,7 +19,9 @@ class Routes final : public net::Application {
   Routes(Side side, std::function<Report()> report, net::Application& others);
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
-  [[nodiscard]] net::Load& load() override { return others_.load(); }
+  [[nodiscard]] const std::shared_ptr<net::Account>& account() override {
+    return others_.account();
+  }
   [[nodiscard]] std::unique_ptr<Application> make_shortcut(const net::Shortcut& place) override {
     return others_.make_shortcut(place);
   }

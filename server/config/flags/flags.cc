@@ -177,8 +177,9 @@ Flags limit_flags(Config& c) {
        "Time in which a client must read at least part of a pending response; 0 means no limit.",
        g},
       {"client-memory-bytes", &l.client_memory_bytes,
-       "Memory budget, in bytes, for the responses in flight to all clients. Further responses "
-       "wait. The default shrinks with the memory limit.",
+       "Memory budget, in bytes, for the responses in flight to all clients. Beyond it, long "
+       "responses wait and stalled clients are disconnected. The default shrinks with the memory "
+       "limit.",
        g},
       renamed("experimental-watch-progress-notify-interval",
               {"watch-progress-notify-interval", &c.http.watch_progress_notify_interval,

@@ -153,6 +153,14 @@ void Connection::finished(Session& /*session*/) {
   port_.timers.arm(deadline_, port_.limits.goodbye_timeout, [this] { give_up(); });
 }
 
+std::function<void()> Connection::closer() {
+  return [&loop = port_.loop, alive = alive_] {
+    loop.post([alive] {
+      if (Connection* self = *alive) self->session_->on_closed({});
+    });
+  };
+}
+
 void Connection::give_up() {
   deadline_.disarm();
   renewal_.reset();

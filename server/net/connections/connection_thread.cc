@@ -24,7 +24,7 @@ struct ConnectionThread::State {
       : port_context{h},
         ended{std::move(e)},
         back{*port_context.application, port_context.timers, to_connections},
-        front{port_context.application->load(), to_application},
+        front{port_context.application->account(), to_application},
         shortcut{port_context.application->make_shortcut({port_context.loop, loop, front})},
         connections{
             PortContext{loop, timers, port_context.limits, shortcut ? shortcut.get() : &front,

@@ -57,7 +57,8 @@ class Http1Session;
 // The response to the request that is being served.
 class Http1Exchange final : public Exchange {
  public:
-  Http1Exchange(Http1Session& session, TimerWheel& timers) : session_{&session}, timers_{timers} {}
+  Http1Exchange(Http1Session& session, TimerWheel& timers, HolderPtr holder)
+      : session_{&session}, timers_{timers}, holder_{std::move(holder)} {}
 
   void respond(int status, const HeaderLines& headers, std::string body) override;
   void begin(int status, const HeaderLines& headers) override;
@@ -71,12 +72,14 @@ class Http1Exchange final : public Exchange {
   [[nodiscard]] std::size_t unsent_bytes() const override;
   [[nodiscard]] bool is_open() const override { return session_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
+  [[nodiscard]] Holder& holder() const override { return *holder_; }
 
   void detach() { session_ = nullptr; }
 
  private:
   Http1Session* session_;  // null once the response is complete or the client is gone
   TimerWheel& timers_;
+  HolderPtr holder_;
   bool is_begun_ = false;
 };
 
@@ -88,7 +91,7 @@ class Http1Session final : public Session, public Http1Events {
         transport_{transport},
         peer_{peer},
         application_{application},
-        load_{application.load()},
+        holder_{new Holder{application.account(), peer.address, owner.closer()}},
         limits_{limits},
         timers_{timers},
         parser_{*this, limits.header_bytes_max} {
@@ -108,6 +111,7 @@ class Http1Session final : public Session, public Http1Events {
     }
     check_input();
     pace_reading();
+    count_standing();
   }
   // Received requests still get their responses, unless a response may take any time or its request
   // is incomplete.
@@ -140,6 +144,7 @@ class Http1Session final : public Session, public Http1Events {
     // A pipelined request may have begun a long response, but its client has gone.
     if (is_input_ended_ && may_last()) return on_closed({});
     pace_reading();
+    count_standing();
     if (is_input_ended_ && exchange_ == nullptr && !is_held()) advance(ConnectionState::closing);
     if (is_input_ended_ && responder_ != nullptr && !timer_.is_armed()) report_abandoned_soon();
     if (connection_ == ConnectionState::closing && output_.is_empty()) end();
@@ -164,7 +169,7 @@ class Http1Session final : public Session, public Http1Events {
   void on_head() override {
     disarm();
     if (!parser_.is_keep_alive()) advance(ConnectionState::last_request);
-    exchange_ = new Http1Exchange{*this, timers_};
+    exchange_ = new Http1Exchange{*this, timers_, holder_};
     Refusal refusal = check_head(parser_.headers(), version());
     if (refusal.status == 0) refusal = check_target(parser_.method(), parser_.target());
     if (refusal.status != 0) return reject(refusal);
@@ -186,6 +191,7 @@ class Http1Session final : public Session, public Http1Events {
     responder_ = application_.open(head, exchange_);
   }
   void on_body(std::string_view chunk) override {
+    holder_->moved(chunk.size());
     const ResponderPtr responder = responder_;
     if (responder != nullptr)
       responder->on_body(chunk);
@@ -255,6 +261,7 @@ class Http1Session final : public Session, public Http1Events {
     advance(ConnectionState::last_request);
   }
   void limit_body_time() {
+    has_body_timeout_ = true;
     if (!parser_.is_done()) arm(limits_.body_timeout);
   }
   void response_may_last() {
@@ -264,7 +271,9 @@ class Http1Session final : public Session, public Http1Events {
   void hold_body(bool is_held) {
     if (is_raw()) return;
     const RequestState next = is_held ? RequestState::held : RequestState::begun;
-    if (std::exchange(request_, next) != next) mark_dirty(owner_);
+    if (std::exchange(request_, next) == next) return;
+    if (has_body_timeout_ && !parser_.is_done()) is_held ? disarm() : arm(limits_.body_timeout);
+    mark_dirty(owner_);
   }
   [[nodiscard]] bool is_raw() const { return request_ == RequestState::raw; }
   [[nodiscard]] std::size_t unsent() const { return output_.size(); }
@@ -296,6 +305,7 @@ class Http1Session final : public Session, public Http1Events {
     out << framing << "\r\n";
   }
 
+  static constexpr std::size_t kConnectionBytes = 4 * 1024;
   static constexpr std::size_t kAheadBytesMax = 64 * 1024;
   static constexpr std::size_t kDiscardBytesMax = 256 * 1024;
   // Some clients close their side together with the request, and then read the response.
@@ -388,6 +398,7 @@ class Http1Session final : public Session, public Http1Events {
     request_ = RequestState::idle;
     response_ = ResponseState::pending;
     discarded_ = 0;
+    has_body_timeout_ = false;
     parser_.next_request();
     arm(limits_.idle_timeout);
   }
@@ -442,13 +453,16 @@ class Http1Session final : public Session, public Http1Events {
       const std::size_t taken = transport_.write(next);
       is_blocked_ = taken < next.size();
       output_.pop(taken);
+      holder_->moved(taken);
     }
     count_unsent();
     watch_output();
   }
-  void count_unsent() {
-    const std::size_t held = output_.held_bytes();
-    load_.unsent_bytes += held - std::exchange(counted_, held);
+  void count_unsent() { unsent_charge_.set(*holder_, output_.held_bytes()); }
+  void count_standing() {
+    if (is_over()) return;
+    const std::size_t head = parser_.target().size() + parser_.headers().bytes() + input_.size();
+    standing_charge_.set(*holder_, kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0) + head);
   }
 
   void end() {
@@ -464,7 +478,9 @@ class Http1Session final : public Session, public Http1Events {
     advance(ConnectionState::over);
     disarm();
     stall_.disarm();
-    load_.unsent_bytes -= std::exchange(counted_, 0);
+    holder_->closed();
+    unsent_charge_.clear();
+    standing_charge_.clear();
     if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->detach();
     if (responder_ != nullptr) std::exchange(responder_, nullptr)->on_cancelled();
   }
@@ -473,14 +489,15 @@ class Http1Session final : public Session, public Http1Events {
   Transport& transport_;
   const Peer& peer_;
   Application& application_;
-  Load& load_;
+  HolderPtr holder_;
+  Charge standing_charge_{Use::standing};
+  Charge unsent_charge_{Use::output};
   const Limits& limits_;
   TimerWheel& timers_;
   Http1Parser parser_;
   std::string input_;  // received and not parsed: part of a head, or pipelined requests
   Outbox output_;
   std::string head_;                              // of the last response; its memory is used again
-  std::size_t counted_ = 0;                       // this session's part of load_.unsent_bytes
   boost::intrusive_ptr<Http1Exchange> exchange_;  // null between requests
   ResponderPtr responder_;
   std::size_t discarded_ = 0;  // bytes of a body that arrived after its response
@@ -493,11 +510,12 @@ class Http1Session final : public Session, public Http1Events {
   ResponseState response_ = ResponseState::pending;
   ConnectionState connection_ = ConnectionState::open;
   // Each of these can be true in any state.
-  bool is_parsing_ = false;      // the parser is calling this session
-  bool is_input_ended_ = false;  // the client sends no more
-  bool is_paused_ = false;       // nothing is read
-  bool is_blocked_ = false;      // the socket takes nothing now
-  bool is_backlogged_ = false;   // the writer waits for on_writable()
+  bool is_parsing_ = false;        // the parser is calling this session
+  bool has_body_timeout_ = false;  // it does not run while the body is held
+  bool is_input_ended_ = false;    // the client sends no more
+  bool is_paused_ = false;         // nothing is read
+  bool is_blocked_ = false;        // the socket takes nothing now
+  bool is_backlogged_ = false;     // the writer waits for on_writable()
 };
 
 void Http1Exchange::respond(int status, const HeaderLines& headers, std::string body) {

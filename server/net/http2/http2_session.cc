@@ -24,6 +24,12 @@ std::string_view view(const std::uint8_t* bytes, std::size_t size) {
 // Distinguishes the ping of drain() from a keepalive ping.
 constexpr std::array<std::uint8_t, 8> kDrainPing{'s', 't', 'o', 'p', 'p', 'i', 'n', 'g'};
 
+// The memory of an idle connection, and of a stream with its call.
+constexpr std::size_t kConnectionBytes = 24 * 1024;
+constexpr std::size_t kStreamBytes = 2 * 1024;
+// Enough for a keep-alive or a lock, and for the length of any other message.
+constexpr std::uint32_t kNarrowWindowBytes = 1024;
+
 class Http2Session final : public Session, public Http2Link {
  public:
   Http2Session(SessionOwner& owner, Transport& transport, const Peer& peer,
@@ -32,7 +38,7 @@ class Http2Session final : public Session, public Http2Link {
         transport_{transport},
         peer_{peer},
         application_{application},
-        load_{application.load()},
+        holder_{new Holder{application.account(), peer.address, owner.closer()}},
         limits_{limits},
         timers_{timers} {
     open();
@@ -69,7 +75,10 @@ class Http2Session final : public Session, public Http2Link {
 
   void flush() override {
     clear_dirty();
+    if (session_ == nullptr) return;
+    standing_charge_.set(*holder_, standing_bytes_);
     if (is_silent_ && !is_broken_) return;
+    pace_uploads();
     while (session_ != nullptr && !is_blocked_) {
       fill_output();
       if (output_.is_empty()) break;
@@ -77,6 +86,8 @@ class Http2Session final : public Session, public Http2Link {
     }
     if (session_ == nullptr) return;
     if (is_over()) return end();
+    count_unsent(0);
+    standing_charge_.set(*holder_, standing_bytes_);
     if (!is_blocked_ && std::exchange(ahead_, 0) > limits_.ahead_bytes_max) {
       transport_.resume_reading();
     }
@@ -106,9 +117,10 @@ class Http2Session final : public Session, public Http2Link {
   void output_waits() override { mark_dirty(owner_); }
   void backlog_left(Http2Stream& stream) override { writers_.emplace_back(&stream); }
   TimerWheel& timers() override { return timers_; }
+  Holder& holder() override { return *holder_; }
   void count_unsent(std::ptrdiff_t change) override {
     unsent_ += static_cast<std::size_t>(change);
-    load_.unsent_bytes += static_cast<std::size_t>(change);
+    unsent_charge_.set(*holder_, unsent_ + output_.held_bytes());
   }
 
  private:
@@ -139,6 +151,11 @@ class Http2Session final : public Session, public Http2Link {
       case NGHTTP2_DATA:
         if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) remote_ended(frame.hd.stream_id);
         break;
+      case NGHTTP2_SETTINGS:
+        // A narrower window may have left a stream without credit.
+        if ((frame.hd.flags & NGHTTP2_FLAG_ACK) == 0) break;
+        for (Http2Stream& stream : streams_) stream.received(0);
+        break;
       case NGHTTP2_PING:
         if ((frame.hd.flags & NGHTTP2_FLAG_ACK) == 0) {
           ping_received();
@@ -164,14 +181,11 @@ class Http2Session final : public Session, public Http2Link {
       nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, id, NGHTTP2_PROTOCOL_ERROR);
       return;
     }
-    if (load_.streams >= limits_.all_streams_max) {
-      nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, id, NGHTTP2_REFUSED_STREAM);
-      return;
-    }
-    ++load_.streams;
     RequestHead head = building_.request();
     head.peer = &peer_;
-    auto* stream = new Http2Stream{*this, id, head.method == "HEAD" ? Body::none : Body::sent};
+    auto* stream = new Http2Stream{*this, id, head.method == "HEAD" ? Body::none : Body::sent,
+                                   kStreamBytes + building_.bytes()};
+    standing_bytes_ += stream->standing_bytes();
     intrusive_ptr_add_ref(static_cast<Exchange*>(stream));  // released in stream_closed
     streams_.push_back(*stream);
     nghttp2_session_set_stream_user_data(session_, id, stream);
@@ -193,10 +207,14 @@ class Http2Session final : public Session, public Http2Link {
   }
 
   int data_received(std::int32_t id, std::string_view bytes) {
+    // The connection's window never closes, or partly received uploads could block each other.
+    nghttp2_session_consume_connection(session_, bytes.size());
     Http2Stream* stream = stream_of(id);
     if (stream == nullptr) return 0;
+    holder_->moved(bytes.size());
     const ResponderPtr responder{stream->responder()};
     if (responder != nullptr) responder->on_body(bytes);
+    stream->received(bytes.size());
     return 0;
   }
 
@@ -234,11 +252,12 @@ class Http2Session final : public Session, public Http2Link {
 
   void forget(Http2Stream& stream) {
     streams_.erase(streams_.iterator_to(stream));
-    --load_.streams;
+    standing_bytes_ -= stream.standing_bytes();
     stream.closed();
     intrusive_ptr_release(static_cast<Exchange*>(&stream));
   }
 
+  void pace_uploads();
   void ping_received();
   void refuse_new_streams();
   void go_away(std::uint32_t code, std::string_view why);  // and ends the connection
@@ -323,13 +342,19 @@ class Http2Session final : public Session, public Http2Link {
     session_ = nullptr;
     while (!streams_.empty()) forget(streams_.front());
     nghttp2_session_del(session);
+    holder_->closed();
+    unsent_charge_.clear();
+    standing_charge_.clear();
   }
 
   SessionOwner& owner_;
   Transport& transport_;
   const Peer& peer_;
   Application& application_;
-  Load& load_;
+  HolderPtr holder_;
+  std::size_t standing_bytes_ = kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0);
+  Charge standing_charge_{Use::standing};
+  Charge unsent_charge_{Use::output};
   const Limits& limits_;
   TimerWheel& timers_;
   nghttp2_session* session_ = nullptr;
@@ -342,6 +367,7 @@ class Http2Session final : public Session, public Http2Link {
   bool is_broken_ = false;    // the session has failed: try to send the reason, then close
   bool is_draining_ = false;  // the last GOAWAY was submitted
   bool is_silent_ = false;    // see delay_preface()
+  bool is_narrow_ = false;    // see pace_uploads()
   Timer grace_;               // armed between the two GOAWAYs
   std::size_t ahead_ = 0;     // received while blocked
   std::size_t unsent_ = 0;    // of all streams
@@ -396,6 +422,8 @@ void Http2Session::open() {
   set_callbacks(callbacks);
   // Http2Head checks the rules of HTTP instead.
   nghttp2_option_set_no_http_messaging(options, 1);
+  // The streams decide when their clients get new credit.
+  nghttp2_option_set_no_auto_window_update(options, 1);
   // Closed streams would be kept for priorities, which gRPC does not use.
   nghttp2_option_set_no_closed_streams(options, 1);
   // By default nghttp2 disconnects a client that resets more than 33 streams a second. A client
@@ -419,6 +447,18 @@ void Http2Session::open() {
   nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, 0,
                                         static_cast<std::int32_t>(limits_.connection_window_bytes));
   output_waits();
+}
+
+// Holding bodies does not slow a burst of thousands of streams, because each begins with a whole
+// window. So their connection gets narrow windows for a while (RFC 9113 §6.9.2).
+void Http2Session::pace_uploads() {
+  const std::size_t input = holder_->bytes(Use::input);
+  const bool is_narrow =
+      is_narrow_ ? input > kOwnBytes / 4 : input > kOwnBytes && holder_->account().is_input_full();
+  if (std::exchange(is_narrow_, is_narrow) == is_narrow) return;
+  const nghttp2_settings_entry window{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
+                                      is_narrow ? kNarrowWindowBytes : limits_.stream_window_bytes};
+  nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &window, 1);
 }
 
 // Clients that ping too often are cut off, as gRPC prescribes (proposal A8): the third offence

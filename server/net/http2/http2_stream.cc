@@ -36,8 +36,13 @@ ssize_t read_body(nghttp2_session* /*session*/, std::int32_t /*id*/, std::uint8_
 void Http2Stream::respond(int status, const HeaderLines& headers, std::string body) {
   if (!is_open()) return;
   add(std::move(body));
-  is_finished_ = true;
+  responded();
   submit_head(status, headers, !unsent_.is_empty());
+}
+
+void Http2Stream::responded() {
+  is_finished_ = true;
+  if (responder_ != nullptr) responder_->on_responded();
 }
 
 void Http2Stream::add(std::string chunk) {
@@ -90,7 +95,7 @@ void Http2Stream::write(std::string chunk) {
 void Http2Stream::finish(const HeaderLines& trailers) {
   if (!is_open()) return;
   ENSURE(!is_finished_);
-  is_finished_ = true;
+  responded();
   if (!is_begun_) {
     submit_head(200, trailers, false);
     return;
@@ -106,6 +111,7 @@ void Http2Stream::finish(const HeaderLines& trailers) {
 void Http2Stream::reset(ResetCode code) {
   if (!is_open()) return;
   is_reset_ = true;
+  if (responder_ != nullptr) responder_->on_responded();
   drop_unsent();
   nghttp2_submit_rst_stream(link_->raw(), NGHTTP2_FLAG_NONE, id_, static_cast<std::uint32_t>(code));
   link_->output_waits();
@@ -115,16 +121,26 @@ void Http2Stream::take_over() {
   ENSURE(!"HTTP/2 allows it nobody");
 }
 
-// With a window of zero, the client may use the credit that it has, and gets no more. The other
-// streams of the connection go on. A released body is wanted, so it gets a wide window even if
-// streams begin with a narrow one.
+// The client of a held body may use the credit that it has, and gets no more. The other streams of
+// the connection go on. A released body is wanted, so it gets a wide window even if streams begin
+// with a narrow one.
 void Http2Stream::hold_body(bool is_held) {
   if (!is_open()) return;
-  nghttp2_session* session = link_->raw();
-  const std::uint32_t window = is_held ? 0 : Limits{}.stream_window_bytes;
-  nghttp2_session_set_local_window_size(session, NGHTTP2_FLAG_NONE, id_,
-                                        static_cast<std::int32_t>(window));
+  is_held_ = is_held;
   link_->output_waits();
+  if (is_held || is_remote_ended_) return;
+  nghttp2_session* session = link_->raw();
+  const auto wide = static_cast<std::int32_t>(Limits{}.stream_window_bytes);
+  if (nghttp2_session_get_stream_effective_local_window_size(session, id_) < wide) {
+    nghttp2_session_set_local_window_size(session, NGHTTP2_FLAG_NONE, id_, wide);
+  }
+  received(0);
+}
+
+void Http2Stream::received(std::size_t bytes) {
+  uncredited_bytes_ += bytes;
+  if (is_held_ || !is_open()) return;
+  nghttp2_session_consume_stream(link_->raw(), id_, std::exchange(uncredited_bytes_, 0));
 }
 
 ssize_t Http2Stream::read(std::uint8_t* out, std::size_t capacity, std::uint32_t& flags) {
@@ -138,6 +154,7 @@ ssize_t Http2Stream::read(std::uint8_t* out, std::size_t capacity, std::uint32_t
     unsent_.pop(next.size());
   }
   if (filled > 0) moves_ = true;
+  holder_->moved(filled);
   link_->count_unsent(-static_cast<std::ptrdiff_t>(held - unsent_.held_bytes()));
   if (is_backlogged_ && unsent_.size() < kBacklogBytes) {
     is_backlogged_ = false;

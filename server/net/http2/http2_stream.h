@@ -23,6 +23,7 @@ class Http2Link {
   virtual void output_waits() = 0;                     // frames can be made for this connection
   virtual void backlog_left(Http2Stream& stream) = 0;  // its writer may go on
   [[nodiscard]] virtual TimerWheel& timers() = 0;
+  [[nodiscard]] virtual Holder& holder() = 0;
   // Reports a change in the unsent bytes of a stream.
   virtual void count_unsent(std::ptrdiff_t change) = 0;
 };
@@ -32,8 +33,13 @@ enum class Body : std::uint8_t { none, sent };
 
 class Http2Stream final : public Exchange, public boost::intrusive::list_base_hook<> {
  public:
-  Http2Stream(Http2Link& link, std::int32_t id, Body body)
-      : link_{&link}, id_{id}, timers_{link.timers()}, has_body_{body == Body::sent} {}
+  Http2Stream(Http2Link& link, std::int32_t id, Body body, std::size_t standing_bytes)
+      : link_{&link},
+        id_{id},
+        timers_{link.timers()},
+        holder_{&link.holder()},
+        standing_bytes_{standing_bytes},
+        has_body_{body == Body::sent} {}
 
   void respond(int status, const HeaderLines& headers, std::string body) override;
   void begin(int status, const HeaderLines& headers) override;
@@ -47,11 +53,15 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent_.size(); }
   [[nodiscard]] bool is_open() const override { return link_ != nullptr && !is_reset_; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
+  [[nodiscard]] Holder& holder() const override { return *holder_; }
 
   // ---- For the session
 
   void set_responder(ResponderPtr responder) { responder_ = std::move(responder); }
   [[nodiscard]] Responder* responder() { return responder_.get(); }
+  [[nodiscard]] std::size_t standing_bytes() const { return standing_bytes_; }
+  // Gives the client new credit for these bytes of the body, now or when the body is released.
+  void received(std::size_t bytes);
   void remote_ended() { is_remote_ended_ = true; }
   [[nodiscard]] bool is_remote_ended() const { return is_remote_ended_; }
   // True if a complete response waits for the client and has made no progress since the last call.
@@ -67,12 +77,16 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
  private:
   void add(std::string chunk);
   void drop_unsent();
+  void responded();
   void submit_head(int status, const HeaderLines& headers, bool with_body);
   void submit_trailer();
 
   Http2Link* link_;  // null once closed
   std::int32_t id_;
   TimerWheel& timers_;
+  HolderPtr holder_;
+  std::size_t standing_bytes_;
+  std::size_t uncredited_bytes_ = 0;  // received while the body is held
   ResponderPtr responder_;
   Outbox unsent_;  // of the body
   Headers trailers_;
@@ -80,6 +94,7 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   bool is_begun_ = false;
   bool is_finished_ = false;
   bool is_reset_ = false;
+  bool is_held_ = false;
   bool moves_ = false;          // bytes were written or taken since the last is_stalled()
   bool is_deferred_ = false;    // nghttp2 waits for resume_data
   bool is_backlogged_ = false;  // the writer waits for on_writable

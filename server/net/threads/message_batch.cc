@@ -15,9 +15,10 @@ void MessageBatch::add_text(std::string_view text) {
   ++messages_.back().texts;
 }
 
-void MessageBatch::add_chunk(std::string chunk) {
-  bytes_ += chunk.size();
-  chunks_.push_back(std::move(chunk));
+void MessageBatch::add_chunk(std::string chunk, Holder& holder) {
+  const std::size_t size = chunk.size();
+  bytes_ += size;
+  chunks_.emplace_back(std::move(chunk), Use::output).second.set(holder, size);
 }
 
 const MessageBatch::Message* MessageBatch::next() {
@@ -30,7 +31,9 @@ std::string_view MessageBatch::next_text() {
 }
 
 std::string MessageBatch::next_chunk() {
-  return std::move(chunks_[chunk_++]);
+  auto& [chunk, charge] = chunks_[chunk_++];
+  charge.clear();
+  return std::move(chunk);
 }
 
 }  // namespace quorate::net

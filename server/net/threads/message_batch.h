@@ -6,14 +6,18 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+#include "server/net/account.h"
 
 namespace quorate::net {
 
 // The calls of http.h as messages. Texts and chunks belong to the message added before them.
 enum class Topic : std::uint8_t {
   // From the connection to the application
-  open,       // number: flags; texts: method, path, query, authority, address, common name, fields
+  open,       // number: flags; texts: method, path, query, authority, address, common name, fields;
+              // holder
   body,       // text: bytes
   end,        // of the request
   taken,      // number: bytes that the connection has taken
@@ -75,7 +79,9 @@ class MessageBatch {
     messages_.push_back({topic, request, number});
   }
   void add_text(std::string_view text);
-  void add_chunk(std::string chunk);
+  // The chunk counts as output of `holder` until it is read.
+  void add_chunk(std::string chunk, Holder& holder);
+  void add_holder(Holder& holder) { holders_.emplace_back(&holder); }
 
   [[nodiscard]] std::size_t size() const { return messages_.size(); }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of texts and chunks
@@ -86,18 +92,21 @@ class MessageBatch {
   [[nodiscard]] const Message* next();
   [[nodiscard]] std::string_view next_text();
   [[nodiscard]] std::string next_chunk();
+  [[nodiscard]] HolderPtr next_holder() { return std::move(holders_[holder_++]); }
 
  private:
   std::vector<Message> messages_;
   std::vector<std::uint32_t> sizes_;  // of the texts
   std::string text_;
-  std::vector<std::string> chunks_;
+  std::vector<std::pair<std::string, Charge>> chunks_;
+  std::vector<HolderPtr> holders_;
   std::size_t bytes_ = 0;
   // The read positions.
   std::size_t message_ = 0;
   std::size_t size_ = 0;
   std::size_t at_ = 0;
   std::size_t chunk_ = 0;
+  std::size_t holder_ = 0;
 };
 
 }  // namespace quorate::net

@@ -6,10 +6,11 @@ namespace quorate::net {
 
 class RelayBack::Request final : public Exchange {
  public:
-  Request(RelayBack& back, std::uint32_t number, HttpVersion version)
+  Request(RelayBack& back, std::uint32_t number, HttpVersion version, HolderPtr holder)
       : back_{&back},
         number_{number},
         timers_{back.timers_},
+        holder_{std::move(holder)},
         unasked_{version == HttpVersion::http1} {}
 
   // ---- Exchange
@@ -18,7 +19,7 @@ class RelayBack::Request final : public Exchange {
     if (!is_open()) return;
     MessageBatch& batch = say(Topic::respond, static_cast<std::size_t>(status));
     add(headers, batch);
-    add_chunk(std::move(body), batch);
+    batch.add_chunk(std::move(body), *holder_);
     close();
   }
   void begin(int status, const HeaderLines& headers) override {
@@ -29,7 +30,7 @@ class RelayBack::Request final : public Exchange {
     if (!is_open() || chunk.empty()) return;
     unsent_ += chunk.size();
     if (unsent_ >= kBacklogBytes) is_backlogged_ = true;
-    add_chunk(std::move(chunk), say(Topic::write));
+    say(Topic::write).add_chunk(std::move(chunk), *holder_);
   }
   void finish(const HeaderLines& trailers) override {
     if (!is_open()) return;
@@ -57,6 +58,7 @@ class RelayBack::Request final : public Exchange {
   [[nodiscard]] std::size_t unsent_bytes() const override { return unsent_; }
   [[nodiscard]] bool is_open() const override { return back_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
+  [[nodiscard]] Holder& holder() const override { return *holder_; }
 
   // ---- For RelayBack
 
@@ -92,11 +94,6 @@ class RelayBack::Request final : public Exchange {
       batch.add_text(line.value);
     }
   }
-  // The chunk counts as unsent here until the connection has it and counts it itself.
-  void add_chunk(std::string chunk, MessageBatch& batch) {
-    back_->application_.load().unsent_bytes += chunk.size();
-    batch.add_chunk(std::move(chunk));
-  }
   // Call after the last message about this request.
   void close() {
     const ExchangePtr self{this};
@@ -108,6 +105,7 @@ class RelayBack::Request final : public Exchange {
   RelayBack* back_;  // null after the last message
   std::uint32_t number_;
   TimerWheel& timers_;
+  HolderPtr holder_;
   UnaskedBody unasked_;
   bool is_body_held_ = false;  // by the application
   ResponderPtr responder_;
@@ -168,7 +166,7 @@ void RelayBack::open(const MessageBatch::Message& message, MessageBatch& batch) 
   head.headers = &headers_;
 
   if (message.request >= requests_.size()) requests_.resize(message.request + 1);
-  const RequestPtr request{new Request{*this, message.request, head.version}};
+  const RequestPtr request{new Request{*this, message.request, head.version, batch.next_holder()}};
   requests_[message.request] = request;
   request->set_responder(application_.open(head, request));
 }

@@ -91,7 +91,8 @@ class RelayFront::Request final : public Responder {
   Timer next_look_;          // armed during a backlog
 };
 
-RelayFront::RelayFront(Load& load, Channel& to_application) : load_{load}, post_{to_application} {}
+RelayFront::RelayFront(std::shared_ptr<Account> account, Channel& to_application)
+    : account_{std::move(account)}, post_{to_application} {}
 RelayFront::~RelayFront() = default;
 
 std::uint32_t RelayFront::number_for(RequestPtr request) {
@@ -106,10 +107,12 @@ std::uint32_t RelayFront::number_for(RequestPtr request) {
 }
 
 ResponderPtr RelayFront::open(const RequestHead& head, ExchangePtr exchange) {
+  Holder& holder = exchange->holder();
   const RequestPtr request{new Request{post_, std::move(exchange), head.version}};
   const std::uint32_t number = number_for(request);
   request->set_number(number);
   MessageBatch& batch = post_.add(Topic::open, number, flags_of(head));
+  batch.add_holder(holder);
   batch.add_text(head.method);
   batch.add_text(head.path);
   batch.add_text(head.query);
@@ -140,7 +143,6 @@ void RelayFront::take(MessageBatch& batch) {
 void RelayFront::take(Request& request, const MessageBatch::Message& message, MessageBatch& batch) {
   const bool has_chunk = message.topic == Topic::write || message.topic == Topic::respond;
   std::string chunk = has_chunk ? batch.next_chunk() : std::string{};
-  load_.unsent_bytes -= chunk.size();  // the connection counts it from now on
   ExchangePtr exchange = request.exchange();
   if (is_last_word(message.topic)) {
     exchange = request.take_exchange();

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "server/net/http.h"
@@ -17,12 +18,12 @@ namespace quorate::net {
 // Thread: the connections' loop.
 class RelayFront final : public Application {
  public:
-  // `load`: the real application's.
-  RelayFront(Load& load, Channel& to_application);
+  // `account`: the real application's.
+  RelayFront(std::shared_ptr<Account> account, Channel& to_application);
   ~RelayFront() override;
 
   ResponderPtr open(const RequestHead& head, ExchangePtr exchange) override;
-  [[nodiscard]] Load& load() override { return load_; }
+  [[nodiscard]] const std::shared_ptr<Account>& account() override { return account_; }
 
   // Passes the messages of the application to the connections.
   void take(MessageBatch& batch);
@@ -34,7 +35,7 @@ class RelayFront final : public Application {
   [[nodiscard]] std::uint32_t number_for(RequestPtr request);
   void take(Request& request, const MessageBatch::Message& message, MessageBatch& batch);
 
-  Load& load_;
+  std::shared_ptr<Account> account_;
   Channel& post_;
   std::vector<RequestPtr> requests_;  // by number; null = free
   std::vector<std::uint32_t> free_;

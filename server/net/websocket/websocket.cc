@@ -98,8 +98,8 @@ class Websocket;
 // The exchange of the request inside the WebSocket. Detached when the WebSocket ends.
 class LineExchange final : public Exchange {
  public:
-  LineExchange(Websocket& websocket, TimerWheel& timers)
-      : websocket_{&websocket}, timers_{timers} {}
+  LineExchange(Websocket& websocket, Exchange& outer)
+      : websocket_{&websocket}, timers_{outer.timers()}, holder_{&outer.holder()} {}
 
   void respond(int status, const HeaderLines& headers, std::string body) override;
   void begin(int /*status*/, const HeaderLines& /*headers*/) override {}
@@ -113,12 +113,14 @@ class LineExchange final : public Exchange {
   [[nodiscard]] std::size_t unsent_bytes() const override;
   [[nodiscard]] bool is_open() const override { return websocket_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
+  [[nodiscard]] Holder& holder() const override { return *holder_; }
 
   void detach() { websocket_ = nullptr; }
 
  private:
   Websocket* websocket_;
   TimerWheel& timers_;
+  HolderPtr holder_;
 };
 
 class Websocket final : public Responder {
@@ -126,7 +128,7 @@ class Websocket final : public Responder {
   Websocket(std::shared_ptr<asio::io_context> io, ExchangePtr exchange, WebsocketInput input)
       : io_{std::move(io)},
         exchange_{std::move(exchange)},
-        inner_exchange_{new LineExchange{*this, exchange_->timers()}},
+        inner_exchange_{new LineExchange{*this, *exchange_}},
         input_{input} {
     stream_.auto_fragment(false);
     // The protocol's limit (§5.2). The inner responder gets messages in chunks, and limits them.

@@ -16,7 +16,7 @@
 namespace quorate::v3 {
 namespace {
 
-// The request budget does not count these requests, so they must be small.
+// The account does not count these requests, so they must be small.
 constexpr std::size_t kDirectRequestBytesMax = 4096;
 constexpr std::chrono::milliseconds kDirectTimeoutMin{1};
 // One turn of one thread may take this part of the response budget's free memory.

@@ -29,7 +29,9 @@ class DirectReads final : public net::Application {
   ~DirectReads() override;
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
-  [[nodiscard]] net::Load& load() override { return place_.relay.load(); }
+  [[nodiscard]] const std::shared_ptr<net::Account>& account() override {
+    return place_.relay.account();
+  }
 
  private:
   class Request;

@@ -75,7 +75,6 @@ class GatewayResponder final : public net::Responder {
         timeout_{head.headers->find("grpc-timeout")} {
     call_->set_body_deadline(context.body_timeout);
   }
-  ~GatewayResponder() override { context_.services.request_budget.give_back(body_.size()); }
 
   void on_body(std::string_view bytes) override {
     // A message in JSON, with base64, field names and escapes, is usually at most twice its binary
@@ -83,11 +82,8 @@ class GatewayResponder final : public net::Responder {
     if (!call_->is_open()) return;
     const std::size_t size = body_.size() + bytes.size();
     if (size > context_.message_bytes_max * 4) return refuse_size(size);
-    if (!context_.services.request_budget.has_capacity_for(bytes.size())) {
-      return call_->fail(too_many_requests());
-    }
     body_ += bytes;
-    context_.services.request_budget.take(bytes.size());
+    input_.set(call_->holder(), size);
   }
 
   void on_end() override {
@@ -106,6 +102,10 @@ class GatewayResponder final : public net::Responder {
   void on_writable() override { call_->writable(); }
   void on_abandoned() override { call_->withdraw_proposal(); }
   void on_cancelled() override { call_->gone(); }
+  void on_held(bool is_held) override {
+    if (!call_->is_open()) return;
+    is_held ? call_->body_complete() : call_->set_body_deadline(context_.body_timeout);
+  }
 
  private:
   void refuse_size(std::size_t size) {
@@ -119,6 +119,7 @@ class GatewayResponder final : public net::Responder {
   boost::intrusive_ptr<UnaryCall> call_;
   std::string timeout_;  // the header Grpc-Timeout; empty: none
   std::string body_;
+  net::Charge input_{net::Use::input};
 };
 
 }  // namespace

@@ -46,6 +46,7 @@ class GatewayCall : public Call {
     return exchange_->unsent_bytes() + converted_bytes_;
   }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }
+  [[nodiscard]] net::Holder& holder() const override { return exchange_->holder(); }
   void will_last() override { exchange_->response_may_last(); }
   void hold_requests(bool is_held) override { exchange_->hold_body(is_held); }
 

@@ -120,13 +120,13 @@ class StreamResponder final : public net::Responder {
       call_->set_body_deadline(context.body_timeout);
     }
   }
-  ~StreamResponder() override { context_.services.request_budget.give_back(buffered_bytes_); }
 
   void on_body(std::string_view bytes) override {
     if (!is_reading()) return;
     values_.append(bytes);
     take_values();
-    count_buffered();
+    if (!is_reading()) values_ = JsonStream{0};  // frees the memory
+    input_.set(call_->holder(), values_.buffered_bytes());
   }
   void on_end() override {
     values_.finish();
@@ -137,18 +137,6 @@ class StreamResponder final : public net::Responder {
 
  private:
   [[nodiscard]] bool is_reading() const { return call_->is_open() && !is_ended_; }
-
-  // Charges the incomplete request to the request budget.
-  void count_buffered() {
-    http::RequestBudget& budget = context_.services.request_budget;
-    budget.give_back(std::exchange(buffered_bytes_, 0));
-    if (is_reading() && !budget.has_capacity_for(values_.buffered_bytes())) {
-      call_->end(too_many_requests());
-    }
-    if (!is_reading()) values_ = JsonStream{0};  // frees the memory
-    buffered_bytes_ = values_.buffered_bytes();
-    budget.take(buffered_bytes_);
-  }
 
   void take_values() {
     while (is_reading()) {
@@ -188,7 +176,7 @@ class StreamResponder final : public net::Responder {
   boost::intrusive_ptr<StreamCall> call_;
   JsonStream values_;
   std::unique_ptr<StreamHandler> stream_;
-  std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
+  net::Charge input_{net::Use::input};  // the incomplete request
   bool is_handled_ = false;
   bool is_begun_ = false;  // a request was read
   bool is_ended_ = false;  // no further request will be read

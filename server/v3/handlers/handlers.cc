@@ -59,7 +59,8 @@ class CheckHandler : public net::Responder {
   [[nodiscard]] std::string read_error() const {
     if (services_.phase == Phase::starting) return still_starting().message;
     if (services_.phase == Phase::stopping) return replica::stopped().message;
-    return std::string{services_.maintenance.has_failed_read() ? kUnreadable : ""};
+    if (services_.maintenance.has_failed_read()) return std::string{kUnreadable};
+    return std::string{services_.budget.is_starved() ? kStarved : ""};
   }
   [[nodiscard]] const replica::Alarms& alarms() const { return services_.replica.state().alarms(); }
   [[nodiscard]] bool asks(std::string_view name, std::string_view value = {}) const {

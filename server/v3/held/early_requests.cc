@@ -20,11 +20,13 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
   }
   ~Request() override { forget(); }
 
-  // False if the request budget has no capacity for `bytes` more.
+  // False if the account has no room for further input.
   [[nodiscard]] bool take_capacity(std::size_t bytes) {
-    if (!owner_.budget_.has_capacity_for(bytes)) return false;
-    owner_.budget_.take(bytes);
+    net::Holder& holder = exchange().holder();
+    if (holder.account().is_input_full()) return false;
     bytes_ += bytes;
+    input_.set(holder, bytes_);
+    excused_.set(holder, bytes_);
     return true;
   }
 
@@ -44,16 +46,18 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
   void forget() {
     unlink();
     timer_.disarm();
-    if (bytes_ > 0) owner_.budget_.give_back(std::exchange(bytes_, 0));
+    input_.clear();
+    excused_.clear();
   }
 
   EarlyRequests& owner_;
-  std::size_t bytes_ = 0;  // taken from the request budget
+  std::size_t bytes_ = 0;
+  net::Charge input_{net::Use::input};
+  net::Charge excused_{net::Use::excused};
   net::Timer timer_;
 };
 
-EarlyRequests::EarlyRequests(http::RequestBudget& budget, Open open)
-    : budget_{budget}, open_{std::move(open)} {}
+EarlyRequests::EarlyRequests(Open open) : open_{std::move(open)} {}
 
 EarlyRequests::~EarlyRequests() = default;
 

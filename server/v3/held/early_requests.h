@@ -6,7 +6,6 @@
 
 #include <boost/intrusive/list.hpp>
 
-#include "server/http/request_budget.h"
 #include "server/net/http.h"
 
 namespace quorate::v3 {
@@ -17,7 +16,7 @@ class EarlyRequests {
   // Opens a request. It refuses the request while the member is still starting.
   using Open = std::function<net::ResponderPtr(const net::RequestHead&, net::ExchangePtr)>;
 
-  EarlyRequests(http::RequestBudget& budget, Open open);
+  explicit EarlyRequests(Open open);
   ~EarlyRequests();
 
   // The request is opened before release() if its grpc-timeout passes, if its client abandons it,
@@ -32,7 +31,6 @@ class EarlyRequests {
       boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
   struct Link : Hook {};
 
-  http::RequestBudget& budget_;
   Open open_;
   boost::intrusive::list<Link, boost::intrusive::constant_time_size<false>> waiting_;
 };

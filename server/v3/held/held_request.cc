@@ -56,6 +56,10 @@ void HeldRequest::on_writable() {
   if (is_opened()) responder_->on_writable();
 }
 
+void HeldRequest::on_responded() {
+  if (is_opened()) responder_->on_responded();
+}
+
 void HeldRequest::on_abandoned() {
   if (is_opened()) responder_->on_abandoned();
 }

@@ -21,6 +21,7 @@ class HeldRequest : public net::Responder {
   void on_body(std::string_view bytes) final;
   void on_end() final;
   void on_writable() final;
+  void on_responded() final;
   void on_abandoned() override;
   void on_cancelled() final;
 

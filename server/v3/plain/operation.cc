@@ -68,6 +68,10 @@ Operation::Operation(Accepted&& accepted)
   if (accepted.head.version == net::HttpVersion::http2) {
     declared_length_ = accepted.head.headers->find("content-length");
   }
+  limit_body_time();
+}
+
+void Operation::limit_body_time() {
   response_.exchange()->timers().arm(body_deadline_, context_.body_timeout, [this] {
     const net::ResponderPtr self{this};
     drop_body();
@@ -94,11 +98,8 @@ void Operation::on_body(std::string_view bytes) {
   if (body_.size() + bytes.size() > context_.message_bytes_max) {
     return refuse_body(problem_of(replica::too_large()));
   }
-  http::RequestBudget& budget = services().request_budget;
-  if (!budget.has_capacity_for(bytes.size())) return refuse_body(problem_of(too_many_requests()));
-  budget.take(bytes.size());
-  charged_bytes_ += bytes.size();
   body_ += bytes;
+  input_.set(response_.exchange()->holder(), body_.size());
 }
 
 void Operation::refuse_body(const Problem& problem) {
@@ -132,6 +133,10 @@ void Operation::on_cancelled() {
   release();
 }
 
+void Operation::on_held(bool is_held) {
+  is_held ? body_deadline_.disarm() : limit_body_time();
+}
+
 void Operation::release() {
   body_deadline_.disarm();
   if (call_ != nullptr) std::exchange(call_, nullptr)->gone();
@@ -139,8 +144,7 @@ void Operation::release() {
 }
 
 void Operation::drop_body() {
-  if (charged_bytes_ == 0) return;
-  services().request_budget.give_back(std::exchange(charged_bytes_, 0));
+  input_.clear();
   std::string{}.swap(body_);
 }
 
@@ -153,6 +157,7 @@ void Operation::log_in() {
                    if (!who && who.error() == auth::wrong_password()) self->count_wrong_password();
                    if (!self->is_waited_for()) return;
                    if (!who) return self->report(who.error());
+                   if (!who->is_nobody()) self->response_.exchange()->holder().set_authenticated();
                    self->caller_.password_user = *std::move(who);
                    self->start();
                  });

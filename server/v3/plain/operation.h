@@ -34,6 +34,7 @@ class Operation : public net::Responder {
   void on_writable() final;
   void on_abandoned() final;
   void on_cancelled() final;
+  void on_held(bool is_held) final;
 
  protected:
   // Makes the first call. Runs again after a call has failed because the login was out of date.
@@ -62,6 +63,7 @@ class Operation : public net::Responder {
   class UnaryStep;
   [[nodiscard]] bool is_waited_for() const;
   [[nodiscard]] bool is_outdated_login(const Error& error) const;
+  void limit_body_time();
   void refuse_body(const Problem& problem);
   void log_in();
   void count_wrong_password() const;
@@ -70,8 +72,8 @@ class Operation : public net::Responder {
 
   const GrpcContext& context_;
   std::optional<BasicLogin> basic_;
-  std::string declared_length_;    // HTTP/2 does not hold a body to its Content-Length
-  std::size_t charged_bytes_ = 0;  // of the request budget
+  std::string declared_length_;  // HTTP/2 does not hold a body to its Content-Length
+  net::Charge input_{net::Use::input};
   net::Timer body_deadline_;
   std::optional<Problem> body_problem_;  // waits for the end of the body
   int restarts_ = 0;

@@ -97,6 +97,7 @@ class Call : public net::Counted<Call>, public LastingHook {
   [[nodiscard]] virtual bool is_backlogged() const = 0;
   [[nodiscard]] virtual std::size_t unsent_bytes() const = 0;
   [[nodiscard]] virtual net::TimerWheel& timers() = 0;
+  [[nodiscard]] virtual net::Holder& holder() const = 0;
   // Marks a call whose response may take any length of time.
   virtual void will_last() = 0;
   // Makes the client of a stream wait with its requests: see net::Exchange::hold_body().

@@ -110,6 +110,7 @@ class GrpcCall final : public Call {
   }
   [[nodiscard]] std::size_t unsent_bytes() const override { return exchange_->unsent_bytes(); }
   [[nodiscard]] net::TimerWheel& timers() override { return exchange_->timers(); }
+  [[nodiscard]] net::Holder& holder() const override { return exchange_->holder(); }
   void will_last() override { exchange_->response_may_last(); }
   void hold_requests(bool is_held) override { hold(is_service_behind_, is_held); }
 
@@ -207,8 +208,6 @@ class GrpcResponder final : public net::Responder {
         splitter_{context.message_bytes_max},
         encoding_{head.headers->find("grpc-encoding")} {}
 
-  ~GrpcResponder() override { count_buffered(0); }
-
   void start(const net::RequestHead& head) {
     if (head.headers->has("grpc-timeout") && !set_deadline(head.headers->find("grpc-timeout"))) {
       return;
@@ -227,14 +226,7 @@ class GrpcResponder final : public net::Responder {
     context_.metrics.network.client_grpc_received_bytes.add(bytes.size());
     const Status status = splitter_.feed(bytes, [this](const grpc::Frame& frame) { take(frame); });
     if (!status) return call_->end(status.error());
-    count_buffered(waiting_bytes());
-    if (!context_.services.request_budget.has_capacity_for(0)) {
-      count_buffered(0);
-      // An assignment would keep the memory.
-      std::exchange(splitter_, grpc::FrameSplitter{context_.message_bytes_max});
-      decompressor_.reset();
-      call_->end(too_many_requests());
-    }
+    count_input();
   }
 
   void on_end() override {
@@ -245,15 +237,15 @@ class GrpcResponder final : public net::Responder {
 
   void on_writable() override { call_->writable(); }
   void on_cancelled() override { call_->gone(); }
-
- private:
-  [[nodiscard]] std::size_t waiting_bytes() const {
-    return splitter_.buffered_bytes() + (decompressor_ ? decompressor_->waiting_bytes() : 0);
+  void on_held(bool is_held) override {
+    if (!call_->is_open()) return;
+    is_held ? call_->body_complete() : call_->set_body_deadline(context_.body_timeout);
   }
 
-  void count_buffered(std::size_t bytes) {
-    context_.services.request_budget.give_back(std::exchange(buffered_bytes_, bytes));
-    context_.services.request_budget.take(bytes);
+ private:
+  void count_input() {
+    const std::size_t compressed = decompressor_ ? decompressor_->waiting_bytes() : 0;
+    input_.set(exchange_->holder(), splitter_.buffered_bytes() + compressed + handled_bytes_);
   }
 
   // False if the call has ended.
@@ -292,10 +284,10 @@ class GrpcResponder final : public net::Responder {
 
   void take_decompressed(const Result<std::string>& message) {
     const net::ResponderPtr self{this};  // the end of the call may drop the last other reference
-    count_buffered(waiting_bytes());
     if (!call_->is_open()) return;
     pace_client();
     message ? take(*message) : call_->end(message.error());
+    count_input();
     if (is_end_waiting_ && decompressor_->is_idle()) take_end();
   }
 
@@ -314,6 +306,7 @@ class GrpcResponder final : public net::Responder {
     if (stream_ != nullptr) return stream_->on_message(message);
     if (std::exchange(is_handled_, true)) return;  // unary calls have one message
     call_->body_complete();
+    handled_bytes_ = message.size();
     dispatch(route_.method, context_.services, call_, message);
   }
 
@@ -325,7 +318,8 @@ class GrpcResponder final : public net::Responder {
   std::string encoding_;
   std::unique_ptr<Decompressor> decompressor_;  // from the first compressed message on
   std::unique_ptr<StreamHandler> stream_;
-  std::size_t buffered_bytes_ = 0;  // currently charged to the request budget
+  std::size_t handled_bytes_ = 0;  // a unary call keeps its parsed request
+  net::Charge input_{net::Use::input};
   bool is_handled_ = false;
   bool is_end_waiting_ = false;  // the request has ended behind messages that are still compressed
 };

@@ -9,7 +9,6 @@
 #include "common/version.h"
 #include "server/auth/password/password_checker.h"
 #include "server/backend_port/maintenance_port.h"
-#include "server/http/request_budget.h"
 #include "server/http/response_budget.h"
 #include "server/membership/rollout.h"
 #include "server/replica/base/errors.h"
@@ -63,6 +62,9 @@ struct V2Users {
 inline constexpr std::string_view kCorrupt = "this member's data is damaged; see its log";
 // What they say while MaintenancePort::has_failed_read().
 inline constexpr std::string_view kUnreadable = "this member's disk fails reads with an I/O error";
+// What they say while ResponseBudget::is_starved().
+inline constexpr std::string_view kStarved =
+    "reads wait for memory: slow clients hold all of --client-memory-bytes";
 
 // Thread: main. Outlives the calls.
 struct Services {
@@ -70,7 +72,6 @@ struct Services {
   replica::MaintenancePort& maintenance;
   auth::PasswordChecker& passwords;
   http::ResponseBudget& budget;
-  http::RequestBudget& request_budget;
   ServiceLimits limits;
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
   LastingCalls lasting{};

@@ -7,17 +7,17 @@
 
 namespace quorate::v3 {
 
-void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                      std::size_t bytes, ResponseBudget::Begin begin, CallEffect effect) {
-  if (auto share = budget.take(queue, bytes)) return begin(*std::move(share));
-  wait_for_capacity(budget, queue, call, bytes, std::move(begin), effect);
+void reserve_capacity(ResponseBudget& budget, const CallPtr& call, std::size_t bytes,
+                      ResponseBudget::Begin begin, CallEffect effect) {
+  if (auto share = budget.take(call->holder(), bytes)) return begin(*std::move(share));
+  wait_for_capacity(budget, call, bytes, std::move(begin), effect);
 }
 
-void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                       std::size_t bytes, ResponseBudget::Begin begin, CallEffect effect) {
+void wait_for_capacity(ResponseBudget& budget, const CallPtr& call, std::size_t bytes,
+                       ResponseBudget::Begin begin, CallEffect effect) {
   // Shared only because std::function must be able to copy it.
   std::shared_ptr place = budget.wait(
-      queue, bytes,
+      call->holder(), bytes,
       [call, begin = std::move(begin)](ResponseBudget::Share share) mutable {
         call->on_cancelled(nullptr);
         begin(std::move(share));

@@ -18,13 +18,11 @@ enum class CallEffect : std::uint8_t { none, applied };
 // Calls `begin` with a share of `bytes`: at once if the budget has capacity and no call waits,
 // otherwise from the queue.
 // Requires: `call` has no other use for on_cancelled until then.
-void reserve_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                      std::size_t bytes, ResponseBudget::Begin begin,
-                      CallEffect effect = CallEffect::none);
+void reserve_capacity(ResponseBudget& budget, const CallPtr& call, std::size_t bytes,
+                      ResponseBudget::Begin begin, CallEffect effect = CallEffect::none);
 // Like reserve_capacity(), but always queues the call.
-void wait_for_capacity(ResponseBudget& budget, ResponseBudget::Queue queue, const CallPtr& call,
-                       std::size_t bytes, ResponseBudget::Begin begin,
-                       CallEffect effect = CallEffect::none);
+void wait_for_capacity(ResponseBudget& budget, const CallPtr& call, std::size_t bytes,
+                       ResponseBudget::Begin begin, CallEffect effect = CallEffect::none);
 // Grows the share of the call's response. Only gRPC may overdraw, because a conversion to JSON
 // needs several times the memory.
 [[nodiscard]] bool grow_share(ResponseBudget::Share& share, const Call& call, std::size_t bytes);

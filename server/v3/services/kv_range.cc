@@ -1,4 +1,5 @@
 // The reading half of etcdserverpb.KV.
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -18,9 +19,11 @@ namespace {
 
 using etcdserverpb::RangeRequest;
 
-ResponseBudget::Queue queue_of(const RangeRequest& request) {
-  const bool is_short = request.range_end().empty() || request.count_only() || request.limit() == 1;
-  return is_short ? ResponseBudget::Queue::one_row : ResponseBudget::Queue::many_rows;
+// More than a response that always has room.
+constexpr std::size_t kLongBytes = ResponseBudget::kSmallBytes + 1;
+
+bool has_one_row(const RangeRequest& request) {
+  return request.range_end().empty() || request.count_only() || request.limit() == 1;
 }
 
 template <Values kValues>
@@ -36,7 +39,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
         call_{std::move(call)},
         values_{request.keys_only() ? Values::without : Values::with},
         encode_{request.keys_only() ? append_row<Values::without> : append_row<Values::with>},
-        queue_{queue_of(request)},
+        has_one_row_{has_one_row(request)},
         query_{query_of(request)},
         is_serializable_{request.serializable()} {}
 
@@ -70,7 +73,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
     query_ = read_->take_back();
     read_ = nullptr;
     share_ = {};
-    wait_for_capacity(services_.budget, queue_, call_, bytes, begin_reading());
+    wait_for_capacity(services_.budget, call_, bytes, begin_reading());
     self_ = nullptr;  // the queue holds this now
   }
 
@@ -78,14 +81,14 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
   CallPtr call_;
   Values values_;
   replica::Rows::Encode encode_;
-  ResponseBudget::Queue queue_;
+  bool has_one_row_;
   replica::RangeQuery query_;  // valid while `read_` is null
   ResponseBudget::Share share_;
   std::shared_ptr<replica::RangeRead> read_;
 
  private:
   void enter() {
-    if (call_->is_open()) reserve_capacity(services_.budget, queue_, call_, 0, begin_reading());
+    if (call_->is_open()) reserve_capacity(services_.budget, call_, first_share(), begin_reading());
   }
   ResponseBudget::Begin begin_reading() {
     return [self = boost::intrusive_ptr<RangeResponder>{this}](ResponseBudget::Share share) {
@@ -113,6 +116,7 @@ class RangeResponder : public net::Counted<RangeResponder>, public replica::Rang
     read_->start();
   }
   virtual void begin() = 0;
+  [[nodiscard]] virtual std::size_t first_share() const { return 0; }
 
   void count_read() {
     replica::Counters& counters = services_.counters();
@@ -142,7 +146,11 @@ class UnaryRange final : public RangeResponder {
   void on_begin(Revision newest, Revision /*at*/) override {
     append_header(services_.header_at(newest), reply_.tail());
   }
-  [[nodiscard]] bool has_capacity() override { return has_capacity_for(bytes_ + 1); }
+  // For a client that is behind, a list is not even read unless a long one would fit.
+  [[nodiscard]] bool has_capacity() override {
+    const bool is_behind = call_->holder().bytes(net::Use::output) > net::kOwnBytes;
+    return has_capacity_for(std::max(bytes_ + 1, is_behind && !has_one_row_ ? kLongBytes : 0));
+  }
   bool on_rows(std::span<const mvcc::RowPtr> rows) override {
     for (const auto& row : rows) {
       std::string& tail = reply_.tail();
@@ -168,13 +176,13 @@ class UnaryRange final : public RangeResponder {
 
   [[nodiscard]] bool has_capacity_for(std::size_t bytes) {
     if (grow_share(share_, *call_, bytes)) return true;
-    give_way();
+    give_way(bytes);
     return false;
   }
 
   // The budget has no capacity for more of the response. Restarts the read with a larger share, or
   // fails the call.
-  void give_way() {
+  void give_way(std::size_t bytes) {
     const ResponseBudget& budget = services_.budget;
     const std::size_t most = budget.awaited_bytes_max();
     if (bytes_ > budget.bytes_max() || awaited_ == most) {
@@ -183,7 +191,7 @@ class UnaryRange final : public RangeResponder {
                                                    : too_many_requests());
     }
     reply_ = {};
-    awaited_ = std::min(bytes_ * 2, most);
+    awaited_ = std::min(bytes * 2, most);
     begin_anew(awaited_);
   }
 
@@ -206,6 +214,8 @@ class StreamedRange final : public RangeResponder {
       if (read_ != nullptr) read_->resume();
     });
   }
+  // A sorted read cannot begin anew, so it takes its turn first.
+  [[nodiscard]] std::size_t first_share() const override { return is_sorted_ ? kLongBytes : 0; }
   void on_begin(Revision newest, Revision /*at*/) override { newest_ = newest; }
   bool on_rows(std::span<const mvcc::RowPtr> rows) override {
     if (is_sorted_ && !take_capacity_for(rows)) return false;

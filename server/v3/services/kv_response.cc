@@ -64,15 +64,10 @@ class RowsResponse : public replica::PinnedJob {
   CallPtr call_;
 
  private:
-  static constexpr auto kQueue = ResponseBudget::Queue::many_rows;
-  // A shorter response needs no share, so it does not queue behind long ones.
-  static constexpr std::size_t kUnsharedBytesMax = 64 << 10;
   static constexpr std::size_t kAwaitedBytesMin = std::size_t{1} << 20;
 
   [[nodiscard]] bool has_capacity(std::size_t bytes) {
-    ResponseBudget& budget = services_.budget;
-    if (!share_ && bytes <= kUnsharedBytesMax) return bytes <= budget.free_bytes();
-    if (!share_) share_ = budget.take(kQueue, 0);
+    if (!share_) share_ = services_.budget.take(call_->holder(), 0);
     return share_ && grow_share(*share_, *call_, bytes);
   }
 
@@ -94,7 +89,7 @@ class RowsResponse : public replica::PinnedJob {
     share_.reset();
     if (!call_->is_open()) return Progress::done;
     wait_for_capacity(
-        services_.budget, kQueue, call_, std::exchange(awaits_, 0),
+        services_.budget, call_, std::exchange(awaits_, 0),
         [this, self = shared_from_this()](ResponseBudget::Share share) {
           share_ = std::move(share);
           run();

@@ -49,7 +49,7 @@ void with_capacity(Services& services, const CallPtr& call, std::size_t bytes, R
   ResponseBudget& budget = services.budget;
   if (bytes > budget.bytes_max()) return call->fail(response_too_large(bytes, budget.bytes_max()));
   reserve_capacity(
-      budget, ResponseBudget::Queue::many_rows, call, bytes,
+      budget, call, bytes,
       [send = std::move(send)](ResponseBudget::Share /*share*/) mutable { send(); },
       CallEffect::applied);
 }

@@ -70,6 +70,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   if (raft.leader == MemberId{}) response.add_errors("etcdserver: no leader");
   if (services.is_corrupt) response.add_errors(std::string{kCorrupt});
   if (services.maintenance.has_failed_read()) response.add_errors(std::string{kUnreadable});
+  if (services.budget.is_starved()) response.add_errors(std::string{kStarved});
   for (const Alarm& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     response.add_errors(to_text(alarm));
   }

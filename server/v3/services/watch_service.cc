@@ -1,5 +1,6 @@
 #include "server/v3/services/watch_service.h"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -15,6 +16,9 @@
 
 namespace quorate::v3 {
 namespace {
+
+constexpr std::size_t kWatchBytes = 192;  // a watcher and its entry in the index, without keys
+constexpr std::chrono::milliseconds kRestTime{30};
 
 std::string bytes_of(watch::Chunk& chunk) {
   if (auto* text = std::get_if<std::string>(&chunk)) return std::move(*text);
@@ -58,14 +62,15 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   // ---- watch::StreamPort
 
   [[nodiscard]] bool is_backlogged() const override {
-    return place_ != nullptr || call_->is_backlogged();
+    return place_ != nullptr || rest_.is_armed() || call_->is_backlogged();
   }
   void send(watch::Frames frames) override {
-    constexpr auto kQueue = http::ResponseBudget::Queue::many_rows;
+    if (crowds_account()) rest(call_->holder().account().now());
     const std::size_t bytes = shared_bytes(frames);
-    if (bytes == 0 || services_.budget.take(kQueue, bytes)) return send_copy(std::move(frames));
+    if (bytes == 0 || services_.budget.take(call_->holder(), bytes))
+      return send_copy(std::move(frames));
     place_ = services_.budget.wait(
-        kQueue, bytes,
+        call_->holder(), bytes,
         [this, frames = std::move(frames)](http::ResponseBudget::Share /*share*/) mutable {
           on_capacity(std::move(frames));
         },
@@ -83,6 +88,9 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     const auto begun = std::chrono::steady_clock::now();
     std::visit([this](const auto& asked) { ask(asked); }, watch::to_request(request));
     counters.watch_requests.add(std::chrono::steady_clock::now() - begun);
+    if (stream_ == nullptr) return;
+    watch_bytes_ = std::min(watch_bytes_, stream_->watch_count() * largest_watch_bytes_);
+    watches_.set(call_->holder(), watch_bytes_);
   }
   void ask(std::monostate) {}
   // As in etcd, a watch continues even if its permission is revoked later.
@@ -91,10 +99,26 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
       return may.watch(who, request.key, request.range_end);
     });
     if (call_->audit != nullptr) call_->audit->watches(request.key, request.range_end, permitted);
+    const std::size_t bytes = kWatchBytes + request.key.size() + request.range_end.size();
+    watch_bytes_ += bytes;
+    largest_watch_bytes_ = std::max(largest_watch_bytes_, bytes);
     stream_->create(request, permitted);
   }
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
+
+  // Events can be read again from the history. So once the account is half full, the watches of a
+  // client that is behind keep only their positions, until the client makes progress.
+  [[nodiscard]] bool crowds_account() const {
+    return call_->holder().bytes(net::Use::output) > net::kSmallBytes &&
+           services_.budget.free_bytes() < services_.budget.bytes_max() / 2;
+  }
+  void rest(std::chrono::milliseconds since) {
+    call_->timers().arm(rest_, kRestTime, [this, since] {
+      if (crowds_account() && call_->holder().progress_time() <= since) return rest(since);
+      stream_->on_writable();
+    });
+  }
 
   void send_copy(watch::Frames frames) {
     std::vector<std::string> chunks;
@@ -110,6 +134,8 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   }
 
   void end() {
+    rest_.disarm();
+    watches_.clear();
     place_ = nullptr;
     stream_ = nullptr;
     self_ = nullptr;  // last: may destroy this
@@ -119,7 +145,11 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   CallPtr call_;
   std::unique_ptr<watch::WatchStream> stream_;
   std::unique_ptr<http::ResponseBudget::Place> place_;  // while long events wait for memory
-  boost::intrusive_ptr<Watching> self_;                 // while the call is open
+  net::Timer rest_;
+  std::size_t watch_bytes_ = 0;  // an upper bound: a cancellation does not name its keys
+  std::size_t largest_watch_bytes_ = 0;
+  net::Charge watches_{net::Use::standing};
+  boost::intrusive_ptr<Watching> self_;  // while the call is open
 };
 
 class WatchHandler final : public StreamHandler {

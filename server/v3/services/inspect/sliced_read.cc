@@ -29,7 +29,8 @@ void SlicedRead::start(Order order) {
 
 void SlicedRead::reserve() {
   if (!call_->is_open()) return;
-  reserve_capacity(services_.budget, ResponseBudget::Queue::many_rows, call_, 0,
+  // It cannot begin anew, so it takes its turn now.
+  reserve_capacity(services_.budget, call_, ResponseBudget::kSmallBytes + 1,
                    [self = shared_from_this()](ResponseBudget::Share share) {
                      if (!self->call_->is_open()) return;
                      self->share_ = std::move(share);

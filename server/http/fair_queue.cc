@@ -1,0 +1,42 @@
+#include "server/http/fair_queue.h"
+
+#include <utility>
+
+namespace quorate::http {
+
+void FairQueue::Place::leave_queue() {
+  if (auto* places = std::exchange(places_, nullptr)) places->erase(places->iterator_to(*this));
+}
+
+FairQueue::~FairQueue() {
+  while (!places_.empty()) places_.begin()->leave_queue();
+}
+
+void FairQueue::add(Place& place, const net::Holder& holder, net::Use use, std::size_t bytes) {
+  place.leave_queue();
+  if (place.rank_ == 0) place.rank_ = served_bytes_ + (holder.bytes(use) + bytes) * holder.weight();
+  place.bytes_ = bytes;
+  place.places_ = &places_;
+  places_.insert(place);
+}
+
+void FairQueue::serve(FunctionRef<Choice(Place&)> choose) {
+  boost::intrusive::multiset<Place> taken;
+  for (auto next = places_.begin(); next != places_.end();) {
+    Place& place = *next++;
+    const Choice choice = choose(place);
+    if (choice == Choice::stop) break;
+    if (choice == Choice::skip) continue;
+    served_bytes_ += place.bytes_ / places_.size();
+    place.leave_queue();
+    place.places_ = &taken;
+    taken.push_back(place);
+  }
+  while (!taken.empty()) {
+    Place& place = *taken.begin();
+    place.leave_queue();
+    place.on_turn();
+  }
+}
+
+}  // namespace quorate::http

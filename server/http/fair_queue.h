@@ -1,0 +1,58 @@
+// The order in which requests wait for memory: weighted fair queueing. A short request overtakes
+// long ones, a connection that holds little overtakes one that holds much, and an authenticated
+// client overtakes anonymous ones. Every request is first in the end.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include <boost/intrusive/set.hpp>
+
+#include "common/function_ref.h"
+#include "server/net/account.h"
+
+namespace quorate::http {
+
+// Thread: main.
+class FairQueue {
+ public:
+  // Destroying a place leaves the queue.
+  class Place : public boost::intrusive::set_base_hook<> {
+   public:
+    Place() = default;
+    Place(const Place&) = delete;
+    Place& operator=(const Place&) = delete;
+    virtual ~Place() { leave_queue(); }
+
+    void leave_queue();
+    friend bool operator<(const Place& a, const Place& b) { return a.rank_ < b.rank_; }
+
+   private:
+    friend class FairQueue;
+    virtual void on_turn() = 0;
+
+    boost::intrusive::multiset<Place>* places_ = nullptr;
+    std::uint64_t rank_ = 0;
+    std::size_t bytes_ = 0;
+  };
+
+  FairQueue() = default;
+  FairQueue(const FairQueue&) = delete;
+  FairQueue& operator=(const FairQueue&) = delete;
+  ~FairQueue();
+
+  // `place` wants `bytes` more of this use. If it has waited before, it keeps its rank.
+  void add(Place& place, const net::Holder& holder, net::Use use, std::size_t bytes);
+  [[nodiscard]] bool is_empty() const { return places_.empty(); }
+
+  enum class Choice : std::uint8_t { take, skip, stop };
+  // Asks `choose` about each place in order; it must not change the queue. Then removes the taken
+  // places and calls their on_turn(), which may do anything.
+  void serve(FunctionRef<Choice(Place&)> choose);
+
+ private:
+  boost::intrusive::multiset<Place> places_;
+  std::uint64_t served_bytes_ = 0;  // for each waiting place, if all had got the same
+};
+
+}  // namespace quorate::http

@@ -1,0 +1,151 @@
+#include "server/net/account.h"
+
+#include <algorithm>
+#include <deque>
+
+#include <doctest/doctest.h>
+
+#include "tests/net/holding_client.h"
+
+namespace quorate::net {
+namespace {
+
+using namespace std::chrono_literals;
+using test::HoldingClient;
+
+constexpr std::size_t kKiB = 1024;
+constexpr std::size_t kMiB = 1024 * kKiB;
+
+struct AccountWorld {
+  HoldingClient& add(Use use, std::size_t bytes) {
+    return clients.emplace_back(account).hold(use, bytes);
+  }
+  // Calls `each` ten times a second.
+  void wait(
+      std::chrono::milliseconds time, const std::function<void()>& each = [] {}) {
+    for (const auto end = now + time; now < end;) {
+      each();
+      account->end_turn(now += 100ms, 128 * kMiB);
+    }
+  }
+
+  std::shared_ptr<Account> account = std::make_shared<Account>(64 * kMiB);
+  std::deque<HoldingClient> clients;
+  std::chrono::milliseconds now{};
+};
+
+TEST_CASE("a charge counts for its connection and for the account, until it is gone") {
+  AccountWorld world;
+  HoldingClient& client = world.add(Use::input, 8 * kKiB).hold(Use::excused, 6 * kKiB);
+  world.add(Use::output, 4 * kKiB + 1);
+  CHECK(client.holder->total() == 8 * kKiB);
+  CHECK(client.holder->owed(Use::input) == 2 * kKiB);
+  CHECK(world.account->total() == 12 * kKiB);
+  world.clients.clear();
+  CHECK(world.account->total() == 0);
+}
+
+TEST_CASE("the largest stalled connections pay, and no more of them than needed") {
+  AccountWorld world;
+  const HoldingClient& small = world.add(Use::output, kMiB);
+  const HoldingClient& large = world.add(Use::output, 8 * kMiB);
+  const HoldingClient& tiny = world.add(Use::output, kSmallBytes);
+  world.wait(Account::kStallTime / 2);
+  world.account->reclaim(Use::output, kMiB);
+  CHECK_FALSE(large.is_closed);
+  world.wait(Account::kStallTime);
+  world.account->reclaim(Use::output, 2 * kMiB);
+  CHECK(large.is_closed);
+  CHECK_FALSE(small.is_closed);
+  world.wait(100ms);
+  world.account->reclaim(Use::output, 64 * kMiB);
+  CHECK(small.is_closed);
+  CHECK_FALSE(tiny.is_closed);
+  CHECK(world.account->closed().connections == 2);
+  CHECK(world.account->closed().bytes == 9 * kMiB);
+}
+
+TEST_CASE("memory that a closing connection will free is not reclaimed twice") {
+  AccountWorld world;
+  world.add(Use::output, 8 * kMiB).frees_at_once = false;
+  const HoldingClient& other = world.add(Use::output, kMiB);
+  world.wait(3s, [&] { world.account->reclaim(Use::output, kMiB); });
+  CHECK(world.account->closed().connections == 1);
+  CHECK_FALSE(other.is_closed);
+}
+
+TEST_CASE("a slow link makes progress, and a trickle does not") {
+  AccountWorld world;
+  const HoldingClient& slow = world.add(Use::output, kMiB);
+  const HoldingClient& trickle = world.add(Use::output, kMiB);
+  world.wait(5s, [&] {
+    slow.holder->moved(4 * kKiB);
+    trickle.holder->moved(100);
+    world.account->reclaim(Use::output, 64 * kMiB);
+  });
+  CHECK_FALSE(slow.is_closed);
+  CHECK(trickle.is_closed);
+}
+
+TEST_CASE("neither an idle time nor a pause of the server is a stall") {
+  AccountWorld world;
+  HoldingClient& client = world.add(Use::standing, 24 * kKiB);
+  world.wait(10s);
+  client.hold(Use::output, kMiB);
+  world.now += 10s;
+  world.wait(200ms, [&] { world.account->reclaim(Use::output, kMiB); });
+  CHECK_FALSE(client.is_closed);
+}
+
+TEST_CASE("stalled uploads are closed if they fill the input, but not those that wait for us") {
+  AccountWorld world;
+  const HoldingClient& waiting = world.add(Use::input, 40 * kMiB).hold(Use::excused, 40 * kMiB);
+  const HoldingClient& first = world.add(Use::input, kMiB);
+  world.wait(3s);
+  CHECK_FALSE(first.is_closed);
+  const HoldingClient& second = world.add(Use::input, 20 * kMiB);
+  world.wait(3s);
+  CHECK(second.is_closed);
+  CHECK_FALSE(waiting.is_closed);
+}
+
+TEST_CASE("a client that ignores flow control is closed") {
+  AccountWorld world;
+  const HoldingClient& other = world.add(Use::input, kMiB);
+  const HoldingClient& flood = world.add(Use::input, 100 * kMiB).hold(Use::excused, 100 * kMiB);
+  world.wait(100ms);
+  CHECK(flood.is_closed);
+  CHECK_FALSE(other.is_closed);
+}
+
+TEST_CASE("beyond the ceiling, a busy client outlasts an idle crowd but a huge one does not") {
+  AccountWorld world;
+  const HoldingClient& busy = world.add(Use::standing, kMiB);
+  const auto work = [&] { busy.holder->moved(100); };
+  for (int i = 0; i < 5000; ++i) world.add(Use::standing, 24 * kKiB);
+  world.wait(10s, work);
+  CHECK(world.account->closed().connections == 0);
+  const HoldingClient& huge = world.add(Use::standing, 50 * kMiB);
+  world.wait(100ms, work);
+  CHECK(huge.is_closed);
+  CHECK(world.account->closed().connections == 1);
+  for (int i = 0; i < 1000; ++i) world.add(Use::standing, 24 * kKiB);
+  world.wait(100ms, work);
+  CHECK(world.account->total() <= 128 * kMiB);
+  CHECK_FALSE(busy.is_closed);
+  CHECK_FALSE(world.clients.back().is_closed);
+}
+
+TEST_CASE("anonymous clients pay before authenticated ones") {
+  AccountWorld world;
+  const HoldingClient& user = world.add(Use::output, 4 * kMiB);
+  user.holder->set_authenticated();
+  const HoldingClient& anonymous = world.add(Use::output, kMiB);
+  world.wait(2s);
+  world.account->reclaim(Use::output, kMiB);
+  CHECK(anonymous.is_closed);
+  CHECK_FALSE(user.is_closed);
+}
+
+}  // namespace
+}  // namespace quorate::net

@@ -25,10 +25,7 @@ Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max)
           .inflight = share(64, 64 * kMiB),
           .events = share(32, 16 * kMiB),
           // The backlog waits for the archive, and must fit.
-          .archive = for_writes(8, 128 * kMiB),
-          // Linux buffers up to 4 MiB for each client that has stopped reading, and cgroup v2
-          // charges that to the server.
-          .socket_unsent = memory < 8192 * kMiB ? kMiB / 8 : 0};
+          .archive = for_writes(8, 128 * kMiB)};
 }
 
 }  // namespace quorate::config

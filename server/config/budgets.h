@@ -16,8 +16,6 @@ struct Budgets {
   std::uint64_t inflight = 0;     // entries on their way to or from one member
   std::uint64_t events = 0;       // the newest ones, for watches
   std::uint64_t archive = 0;      // changes that wait for the disk of a continuous backup
-  // Output that the kernel holds for one connection; 0: the kernel decides.
-  std::uint64_t socket_unsent = 0;
 };
 
 // The budgets for clients always have space for a request of `request_bytes_max`.

@@ -24,7 +24,6 @@ TEST_CASE("with 16 GiB, the defaults are those that the help shows") {
   CHECK(budgets.responses == ClientLimits{}.client_memory_bytes);
   CHECK(budgets.value_cache == StorageConfig{}.value_cache_bytes);
   CHECK(budgets.wal_segment == StorageConfig{}.wal_segment_bytes);
-  CHECK(budgets.socket_unsent == 0);
 }
 
 TEST_CASE("the defaults shrink with the memory limit, and do not count as changed settings") {

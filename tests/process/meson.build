@@ -161,6 +161,7 @@ process_tests = {
   'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
   'limits/many_keep_alives' : {'timeout' : 180},
   'limits/members_first' : {},
+  'limits/slow_clients' : {'args' : with_ctl, 'timeout' : 300},
   'limits/write_burst' : {},
   'plain/http_access' : {},
   'plain/http_events' : {},

@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
-"""When responses exceed the budget (--client-memory-bytes), they wait in order and all are sent.
-Reads of a single key do not wait.
+"""When responses exceed the budget (--client-memory-bytes), they wait and all are sent. A
+stalled client is closed for the others.
 
     full_memory_test.py --server PROGRAM
 """
@@ -12,7 +12,6 @@ import json
 import socket
 import sys
 import tempfile
-import time
 
 from support.lone_server import LoneServer
 from support.program import arguments
@@ -60,12 +59,6 @@ def begin_to_read(server):
     return client
 
 
-def is_one_key_read_soon(server):
-    began = time.monotonic()
-    ask(server, "/v3/kv/range", {"key": coded(b"k00")})
-    return time.monotonic() - began < 5
-
-
 def check_crowd(server):
     """The readers together need several times the budget."""
     with concurrent.futures.ThreadPoolExecutor(READERS) as pool:
@@ -74,16 +67,11 @@ def check_crowd(server):
 
 
 def check_slow_client(server):
-    """A slow client holds more than half of the budget until it disconnects."""
-    slow = begin_to_read(server)
-    with concurrent.futures.ThreadPoolExecutor(2) as pool:
-        waiting = pool.submit(read_all, server)
-        if not is_one_key_read_soon(server):
-            sys.exit("failed: a read of one key waits for long ones")
-        if waiting.done():
-            sys.exit("failed: there is more room than there should be")
-        slow.close()
-        waiting.result()
+    """A stalled client holds more than half of the budget, until another needs it."""
+    with begin_to_read(server) as stalled:
+        read_all(server)
+        while stalled.recv(1 << 20):  # times out unless the server has closed the connection
+            pass
 
 
 def main():

@@ -1,12 +1,13 @@
 #!/usr/bin/python3 -B
 """Many clients ask for one long value, with v2 or with a watch of v3, and read
 nothing. The server stays near --client-memory-bytes and serves short requests. Once the clients
-read, each gets its whole response.
+read, each gets its whole response, unless the server has closed it for stalling.
 
     long_responses_test.py --server PROGRAM
 """
 
 import concurrent.futures
+import http.client
 import json
 import sys
 import tempfile
@@ -37,8 +38,19 @@ def when_counted(member, name):
 
 def read_all(member, clients, read):
     expect("a short listing", ask(member, "GET", "/locks")["node"]["nodes"][0]["value"], "mine")
+
+    def outcome(client):
+        try:
+            return "whole" if read(client) else "wrong"
+        except (ConnectionError, http.client.IncompleteRead, json.JSONDecodeError):
+            return "closed"
+
     with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
-        expect("whole answers", sum(pool.map(read, clients)), CLIENTS)
+        outcomes = list(pool.map(outcome, clients))
+    shed = member.metric("quorate_client_connections_shed_total")
+    expect("wrong responses", outcomes.count("wrong"), 0)
+    expect("only counted connections are closed", outcomes.count("closed") <= shed, True)
+    expect("the clients that read are served", "whole" in outcomes, True)
 
 
 def gets(member):

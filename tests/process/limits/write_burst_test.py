@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Large writes that together exceed the budget for bodies wait for their turn. None is refused.
+"""Large writes that together exceed the memory for uploads wait for their turn. None is refused.
 
     write_burst_test.py --server PROGRAM
 """
@@ -12,7 +12,7 @@ import threading
 from member import text
 from member_case import MemberCase, main
 
-MEMORY = 32 << 20  # a quarter of it is for bodies
+MEMORY = 32 << 20  # a quarter of it is for uploads
 CLIENTS = 16
 VALUE = "v" * 750_000
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}

@@ -1,0 +1,194 @@
+#!/usr/bin/python3 -B
+"""A slow client hurts only itself, and the account is empty again once it has left.
+
+    slow_clients_test.py --server PROGRAM --ctl PROGRAM
+"""
+
+import concurrent.futures
+import contextlib
+import json
+import socket
+import struct
+import subprocess
+import threading
+
+from hostile import frames
+from hostile.frames import bytes_field, frame
+from member import MEGABYTE, WAIT_SECONDS, text, wait_for
+from member_case import MemberCase, main
+from support.program import take_program
+from v2_client import begin
+
+MEMORY = 16 * MEGABYTE
+HELD, SHED = "quorate_client_memory_bytes", "quorate_client_connections_shed_total"
+PUT, WATCH = b"/etcdserverpb.KV/Put", b"/etcdserverpb.Watch/Watch"
+
+
+def prefix(name):
+    return {"key": text(name + "/"), "range_end": text(name + "0")}
+
+
+class Burst:
+    """Starts all its puts at once. The streams take turns, and obey flow control."""
+
+    def __init__(self, client, count, value_bytes):
+        self.client, self.reader = client, frames.Reader(client)
+        body = memoryview(frames.message(bytes_field(1, b"k") + bytes_field(2, b"v" * value_bytes)))
+        self.unsent = dict.fromkeys(range(1, 2 * count, 2), body)
+        self.credit = dict.fromkeys([0, *self.unsent], 0)  # beyond the initial windows
+        self.initial = 65_535
+        self.statuses = []
+
+    def run(self):
+        """Returns the status of each put."""
+        count = len(self.unsent)
+        self.client.sendall(b"".join(frames.open_stream(n, frames.head(PUT)) for n in self.unsent))
+        while len(self.statuses) < count:
+            may_send = self.hear(*self.reader.next())
+            while may_send:
+                may_send = self.send()
+        return self.statuses
+
+    def send(self):
+        """Sends one frame of each stream that may. False if there is none."""
+        before = self.credit[0]
+        for number, rest in list(self.unsent.items()):
+            size = min(len(rest), 16_384, self.initial + self.credit[number],
+                       65_535 + self.credit[0])
+            if size > 0:
+                self.credit[number] -= size
+                self.credit[0] -= size
+                self.client.sendall(frames.data(number, bytes(rest[:size]), size == len(rest)))
+                del self.unsent[number]
+                if size < len(rest):
+                    self.unsent[number] = rest[size:]
+        return self.credit[0] < before
+
+    def hear(self, kind, flags, number, payload):
+        """True if the frame may have opened a window."""
+        if kind == frames.WINDOW_UPDATE:
+            self.credit[number] += int.from_bytes(payload, "big")
+        elif kind == frames.SETTINGS and not flags & frames.ACK:
+            changes = dict(struct.iter_unpack(">HI", payload))
+            self.initial = changes.get(frames.SETTINGS_INITIAL_WINDOW_SIZE, self.initial)
+            self.client.sendall(frame(frames.SETTINGS, frames.ACK, 0))
+        elif kind == frames.HEADERS and (status := self.reader.fields(payload).get("grpc-status")):
+            self.statuses.append(status)
+        elif kind == frames.RST_STREAM and any(payload):
+            self.statuses.append("reset")
+        return kind in (frames.WINDOW_UPDATE, frames.SETTINGS)
+
+
+class OnTheMainThread(MemberCase):
+    ctl = ""
+    threads = 0
+
+    def setUp(self):
+        super().setUp()
+        self.server = self.single(f"--client-memory-bytes={MEMORY}",
+                                  f"--client-threads={self.threads}")
+        self.crowd = contextlib.ExitStack()
+        self.addCleanup(self.crowd.close)
+
+    def tearDown(self):
+        self.crowd.close()
+        wait_for("the account is empty", lambda: self.server.metric(HELD) < 32 * 1024)
+
+    def connect(self, opening):
+        address = (self.server.host, self.server.port)
+        client = self.crowd.enter_context(socket.create_connection(address, WAIT_SECONDS))
+        client.sendall(opening)
+        return client
+
+    def connect_http2(self, window=frames.WINDOW_MAX):
+        return self.connect(
+            frames.PREFACE + frames.settings((frames.SETTINGS_INITIAL_WINDOW_SIZE, window))
+            + frame(frames.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
+
+    def fill(self, name, count, value_bytes):
+        for number in range(count):
+            self.server.put(f"{name}/{number}", "v" * value_bytes)
+
+    def count(self, name):
+        return len(self.server.ask("kv/range", prefix(name))["kvs"])
+
+    def test_stalled_watchers_keep_their_positions_and_nobody_is_closed(self):
+        create = frames.message(bytes_field(1, bytes_field(1, b"w/") + bytes_field(2, b"w0")))
+        clients = [self.connect_http2(window=0) for _ in range(100)]
+        for client in clients:
+            client.sendall(frames.open_stream(1, frames.head(WATCH))
+                           + frames.data(1, create, end_stream=False))
+        wait_for("all watch",
+                 lambda: self.server.metric("etcd_debugging_mvcc_watcher_total") == len(clients))
+        self.fill("w", 150, 4000)
+        self.assertEqual(self.count("w"), 150)
+        self.assertLess(self.server.metric(HELD), MEMORY)
+        self.assertEqual(self.server.metric(SHED), 0)
+
+        clients[0].sendall(frame(frames.WINDOW_UPDATE, 0, 1, struct.pack(">I", 1 << 30)))
+        reader, events = frames.Reader(clients[0]), b""
+        while events.count(b"v" * 4000) < 150:
+            events += reader.until(lambda kind, *_: kind == frames.DATA)[3]
+
+    def test_stalled_readers_are_closed_for_a_client_that_reads(self):
+        self.fill("big", 5, MEGABYTE)
+        for _ in range(3):
+            client = self.connect_http2(window=0)
+            client.sendall(frames.call(1, frames.range_all()))
+            frames.Reader(client).until(lambda kind, *_: kind == frames.HEADERS)
+        self.assertEqual(self.server.metric(SHED), 0)
+        self.assertEqual(self.count("big"), 5)
+        self.assertGreater(self.server.metric(SHED), 0)
+        self.server.await_line("closed client connections to free memory")
+
+    def test_stalled_uploads_are_closed_and_hold_up_no_write(self):
+        head = b"PUT /kv/a HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n"
+        for _ in range(150):
+            self.connect(head + b"v" * 50_000)
+        self.fill("big", 3, MEGABYTE)
+        wait_for("some are closed", lambda: self.server.metric(SHED) > 0)
+
+    def test_a_burst_on_one_connection_is_slowed_and_not_refused(self):
+        # Each is more than the input that the account would bear.
+        for count, value_bytes in ((1500, 50_000), (70, MEGABYTE)):
+            self.assertEqual(Burst(self.connect_http2(), count, value_bytes).run(), ["0"] * count)
+        self.assertEqual(self.server.metric(SHED), 0)
+
+    def test_a_slow_download_stays_and_the_member_says_why_reads_wait(self):
+        self.fill("big", 15, 1_000_000)  # more than the account as JSON
+        self.fill("medium", 2, 100_000)
+        slow = begin(self.server, "POST", "/v3/kv/range", json.dumps(prefix("big")))
+        response, hurry = self.crowd.enter_context(slow.getresponse()), threading.Event()
+        self.crowd.callback(slow.close)
+
+        def download():
+            chunks = []
+            while not hurry.wait(0.1):
+                chunks.append(response.read(100_000))
+            return json.loads(b"".join(chunks) + response.read())
+
+        with concurrent.futures.ThreadPoolExecutor(1) as pool, contextlib.ExitStack() as stack:
+            stack.callback(hurry.set)
+            downloading = pool.submit(download)
+            waiting = begin(self.server, "POST", "/v3/kv/range", json.dumps(prefix("medium")))
+            self.crowd.callback(waiting.close)
+            wait_for("the member is not ready", lambda: not self.server.responds("/readyz"))
+            self.assertTrue(self.server.responds("/livez"))
+            self.server.put("small", "1")
+            self.assertEqual(self.server.get("small"), "1")
+            status = subprocess.run([self.ctl, f"--endpoints={self.server.url}", "status", "-wjson",
+                                     "--command-timeout=20s"], capture_output=True, check=False)
+            self.assertIn("client-memory",
+                          [each["kind"] for each in json.loads(status.stdout)["findings"]])
+        self.assertEqual(len(downloading.result()["kvs"]), 15)
+        self.assertEqual(waiting.getresponse().status, 200)
+        wait_for("the member is ready", lambda: self.server.responds("/readyz"))
+
+
+class OnAConnectionThread(OnTheMainThread):
+    threads = 1
+
+
+if __name__ == "__main__":
+    OnTheMainThread.ctl = take_program("--ctl")
+    main()

@@ -79,14 +79,16 @@ bool ResponseBudget::has_room(const net::Holder& holder, std::size_t bytes,
   if (always_has_room(holder, bytes)) return true;
   // One connection leaves the other half to the rest.
   if (bytes > kSmallBytes && holder.bytes(Use::output) > bytes_max() / 2) return false;
-  const std::size_t extra = is_short(bytes) ? bytes_max() / 8 + overdraft_ : 0;
+  // The shorter a response, the more it may use of an extra eighth. So a crowd that fills the
+  // budget leaves room for responses that are shorter than its own.
+  const std::size_t extra = is_short(bytes) ? bytes_max() / 8 - 2 * bytes + overdraft_ : 0;
   return held_bytes() - held + bytes <= bytes_max() + extra;
 }
 
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
                                std::size_t held) const {
-  return always_has_room(holder, bytes) ||
-         (!lacks_room_[is_short(bytes)] && has_room(holder, bytes, held));
+  const bool has_turn = !blocked_bytes_ || (is_short(bytes) && 2 * bytes <= *blocked_bytes_);
+  return always_has_room(holder, bytes) || (has_turn && has_room(holder, bytes, held));
 }
 
 ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::size_t bytes) {
@@ -135,7 +137,7 @@ void ResponseBudget::serve() {
   using Choice = FairQueue::Choice;
   const auto now = timers_.now();
   begun_bytes_ = 0;
-  lacks_room_ = {};
+  blocked_bytes_.reset();
   is_starved_ = false;
   std::size_t wanted_bytes = 0;
   queue_.serve([&](FairQueue::Place& each) {
@@ -148,7 +150,7 @@ void ResponseBudget::serve() {
       return Choice::take;
     }
     if (!keeps_up(*place.holder_)) return Choice::skip;
-    lacks_room_[is_short(bytes)] = true;
+    blocked_bytes_ = std::min(bytes, blocked_bytes_.value_or(bytes));
     is_starved_ |= is_short(bytes) && now - place.since_ >= kStarvedAfter;
     wanted_bytes += bytes;
     return Choice::skip;

@@ -6,7 +6,6 @@
 // cannot block each other for ever. Meanwhile the account closes stalled clients to make room.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -104,7 +103,6 @@ class ResponseBudget {
                                             Begin begin, Callback<void()> give_up);
 
  private:
-  // Short responses never wait for long ones, and have an extra eighth of the budget.
   [[nodiscard]] bool is_short(std::size_t bytes) const { return bytes <= bytes_max() / 16; }
   [[nodiscard]] std::size_t held_bytes() const;
   [[nodiscard]] bool has_room(const net::Holder& holder, std::size_t bytes, std::size_t held) const;
@@ -122,7 +120,7 @@ class ResponseBudget {
   std::size_t shared_ = 0;       // bytes of all shares
   std::size_t begun_bytes_ = 0;  // granted since the last tick
   FairQueue queue_;
-  std::array<bool, 2> lacks_room_{};  // by is_short(): such a response waits, and none overtakes it
+  std::optional<std::size_t> blocked_bytes_;  // the shortest response that waits for room
   bool is_starved_ = false;
   net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
 };

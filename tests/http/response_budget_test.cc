@@ -18,7 +18,7 @@ using Share = ResponseBudget::Share;
 
 namespace {
 
-// Sizes are in this unit. So 50 is short, and none is small.
+// Sizes are in this unit. So up to 50 is short, and none is small.
 constexpr std::size_t kUnit = 128 * 1024;
 
 // Asks the budget for one response after another. The responses are numbered from 0.
@@ -89,13 +89,13 @@ TEST_CASE("shorter responses do not overtake a long one for ever") {
   }
 }
 
-TEST_CASE("short responses do not wait for long ones, which leave them some budget") {
+TEST_CASE("responses that fill the budget leave room for shorter ones") {
   BudgetWorld world;
   world.ask(700);
   CHECK(world.shares[0].grow_to(800 * kUnit));
   CHECK_FALSE(world.shares[0].grow_to(801 * kUnit));
-  for (const std::size_t units : {100u, 50u, 50u, 1u}) world.ask(units);
-  CHECK(world.begun == Numbers{0, 2, 3});
+  for (const std::size_t units : {100u, 30u, 30u, 5u}) world.ask(units);
+  CHECK(world.begun == Numbers{0, 2, 4});
 }
 
 TEST_CASE("a share grows while the budget lasts, and is given back whole") {

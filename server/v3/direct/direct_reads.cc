@@ -173,7 +173,7 @@ void DirectReads::serve(ReadBatch batch) {
     batch.reads[i].end = requests[i]->end();
   }
   batch.read_time = (std::chrono::steady_clock::now() - begun) / std::ssize(requests);
-  place_.main.post([this, batch = std::move(batch)] { account(grpc_, batch); });
+  place_.main.post([this, batch = std::move(batch)] { v3::account(grpc_, batch); });
 }
 
 void DirectReads::serve(const ReadBatch& batch, DirectRead& read, Request& request) {

@@ -75,7 +75,7 @@ void Holder::note_progress() {
 
 // ---- Closing
 
-// Bytes weigh up to 64 times as much the longer their client has made no progress. So a busy client
+// Bytes weigh up to 64 times as much the longer their client is stalled or idle. So a busy client
 // with 500 streams outlasts a crowd of idle connections, but one with 50,000 streams does not.
 template <class Held, class MayClose>
 void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
@@ -86,8 +86,9 @@ void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
     if (!holder.close_) {
       freed += held(holder);
     } else if (may_close(holder)) {
-      const auto steps = std::min<milliseconds::rep>((now() - holder.progress_time()) / kStep, 63);
-      const std::size_t weight = holder.weight() * static_cast<std::size_t>(1 + steps);
+      const milliseconds idle = now() - holder.progress_time();
+      const auto factor = idle < kStallTime ? 1 : std::min<milliseconds::rep>(idle / kStep, 64);
+      const std::size_t weight = holder.weight() * static_cast<std::size_t>(factor);
       candidates.emplace_back(held(holder) * weight, &holder);
     }
   }
@@ -107,6 +108,8 @@ void Account::reclaim(Use use, std::size_t bytes) {
   close_largest(
       bytes, [use](const Holder& holder) { return holder.owed(use); },
       [this, use](const Holder& holder) {
+        // A client may finish its uploads only in turn, so one that we hold back is not stalled.
+        if (use == Use::input && holder.bytes(Use::excused) > 0) return false;
         return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= kStallTime;
       });
 }

@@ -129,6 +129,7 @@ TEST_CASE("a stalled client is closed for another client's response, but not for
   CHECK_FALSE(stalled.is_closed);
   world.ask(200);
   CHECK(stalled.is_closed);
+  world.wait();
   CHECK(std::ranges::count(world.begun, 2) == 1);
 }
 

@@ -100,6 +100,7 @@ TEST_CASE("neither an idle time nor a pause of the server is a stall") {
 TEST_CASE("stalled uploads are closed if they fill the input, but not those that wait for us") {
   AccountWorld world;
   const HoldingClient& waiting = world.add(Use::input, 40 * kMiB).hold(Use::excused, 40 * kMiB);
+  HoldingClient& burst = world.add(Use::input, kMiB).hold(Use::excused, kKiB);
   const HoldingClient& first = world.add(Use::input, kMiB);
   world.wait(3s);
   CHECK_FALSE(first.is_closed);
@@ -107,6 +108,9 @@ TEST_CASE("stalled uploads are closed if they fill the input, but not those that
   world.wait(3s);
   CHECK(second.is_closed);
   CHECK_FALSE(waiting.is_closed);
+  burst.hold(Use::input, 20 * kMiB);
+  world.wait(3s);
+  CHECK_FALSE(burst.is_closed);
 }
 
 TEST_CASE("a client that ignores flow control is closed") {

@@ -44,28 +44,24 @@ class Burst:
         count = len(self.unsent)
         self.client.sendall(b"".join(frames.open_stream(n, frames.head(PUT)) for n in self.unsent))
         while len(self.statuses) < count:
-            may_send = self.hear(*self.reader.next())
-            while may_send:
-                may_send = self.send()
+            numbers = self.hear(*self.reader.next())
+            while numbers:
+                numbers = [number for number in numbers if self.send(number)]
         return self.statuses
 
-    def send(self):
-        """Sends one frame of each stream that may. False if there is none."""
-        before = self.credit[0]
-        for number, rest in list(self.unsent.items()):
-            size = min(len(rest), 16_384, self.initial + self.credit[number],
-                       65_535 + self.credit[0])
-            if size > 0:
-                self.credit[number] -= size
-                self.credit[0] -= size
-                self.client.sendall(frames.data(number, bytes(rest[:size]), size == len(rest)))
-                del self.unsent[number]
-                if size < len(rest):
-                    self.unsent[number] = rest[size:]
-        return self.credit[0] < before
+    def send(self, number):
+        """Sends one frame of the stream. False if it may not."""
+        rest = self.unsent[number]
+        size = min(len(rest), 16_384, self.initial + self.credit[number], 65_535 + self.credit[0])
+        if size > 0:
+            self.credit[number] -= size
+            self.credit[0] -= size
+            self.unsent[number] = rest[size:]
+            self.client.sendall(frames.data(number, bytes(rest[:size]), size == len(rest)))
+        return size > 0
 
     def hear(self, kind, flags, number, payload):
-        """True if the frame may have opened a window."""
+        """Returns the streams whose windows the frame may have opened."""
         if kind == frames.WINDOW_UPDATE:
             self.credit[number] += int.from_bytes(payload, "big")
         elif kind == frames.SETTINGS and not flags & frames.ACK:
@@ -76,7 +72,9 @@ class Burst:
             self.statuses.append(status)
         elif kind == frames.RST_STREAM and any(payload):
             self.statuses.append("reset")
-        return kind in (frames.WINDOW_UPDATE, frames.SETTINGS)
+        if kind not in (frames.WINDOW_UPDATE, frames.SETTINGS):
+            return []
+        return [number] if number else list(self.unsent)
 
 
 class OnTheMainThread(MemberCase):

@@ -102,8 +102,11 @@ class WriteGate::Write final : public net::Responder, public FairQueue::Place {
   }
   [[nodiscard]] std::size_t wanted_bytes() const {
     if (is_complete_) return received_bytes_;
-    const std::size_t most = gate_.limits_.unknown_bytes;
-    return length_ > received_bytes_ ? std::min(*length_ - received_bytes_, most) : most;
+    const Limits& limits = gate_.limits_;
+    if (length_ <= received_bytes_) return limits.unknown_bytes;
+    // Anybody can declare a length that would take all turns.
+    return std::min(*length_ - received_bytes_,
+                    std::max(limits.unknown_bytes, limits.admitted_bytes / 4));
   }
 
   // Gives back all that the previous state had.

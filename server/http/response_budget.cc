@@ -82,7 +82,12 @@ bool ResponseBudget::has_room(const net::Holder& holder, std::size_t bytes,
   // The shorter a response, the more it may use of an extra eighth. So a crowd that fills the
   // budget leaves room for responses that are shorter than its own.
   const std::size_t extra = is_short(bytes) ? bytes_max() / 8 - 2 * bytes + overdraft_ : 0;
-  return held_bytes() - held + bytes <= bytes_max() + extra;
+  const std::size_t others = held_bytes() - held;
+  if (others + bytes > bytes_max() + extra) return false;
+  // Near the ceiling, responses wait rather than get their own clients closed. They keep an eighth,
+  // because idle connections and held uploads may stay for long.
+  const std::size_t total = account_->total() + shared_ - held + bytes;
+  return others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 8 + extra;
 }
 
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
@@ -155,9 +160,7 @@ void ResponseBudget::serve() {
     wanted_bytes += bytes;
     return Choice::skip;
   });
-  const std::size_t needed = held_bytes() + wanted_bytes;
-  if (wanted_bytes > 0 && needed > bytes_max())
-    account_->reclaim(Use::output, needed - bytes_max());
+  if (wanted_bytes > 0) account_->reclaim(Use::output, wanted_bytes);
 }
 
 }  // namespace quorate::http

@@ -34,7 +34,10 @@ class ResponseBudget {
     has_free_memory_ = std::move(has_free_memory);
   }
   // Call after every turn. The account closes connections if it exceeds `ceiling`.
-  void end_turn(std::size_t ceiling) { account_->end_turn(timers_.now(), ceiling + overdraft_); }
+  void end_turn(std::size_t ceiling) {
+    ceiling_ = ceiling;
+    account_->end_turn(timers_.now(), ceiling + overdraft_);
+  }
 
   [[nodiscard]] const std::shared_ptr<net::Account>& account() const { return account_; }
   [[nodiscard]] net::TimerWheel& timers() const { return timers_; }
@@ -116,6 +119,7 @@ class ResponseBudget {
   std::chrono::nanoseconds timeout_;
   net::TimerWheel& timers_;
   std::function<bool()> has_free_memory_;
+  std::size_t ceiling_ = net::Account::kNoLimit;
   std::size_t overdraft_ = 0;    // one response holds up to this much beyond the budget
   std::size_t shared_ = 0;       // bytes of all shares
   std::size_t begun_bytes_ = 0;  // granted since the last tick

@@ -87,12 +87,22 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
   runtime.loop.at_turn_end([this, ceiling] {
     response_budget_.end_turn(ceiling);
     log_closed_connections();
+    release_heap_under_pressure();
   });
   if (auditing.log() != nullptr) services_.auditor = &auditor_.emplace(*auditing.log(), services_);
   if (!runtime.config.http.enable_v2) return;
   runtime.loop.at_turn_end([this] {
     if (services_.phase == v3::Phase::serving) v2::warn_of_guests(v2_context_, runtime_.log);
   });
+}
+
+// The allocator keeps free memory for a second. Buffers that grow, and those of closed connections,
+// can leave more of it in that time than the whole account holds.
+void Frontend::release_heap_under_pressure() {
+  const std::size_t held = response_budget_.account()->total();
+  if (held <= runtime_.config.resources.memory_bytes / 4 || heap_rest_.is_armed()) return;
+  helper_.post(release_free_heap);
+  runtime_.timers.arm(heap_rest_, std::chrono::milliseconds{50}, [] {});
 }
 
 // At most one line a second.

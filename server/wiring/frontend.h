@@ -61,6 +61,7 @@ class Frontend {
 
  private:
   void log_closed_connections();
+  void release_heap_under_pressure();
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
                                                    const peer::Transport& transport);
@@ -76,6 +77,7 @@ class Frontend {
   http::ResponseBudget response_budget_;
   net::Account::Closed logged_closed_;
   net::Timer log_silence_;  // armed after a line about closed connections
+  net::Timer heap_rest_;    // armed after a release of the free heap
   Inspector inspector_;
   RolloutPoll rollout_poll_;
   v3::Services services_;

@@ -48,7 +48,7 @@ struct BudgetWorld {
     for (auto ticks = time / net::TimerWheel::kTick; ticks > 0; --ticks) {
       if (reader != nullptr) reader->holder->moved(kUnit);
       timers.advance(1);
-      budget.end_turn(net::Account::kNoLimit);
+      budget.end_turn(2 * budget.bytes_max());
     }
   }
 
@@ -131,6 +131,16 @@ TEST_CASE("a stalled client is closed for another client's response, but not for
   CHECK(stalled.is_closed);
   world.wait();
   CHECK(std::ranges::count(world.begun, 2) == 1);
+}
+
+TEST_CASE("near the ceiling, responses wait instead of getting their clients closed") {
+  BudgetWorld world;
+  world.connect().hold(Use::standing, 1200 * kUnit);
+  for (int i = 0; i < 3; ++i) world.ask(100);
+  CHECK(world.begun == Numbers{0, 1});
+  world.shares[0] = {};
+  world.wait();
+  CHECK(world.begun == Numbers{0, 1, 2});
 }
 
 TEST_CASE("the budget is starved while live clients keep short responses waiting for seconds") {

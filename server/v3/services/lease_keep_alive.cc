@@ -66,6 +66,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
   }
 
   void pace_client() {
+    waiting_.set(call_->holder(), window_.size() * sizeof(LeaseId));
     const bool is_behind = window_.size() >= (is_held_ ? kHeldFrom / 2 : kHeldFrom);
     if (std::exchange(is_held_, is_behind) != is_behind) call_->hold_requests(is_behind);
   }
@@ -122,6 +123,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
   Services& services_;
   CallPtr call_;
   RenewalWindow window_;
+  net::Charge waiting_{net::Use::standing};
   std::size_t at_gate_ = 0;  // renewals that wait there
   bool is_in_turn_ = false;
   bool is_held_ = false;

@@ -19,7 +19,7 @@ bool keeps_up(const net::Holder& holder) {
   return holder.bytes(Use::output) <= net::kOwnBytes;
 }
 
-bool always_has_room(const net::Holder& holder, std::size_t bytes) {
+bool always_has_space(const net::Holder& holder, std::size_t bytes) {
   return bytes <= ResponseBudget::kSmallBytes && keeps_up(holder);
 }
 
@@ -41,9 +41,10 @@ ResponseBudget::Share::~Share() {
 bool ResponseBudget::Share::grow_to(std::size_t bytes) {
   ENSURE(holder_ != nullptr);
   if (bytes <= bytes_) return true;
-  const bool may_grow = has_turn_ ? budget_->has_room(*holder_, bytes, bytes_)
+  const bool may_grow = has_turn_ ? budget_->has_space(*holder_, bytes, bytes_)
                                   : budget_->may_begin(*holder_, bytes, bytes_);
   if (may_grow) budget_->shared_ += bytes - std::exchange(bytes_, bytes);
+  if (may_grow && bytes > kSmallBytes) budget_->last_grant_ = budget_->timers_.now();
   return may_grow;
 }
 
@@ -74,13 +75,13 @@ std::size_t ResponseBudget::free_bytes() const {
 }
 
 // `held`: the part of `bytes` that the response has already.
-bool ResponseBudget::has_room(const net::Holder& holder, std::size_t bytes,
-                              std::size_t held) const {
-  if (always_has_room(holder, bytes)) return true;
+bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes,
+                               std::size_t held) const {
+  if (always_has_space(holder, bytes)) return true;
   // One connection leaves the other half to the rest.
   if (bytes > kSmallBytes && holder.bytes(Use::output) > bytes_max() / 2) return false;
   // The shorter a response, the more it may use of an extra eighth. So a crowd that fills the
-  // budget leaves room for responses that are shorter than its own.
+  // budget leaves space for responses that are shorter than its own.
   const std::size_t extra = is_short(bytes) ? bytes_max() / 8 - 2 * bytes + overdraft_ : 0;
   const std::size_t others = held_bytes() - held;
   if (others + bytes > bytes_max() + extra) return false;
@@ -93,12 +94,13 @@ bool ResponseBudget::has_room(const net::Holder& holder, std::size_t bytes,
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
                                std::size_t held) const {
   const bool has_turn = !blocked_bytes_ || (is_short(bytes) && 2 * bytes <= *blocked_bytes_);
-  return always_has_room(holder, bytes) || (has_turn && has_room(holder, bytes, held));
+  return always_has_space(holder, bytes) || (has_turn && has_space(holder, bytes, held));
 }
 
 ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::size_t bytes) {
   if (overdraft_ > 0 && held_bytes() <= awaited_bytes_max()) overdraft_ = 0;
   begun_bytes_ += bytes;
+  if (bytes > kSmallBytes) last_grant_ = timers_.now();
   if (bytes > 0) look_again();
   return {*this, &holder, bytes};
 }
@@ -156,7 +158,7 @@ void ResponseBudget::serve() {
     }
     if (!keeps_up(*place.holder_)) return Choice::skip;
     blocked_bytes_ = std::min(bytes, blocked_bytes_.value_or(bytes));
-    is_starved_ |= is_short(bytes) && now - place.since_ >= kStarvedAfter;
+    is_starved_ |= is_short(bytes) && now - std::max(place.since_, last_grant_) >= kStarvedAfter;
     wanted_bytes += bytes;
     return Choice::skip;
   });

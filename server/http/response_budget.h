@@ -3,7 +3,7 @@
 // The length of a response is unknown until its rows are read. So a response begins with an empty
 // share, which grows while memory is free. A response that cannot grow gives its whole share back
 // and waits for twice as much. No response keeps memory while it waits, so two long responses
-// cannot block each other for ever. Meanwhile the account closes stalled clients to make room.
+// cannot block each other for ever. Meanwhile the account closes stalled clients to make space.
 #pragma once
 
 #include <chrono>
@@ -46,7 +46,7 @@ class ResponseBudget {
   [[nodiscard]] std::size_t free_bytes() const;
   // A wait for more than this might never end, because some bytes are always being sent.
   [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max() - bytes_max() / 8; }
-  // True if an ordinary read has waited for seconds, although its client reads.
+  // True if an ordinary read has waited for seconds, and no other has got memory meanwhile.
   [[nodiscard]] bool is_starved() const { return is_starved_; }
 
   // Part of the memory, for as long as this exists.
@@ -108,7 +108,8 @@ class ResponseBudget {
  private:
   [[nodiscard]] bool is_short(std::size_t bytes) const { return bytes <= bytes_max() / 16; }
   [[nodiscard]] std::size_t held_bytes() const;
-  [[nodiscard]] bool has_room(const net::Holder& holder, std::size_t bytes, std::size_t held) const;
+  [[nodiscard]] bool has_space(const net::Holder& holder, std::size_t bytes,
+                               std::size_t held) const;
   [[nodiscard]] bool may_begin(const net::Holder& holder, std::size_t bytes,
                                std::size_t held = 0) const;
   [[nodiscard]] Share share_out(const net::Holder& holder, std::size_t bytes);
@@ -124,9 +125,10 @@ class ResponseBudget {
   std::size_t shared_ = 0;       // bytes of all shares
   std::size_t begun_bytes_ = 0;  // granted since the last tick
   FairQueue queue_;
-  std::optional<std::size_t> blocked_bytes_;  // the shortest response that waits for room
+  std::optional<std::size_t> blocked_bytes_;  // the shortest response that waits for space
   bool is_starved_ = false;
-  net::Timer next_look_;  // armed while anybody waits, or begun_bytes_ is not 0
+  std::chrono::nanoseconds last_grant_{};  // of more than kSmallBytes
+  net::Timer next_look_;                   // armed while anybody waits, or begun_bytes_ is not 0
 };
 
 }  // namespace quorate::http

@@ -13,7 +13,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kStep{100};
 // A client makes progress if it would move all that it owes in this many times kStallTime. So a
-// trickle is no progress, and neither is one live stream beside a thousand stalled ones.
+// trickle does not count, and neither does one live stream beside a thousand stalled ones.
 constexpr std::size_t kPartsOfDebt = 64;
 // A few of the largest requests fit, however small the limit is.
 constexpr std::size_t kInputBytesMin = std::size_t{64} << 20;

@@ -82,12 +82,10 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       return heap_use().used_bytes <= memory - memory / 8;
     });
   }
-  const std::size_t ceiling =
-      std::max(runtime.config.resources.memory_bytes / 2, 2 * response_budget_.bytes_max());
-  runtime.loop.at_turn_end([this, ceiling] {
-    response_budget_.end_turn(ceiling);
+  runtime.loop.at_turn_end([this] {
+    fit_account_to_heap();
+    response_budget_.end_turn(account_ceiling_);
     log_closed_connections();
-    release_heap_under_pressure();
   });
   if (auditing.log() != nullptr) services_.auditor = &auditor_.emplace(*auditing.log(), services_);
   if (!runtime.config.http.enable_v2) return;
@@ -96,13 +94,22 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
   });
 }
 
-// The allocator keeps free memory for a second. Buffers that grow, and those of closed connections,
-// can leave more of it in that time than the whole account holds.
-void Frontend::release_heap_under_pressure() {
-  const std::size_t held = response_budget_.account()->total();
-  if (held <= runtime_.config.resources.memory_bytes / 4 || heap_rest_.is_armed()) return;
-  helper_.post(release_free_heap);
+// Clients get half of the memory, but down to a quarter if the rest of the member needs it.
+void Frontend::fit_account_to_heap() {
+  if (heap_rest_.is_armed()) return;
+  const net::Account& account = *response_budget_.account();
+  const std::size_t memory = runtime_.config.resources.memory_bytes;
+  const std::size_t held = account.total();
+  account_ceiling_ = std::max(memory / 2, 2 * account.limit());
+  if (held <= memory / 4) return;
   runtime_.timers.arm(heap_rest_, std::chrono::milliseconds{50}, [] {});
+  // The allocator keeps free memory for a second, which can be more than the whole account.
+  helper_.post(release_free_heap);
+  const bool is_overdrawn = account.bytes(net::Use::output) > account.limit() / 4 * 5;
+  if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
+  const std::size_t others = std::max(heap_use().used_bytes, held) - held;
+  const std::size_t left = memory / 4 * 3 - std::min(others, memory / 4 * 3);
+  account_ceiling_ = std::clamp(left, account.limit(), account_ceiling_);
 }
 
 // At most one line a second.

@@ -61,7 +61,7 @@ class Frontend {
 
  private:
   void log_closed_connections();
-  void release_heap_under_pressure();
+  void fit_account_to_heap();
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
                                                    const peer::Transport& transport);
@@ -78,6 +78,7 @@ class Frontend {
   net::Account::Closed logged_closed_;
   net::Timer log_silence_;  // armed after a line about closed connections
   net::Timer heap_rest_;    // armed after a release of the free heap
+  std::size_t account_ceiling_ = 0;
   Inspector inspector_;
   RolloutPoll rollout_poll_;
   v3::Services services_;

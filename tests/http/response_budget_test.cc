@@ -26,7 +26,7 @@ struct BudgetWorld {
   explicit BudgetWorld(std::size_t units = 800) : budget{units * kUnit, 60s, timers} {}
 
   HoldingClient& connect() { return clients.emplace_back(budget.account()); }
-  // A response begins in the next tick at the latest, if there is room.
+  // A response begins in the next tick at the latest, if there is space.
   void ask(std::size_t units) {
     ask(connect(), units * kUnit);
     wait();
@@ -89,7 +89,7 @@ TEST_CASE("shorter responses do not overtake a long one for ever") {
   }
 }
 
-TEST_CASE("responses that fill the budget leave room for shorter ones") {
+TEST_CASE("responses that fill the budget leave space for shorter ones") {
   BudgetWorld world;
   world.ask(700);
   CHECK(world.shares[0].grow_to(800 * kUnit));
@@ -111,7 +111,7 @@ TEST_CASE("a share grows while the budget lasts, and is given back whole") {
   CHECK(world.budget.free_bytes() == 300 * kUnit);
 }
 
-TEST_CASE("a small response always has room, unless its own client does not read") {
+TEST_CASE("a small response always has space, unless its own client does not read") {
   BudgetWorld world;
   const HoldingClient& stalled = world.connect().hold(Use::output, 1000 * kUnit);
   world.ask(stalled, 100);

@@ -193,10 +193,8 @@ class Http1Session final : public Session, public Http1Events {
   void on_body(std::string_view chunk) override {
     holder_->moved(chunk.size());
     const ResponderPtr responder = responder_;
-    if (responder != nullptr)
-      responder->on_body(chunk);
-    else
-      discarded_ += chunk.size();
+    if (responder != nullptr) return responder->on_body(chunk);
+    discarded_ += chunk.size();
   }
   void on_request_end() override {
     if (is_raw()) return;
@@ -222,7 +220,7 @@ class Http1Session final : public Session, public Http1Events {
     body_grew();
   }
   void body_grew() {
-    count_unsent();
+    unsent_charge_.set(*holder_, output_.held_bytes());
     if (unsent() >= Exchange::kBacklogBytes) is_backlogged_ = true;
     mark_dirty(owner_);
   }
@@ -246,7 +244,7 @@ class Http1Session final : public Session, public Http1Events {
   void abort() {
     advance(ConnectionState::closing);
     output_.clear();
-    count_unsent();
+    unsent_charge_.set(*holder_, output_.held_bytes());
     responded();
   }
   [[nodiscard]] bool is_http10() const { return parser_.is_http10(); }
@@ -305,7 +303,7 @@ class Http1Session final : public Session, public Http1Events {
     out << framing << "\r\n";
   }
 
-  static constexpr std::size_t kConnectionBytes = 4 * 1024;
+  static constexpr std::size_t kConnectionBytes = 8 * 1024;
   static constexpr std::size_t kAheadBytesMax = 64 * 1024;
   static constexpr std::size_t kDiscardBytesMax = 256 * 1024;
   // Some clients close their side together with the request, and then read the response.
@@ -313,8 +311,7 @@ class Http1Session final : public Session, public Http1Events {
 
   void report_abandoned_soon() {
     timers_.arm(timer_, kAbandonedAfter, [this] {
-      if (const ResponderPtr responder = responder_; responder != nullptr)
-        responder->on_abandoned();
+      if (const ResponderPtr responder = responder_) responder->on_abandoned();
     });
   }
 
@@ -455,14 +452,13 @@ class Http1Session final : public Session, public Http1Events {
       output_.pop(taken);
       holder_->moved(taken);
     }
-    count_unsent();
+    unsent_charge_.set(*holder_, output_.held_bytes());
     watch_output();
   }
-  void count_unsent() { unsent_charge_.set(*holder_, output_.held_bytes()); }
   void count_standing() {
-    if (is_over()) return;
     const std::size_t head = parser_.target().size() + parser_.headers().bytes() + input_.size();
-    standing_charge_.set(*holder_, kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0) + head);
+    const std::size_t tls = peer_.is_tls ? kTlsBytes : 0;
+    if (!is_over()) standing_charge_.set(*holder_, kConnectionBytes + tls + head);
   }
 
   void end() {

@@ -20,7 +20,7 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
   }
   ~Request() override { forget(); }
 
-  // False if the account has no room for further input.
+  // False if the account has no space for further input.
   [[nodiscard]] bool take_capacity(std::size_t bytes) {
     net::Holder& holder = exchange().holder();
     if (holder.account().is_input_full()) return false;

@@ -19,7 +19,7 @@ namespace {
 
 using etcdserverpb::RangeRequest;
 
-// More than a response that always has room.
+// More than a response that always has space.
 constexpr std::size_t kLongBytes = ResponseBudget::kSmallBytes + 1;
 
 bool has_one_row(const RangeRequest& request) {

@@ -1,0 +1,113 @@
+// What one connection holds for its client. See account.h.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <boost/intrusive/list.hpp>
+#include <boost/smart_ptr/intrusive_ptr.hpp>
+#include <boost/smart_ptr/intrusive_ref_counter.hpp>
+
+namespace quorate::net {
+
+enum class Use : std::uint8_t {
+  standing,  // the connection itself, its streams and its watches
+  input,     // bodies of requests that have no response yet
+  output,    // responses and events that the socket has not taken
+  excused,   // not further memory: the part of the input that waits for the server
+};
+
+// A connection that holds no more than this is never closed to make space for a request.
+inline constexpr std::size_t kSmallBytes = 16 * 1024;
+// The small requests of a connection never wait while it holds no more than this.
+inline constexpr std::size_t kOwnBytes = 256 * 1024;
+
+// Thread: any.
+class Balance {
+ public:
+  [[nodiscard]] std::size_t bytes(Use use) const {
+    return bytes_[static_cast<std::size_t>(use)].load(std::memory_order_relaxed);
+  }
+  [[nodiscard]] std::size_t total() const {
+    return bytes(Use::standing) + bytes(Use::input) + bytes(Use::output);
+  }
+  // The bytes of input or output that wait for the client.
+  [[nodiscard]] std::size_t owed(Use use) const;
+
+ private:
+  friend class Charge;
+  void change(Use use, std::size_t from, std::size_t to);
+  std::array<std::atomic<std::size_t>, 4> bytes_{};
+};
+
+class Account;
+
+// One connection. Its session and its requests share it. Thread: any.
+class Holder final : public Balance,
+                     public boost::intrusive_ref_counter<Holder>,
+                     public boost::intrusive::list_base_hook<> {
+ public:
+  // The account's thread calls `close`, which must only post the work to the connection's loop.
+  Holder(std::shared_ptr<Account> account, std::string address, std::function<void()> close);
+  ~Holder();
+
+  [[nodiscard]] Account& account() const { return *account_; }
+  // Call when the session ends.
+  void closed();
+  // The client has sent or read these bytes of a body. Thread: the connection's.
+  void moved(std::size_t bytes);
+  // When the client last moved a 64th of what it owes, by the account's clock.
+  [[nodiscard]] std::chrono::milliseconds progress_time() const { return progress_time_; }
+
+  void set_authenticated() { is_authenticated_ = true; }
+  [[nodiscard]] bool is_authenticated() const { return is_authenticated_; }
+  // The bytes of an anonymous client weigh more when the member decides who waits or is closed.
+  [[nodiscard]] std::size_t weight() const { return is_authenticated_ ? 1 : 16; }
+
+ private:
+  friend class Account;
+  friend class Charge;
+  [[nodiscard]] std::size_t debt() const { return owed(Use::input) + owed(Use::output); }
+  void note_progress();
+
+  std::shared_ptr<Account> account_;  // a request may outlive the application
+  std::string address_;
+  std::function<void()> close_;  // empty once it is closing; guarded by the account's mutex
+  std::size_t moved_bytes_ = 0;  // since progress_time_
+  std::atomic<std::chrono::milliseconds> progress_time_;
+  std::atomic<bool> is_authenticated_ = false;
+};
+using HolderPtr = boost::intrusive_ptr<Holder>;
+
+// Counts one buffer for as long as this exists. Thread: one at a time.
+class Charge {
+ public:
+  explicit Charge(Use use) : use_{use} {}
+  Charge(Charge&& other) noexcept = default;
+  ~Charge() { clear(); }
+
+  // Rounds down to whole KiB, so that a short request touches no shared counter.
+  // Requires: always the same holder.
+  void set(Holder& holder, std::size_t bytes) {
+    bytes -= bytes % 1024;
+    if (bytes != bytes_) change(holder, bytes);
+  }
+  void clear() {
+    if (holder_ != nullptr) set(*holder_, 0);
+  }
+
+ private:
+  void change(Holder& holder, std::size_t bytes);
+
+  HolderPtr holder_;
+  std::size_t bytes_ = 0;
+  Use use_;
+};
+
+}  // namespace quorate::net

@@ -30,14 +30,15 @@ void PostSender::drop_proposals(SendQueue::Instant pushed_before) {
 void PostSender::pump() {
   drop_proposals(std::chrono::steady_clock::now() - context_.options.proposal_wait_max);
   while (posts_.size() < kPostsMax) {
-    const auto message = posts_.size() + 1 < kPostsMax ? queue_.pop() : queue_.pop_urgent();
+    auto message = urgent_count_ + 1 < kPostsMax ? queue_.pop_urgent() : std::nullopt;
+    if (!message && posts_.size() - urgent_count_ + 1 < kPostsMax) message = queue_.pop_other();
     if (!message) return;
     post(*message);
   }
 }
 
 void PostSender::post(const raft::Message& message) {
-  ENSURE(posts_.size() + (is_urgent(message) ? 0 : 1) < kPostsMax);
+  ENSURE(posts_.size() < kPostsMax);
   const auto client = addresses_.pick();
   if (client == nullptr) return context_.reports.lost(peer_);
   http::Request request{
@@ -49,12 +50,15 @@ void PostSender::post(const raft::Message& message) {
   const http::Fetch::Limits limits{.time = timeout_for(bytes), .bytes = 64 * 1024};
   const auto slot = posts_.emplace(posts_.end());
   const bool is_append = message.type == raft::MessageType::append;
+  const std::size_t urgent = is_urgent(message) ? 1 : 0;
+  urgent_count_ += urgent;
   *slot = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
-      [this, slot, client, is_append, bytes,
+      [this, slot, client, is_append, urgent, bytes,
        begun = std::chrono::steady_clock::now()](const Result<http::Response>& response) {
         const auto ended = std::move(*slot);  // keeps the Fetch alive during this callback
         posts_.erase(slot);
+        urgent_count_ -= urgent;
         if (is_append) note_append(response, std::chrono::steady_clock::now() - begun);
         if (response) status_.count_sent(bytes);
         responded(client, response);

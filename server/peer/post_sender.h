@@ -21,7 +21,8 @@ class PostSender {
   void send(raft::Message message);
 
  private:
-  // The last of these concurrent posts is reserved for urgent messages.
+  // Of these concurrent posts, one is reserved for urgent messages and one for the others. So large
+  // appends cannot starve heartbeats, and the heartbeats of many reads cannot starve an append.
   static constexpr std::size_t kPostsMax = 4;
 
   void pump();
@@ -37,6 +38,7 @@ class PostSender {
   PeerStatus& status_;
   SendQueue queue_{{.messages = 64}};
   std::list<std::unique_ptr<http::Fetch>> posts_;
+  std::size_t urgent_count_ = 0;  // of posts_
 };
 
 }  // namespace quorate::peer

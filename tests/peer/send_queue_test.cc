@@ -34,6 +34,14 @@ TEST_CASE("heartbeats overtake large messages, and each kind keeps its order") {
   CHECK(queue.is_empty());
 }
 
+TEST_CASE("a heartbeat takes the place of a queued one") {
+  SendQueue queue{{.messages = 2}};
+  CHECK(queue.push(numbered(MessageType::heartbeat, 1)));
+  CHECK(queue.push(numbered(MessageType::vote_response, 2)));
+  CHECK(queue.push(numbered(MessageType::heartbeat, 3)));
+  CHECK(drained(queue) == std::vector<std::uint64_t>{3, 2});
+}
+
 TEST_CASE("the queue for a slow member is bounded, and urgent messages have their own limit") {
   SendQueue queue{{.messages = 3, .bytes = 1000}};
   CHECK(queue.push(numbered(MessageType::append, 1, 5000)));  // the first may have any size
@@ -43,7 +51,7 @@ TEST_CASE("the queue for a slow member is bounded, and urgent messages have thei
   CHECK(queue.pop()->index == Index{1});
   for (std::uint64_t i = 1; i <= 3; ++i) {
     CHECK(queue.push(numbered(MessageType::append, i)));
-    CHECK(queue.push(numbered(MessageType::heartbeat, 10 + i)));
+    CHECK(queue.push(numbered(MessageType::append_response, 10 + i)));
   }
   CHECK_FALSE(queue.push(numbered(MessageType::append, 4)));
   CHECK_FALSE(queue.push(numbered(MessageType::heartbeat, 14)));

@@ -406,6 +406,19 @@ TEST_CASE("a message that is posted to the wrong member is refused, and counts a
   CHECK(c.received.empty());
 }
 
+TEST_CASE("an append is posted while urgent messages keep coming") {
+  LocalLoop loop;
+  const Town town{{0xa, 0xb}};
+  PeerHost a{loop, town, kA};
+  const PeerHost b{loop, town, kB};
+  // The loop has not run yet, so there is no stream.
+  for (int i = 0; i < 60; ++i) a.send({.type = MessageType::read_index_response, .to = kB});
+  a.send(append(kB, 1));
+  REQUIRE(loop.run_until([&] { return b.received.size() == 61; }));
+  const auto arrival = std::ranges::find(b.received, MessageType::append, &raft::Message::type);
+  CHECK(arrival - b.received.begin() < 30);
+}
+
 TEST_CASE("proposals that wait for a member are dropped once it is found to be unreachable") {
   LocalLoop loop;
   const Town town{{0xa, 0xb}};

@@ -1,5 +1,6 @@
 #include "server/peer/base/send_queue.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/ensure.h"
@@ -24,6 +25,13 @@ std::size_t size_of(const raft::Message& message) {
 }
 
 bool SendQueue::push(raft::Message message, Instant now) {
+  if (message.type == raft::MessageType::heartbeat) {
+    const auto queued = std::ranges::find(urgent_, message.type, &raft::Message::type);
+    if (queued != urgent_.end()) {
+      *queued = std::move(message);
+      return true;
+    }
+  }
   if (is_urgent(message)) {
     if (urgent_.size() >= limits_.messages) return false;
     urgent_.push_back(std::move(message));
@@ -47,7 +55,10 @@ std::optional<raft::Message> SendQueue::pop_urgent() {
 }
 
 std::optional<raft::Message> SendQueue::pop() {
-  if (auto message = pop_urgent()) return message;
+  return urgent_.empty() ? pop_other() : pop_urgent();
+}
+
+std::optional<raft::Message> SendQueue::pop_other() {
   if (others_.empty()) return {};
   std::optional<raft::Message> message{std::move(others_.front().message)};
   others_.pop_front();

@@ -33,11 +33,13 @@ class SendQueue {
   SendQueue() = default;
   explicit SendQueue(Limits limits) : limits_{limits} {}
 
-  // False if the message does not fit and is dropped. Urgent messages are counted separately.
+  // False if the message does not fit and is dropped. Urgent messages are counted separately. A
+  // heartbeat replaces a queued one, because it confirms the earlier reads too.
   [[nodiscard]] bool push(raft::Message message, Instant now = {});
   [[nodiscard]] std::optional<raft::Message> pop();
-  // Pops only an urgent message.
+  // These pop only a message of one kind.
   [[nodiscard]] std::optional<raft::Message> pop_urgent();
+  [[nodiscard]] std::optional<raft::Message> pop_other();
   // Drops the proposals that were pushed before that time. True if there were any.
   [[nodiscard]] bool drop_proposals(Instant pushed_before);
   void clear();

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "common/text/url.h"
 #include "server/membership/members.h"
 #include "server/peer/base/context.h"
 #include "server/peer/peer.h"
@@ -46,6 +47,10 @@ class Transport final : public replica::PeerPort, private Reports {
   using NoteResponder = std::function<std::string(std::string_view)>;
   void respond_to_notes(NoteResponder responder) { note_responder_ = std::move(responder); }
 
+  // Called when a member of this cluster posts a message for another member ID to this machine.
+  using Misaddressed = std::function<void(const std::vector<Url>& sender_urls)>;
+  void on_misaddressed(Misaddressed callback) { misaddressed_ = std::move(callback); }
+
   // Like exchange_notes(), for GET /members/condition (server/v3/services/inspect/condition.h).
   void ask_condition(MemberId member, Callback<void(std::string_view)> done);
   // The same for GET /members/readiness (server/v3/handlers/peer_handlers.h).
@@ -68,6 +73,7 @@ class Transport final : public replica::PeerPort, private Reports {
   [[nodiscard]] const Context& context() const { return context_; }
   [[nodiscard]] SnapshotStore& snapshots() { return snapshots_; }
   [[nodiscard]] const NoteResponder& note_responder() const { return note_responder_; }
+  [[nodiscard]] const Misaddressed& misaddressed() const { return misaddressed_; }
   [[nodiscard]] Peer* find(MemberId id);  // null unless `id` is another member
   [[nodiscard]] bool is_removed(MemberId id) const { return members_.is_removed(id); }
   // Notes the URLs of an unknown sender, so that Raft can respond to it. A member that lags may not
@@ -100,6 +106,7 @@ class Transport final : public replica::PeerPort, private Reports {
   std::map<MemberId, std::unique_ptr<UnknownPeer>> unknown_peers_;
   std::set<MemberId> lost_;  // not yet reported
   NoteResponder note_responder_;
+  Misaddressed misaddressed_;
   bool is_removed_ = false;
   Timer report_;
   Timer departure_;  // set once this member is removed

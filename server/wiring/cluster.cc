@@ -88,6 +88,7 @@ void Cluster::start(std::function<void()> ready) {
         [this, ready] { runtime_.loop.post([this, ready] { watch_.when_cleared(ready); }); });
   });
   watch_.start();
+  peers_.transport().on_misaddressed([this](const auto& urls) { watch_.misaddressed(urls); });
 }
 
 void Cluster::tick(std::uint64_t heartbeats) {

@@ -37,6 +37,8 @@ struct Self {
   bool was_forced = false;           // at its last start too
   bool is_rejected = false;          // a member has told its transport that it was removed
   std::set<MemberId> overruled{};    // from the last decision of this process
+  // The peer URLs of a member that has taken this machine for another member of its cluster.
+  std::vector<Url> caller{};
   // A single server that has run under a release before 0.2, which ignored --join.
   bool has_ignored_join = false;
 

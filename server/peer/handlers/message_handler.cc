@@ -12,8 +12,10 @@ namespace {
 
 class MessageHandler final : public net::Responder {
  public:
-  MessageHandler(net::ExchangePtr exchange, Transport& transport)
-      : exchange_{std::move(exchange)}, transport_{transport} {
+  MessageHandler(const net::RequestHead& head, net::ExchangePtr exchange, Transport& transport)
+      : exchange_{std::move(exchange)},
+        transport_{transport},
+        sender_urls_{head.headers->find("x-peerurls")} {
     exchange_->limit_body_time();
   }
 
@@ -33,6 +35,8 @@ class MessageHandler final : public net::Responder {
     const Context& context = transport_.context();
     // Raft would drop the message, and its sender would take this machine for the other member.
     if (parsed->message->to != context.me.member) {
+      const auto urls = parse_urls(sender_urls_);
+      if (urls && transport_.misaddressed()) transport_.misaddressed()(*urls);
       return say(kNotForMe.status, std::string{kNotForMe.text});
     }
     if (Peer* const peer = transport_.find(parsed->message->from))
@@ -50,13 +54,15 @@ class MessageHandler final : public net::Responder {
 
   net::ExchangePtr exchange_;
   Transport& transport_;
+  std::string sender_urls_;
   std::string body_;
 };
 
 }  // namespace
 
-net::ResponderPtr open_message(net::ExchangePtr exchange, Transport& transport) {
-  return new MessageHandler{std::move(exchange), transport};
+net::ResponderPtr open_message(const net::RequestHead& head, net::ExchangePtr exchange,
+                               Transport& transport) {
+  return new MessageHandler{head, std::move(exchange), transport};
 }
 
 }  // namespace quorate::peer

@@ -6,6 +6,7 @@
 
 namespace quorate::peer {
 
-[[nodiscard]] net::ResponderPtr open_message(net::ExchangePtr exchange, Transport& transport);
+[[nodiscard]] net::ResponderPtr open_message(const net::RequestHead& head,
+                                             net::ExchangePtr exchange, Transport& transport);
 
 }  // namespace quorate::peer

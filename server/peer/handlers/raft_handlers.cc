@@ -134,7 +134,7 @@ net::ResponderPtr RaftHandlers::open_post(const net::RequestHead& head, net::Exc
       peer->set_backend_format(backend_format_of(*head.headers));
     }
   }
-  if (head.path == "/raft") return open_message(std::move(exchange), transport_);
+  if (head.path == "/raft") return open_message(head, std::move(exchange), transport_);
   const bool is_sqlite = head.headers->find("content-type") == kSqliteType;
   return open_snapshot(std::move(exchange), transport_,
                        is_sqlite ? replica::SnapshotFormat::sqlite : replica::SnapshotFormat::etcd);

@@ -84,6 +84,7 @@ void ClusterWatch::judge(const bootstrap::Probe& heard) {
   timer_.set(runtime_.config.raft.election_timeout * (is_calm ? kCalmPause : kAlertPause),
              [this] { probe(); });
   self_.is_rejected = false;
+  self_.caller.clear();
   self_.overruled = decision.overruled;
   is_cleared_ = true;
   serve_if_due();
@@ -96,6 +97,12 @@ void ClusterWatch::rejected() {
   is_cleared_ = false;
   timer_.cancel();
   probe();
+}
+
+// A leader repeats this with every heartbeat, so it waits for a probe that is due anyway.
+void ClusterWatch::misaddressed(const std::vector<Url>& sender_urls) {
+  self_.caller = sender_urls;
+  if (is_cleared_ && !is_stopped_ && !is_asking_ && !timer_.is_set()) probe();
 }
 
 void ClusterWatch::when_cleared(std::function<void()> serve) {

@@ -2,7 +2,8 @@
 // and describes the member to the other machines.
 //
 // A member with --join probes its addresses now and then. Any other member asks only if it has a
-// reason: its flags differ from its data, or a member says that it was removed.
+// reason: its flags differ from its data, or a member says that it was removed, or takes it for
+// another member.
 #pragma once
 
 #include <functional>
@@ -34,6 +35,8 @@ class ClusterWatch {
   void when_cleared(std::function<void()> serve);
   // A member has told the transport that this one was removed.
   void rejected();
+  // A member with these peer URLs has sent a message for another member ID.
+  void misaddressed(const std::vector<Url>& sender_urls);
   void stop();
 
   [[nodiscard]] bootstrap::Report report() const;

@@ -418,6 +418,24 @@ class Removal(Case):
         await_end(c, "has been permanently removed")
 
 
+class FirstMachine(Case):
+    def test_it_exits_after_it_has_lost_its_disk_although_it_has_had_a_new_id(self):
+        a = self.single()
+        a.flags.remove(f"--initial-cluster=a={a.peer_url}")
+        b, c = self.member("b", join_flag([a])), self.member("c", join_flag([a]))
+        start_all([b, c])
+        await_voters(a, "abc")
+        first_id = ids_at(b)["a"]
+        wipe(a)
+        a.spawn(join_flag([b, c]))
+        wait_for("a has a new id", lambda: ids_at(b).get("a") not in (None, first_id))
+        await_voters(b, "abc")
+        wipe(a)
+        a.spawn()
+        await_end(a, "(rule split-brain)")
+        b.put("colour", "green")
+
+
 class Quorum(Case):
     def test_a_learner_gets_no_vote_beside_a_dead_voter(self):
         a, b, c = self.running_pods("abc")

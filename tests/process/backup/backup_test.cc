@@ -108,9 +108,10 @@ TEST_CASE("a backup that is saved while clients write holds the state of one mom
       const std::string number = std::to_string(done);
       (void)ctl.run({"txn"}, "\nput a " + number + "\nput z/last " + number + "\n\n\n");
       ++done;
+      done.notify_one();
     }
   }};
-  while (done < 3) std::this_thread::yield();
+  for (int seen = done; seen < 3; seen = done) done.wait(seen);
   const int before = done;
   const std::string path = (dir.path() / "snapshot").string();
   const auto saved = ctl.run({"snapshot", "save", path});

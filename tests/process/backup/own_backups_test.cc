@@ -1,4 +1,5 @@
 // The server makes backups by itself.
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -43,7 +44,7 @@ TEST_CASE("the newest backups are kept, and a server starts from them") {
     const auto now = names_in(backups);
     CHECK(now.size() <= 3);  // the new backup is written before the oldest is deleted
     seen.insert(now.begin(), now.end());
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds{2});  // leaves the CPU to other tests
   }
   server.kill();
   const std::string newest = (backups / *names_in(backups).rbegin()).string();

@@ -465,4 +465,4 @@ class ClusterTest(LinesCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

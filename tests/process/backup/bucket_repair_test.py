@@ -124,4 +124,4 @@ class RepairTest(BucketCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

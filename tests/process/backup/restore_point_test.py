@@ -219,4 +219,4 @@ class PlainTest(PointCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -238,4 +238,4 @@ class FlippedBit(MemberCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -127,4 +127,4 @@ class Access(JoinCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -285,4 +285,4 @@ class ActivityTest(InspectCase):
 
 
 if __name__ == "__main__":
-    main()
+    main(side_by_side=True)

@@ -27,16 +27,14 @@ computing_tests = [
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [
-  'conformance', 'own_cluster', 'corruption_sweep',
-  'manual', 'journey', 'in_place', 'catch_up', 'ctl_migrate', 'long_answers', 'ctl_status', 'kill',
-  'backup', 'ui_keys', 'ctl_export_etcd', 'ctl_export', 'beside', 'ctl_compare_auth',
-  'ctl_replace', 'ctl_mirror', 'containers', 'repair_start', 'ctl_key_flags', 'steady',
-  'ctl_key_flags_etcd', 'ctl_browse_past', 'ctl_compare_kv', 'join', 'ui_login', 'ui_changes',
-  'snapshot_memory', 'ctl_browse_past_etcd', 'join_network', 'archive', 'history', 'entries',
-  'discovery_v3', 'rotation', 'ctl_compare_cluster', 'repair_running', 'mixed_cluster',
-  'ctl_compare_v2_cluster', 'ui_cluster', 'ui_many_keys', 'ui_activity', 'ui_access',
-  'bucket_uploads', 'bucket_keeping',
-  'bucket_faults', 'bucket_loss', 'bucket_repair',
+  'conformance', 'journey', 'corruption_sweep', 'in_place', 'certificate_rules', 'long_answers',
+  'catch_up', 'ui_keys', 'own_cluster', 'backup', 'bucket_repair', 'kill', 'beside', 'ui_login',
+  'ctl_status', 'ui_changes', 'containers', 'snapshot_memory', 'manual', 'join', 'ui_many_keys',
+  'migration_certificates', 'join_network', 'ui_cluster', 'root_password', 'last_etcd',
+  'ctl_replace', 'ui_activity', 'archive', 'restore_point', 'history', 'repair_start',
+  'mixed_cluster', 'audit_lines', 'ctl_compare_cluster', 'ctl_compare_kv', 'flipped_bit',
+  'ctl_compare_auth', 'bucket_loss', 'bucket_keeping', 'bucket_access', 'read_replica',
+  'ctl_browse_past', 'bucket_uploads', 'own_disk',
 ]
 schedule = {}
 priority = 1000

@@ -42,6 +42,7 @@ class EntryLog {
   [[nodiscard]] bool matches(Index index, Term term) const;
   // Requires: first <= index <= last.
   [[nodiscard]] const Entry& at(Index index) const;
+  [[nodiscard]] const std::deque<Entry>& entries() const { return entries_; }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }  // cost of all entries
   // The index to compact to, so that the remaining entries cost at most `bytes_max`. Returns
   // start_index() if the log is small enough already.

@@ -22,9 +22,8 @@ const char* Invariants::broken_order(const State& s) {
 const char* Invariants::broken_log(const State& s) {
   Index index = s.log.start_index();
   Term term = *s.log.term_of(index);
-  while (index < s.log.last_index()) {
+  for (const Entry& entry : s.log.entries()) {
     index = index.next();
-    const Entry& entry = s.log.at(index);
     if (entry.index != index) return "entries are consecutive";
     if (entry.term < term) return "terms never decrease within the Raft log";
     term = entry.term;

@@ -93,7 +93,7 @@ test(
 )
 
 # The same command lines with etcdctl and with quoratectl, one test for each file of them.
-python = find_program('python3')
+python = find_program('/usr/bin/python3')
 foreach cases : [
   'auth', 'auth_status', 'cluster', 'concurrency', 'kv', 'learners', 'lease', 'maintenance',
   'members', 'quota', 'txn', 'usage', 'v2_cluster', 'v2_keys', 'v2_off', 'v2_watch', 'watch',

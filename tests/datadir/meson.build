@@ -15,6 +15,7 @@ test(
     'take_over_test.cc',
     dependencies : [test_dep, datadir_dep, event_loop_dep],
   ),
+  env : {'TMPDIR' : '/dev/shm'},  # thousands of syncs, which a killed process does not need
   timeout : 120,
   kwargs : schedule.get('datadir', {}),
 )

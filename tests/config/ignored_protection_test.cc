@@ -70,7 +70,8 @@ TEST_CASE("any other unknown setting for backups only gets a warning") {
        {"ETCD_BACKUP_RETENTION_DAYS=7", "ETCD_BACKUP_AGE=7", "ETCD_BACKUP_KEY=/tls/client.key",
         "ETCD_BACKUP_S3_SECRET_KEY=x", "ETCD_BACKUP_STORAGE_KEY=x", "ETCD_BACKUP_ENCRYPT=false",
         "ETCD_BACKUP_PATH=/mnt/encrypted", "etcd_backup_keep=3", "QUORATE_BACKUP_KEEP=3",
-        "QUORATE_DEFAULT_BACKUP_K=3"}) {
+        "QUORATE_DEFAULT_BACKUP_K=3", "ETCD_BACKUP_SKIP_ENCRYPTION=true",
+        "ETCD_BACKUP_ENCRYPT=n"}) {
     CAPTURE(variable);
     for (const Tried& tried :
          {try_load({kToBucket}, {variable}), try_load({"--backup-dir=/b"}, {variable}),
@@ -81,6 +82,7 @@ TEST_CASE("any other unknown setting for backups only gets a warning") {
     CHECK_FALSE(warns(try_load({}, {variable}), kNoEffect));
   }
   CHECK(try_load({"--backup-dir=/b"}, {"ETCD_BACKUP_MAIL_RECIPIENTS=ops@a.test"}).config);
+  CHECK(try_load({"--backup-dir=/b"}, {"ETCD_BACKUP_MAIL_RECIPIENTS=root"}).config);
   for (const std::string line : {"Backup_Kep: 3", "backup:\n  retention: 7", "backup-key: x",
                                  "client-transport-security:\n  backup-keep: 3"}) {
     CAPTURE(line);
@@ -88,6 +90,12 @@ TEST_CASE("any other unknown setting for backups only gets a warning") {
     CHECK(tried.config.has_value());
     CHECK(warns(tried, "ignored a key of the configuration file"));
   }
+}
+
+TEST_CASE("the warning about a backup script's variable hides its secret") {
+  const Tried tried = try_load({"--backup-dir=/b"}, {"ETCD_BACKUP_PASSPHRASE=hunter2"});
+  CHECK(warns(tried, "ETCD_BACKUP_PASSPHRASE=***"));
+  CHECK_FALSE(warns(tried, "hunter2"));
 }
 
 TEST_CASE("with only --backup-dir, a refusal promises no encryption") {

@@ -11,6 +11,9 @@ std::string loggable(std::string_view name, std::string_view value) {
   const bool is_bucket = bare.find("backup") != std::string::npos && bare.ends_with("url");
   if (is_bucket && value.find_first_of("@?") != value.npos) return "***";
   if (pack::has_secret_key(value)) return "***";
+  // A backup script's own variables, such as ETCD_BACKUP_PASSPHRASE. No flag has such a name.
+  const auto has = [&](std::string_view part) { return bare.find(part) != std::string::npos; };
+  if (has("backup") && (has("pass") || has("secret") || has("key") || has("token"))) return "***";
   // Some images of etcd take ETCD_ROOT_PASSWORD, which is an unknown variable here.
   const bool is_login = bare.find("join") != std::string::npos ||
                         bare.find("discovery") != std::string::npos ||

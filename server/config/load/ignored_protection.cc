@@ -49,8 +49,8 @@ std::string_view without_program(std::string_view bare) {
 
 // `value` is that of a variable, or YAML such as "enabled: false".
 bool is_switched_off(std::string_view value) {
-  constexpr std::array<std::string_view, 8> kOff{"",  "false", "no",   "off",
-                                                 "0", "none",  "null", "disabled"};
+  constexpr std::array<std::string_view, 11> kOff{"",  "false", "f",    "no",      "n",       "off",
+                                                  "0", "none",  "null", "disable", "disabled"};
   if (!has_part(value, "\n")) value.remove_prefix(value.rfind(':') + 1);
   return std::ranges::count(kOff, bare_name(value)) > 0;
 }
@@ -66,7 +66,8 @@ bool begins_with(const std::string& name, std::string_view word) {
 bool asks_for_encryption(const Config& config, const std::string& name, const std::string& value) {
   const std::string bare = bare_name(name);
   const auto has = [&](std::string_view part) { return has_part(bare, part); };
-  if (!is_switched_off(value)) {
+  const bool is_negated = has("unencrypt") || has("noencrypt") || has("skip") || has("disable");
+  if (!is_negated && !is_switched_off(value)) {
     if (has("backup") && has("crypt")) return true;
     if (has("backupagekey") || has("backuppublickey")) return true;
     if (uploads_plain(config) && begins_with(name, "encrypt")) return true;
@@ -74,7 +75,7 @@ bool asks_for_encryption(const Config& config, const std::string& name, const st
   Nearest typo;
   typo.offer(without_program(bare), "backup-recipients", "backup-recipients");
   const bool names_recipients = has("recip") || has("pient") || !typo.suggestion().empty();
-  return has("backup") && names_recipients && !has_part(value, "@");
+  return has("backup") && names_recipients && !has_part(value, "@") && !has("mail");
 }
 
 // Any other unknown setting may be the operator's own, such as ETCD_BACKUP_RETENTION_DAYS.
@@ -85,7 +86,8 @@ void refuse_unknown(const Config& config, const std::string& name, const std::st
   const std::string sign =
       loggable({}, name) + " is not a known setting" + (asks ? "" : ", but holds an age key");
   if (uploads_plain(config)) refuse_plain(sign);
-  refuse(sign + ". Correct its name or remove it; --help lists the settings for backups");
+  refuse(sign +
+         ". It suggests encryption, but --backup-dir is never encrypted. Rename or remove it");
 }
 
 // Wrong quotes join two arguments, and an empty variable makes a flag the value of the one before.

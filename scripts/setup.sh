@@ -90,11 +90,13 @@ print_requirements() {
   echo "Install them with the system's package manager, and run this script again."
 }
 
-# configure: sets up the build directory unless it is there. The programs and their tests share it,
-# so that everything is compiled once. With QUORATE_WERROR=true, warnings are errors in a new one.
+# configure: sets up the build directory unless it is there with these options. The programs and
+# their tests share it. With QUORATE_WERROR=true, warnings are errors in a new one.
 configure() {
-  [ -f "$built/build.ninja" ] && return 0
-  local ld=()
+  local ld=() stamp=$built/setup-options
+  [ -f "$built/build.ninja" ] && [ "$(cat "$stamp" 2>&1)" = "${setup_options[*]}" ] && return 0
+  # Meson keeps an old directory's defaults, so forget them. The compiler cache has the objects.
+  rm -rf "$built/meson-private"
   command -v mold >/dev/null && ld=(env CXX_LD=mold)
   echo "preparing $built; the first build takes some minutes" >&2
   "${ld[@]}" meson setup "$built" "$root" "${setup_options[@]}" \
@@ -103,6 +105,7 @@ configure() {
     print_requirements >&2
     return 1
   }
+  echo "${setup_options[*]}" >"$stamp"
 }
 
 # show_progress: reads ninja's "[12/345] .." lines and prints the progress. On a terminal it updates

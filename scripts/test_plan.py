@@ -9,6 +9,7 @@ tests to add to the arguments, their ninja targets, the functions of setup.sh th
 the number of tests that the tier leaves out.
 """
 
+import argparse
 import json
 import subprocess
 import sys
@@ -32,8 +33,7 @@ COMMIT_TESTS = {
 # Programs that Debian's build and test packages do not have, and the tests that run them.
 PROGRAMS = {
     "npm_clients": ["npm_etcd3_*"],
-    "object_store": ["alerts_fire", "bucket_*", "corruption_sweep*", "helm", "restore_point",
-                     "soak*"],
+    "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],
     "need_patroni": ["patroni"],
@@ -55,6 +55,19 @@ class Test:
     @property
     def is_in_commit_tier(self) -> bool:
         return self.name in COMMIT_TESTS or (self.is_unit and not self.name.endswith("_fuzz"))
+
+
+def selection_in(arguments: list[str]) -> tuple[list[str], bool]:
+    """Returns the names of tests among Meson's arguments, and whether these select any tests."""
+    parser = argparse.ArgumentParser(allow_abbrev=False)
+    parser.add_argument("names", nargs="*")
+    parser.add_argument("--benchmark", action="store_true")
+    parser.add_argument("--suite")
+    parser.add_argument("--gdb-path", "--logbase", "--maxfail", "--no-suite", "--num-processes",
+                        "--repeat", "--setup", "--test-args", "--timeout-multiplier", "--wrapper",
+                        "-j", "-t")
+    known = parser.parse_known_intermixed_args(arguments)[0]
+    return known.names, bool(known.names or known.suite or known.benchmark)
 
 
 def introspect(build: Path, kind: str) -> Any:
@@ -92,11 +105,15 @@ def needs_of(build: Path, test: Test) -> set[str]:
 def main() -> int:
     build, tier, arguments = Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
     tests = everything = selected_by(build, arguments)
-    if not tests:
-        print("No such test. `scripts/test --list` names them. For one that runs on demand, add "
-              "--suite on-demand.", file=sys.stderr)
+    names, is_selected = selection_in(arguments)
+    # Meson ignores a wrong name beside a right one.
+    unknown = [name for name in names if not any(fnmatch(test.name, name) for test in tests)]
+    if unknown or not tests:
+        print(f"No such test: {' '.join(unknown or arguments)}. `scripts/test --list` names the "
+              "usual tests. The others need --suite on-demand or --benchmark, also for --list.",
+              file=sys.stderr)
         return 2
-    if tier != "all" and (not arguments or tests == selected_by(build, [])):
+    if tier != "all" and not is_selected:
         tests = [test for test in tests if {
             "commit": test.is_in_commit_tier,
             "rest": not test.is_in_commit_tier,

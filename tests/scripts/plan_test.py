@@ -49,11 +49,14 @@ class Plan(unittest.TestCase):
         self.assertEqual(plan("commit", "ui_keys")[1:3],
                          ({"server/quorate"}, {"need_clients", "need_chromium"}))
 
+    def test_an_option_does_not_enlarge_the_run(self):
+        self.assertEqual(plan("commit", "--repeat", "2", "--no-suite", "ui")[0], plan("commit")[0])
+
     def test_an_unknown_name_is_an_error(self):
-        done = subprocess.run([test_plan.__file__, BUILD, "commit", "rafd"], capture_output=True,
-                              text=True, check=False)
+        done = subprocess.run([test_plan.__file__, BUILD, "commit", "raft", "wla"],
+                              capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout), (2, ""))
-        self.assertIn("--list", done.stderr)
+        self.assertIn("No such test: wla.", done.stderr)
 
 
 if __name__ == "__main__":

@@ -61,7 +61,7 @@ class Setup(unittest.TestCase):
     def test_without_apt_the_script_names_the_libraries_as_the_manual_does(self):
         tools = self.folder / "bin"
         tools.mkdir()
-        for name in ("bash", "cat", "dirname", "grep", "mkdir", "sed"):
+        for name in ("bash", "cat", "dirname", "grep", "mkdir", "rm", "sed"):
             (tools / name).symlink_to(shutil.which(name))
         done = subprocess.run([self.folder / "scripts/run"], env={"PATH": tools}, text=True,
                               capture_output=True, check=False)

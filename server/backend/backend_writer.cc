@@ -253,6 +253,10 @@ std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& ta
     const auto refuse = [&](const char* what) {
       throw corruption_in(database_, "row " + std::to_string(fields.number.value()) + what);
     };
+    // Such a row seems to have no checksum, and then the tally cannot compare the sum.
+    if (all.is_null(8) && (all.is_null(7) || all.column(7) < 0 || all.column(7) > 1)) {
+      refuse(" belongs to another table");
+    }
     if (fields.number <= last || fields.revision <= newest) {
       refuse(" is older than the one before it");
     }

@@ -50,6 +50,21 @@ struct FilledBackend {
   void edit(const std::string& sql) const {
     Database{path, Database::Access::write}.execute(sql.c_str());
   }
+  // A misdirected write.
+  void copy_root_page(const std::string& from, const std::string& to) const {
+    constexpr std::int64_t kPageBytes = 4096;
+    const auto offset = [this](const std::string& table) {
+      const std::string sql = "SELECT rootpage - 1 FROM sqlite_schema WHERE name = '" + table + "'";
+      return Database{path, Database::Access::read}.number(sql.c_str()) * kPageBytes;
+    };
+    edit("PRAGMA wal_checkpoint(TRUNCATE)");
+    const std::int64_t source = offset(from);
+    const std::int64_t target = offset(to);
+    std::string page(kPageBytes, '\0');
+    std::fstream file{path};
+    file.seekg(source).read(page.data(), kPageBytes);
+    file.seekp(target).write(page.data(), kPageBytes);
+  }
   // Leaves the first three numbers of the manifest.
   void become_release_02() const {
     std::string line =
@@ -269,6 +284,18 @@ TEST_CASE("a start indexes a row with a corrupt value, but none with a corrupt k
     } else {
       CHECK_THROWS_AS(load(), SqliteError);
     }
+  }
+}
+
+TEST_CASE("a start refuses the page of another table in place of the rows") {
+  for (const std::string table : {"revision_times", "row_sum", "v2_events"}) {
+    CAPTURE(table);
+    const FilledBackend backend;
+    backend.edit("UPDATE v2_events SET time = 1000");
+    backend.copy_root_page(table, "revisions");
+    BackendWriter writer{options_for(backend.path)};
+    CHECK_THROWS_WITH_AS(writer.load_rows([](const mvcc::RowPtr& /*row*/) {}),
+                         doctest::Contains{"belongs to another table"}, SqliteError);
   }
 }
 

@@ -11,7 +11,7 @@ namespace quorate::grpc {
 namespace {
 
 // A length field alone reserves at most this much. Beyond that, memory grows as bytes arrive.
-constexpr std::size_t kReserveBytesMax = std::size_t{64} * 1024;
+constexpr std::size_t kReserveBytesMax = std::size_t{16} * 1024;
 
 std::string quoted(std::string_view text) {
   return '"' + std::string{text} + '"';

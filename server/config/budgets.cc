@@ -13,19 +13,19 @@ Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max)
   };
   // Uploads flow freely up to a quarter of this, and JSON is longer than the request in it.
   const std::uint64_t for_one_request = 8 * std::min(request_bytes_max, 256 * kMiB);
-  // A few large writes must not get all other writes refused.
-  const auto for_writes = [&](std::uint64_t divisor, std::uint64_t most) {
-    return std::min(std::max({memory / divisor, for_one_request / 2, 32 * kMiB}), most);
+  // A few large writes must not hold up all other writes.
+  const auto for_writes = [&](std::uint64_t divisor, std::uint64_t least, std::uint64_t most) {
+    return std::min(std::max({memory / divisor, for_one_request / 2, least}), most);
   };
   return {.responses = std::max(share(4, 2048 * kMiB), for_one_request),
           .value_cache = share(32, 16 * kMiB),
           .wal_segment = share(8, 64'000'000),
-          .proposals = for_writes(8, 1024 * kMiB),
-          .backlog = for_writes(16, 256 * kMiB),
+          .proposals = for_writes(8, 32 * kMiB, 1024 * kMiB),
+          .backlog = for_writes(16, share(8, 32 * kMiB), 256 * kMiB),
           .inflight = share(64, 64 * kMiB),
           .events = share(32, 16 * kMiB),
           // The backlog waits for the archive, and must fit.
-          .archive = for_writes(8, 128 * kMiB)};
+          .archive = for_writes(8, 32 * kMiB, 128 * kMiB)};
 }
 
 }  // namespace quorate::config

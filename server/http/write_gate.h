@@ -4,7 +4,7 @@
 // its body stays with its client. A turn needs no free memory, so partly received uploads cannot
 // block each other. It is short, so a stalled upload cannot keep it.
 //
-// A complete write waits while many others are being committed, or the proposer would refuse it.
+// A complete write waits while many others are being committed, or the proposer might refuse it.
 #pragma once
 
 #include <chrono>

@@ -90,7 +90,7 @@ class Exchange : public Counted<Exchange> {
   // the client has gone, because nothing else would show it.
   virtual void response_may_last() = 0;
   // While the body is held, the client must wait. Chunks that are on their way may still be
-  // delivered: over HTTP/2, up to the stream's window. Has no effect after take_over().
+  // delivered: over HTTP/2, up to the stream's window.
   virtual void hold_body(bool is_held) = 0;
 
   // Bytes given to write() and not yet taken by the connection. The writer of a long response stops

@@ -11,6 +11,9 @@
 
 namespace quorate::net {
 
+// Enough for the head of a request. The body stays in the kernel until the application wants it.
+inline constexpr std::size_t kShortReadBytes = 4096;
+
 // Receives the events of a transport. on_closed() is the last call.
 class TransportUser {
  public:
@@ -18,6 +21,7 @@ class TransportUser {
   // TLS only, before any bytes: the handshake is done. The name is that of a verified client
   // certificate, else empty.
   virtual void on_secured(std::string /*common_name*/) {}
+  [[nodiscard]] virtual bool wants_short_read() const { return false; }
   virtual void on_bytes(std::string_view bytes) = 0;  // views end with the call
   virtual void on_writable() = 0;                     // write() takes more again
   // The client sends no more, but may still read.

@@ -7,6 +7,7 @@
 #include "server/bootstrap/repair/repair.h"
 #include "server/config/machine.h"
 #include "server/lease/lease_table.h"
+#include "server/net/holder.h"
 
 namespace quorate {
 namespace {
@@ -40,9 +41,12 @@ constexpr std::size_t kDescriptorsKept = 150;
 net::Limits connection_limits(const config::Config& config) {
   const config::ClientLimits& limits = config.limits;
   net::Limits out;
-  // A write that waits for its turn may have sent one window: see WriteGate.
-  out.stream_window_bytes = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(
-      limits.client_memory_bytes / 1024, std::uint64_t{64} << 10, out.stream_window_bytes));
+  // A write that waits for its turn may have sent one window: see WriteGate. A larger write needs
+  // a second round trip, so the window is below HTTP/2's default only where memory is that short.
+  const std::uint64_t window = limits.client_memory_bytes / 1024;
+  out.stream_window_bytes = static_cast<std::uint32_t>(
+      window < (64 << 10) ? net::kSmallBytes
+                          : std::min<std::uint64_t>(window, out.stream_window_bytes));
   // Linux buffers up to 4 MiB for each client that has stopped reading, and cgroup v2 charges that
   // to the server. So large a buffer also hides the progress of a slow client for seconds.
   const std::uint64_t memory = std::min(limits.client_memory_bytes, config.budgets.responses);

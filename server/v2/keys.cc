@@ -65,6 +65,12 @@ class KeyCall final : public BodyCall {
   void on_writable() override {
     if (watch_ != nullptr) watch_->on_writable();
   }
+  // An upload that waits needs its user's precedence before the body has arrived.
+  void on_held(bool is_held) override {
+    if (!is_held || exchange().holder().is_authenticated()) return;
+    log_in(context(), {credentials_.authorization, credentials_.common_name},
+           [self = Ptr{this}](const Login& login) { self->note_user(login); });
+  }
   void on_cancelled() override {
     watch_ = nullptr;
     place_ = nullptr;
@@ -94,11 +100,16 @@ class KeyCall final : public BodyCall {
       line->describe(operation).text("key", path_.empty() ? "/" : path_);
   }
 
+  void note_user(const Login& login) {
+    if (login && *login && !(*login)->is_guest()) exchange().holder().set_authenticated();
+  }
+
   void check_login() {
     if (!v2store::Access{context().v2_store()}.is_enabled() && serves_guests(context()))
       return carry_out();
     log_in(context(), credentials_, [self = Ptr{this}](const Login& login) {
       if (!login) return respond_busy(self->context(), self->exchange(), login.error());
+      self->note_user(login);
       const std::optional<Visitor>& visitor = *login;
       if (visitor && self->permits(*visitor)) return self->carry_out();
       const bool is_closed = (!visitor || visitor->is_guest()) && !serves_guests(self->context());

@@ -89,7 +89,7 @@ std::unique_ptr<net::Application> Application::make_shortcut(const net::Shortcut
   return std::make_unique<DirectReads>(context_, place);
 }
 
-// The admitted writes take at most half of the backlog, so the proposer does not refuse them.
+// The admitted writes take at most half of the backlog, so they cannot flood the backend.
 http::WriteGate::Limits Application::gate_limits() const {
   const std::size_t backlog = context_.services.replica.config().unflushed_bytes_max;
   return {.admitted_bytes = std::min(context_.services.budget.bytes_max() / 8, backlog / 2),

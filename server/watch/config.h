@@ -19,8 +19,6 @@ struct Config {
   std::size_t stream_bytes_max = std::size_t{256} << 10;
   // Bytes of responses that a client has not read. More than this end its stream.
   std::size_t response_bytes_max = std::size_t{1} << 20;
-  std::size_t watch_bytes_max = std::size_t{1}
-                                << 30;  // all watches and their keys; more are refused
 
   // --- Behaviour
   std::size_t fragment_bytes = 1'572'864 + (512 << 10);  // etcd: the request limit and 512 KiB
@@ -28,7 +26,8 @@ struct Config {
   // A compaction no longer waits for a stream's watchers once their client has delayed them this
   // long in all. Less than the 5 s that etcdctl gives a `compaction --physical`.
   std::chrono::nanoseconds client_delay_max = std::chrono::seconds{3};
-  // A stream keeps the encoded events of a large revision until its client has stalled this long.
+  // A stream keeps the encoded events of a large revision until its client has stalled this long,
+  // or memory is short.
   std::chrono::nanoseconds held_max = std::chrono::seconds{10};
   SliceLimit slice;           // etcd: 1000 revisions a response
   std::size_t scans_max = 4;  // concurrent catch-up scans; 250 at most

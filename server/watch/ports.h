@@ -51,8 +51,8 @@ class History {
   using Rows = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void fetch(std::vector<RowNumber> rows, Rows done) = 0;
 
-  // Everything that was applied can be read, flushed or not. What is dropped meanwhile may be
-  // missing. Ensures: query.from < slice.end <= query.to + 1.
+  // Everything that was applied can be read, flushed or not. A compaction during the read may
+  // remove rows from the slice. Ensures: query.from < slice.end <= query.to + 1.
   using Slice = Callback<void(Result<HistorySlice>)>;
   virtual void read(HistoryQuery query, Slice done) = 0;
 };
@@ -63,6 +63,8 @@ class StreamPort {
   virtual ~StreamPort() = default;
   // True while the client does not read. The owner calls WatchStream::on_writable() when that ends.
   [[nodiscard]] virtual bool is_backlogged() const = 0;
+  // True while the stream should keep nothing that it can read again from the history.
+  [[nodiscard]] virtual bool lacks_memory() const { return false; }
   // May lead to the stream's destruction before it returns.
   virtual void send(Frames frames) = 0;
   // Ends the call; nothing more is sent. Must not destroy the stream before it returns.

@@ -46,9 +46,6 @@ void WatchStream::create(const CreateRequest& request, const Status& permitted) 
   if (!permitted) return refuse(kNoWatch, grpc_text(permitted.error()));
   if (is_empty(key, request.range_end)) return refuse(kNoWatch, kEmptyRange);
   if (request.id != 0 && watchers_.contains(request.id)) return refuse(kNoWatch, kDuplicateId);
-  if (context_.watch_bytes() >= context_.config.watch_bytes_max) {
-    return refuse(kNoWatch, kTooMany);
-  }
   const std::int64_t id = request.id == 0 ? free_id() : request.id;
   respond(context_.revision, {.watch_id = id, .is_created = true});
   add(request, id, key);
@@ -229,7 +226,7 @@ void WatchStream::wait_for_client() {
   if (parked_.empty()) return;
   const Clock::Steady now = context_.clock.now();
   if (!stalled_since_) stalled_since_ = now;
-  if (now - *stalled_since_ >= context_.config.held_max) held_.clear();
+  if (now - *stalled_since_ >= context_.config.held_max || port_.lacks_memory()) held_.clear();
   if (!held_.empty()) mark_ready();  // to look at the time again
 }
 

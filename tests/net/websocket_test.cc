@@ -192,3 +192,14 @@ TEST_CASE("a WebSocket whose client reads nothing stops its writer and its input
   CHECK_FALSE(world.transport.is_paused);
   CHECK(world.request().said.size() == 70'001);
 }
+
+TEST_CASE("a WebSocket is not read while its request is held") {
+  WebsocketWorld world;
+  for (const bool is_held : {true, false}) {
+    world.request().exchange->hold_body(is_held);
+    CHECK(world.sent().empty());
+    CHECK(world.transport.is_paused == is_held);
+  }
+  world.hear(masked(0x81, "next"));
+  CHECK(world.request().said == "next\n");
+}

@@ -194,6 +194,7 @@ def _run(pipe: Connection, groups: tuple[Group, ...], leader: Address, follower:
             for descriptor, _ in poller.poll(left, len(links) + 1):
                 links[descriptor].advance()
                 links[descriptor].was_late |= time.monotonic() - earliest > STARVED_SECONDS
+    pipe.recv()
     pipe.send([clients.outcome() for clients in crowd])
 
 
@@ -212,7 +213,9 @@ class Crowd:
 
     def leave(self) -> list[Outcome]:
         self._pipe.send(None)
-        return self._receive() or self._receive() or []
+        while (outcomes := self._receive()) is None:
+            pass  # the crowd has settled meanwhile
+        return outcomes
 
     def _receive(self) -> list[Outcome] | None:
         with contextlib.suppress(EOFError):

@@ -216,6 +216,7 @@ TEST_CASE("the size limit of a request applies to its entry") {
 TEST_CASE("rows that the file has not taken are bounded: writes wait for it, then are refused") {
   auto options = small();
   options.config.unflushed_bytes_max = 10'000;
+  options.config.raft.uncommitted_bytes_max = 5'000;
   HandMember member{options};
   member.run();
   std::vector<ResponsePtr> responses;
@@ -240,15 +241,15 @@ TEST_CASE("rows that the file has not taken are bounded: writes wait for it, the
   CHECK(after->error() == "ok");
 }
 
-TEST_CASE("proposed entries that are not written yet count against the bound on rows") {
+TEST_CASE("a burst of writes above the bound on rows is not refused") {
   auto options = small();
   options.config.unflushed_bytes_max = 10'000;
   HandMember member{options};
   member.run();
   std::vector<ResponsePtr> responses;
-  for (int i = 0; i < 20; ++i) responses.push_back(member.put("k", std::string(1'000, 'v')));
-  CHECK(responses.front()->error() == "none yet");
-  CHECK(responses.back()->error() == "etcdserver: too many requests");
+  for (int i = 0; i < 15; ++i) responses.push_back(member.put("k", std::string(1'000, 'v')));
+  member.run();
+  for (const auto& response : responses) CHECK(response->error() == "ok");
 }
 
 TEST_CASE("a transaction that compares a value in the file waits, and later ones wait for it") {

@@ -38,21 +38,6 @@ TEST_CASE("a refused create says why, as a gRPC error in words, and the stream g
               "id=5 rev=1 created"});
 }
 
-TEST_CASE("watches and their keys are bounded") {
-  Config config;
-  config.watch_bytes_max = 1000;
-  Desk desk{config};
-  Client client{desk};
-  client.create({.key = std::string(2000, 'k')});
-  client.create({.key = "a"});
-  CHECK(client.told() == Lines{"id=0 rev=1 created",
-                               "id=-1 rev=1 created canceled reason="
-                               "etcdserver: too many requests"});
-  client.stream->cancel(0);
-  client.create({.key = "a"});
-  CHECK(client.told() == Lines{"id=0 rev=1 canceled", "id=1 rev=1 created"});
-}
-
 TEST_CASE("a slow reader keeps a cursor, and gets all of it when it reads again") {
   Config config;
   config.stream_bytes_max = 1000;

@@ -185,6 +185,10 @@ TEST_CASE_FIXTURE(SharedStream,
     desk.clock.advance(Config{}.held_max);
     reads = 1;
   }
+  SUBCASE("when memory is short") {
+    client.port.is_memory_short = true;
+    reads = 1;
+  }
   desk.flush();
   client.reads_again();
   desk.flush();

@@ -18,12 +18,14 @@ using Response = etcdserverpb::WatchResponse;
 class Recorder final : public StreamPort {
  public:
   [[nodiscard]] bool is_backlogged() const override { return is_stalled; }
+  [[nodiscard]] bool lacks_memory() const override { return is_memory_short; }
   void send(Frames frames) override;
   void fail(const Error& error) override { failure = error; }
 
   std::vector<Response> take() { return std::exchange(received, {}); }
 
   bool is_stalled = false;
+  bool is_memory_short = false;
   std::vector<Response> received;
   std::optional<Error> failure;
   std::size_t sends = 0;

@@ -71,6 +71,7 @@ class Connection final : public TransportUser, public SessionOwner {
 
   // ---- TransportUser, before the session begins and after it ends
   void on_secured(std::string common_name) override;
+  [[nodiscard]] bool wants_short_read() const override { return true; }
   void on_bytes(std::string_view bytes) override;
   void on_writable() override {}
   void on_closed(const std::string& why) override;

@@ -114,7 +114,8 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
     is_reading_ = false;
     if (is_closing_) return discard();
     if (is_paused_) return;
-    const auto scratch = loop_.scratch();
+    auto scratch = loop_.scratch();
+    if (user_->wants_short_read()) scratch = scratch.first(kShortReadBytes);
     const Wire::Outcome got = wire_->read(scratch);
     if (got.bytes > 0) user_->on_bytes({scratch.data(), got.bytes});
     if (!is_used()) return;

@@ -2,7 +2,7 @@
 // request is.
 //
 //   request     idle --first byte--> begun <--hold_body()--> held
-//                ^                    | '------take_over()--> raw
+//                ^                    | '------take_over()--> raw <--hold_body()--> raw_held
 //                '---next request-----'
 //
 //   response    pending --response_may_last()--> lasting --begin(), take_over()--> streaming
@@ -36,6 +36,7 @@ enum class RequestState : std::uint8_t {
   begun,  // the parser knows how much has arrived
   held,   // see Exchange::hold_body()
   raw,    // the input is no longer HTTP
+  raw_held,
 };
 
 enum class ResponseState : std::uint8_t {
@@ -101,6 +102,9 @@ class Http1Session final : public Session, public Http1Events {
 
   // ---- TransportUser
 
+  [[nodiscard]] bool wants_short_read() const override {
+    return !is_body_wanted_ && holder_->account().is_input_full();
+  }
   void on_bytes(std::string_view bytes) override {
     if (is_over()) return;
     if (input_.empty()) {
@@ -267,13 +271,14 @@ class Http1Session final : public Session, public Http1Events {
     if (is_input_ended_) mark_dirty(owner_);
   }
   void hold_body(bool is_held) {
-    if (is_raw()) return;
-    const RequestState next = is_held ? RequestState::held : RequestState::begun;
+    is_body_wanted_ = !is_held;
+    RequestState next = is_held ? RequestState::held : RequestState::begun;
+    if (is_raw()) next = is_held ? RequestState::raw_held : RequestState::raw;
     if (std::exchange(request_, next) == next) return;
     if (has_body_timeout_ && !parser_.is_done()) is_held ? disarm() : arm(limits_.body_timeout);
     mark_dirty(owner_);
   }
-  [[nodiscard]] bool is_raw() const { return request_ == RequestState::raw; }
+  [[nodiscard]] bool is_raw() const { return request_ >= RequestState::raw; }
   [[nodiscard]] std::size_t unsent() const { return output_.size(); }
 
  private:
@@ -329,6 +334,7 @@ class Http1Session final : public Session, public Http1Events {
   // Stops reading a held body, and from a client that sends too far ahead of its responses.
   void pace_reading() {
     const bool pauses = (request_ == RequestState::held && !parser_.is_done()) ||
+                        request_ == RequestState::raw_held ||
                         (is_held() && input_.size() >= kAheadBytesMax);
     if (pauses == is_paused_) return;
     is_paused_ = pauses;
@@ -395,7 +401,7 @@ class Http1Session final : public Session, public Http1Events {
     request_ = RequestState::idle;
     response_ = ResponseState::pending;
     discarded_ = 0;
-    has_body_timeout_ = false;
+    has_body_timeout_ = is_body_wanted_ = false;
     parser_.next_request();
     arm(limits_.idle_timeout);
   }
@@ -508,6 +514,7 @@ class Http1Session final : public Session, public Http1Events {
   // Each of these can be true in any state.
   bool is_parsing_ = false;        // the parser is calling this session
   bool has_body_timeout_ = false;  // it does not run while the body is held
+  bool is_body_wanted_ = false;    // the application has released the body
   bool is_input_ended_ = false;    // the client sends no more
   bool is_paused_ = false;         // nothing is read
   bool is_blocked_ = false;        // the socket takes nothing now

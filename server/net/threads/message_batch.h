@@ -49,7 +49,7 @@ inline constexpr std::size_t kAllowsTakeOver = 4;
 // A connection holds a body of HTTP/1.1 once it has relayed this much of it, until the application
 // has seen those bytes. Otherwise whole bodies would arrive before the application can hold them.
 // HTTP/2 has its windows for that.
-inline constexpr std::size_t kUnaskedBodyBytes = std::size_t{32} << 10;
+inline constexpr std::size_t kUnaskedBodyBytes = kSmallBytes;
 
 // Both ends of the relay count a body with this.
 class UnaskedBody {

@@ -109,7 +109,7 @@ class LineExchange final : public Exchange {
   void take_over() override { ENSURE(!"it was taken over"); }
   void limit_body_time() override {}
   void response_may_last() override {}
-  void hold_body(bool /*is_held*/) override {}
+  void hold_body(bool is_held) override;
   [[nodiscard]] std::size_t unsent_bytes() const override;
   [[nodiscard]] bool is_open() const override { return websocket_ != nullptr; }
   [[nodiscard]] TimerWheel& timers() override { return timers_; }
@@ -214,6 +214,7 @@ class Websocket final : public Responder {
     stream_.close(beast::websocket::close_code::normal, ignored);
     end();
   }
+  void hold(bool is_held) { exchange_->hold_body(is_held); }
   [[nodiscard]] std::size_t unsent() const { return exchange_->unsent_bytes() + rest_.size(); }
 
  private:
@@ -293,6 +294,9 @@ void LineExchange::finish(const HeaderLines& /*trailers*/) {
 }
 void LineExchange::reset(ResetCode /*code*/) {
   if (is_open()) websocket_->close();
+}
+void LineExchange::hold_body(bool is_held) {
+  if (is_open()) websocket_->hold(is_held);
 }
 std::size_t LineExchange::unsent_bytes() const {
   return websocket_ == nullptr ? 0 : websocket_->unsent();

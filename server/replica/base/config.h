@@ -32,11 +32,10 @@ struct Config {
   std::uint32_t read_retry_ticks = 5;        // 500 ms
   std::size_t request_bytes_max = 1'572'864;
   std::size_t cache_bytes_max = 16 << 20;
-  std::size_t watch_bytes_max = std::size_t{1} << 30;  // all watches and their keys
-  std::size_t event_bytes_max = 16 << 20;              // the newest events, for watches
-  std::int64_t quota_bytes = std::int64_t{2} << 30;    // negative: none
-  std::int64_t lease_ttl_min = 2;                      // in seconds; see lease::shortest_ttl()
-  std::chrono::milliseconds election_timeout{1000};    // Raft's
+  std::size_t event_bytes_max = 16 << 20;            // the newest events, for watches
+  std::int64_t quota_bytes = std::int64_t{2} << 30;  // negative: none
+  std::int64_t lease_ttl_min = 2;                    // in seconds; see lease::shortest_ttl()
+  std::chrono::milliseconds election_timeout{1000};  // Raft's
   std::chrono::seconds lease_checkpoint_interval{300};
   std::chrono::nanoseconds watch_progress_interval = std::chrono::minutes{10};
   std::int64_t large_backend_bytes = kLargeBackendBytes;
@@ -48,7 +47,7 @@ struct Config {
   std::uint64_t catchup_entries = 5000;   // kept in memory for followers that lag
   // Requests are refused as too many while more committed entries than this wait to be applied.
   std::uint64_t apply_backlog_max = 5000;
-  // The same limit for rows that are not yet in the backend. From three quarters of it on, writes
+  // The limit for rows that are not yet in the backend. From three quarters of it on, writes
   // wait. The entries that are kept for followers take at most a quarter of it. While the disk is
   // short of space, the limit for other members' entries is a 64th of it.
   std::size_t unflushed_bytes_max = 256 << 20;

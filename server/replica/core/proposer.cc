@@ -147,15 +147,11 @@ Status Proposer::has_capacity() const {
   const raft::Node& node = core_.consensus.node();
   const Config& config = core_.config;
   const auto backlog = node.commit_index().value() - parts_.apply_loop.applied().value();
-  const auto unwritten = queue_.bytes() + parts_.flusher.unflushed_bytes();
   // Besides the entries kept for followers, the log holds entries that wait to be written.
-  // A follower's own proposals are in neither the queue nor the log while they wait for the leader.
+  // Proposals that wait for the backend or for the leader are only pending.
   const bool is_stuck = node.log_bytes() > 2 * config.unflushed_bytes_max ||
                         pending_.bytes() > config.raft.uncommitted_bytes_max;
-  // Other members' writes can fill the backlog. This member's own then wait in the queue.
-  const bool is_full =
-      unwritten > config.unflushed_bytes_max && queue_.bytes() > config.unflushed_bytes_max / 2;
-  if (is_stuck || is_full || backlog > config.apply_backlog_max) return too_many_requests();
+  if (is_stuck || backlog > config.apply_backlog_max) return too_many_requests();
   return {};
 }
 

@@ -24,7 +24,6 @@ watch::Config watch_config(const Config& config) {
   watch::Config out;
   out.cluster = config.cluster;
   out.member = config.id;
-  out.watch_bytes_max = config.watch_bytes_max;
   out.ring_bytes_max = config.event_bytes_max;
   out.fragment_bytes = config.request_bytes_max + (std::size_t{512} << 10);
   out.progress_interval = config.watch_progress_interval;

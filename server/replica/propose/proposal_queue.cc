@@ -12,7 +12,6 @@ void ProposalQueue::add(OwnProposal proposal) {
   ENSURE(queued_.empty() || queued_.back().id < proposal.id);
   ENSURE(queued_.empty() || queued_.back().deadline.tick <= proposal.deadline.tick);
   ++size_;
-  bytes_ += proposal.proposal.data.size();
   queued_.push_back(std::move(proposal));
 }
 
@@ -21,7 +20,6 @@ void ProposalQueue::put_back(std::vector<OwnProposal> proposals) {
   for (OwnProposal& each : proposals) {
     ENSURE(!each.is_withdrawn);
     ++size_;
-    bytes_ += each.proposal.data.size();
     queued_.push_back(std::move(each));
   }
   std::ranges::sort(queued_, {}, &OwnProposal::id);
@@ -36,7 +34,7 @@ bool ProposalQueue::remove(RequestId id) {
 
 void ProposalQueue::remove(OwnProposal& queued) {
   --size_;
-  bytes_ -= std::exchange(queued.proposal, {}).data.size();
+  queued.proposal = {};
   queued.is_withdrawn = true;
 }
 
@@ -60,7 +58,7 @@ std::vector<OwnProposal> ProposalQueue::take_all() {
   std::vector<OwnProposal> batch{std::move_iterator{queued_.begin()},
                                  std::move_iterator{queued_.end()}};
   queued_.clear();
-  size_ = bytes_ = 0;
+  size_ = 0;
   return batch;
 }
 

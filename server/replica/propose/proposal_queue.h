@@ -53,14 +53,12 @@ class ProposalQueue {
   [[nodiscard]] std::vector<OwnProposal> take_all();
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   void remove(OwnProposal& queued);
 
   std::vector<OwnProposal> queued_;
   std::size_t size_ = 0;  // without the withdrawn ones
-  std::size_t bytes_ = 0;
 };
 
 }  // namespace quorate::replica

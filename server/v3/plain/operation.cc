@@ -133,8 +133,15 @@ void Operation::on_cancelled() {
   release();
 }
 
+// An upload that waits needs its user's precedence before the body has arrived.
 void Operation::on_held(bool is_held) {
   is_held ? body_deadline_.disarm() : limit_body_time();
+  net::Holder& holder = response_.exchange()->holder();
+  if (!is_held || !basic_ || holder.is_authenticated()) return;
+  check_password(services(), *basic_,
+                 [holder = net::HolderPtr{&holder}](const Result<auth::Identity>& who) {
+                   if (who && !who->is_nobody()) holder->set_authenticated();
+                 });
 }
 
 void Operation::release() {

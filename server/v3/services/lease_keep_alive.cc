@@ -16,13 +16,6 @@ namespace {
 // Ids queue up at a follower, behind an expiring lease, or while the client does not read. With so
 // many, the stream is not read until half of them are done.
 constexpr std::size_t kHeldFrom = 4096;
-// An HTTP/2 client may still use up its window: 1 MiB, or 210,000 of the shortest requests. So only
-// a WebSocket, which cannot be held, reaches this limit. Its ids take 4 MiB.
-constexpr std::size_t kWaitingMax = 524'288;
-
-Error too_many_waiting() {
-  return {Code::unknown, "etcdserver: too many requests"};
-}
 
 // Lives until the last pending renewal has completed, even if the stream ends earlier.
 class KeepAlives : public net::Counted<KeepAlives> {
@@ -33,7 +26,6 @@ class KeepAlives : public net::Counted<KeepAlives> {
     call_->on_writable([self = Self{this}] { self->advance(); });
   }
   void add(LeaseId id) {
-    if (window_.size() > kWaitingMax) return call_->fail(too_many_waiting());
     window_.add(id);
     advance();
   }

@@ -7,6 +7,7 @@
 #include <link.h>
 #include <string>
 #include <sys/mman.h>
+#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -53,6 +54,13 @@ void release_free_heap() {
   const std::string purge = "arena." + std::to_string(MALLCTL_ARENAS_ALL) + ".purge";
   ::mallctl(purge.c_str(), nullptr, nullptr, nullptr, 0);
 }
+
+void set_memory_short(bool is_short) {
+  static bool was_short = false;
+  if (std::exchange(was_short, is_short) == is_short) return;
+  ::ssize_t decay_ms = is_short ? 0 : 1000;
+  ::mallctl("arena.0.dirty_decay_ms", nullptr, nullptr, &decay_ms, sizeof decay_ms);
+}
 #else
 HeapUse heap_use() {
   const struct mallinfo2 heap = ::mallinfo2();
@@ -62,7 +70,21 @@ HeapUse heap_use() {
 void release_free_heap() {
   ::malloc_trim(0);
 }
+
+void set_memory_short(bool is_short) {
+  if (is_short) release_free_heap();
+}
 #endif
+
+std::size_t resident_anonymous_bytes() {
+  std::size_t size = 0;
+  std::size_t resident = 0;
+  std::size_t shared = 0;
+  if (!(std::ifstream{"/proc/self/statm"} >> size >> resident >> shared)) {
+    return heap_use().used_bytes;
+  }
+  return (resident - shared) * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+}
 
 namespace {
 

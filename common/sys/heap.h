@@ -16,8 +16,15 @@ struct HeapUse {
 // Thread: any thread.
 [[nodiscard]] HeapUse heap_use();
 
+// The memory that the kernel cannot reclaim without swap: RssAnon. Without /proc, the heap in use.
+[[nodiscard]] std::size_t resident_anonymous_bytes();
+
 // Returns free memory to the system now, without the allocator's delay.
 void release_free_heap();
+
+// The allocator keeps free memory for a second. While `is_short`, it keeps none, which is slower.
+// Thread: main.
+void set_memory_short(bool is_short);
 
 // Releases the pages of code and constants, many of which were needed only at start-up. Pages that
 // are still needed come back from the page cache. Does nothing if /proc is missing.

@@ -11,7 +11,11 @@ using net::Use;
 
 // Building responses takes the event loop's time: one value of a megabyte for ten thousand watchers
 // takes seconds. Only this many bytes are granted per tick, so that heartbeats get their turn.
-constexpr std::size_t kBegunBytesMax = std::size_t{16} << 20;
+// With little memory they are fewer, so that the account can act before the next ones.
+bool has_begun_enough(std::size_t begun_bytes, std::size_t bytes_max) {
+  return begun_bytes >= std::clamp(bytes_max / 8, std::size_t{4} << 20, std::size_t{16} << 20);
+}
+
 // Most clients have given up by then.
 constexpr std::chrono::seconds kStarvedAfter{5};
 
@@ -88,7 +92,7 @@ bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes,
   // Near the ceiling, responses wait rather than get their own clients closed. They keep an eighth,
   // because idle connections and held uploads may stay for long.
   const std::size_t total = account_->total() + shared_ - held + bytes;
-  return others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 8 + extra;
+  return others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 4 + extra;
 }
 
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
@@ -108,7 +112,8 @@ ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::
 std::optional<ResponseBudget::Share> ResponseBudget::take(const net::Holder& holder,
                                                           std::size_t bytes) {
   bytes = std::min(bytes, awaited_bytes_max());
-  if (!may_begin(holder, bytes) || (bytes > 0 && begun_bytes_ >= kBegunBytesMax)) return {};
+  if (!may_begin(holder, bytes) || (bytes > 0 && has_begun_enough(begun_bytes_, bytes_max())))
+    return {};
   return share_out(holder, bytes);
 }
 
@@ -150,7 +155,7 @@ void ResponseBudget::serve() {
   queue_.serve([&](FairQueue::Place& each) {
     auto& place = static_cast<Place&>(each);
     const std::size_t bytes = place.wanted_bytes_;
-    if (begun_bytes_ >= kBegunBytesMax) return Choice::stop;
+    if (has_begun_enough(begun_bytes_, bytes_max())) return Choice::stop;
     if (may_begin(*place.holder_, bytes)) {
       place.share_ = share_out(*place.holder_, bytes);
       begun_bytes_ += kSmallBytes - std::min(bytes, kSmallBytes);  // its length may be unknown

@@ -78,6 +78,12 @@ class WriteGate::Write final : public net::Responder, public FairQueue::Place {
   }
 
   [[nodiscard]] bool is_ready() const { return state_ == State::ready; }
+  // A connection finishes the uploads that it has begun, before it gets turns for more.
+  [[nodiscard]] bool must_finish_others() const {
+    const net::Holder& holder = exchange_->holder();
+    const net::Account& account = holder.account();
+    return account.is_input_full() && holder.owed(Use::input) > account.limit() / 16;
+  }
   // Takes a part of the gate, for a turn or for the commit. False if too little is left.
   [[nodiscard]] bool reserve() {
     std::size_t& used = is_complete_ ? gate_.proposed_bytes_ : gate_.turn_bytes_;
@@ -206,6 +212,7 @@ void WriteGate::serve_soon() {
     queue_.serve([&](FairQueue::Place& place) {
       auto& write = static_cast<Write&>(place);
       if (write.is_ready()) return write.reserve() ? Choice::take : Choice::stop;
+      if (has_turns && write.must_finish_others()) return Choice::skip;
       has_turns = has_turns && write.reserve();
       if (has_turns) return Choice::take;
       return ready_count_ > 0 ? Choice::skip : Choice::stop;

@@ -12,11 +12,35 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kStep{100};
+// Beyond the ceiling, there is no time to wait for kStallTime.
+constexpr milliseconds kPause{200};
 // A client makes progress if it would move all that it owes in this many times kStallTime. So a
 // trickle does not count, and neither does one live stream beside a thousand stalled ones.
 constexpr std::size_t kPartsOfDebt = 64;
 // A few of the largest requests fit, however small the limit is.
 constexpr std::size_t kInputBytesMin = std::size_t{64} << 20;
+
+// A client may finish its uploads only in turn, so one that we hold back is not stalled. But the
+// gate holds back a client with many unfinished uploads until it has finished them.
+bool is_held_back(const Holder& holder) {
+  return holder.bytes(Use::excused) > 0 && holder.owed(Use::input) <= holder.account().limit() / 16;
+}
+
+milliseconds idle_time(const Holder& holder) {
+  const bool waits_for_us = is_held_back(holder) && holder.bytes(Use::output) <= kSmallBytes;
+  return waits_for_us ? milliseconds{} : holder.account().now() - holder.progress_time();
+}
+
+// Bytes weigh up to 256 times as much the longer their client is stalled or idle. So a busy client
+// with 500 streams outlasts a crowd of idle connections, but one with 50,000 streams does not. An
+// ordinary client at work is the last.
+std::size_t weight_of(const Holder& holder) {
+  const bool is_ordinary =
+      holder.bytes(Use::input) <= 2 * kSmallBytes && holder.total() <= 2 * kOwnBytes;
+  if (is_ordinary && holder.account().now() - holder.progress_time() <= kPause) return 0;
+  const auto factor = std::clamp<milliseconds::rep>(idle_time(holder) * 4 / kStep, 1, 256);
+  return holder.weight() * static_cast<std::size_t>(factor);
+}
 
 }  // namespace
 
@@ -75,8 +99,6 @@ void Holder::note_progress() {
 
 // ---- Closing
 
-// Bytes weigh up to 64 times as much the longer their client is stalled or idle. So a busy client
-// with 500 streams outlasts a crowd of idle connections, but one with 50,000 streams does not.
 template <class Held, class MayClose>
 void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
   const std::scoped_lock lock{mutex_};
@@ -86,12 +108,10 @@ void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
     if (!holder.close_) {
       freed += held(holder);
     } else if (may_close(holder)) {
-      const milliseconds idle = now() - holder.progress_time();
-      const auto factor = idle < kStallTime ? 1 : std::min<milliseconds::rep>(idle / kStep, 64);
-      const std::size_t weight = holder.weight() * static_cast<std::size_t>(factor);
-      candidates.emplace_back(held(holder) * weight, &holder);
+      candidates.emplace_back(held(holder) * weight_of(holder), &holder);
     }
   }
+  std::ranges::reverse(candidates);  // among equals, the newest pays
   std::ranges::stable_sort(candidates, std::greater{}, [](const auto& each) { return each.first; });
   for (const auto& [score, holder] : candidates) {
     if (freed >= bytes) return;
@@ -108,8 +128,7 @@ void Account::reclaim(Use use, std::size_t bytes) {
   close_largest(
       bytes, [use](const Holder& holder) { return holder.owed(use); },
       [this, use](const Holder& holder) {
-        // A client may finish its uploads only in turn, so one that we hold back is not stalled.
-        if (use == Use::input && holder.bytes(Use::excused) > 0) return false;
+        if (use == Use::input && is_held_back(holder)) return false;
         return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= kStallTime;
       });
 }
@@ -124,16 +143,24 @@ void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
   const std::size_t input = bytes(Use::input);
   const std::size_t input_max = std::max(limit_ + limit_ / 2, kInputBytesMin);
   const std::size_t all = total();
+  if (const std::size_t eased = ceiling - ceiling / 4; all > eased)
+    reclaim(Use::output, all - eased);
   milliseconds& next = next_search_[static_cast<std::size_t>(Use::standing)];
   if ((all <= ceiling && input <= input_max) || now() < next) return;
   next = now() + milliseconds{1};
   const auto any = [](const Holder&) { return true; };
-  if (all > ceiling) {
-    close_largest(all - ceiling + ceiling / 16, std::mem_fn(&Holder::total), any);
-  } else {
+  if (input > input_max) {
     const auto input_of = [](const Holder& holder) { return holder.bytes(Use::input); };
     close_largest(input - input_max, input_of, any);
   }
+  if (all <= ceiling) return;
+  close_largest(all - ceiling + ceiling / 16, std::mem_fn(&Holder::total),
+                [](const Holder& holder) {
+                  return holder.total() > 2 * kSmallBytes && idle_time(holder) > kPause;
+                });
+  // Rather than an OOM kill, healthy clients pay too.
+  const std::size_t most = ceiling + limit_ / 4;
+  if (all > most) close_largest(all - most + ceiling / 16, std::mem_fn(&Holder::total), any);
 }
 
 }  // namespace quorate::net

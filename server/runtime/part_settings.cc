@@ -7,7 +7,6 @@
 #include "server/bootstrap/repair/repair.h"
 #include "server/config/machine.h"
 #include "server/lease/lease_table.h"
-#include "server/net/holder.h"
 
 namespace quorate {
 namespace {
@@ -45,8 +44,7 @@ net::Limits connection_limits(const config::Config& config) {
   // a second round trip, so the window is below HTTP/2's default only where memory is that short.
   const std::uint64_t window = limits.client_memory_bytes / 1024;
   out.stream_window_bytes = static_cast<std::uint32_t>(
-      window < (64 << 10) ? net::kSmallBytes
-                          : std::min<std::uint64_t>(window, out.stream_window_bytes));
+      window < (64 << 10) ? 8 << 10 : std::min<std::uint64_t>(window, out.stream_window_bytes));
   // Linux buffers up to 4 MiB for each client that has stopped reading, and cgroup v2 charges that
   // to the server. So large a buffer also hides the progress of a slow client for seconds.
   const std::uint64_t memory = std::min(limits.client_memory_bytes, config.budgets.responses);

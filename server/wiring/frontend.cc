@@ -94,22 +94,23 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
   });
 }
 
-// Clients get half of the memory, but down to a quarter if the rest of the member needs it.
+// Clients get the memory that the rest of the member leaves, and at least their budget.
 void Frontend::fit_account_to_heap() {
   if (heap_rest_.is_armed()) return;
   const net::Account& account = *response_budget_.account();
   const std::size_t memory = runtime_.config.resources.memory_bytes;
   const std::size_t held = account.total();
   account_ceiling_ = std::max(memory / 2, 2 * account.limit());
-  if (held <= memory / 4) return;
-  runtime_.timers.arm(heap_rest_, std::chrono::milliseconds{50}, [] {});
-  // The allocator keeps free memory for a second, which can be more than the whole account.
-  helper_.post(release_free_heap);
+  if (held <= memory / 16) return set_memory_short(false);
+  runtime_.timers.arm(heap_rest_, net::TimerWheel::kTick, [] {});
+  const std::size_t resident = resident_anonymous_bytes();
+  set_memory_short(resident > memory / 8 * 5);
   const bool is_overdrawn = account.bytes(net::Use::output) > account.limit() / 4 * 5;
   if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
-  const std::size_t others = std::max(heap_use().used_bytes, held) - held;
-  const std::size_t left = memory / 4 * 3 - std::min(others, memory / 4 * 3);
-  account_ceiling_ = std::clamp(left, account.limit(), account_ceiling_);
+  // The rest is for the kernel, and for what arrives until the next turn.
+  const std::size_t usable = memory / 16 * 13;
+  const std::size_t others = std::max(resident, held) - held;
+  account_ceiling_ = std::max(usable - std::min(others, usable), account.limit());
 }
 
 // At most one line a second.

@@ -108,9 +108,10 @@ TEST_CASE("stalled uploads are closed if they fill the input, but not those that
   world.wait(3s);
   CHECK(second.is_closed);
   CHECK_FALSE(waiting.is_closed);
-  burst.hold(Use::input, 20 * kMiB);
-  world.wait(3s);
   CHECK_FALSE(burst.is_closed);
+  burst.hold(Use::input, 20 * kMiB);  // the gate holds back none of these
+  world.wait(3s);
+  CHECK(burst.is_closed);
 }
 
 TEST_CASE("a client that ignores flow control is closed") {
@@ -133,11 +134,32 @@ TEST_CASE("beyond the ceiling, a busy client outlasts an idle crowd but a huge o
   world.wait(100ms, work);
   CHECK(huge.is_closed);
   CHECK(world.account->closed().connections == 1);
-  for (int i = 0; i < 1000; ++i) world.add(Use::standing, 24 * kKiB);
+  for (int i = 0; i < 2000; ++i) world.add(Use::standing, 24 * kKiB);
   world.wait(100ms, work);
-  CHECK(world.account->total() <= 128 * kMiB);
+  CHECK(world.account->total() <= (128 + 16) * kMiB);
   CHECK_FALSE(busy.is_closed);
   CHECK_FALSE(world.clients.back().is_closed);
+}
+
+TEST_CASE("beyond the ceiling, a short stall weighs more than a burst that waits for us") {
+  AccountWorld world;
+  const HoldingClient& burst = world.add(Use::input, 40 * kMiB).hold(Use::excused, 40 * kMiB);
+  for (int i = 0; i < 20; ++i) world.add(Use::output, 4 * kMiB);
+  world.wait(Account::kStallTime / 2);
+  CHECK(world.account->closed().connections == 0);
+  world.add(Use::standing, 10 * kMiB);
+  world.wait(100ms);
+  CHECK(world.account->total() <= 128 * kMiB);
+  CHECK_FALSE(burst.is_closed);
+}
+
+TEST_CASE("near the ceiling, stalled readers pay although no response waits") {
+  AccountWorld world;
+  const HoldingClient& idle = world.add(Use::standing, 90 * kMiB);
+  const HoldingClient& stalled = world.add(Use::output, 10 * kMiB);
+  world.wait(2s);
+  CHECK(stalled.is_closed);
+  CHECK_FALSE(idle.is_closed);
 }
 
 TEST_CASE("anonymous clients pay before authenticated ones") {

@@ -145,7 +145,7 @@ TEST_CASE("a held body waits until it is released, or until the response is comp
   }
 }
 
-TEST_CASE("while the input is full, reads are short until the body is released") {
+TEST_CASE("while the input is full, reads are short") {
   Fixture f;
   CHECK_FALSE(f.session->wants_short_read());
   f.hear("POST /a HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nab");
@@ -153,10 +153,8 @@ TEST_CASE("while the input is full, reads are short until the body is released")
   Charge others{Use::input};
   others.set(exchange.holder(), f.echo.memory->limit());
   CHECK(f.session->wants_short_read());
-  exchange.hold_body(false);
+  others.clear();
   CHECK_FALSE(f.session->wants_short_read());
-  f.hear("cd");
-  CHECK(f.session->wants_short_read());
 }
 
 TEST_CASE("a request that is cut off while it is served is cancelled") {

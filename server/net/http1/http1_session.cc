@@ -103,7 +103,7 @@ class Http1Session final : public Session, public Http1Events {
   // ---- TransportUser
 
   [[nodiscard]] bool wants_short_read() const override {
-    return !is_body_wanted_ && holder_->account().is_input_full();
+    return holder_->account().is_input_full();
   }
   void on_bytes(std::string_view bytes) override {
     if (is_over()) return;
@@ -271,7 +271,6 @@ class Http1Session final : public Session, public Http1Events {
     if (is_input_ended_) mark_dirty(owner_);
   }
   void hold_body(bool is_held) {
-    is_body_wanted_ = !is_held;
     RequestState next = is_held ? RequestState::held : RequestState::begun;
     if (is_raw()) next = is_held ? RequestState::raw_held : RequestState::raw;
     if (std::exchange(request_, next) == next) return;
@@ -401,7 +400,7 @@ class Http1Session final : public Session, public Http1Events {
     request_ = RequestState::idle;
     response_ = ResponseState::pending;
     discarded_ = 0;
-    has_body_timeout_ = is_body_wanted_ = false;
+    has_body_timeout_ = false;
     parser_.next_request();
     arm(limits_.idle_timeout);
   }
@@ -514,7 +513,6 @@ class Http1Session final : public Session, public Http1Events {
   // Each of these can be true in any state.
   bool is_parsing_ = false;        // the parser is calling this session
   bool has_body_timeout_ = false;  // it does not run while the body is held
-  bool is_body_wanted_ = false;    // the application has released the body
   bool is_input_ended_ = false;    // the client sends no more
   bool is_paused_ = false;         // nothing is read
   bool is_blocked_ = false;        // the socket takes nothing now

@@ -26,7 +26,7 @@ constexpr std::array<std::uint8_t, 8> kDrainPing{'s', 't', 'o', 'p', 'p', 'i', '
 
 // The memory of an idle connection, and of a stream with its call.
 constexpr std::size_t kConnectionBytes = 24 * 1024;
-constexpr std::size_t kStreamBytes = 2 * 1024;
+constexpr std::size_t kStreamBytes = 3 * 1024;
 // Enough for a keep-alive or a lock, and for the length of any other message.
 constexpr std::uint32_t kNarrowWindowBytes = 1024;
 
@@ -48,6 +48,9 @@ class Http2Session final : public Session, public Http2Link {
 
   // ---- TransportUser
 
+  [[nodiscard]] bool wants_short_read() const override {
+    return holder_->account().is_input_full();
+  }
   void on_bytes(std::string_view bytes) override {
     if (session_ == nullptr || is_broken_) return;
     client_is_there();

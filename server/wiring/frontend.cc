@@ -104,7 +104,7 @@ void Frontend::fit_account_to_heap() {
   if (held <= memory / 16) return set_memory_short(false);
   runtime_.timers.arm(heap_rest_, net::TimerWheel::kTick, [] {});
   const std::size_t resident = resident_anonymous_bytes();
-  set_memory_short(resident > memory / 8 * 5);
+  set_memory_short(resident + held > memory / 4 * 3);  // a buffer that grows leaves its old copy
   const bool is_overdrawn = account.bytes(net::Use::output) > account.limit() / 4 * 5;
   if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
   // The rest is for the kernel, and for what arrives until the next turn.

@@ -95,6 +95,7 @@ FOLDERS = {
               " server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
+    # ctl/overview shares the server's definition of health.
     "ctl/shell": "common common/cli common/pack",
     "ctl/v2": "common common/cli common/client common/dial common/http ctl/shell"
               " server/datadir",
@@ -109,7 +110,7 @@ FOLDERS = {
     "ctl/browse": "common common/boltfile common/client proto ctl/offline ctl/shell ctl/v3"
                   " ctl/v3/client",
     "ctl/overview": "common common/client common/dial common/grpc common/tls proto"
-                    " ctl/shell ctl/v3 ctl/v3/client",
+                    " ctl/shell ctl/v3 ctl/v3/client server/membership",
     "ctl/transfer": "common common/client common/pack ctl/shell ctl/v3 ctl/v3/client"
                     " ctl/v3/output",
     "ctl/completion": "common proto ctl/browse ctl/shell ctl/v3 ctl/v3/client",

@@ -271,14 +271,18 @@ Status SnapshotSource::fill_from_object(const SourceOptions& options) {
 // --skip-hash-check, and a forgotten --source-wal-dir must not cost them writes.
 Status SnapshotSource::fill_from_member(const SourceOptions& options) {
   const datadir::Layout member = member_at(name_, options.wal_dir);
-  Status filled = until_interrupted([&](FunctionRef<Status()> go_on) {
+  const auto filled = until_interrupted([&](FunctionRef<Status()> go_on) {
     return datadir::export_member(member, options.scratch_directory(), go_on,
                                   [this](std::string_view bytes) { return append(bytes); });
   });
-  const Code code = filled ? Code::ok : filled.error().code;
+  if (filled) {
+    last_entry_ = v3::LastEntry{filled->term.value(), filled->index.value()};
+    return {};
+  }
+  const Code code = filled.error().code;
   const std::string backend = member.backend.string();
   if ((code != Code::data_loss && code != Code::not_found) || !is_sqlite_file(backend))
-    return filled;
+    return filled.error();
   if (!options.skips_hash_check || !is_sqlite_file(name_)) {
     return Error{code, fmt::format("{}. As a last resort, name {} and add --skip-hash-check",
                                    filled.error().message, backend)};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "common/result.h"
 #include "ctl/offline/unpack.h"
 #include "ctl/shell/flag_set.h"
+#include "ctl/v3/output/snapshot_facts.h"
 
 namespace quorate::ctl::offline {
 
@@ -57,6 +59,8 @@ class SnapshotSource {
   [[nodiscard]] const std::string& path() const { return path_; }
   // What the source may lack, if it is a backend that was read without its log.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
+  // Of the Raft log, if the source is a data directory.
+  [[nodiscard]] std::optional<v3::LastEntry> last_entry() const { return last_entry_; }
   // The error with name() in the place of path().
   [[nodiscard]] Error named(Error error) const;
 
@@ -79,6 +83,7 @@ class SnapshotSource {
   std::string path_;
   TempFile temporary_;
   std::vector<std::string> warnings_;
+  std::optional<v3::LastEntry> last_entry_;
 };
 
 // Opens the source for reading its keys, and checks its hash unless the options say otherwise.

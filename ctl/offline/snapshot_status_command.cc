@@ -1,3 +1,5 @@
+#include <ostream>
+
 #include "ctl/offline/backup_listing.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_source.h"
@@ -32,10 +34,15 @@ class SnapshotStatusCommand final : public Command {
     }
     const auto source = SnapshotSource::open(args[0], source_);
     if (!source) return Failure{kExitError, source.error().message};
-    const auto status = snapshot_status(source->path());
+    auto status = snapshot_status(source->path());
     if (!status) return Failure{kExitError, source->named(status.error()).message};
     const Status intact = source_.skips_hash_check ? Status{} : source->check_hash();
     if (!intact) return Failure{kExitError, intact.error().message};
+    status->last_entry = source->last_entry();
+    if (status->last_entry) {  // scripts read the columns of the standard output
+      invocation.err << "The Raft log ends at term " << status->last_entry->term << ", index "
+                     << status->last_entry->index << ".\n";
+    }
     return (*printer)->snapshot_status(*status);
   }
 

@@ -2,7 +2,9 @@
 // for a terminal.
 #pragma once
 
+#include <compare>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -39,6 +41,14 @@ struct Backup {
   std::optional<Bucket> bucket{};
 };
 
+// The last entry of a Raft log. The greater one belongs to the newer log (Raft §5.4.1).
+struct LogPosition {
+  std::int64_t term = 0;
+  std::int64_t index = 0;
+
+  friend auto operator<=>(const LogPosition&, const LogPosition&) = default;
+};
+
 struct MemberState {
   std::uint64_t id = 0;  // 0: an endpoint that has not told its id
   std::string name{};    // or else its id or its endpoint
@@ -50,6 +60,11 @@ struct MemberState {
   std::optional<bool> is_connected{};  // to the leader, or else to any member that responds
   std::optional<std::int64_t> lag{};   // in entries
   std::vector<Certificate> certificates{};
+  std::vector<std::string> peer_urls{};
+  std::map<std::uint64_t, bool> dials{};  // whether it can dial a voter; missing: unknown
+  // Of a voter that does not respond here, but has just responded to a peer: one of these is true.
+  bool is_vouched_for = false;  // it is fit, and its disk takes writes
+  bool is_unfit = false;
 
   bool responds = false;
   bool is_waiting = false;  // its machine has no data, and waits to found or join a cluster
@@ -64,8 +79,9 @@ struct MemberState {
   bool is_disk_full = false;
   bool has_read_errors = false;
   bool lacks_client_memory = false;
-  std::int64_t wal_wait_seconds = 0;  // how long its disk has finished no pending write
-  std::optional<bool> serves{};       // a linearizable read, if it has a leader and takes reads
+  std::int64_t wal_wait_seconds = 0;      // how long its disk has finished no pending write
+  std::optional<bool> serves{};           // a linearizable read, if it has a leader and takes reads
+  std::optional<LogPosition> position{};  // etcd and releases before 0.4 do not tell
   std::int64_t size = 0;
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known

@@ -11,13 +11,13 @@
 #include "common/client/errors.h"
 #include "common/lag.h"
 #include "ctl/overview/screen.h"
+#include "server/membership/health.h"
 
 namespace quorate::ctl::overview {
 namespace {
 
 constexpr double kQuotaShareMax = 0.8;
 constexpr std::int64_t kBackupGraceSeconds = 600;  // a backup takes a while
-constexpr std::int64_t kStallSeconds = 10;         // as in the alert QuorateDiskStalled
 constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
 
 // "a", "a and b", "a, b and c"
@@ -33,6 +33,39 @@ bool is_missing(const MemberState& member) {
 
 bool takes_part(const MemberState& member) {
   return member.responds && member.has_leader && !member.is_starting && member.serves != false;
+}
+
+// Also true of a voter that only its peers reach.
+bool is_active(const MemberState& member) {
+  return takes_part(member) || member.is_vouched_for;
+}
+
+bool is_fit(const MemberState& member) {
+  return is_active(member) && !member.is_corrupt && !member.has_read_errors &&
+         !(member.lag > kLagEntriesMax);
+}
+
+bool is_stalled(const MemberState& member) {
+  return member.wal_wait_seconds >= membership::kStallSeconds;
+}
+
+membership::DiskState disk_of(const MemberState& member) {
+  return member.is_disk_full || is_stalled(member) ? membership::DiskState::blocked
+                                                   : membership::DiskState::writable;
+}
+
+std::optional<bool> can_dial(const MemberState& from, const MemberState& to) {
+  const auto found = from.dials.find(to.id);
+  return found == from.dials.end() ? std::nullopt : std::optional{found->second};
+}
+
+// An inactive voter is no end of any link.
+membership::VoterLink link_of(const MemberState& from, const MemberState& to) {
+  return {.name = to.name,
+          .responds = is_active(to) && can_dial(from, to) == true,
+          .dials_me = is_active(to) && can_dial(to, from) == true,
+          .is_fit = is_fit(to),
+          .disk = disk_of(to)};
 }
 
 std::string advice_on_error(const MemberState& member) {
@@ -72,7 +105,7 @@ class Judge {
   explicit Judge(const ClusterState& state) : state_{state} {
     for (const MemberState& member : state.members) {
       if (member.is_learner) continue;
-      ++voters_;
+      voters_.push_back(&member);
       if (is_missing(member)) missing_.push_back(shown(member.name));
     }
   }
@@ -86,6 +119,8 @@ class Judge {
       check_alarms();
       check_login();
       for (const MemberState& member : state_.members) check_member(member);
+      check_links();
+      check_redundancy();
       check_view();
       check_disks();
       check_space();
@@ -114,6 +149,10 @@ class Judge {
   void check_endpoints();
   void check_others();
   void check_quorum();
+  [[nodiscard]] std::string choose_survivor();
+  void check_links();
+  [[nodiscard]] std::vector<std::string> voters_with_unknown_links() const;
+  void check_redundancy();
   void check_alarms();
   void check_login();
   void check_member(const MemberState& member);
@@ -130,7 +169,7 @@ class Judge {
   void check_certificates(std::int64_t days);
 
   const ClusterState& state_;
-  std::size_t voters_ = 0;
+  std::vector<const MemberState*> voters_;
   std::vector<std::string> missing_;  // voters
   bool has_quorum_ = true;
   Diagnosis diagnosis_;
@@ -172,10 +211,13 @@ void Judge::check_quorum() {
   if (has_quorum_) return;
   if (!any_voter(&MemberState::responds)) {
     std::string advice = "Check that the voting members run, and name them in --endpoints.";
-    if (std::ranges::any_of(state_.members, &MemberState::is_read_replica)) {
+    // Without a login, a read replica looks like any learner.
+    if (!state_.has_member_list ||
+        std::ranges::any_of(state_.members, &MemberState::is_read_replica)) {
       advice +=
           " If they are permanently lost, start one read replica with --force-new-cluster, once. "
-          "It may lack the newest writes.";
+          "It may lack the newest writes." +
+          choose_survivor();
     }
     return fail("The quorum is unknown: no voting member responds.", "unknown-quorum",
                 "Only learners respond, and a learner cannot tell whether there is a quorum.",
@@ -183,21 +225,117 @@ void Judge::check_quorum() {
   }
   const char* headline = "The cluster is unavailable: it has no quorum.";
   const bool is_led = any_voter(&MemberState::has_leader);
-  if (state_.has_member_list && 2 * missing_.size() >= voters_ && !missing_.empty()) {
-    const std::size_t needed = voters_ / 2 + 1 - (voters_ - missing_.size());
+  if (state_.has_member_list && 2 * missing_.size() >= voters_.size() && !missing_.empty()) {
+    const std::size_t needed = voters_.size() / 2 + 1 - (voters_.size() - missing_.size());
     return fail(
         headline, "no-quorum",
         fmt::format("No {}: {} of {} members {} unreachable.", is_led ? "quorum" : "leader",
-                    missing_.size(), voters_, missing_.size() == 1 ? "is" : "are"),
+                    missing_.size(), voters_.size(), missing_.size() == 1 ? "is" : "are"),
         fmt::format("Bring back {}{}. If the data there is permanently lost, start one "
                     "remaining member with --force-new-cluster, once.",
                     needed > 1 && needed < missing_.size() ? fmt::format("{} of ", needed) : "",
-                    listed(missing_, needed == 1 ? "or" : "and")));
+                    listed(missing_, needed == 1 ? "or" : "and")) +
+            choose_survivor());
   }
   fail(headline, "no-quorum",
        is_led ? "There is a leader, but reads time out." : "No member has a leader.",
        "An election takes a few seconds, so try again. If this persists, check that a majority of "
-       "the members runs, that they reach each other's peer URLs, and that their disks respond.");
+       "the members runs, that they reach each other's peer URLs, and that their disks respond." +
+           (state_.has_member_list ? ""
+                                   : " If a majority is permanently lost, start one remaining "
+                                     "member with --force-new-cluster, once." +
+                                         choose_survivor()));
+}
+
+// Returns the advice. A commit index would not do: a follower learns of a commit after the client.
+std::string Judge::choose_survivor() {
+  const auto rank = [](const MemberState& member) {
+    return std::tuple{member.responds, !member.is_corrupt, member.position, !member.is_learner};
+  };
+  std::vector<std::string> positions;
+  std::vector<std::string> unknown;
+  for (const MemberState& member : state_.members) {
+    if (!member.responds) continue;
+    if (!member.position) {
+      unknown.push_back(shown(member.name));
+      continue;
+    }
+    positions.push_back(fmt::format("{} at term {}, index {}{}", shown(member.name),
+                                    member.position->term, member.position->index,
+                                    member.is_corrupt ? " (corrupt)" : ""));
+  }
+  if (positions.size() + unknown.size() > 1 && !unknown.empty()) {
+    return fmt::format(
+        " The Raft log of {} is unknown. To choose, stop the survivors, and compare them with "
+        "`quoratectl snapshot status DATA-DIR`.",
+        listed(unknown));
+  }
+  diagnosis_.survivor = std::ranges::max_element(state_.members, {}, rank)->name;
+  const std::string advice =
+      fmt::format(" Of the members that respond, choose {}.", shown(*diagnosis_.survivor));
+  if (positions.empty()) return advice;
+  return fmt::format("{} Last Raft entries: {}.", advice, fmt::join(positions, "; "));
+}
+
+// A voter that is not active has a finding of its own.
+void Judge::check_links() {
+  if (!has_quorum_) return;
+  for (const MemberState* to : voters_) {
+    std::vector<std::string> names;
+    for (const MemberState* from : voters_) {
+      if (is_active(*from) && can_dial(*from, *to) == false) names.push_back(shown(from->name));
+    }
+    if (names.empty() || !is_active(*to)) continue;
+    add(Health::warning, "peer-link",
+        fmt::format("{} cannot dial {} at {}.", listed(names), shown(to->name),
+                    shown(fmt::format("{}", fmt::join(to->peer_urls, ", ")))),
+        fmt::format("Stop no other member until this is fixed. If its peer URL has changed, run "
+                    "`quoratectl member update {:x} --peer-urls=URL`. Otherwise check DNS, "
+                    "firewalls and peer certificates; the server logs have the error.",
+                    to->id));
+  }
+}
+
+// Leaves out the voters that are known to be out of service.
+std::vector<std::string> Judge::voters_with_unknown_links() const {
+  const auto may_be_active = [](const MemberState* member) {
+    return is_active(*member) ||
+           (!member->responds && member->is_connected == true && !member->is_unfit);
+  };
+  std::vector<std::string> names;
+  for (const MemberState* from : voters_) {
+    const auto is_unknown = [&](const MemberState* to) {
+      return to != from && may_be_active(to) && !can_dial(*from, *to).has_value();
+    };
+    if (may_be_active(from) && std::ranges::any_of(voters_, is_unknown)) {
+      names.push_back(shown(from->name));
+    }
+  }
+  return names;
+}
+
+// Any fit voter may become the leader, so each must pass the check of /readyz?include=peers.
+void Judge::check_redundancy() {
+  if (!has_quorum_) diagnosis_.can_lose_member = false;
+  if (!has_quorum_ || !state_.has_member_list) return;
+  bool can_lose = std::ranges::any_of(voters_, [](const auto* voter) { return is_fit(*voter); });
+  for (const MemberState* voter : voters_) {
+    if (!is_fit(*voter)) continue;
+    std::vector<membership::VoterLink> others;
+    for (const MemberState* other : voters_) {
+      if (other != voter) others.push_back(link_of(*voter, *other));
+    }
+    can_lose = can_lose && membership::can_lose_member(others, disk_of(*voter));
+  }
+  // Of two voters, the linearizable read has proved the link.
+  const auto unknown =
+      voters_.size() < 3 ? std::vector<std::string>{} : voters_with_unknown_links();
+  if (can_lose || unknown.empty()) diagnosis_.can_lose_member = can_lose;
+  if (unknown.empty() || !state_.revision) return;  // check_view() reports a missing login
+  add(Health::warning, "partial-view",
+      fmt::format("It is unknown whether {} can dial the other voters.", listed(unknown)),
+      "The cluster may not survive the loss of a member. Run this command where it reaches the "
+      "client URLs of all members, or with a longer --command-timeout.");
 }
 
 void Judge::check_alarms() {
@@ -266,14 +404,17 @@ void Judge::check_unreachable(const MemberState& member) {
   if (!state_.has_member_list) {
     return add(Health::warning, "unreachable", problem, advice_on_error(member));
   }
-  const bool keeps_up = !(member.lag > kLagEntriesMax);
+  const bool keeps_up = !member.is_unfit && !(member.lag > kLagEntriesMax);
   if (member.is_connected == true && member.has_started && keeps_up) {
     return add(Health::healthy, "not-reached", problem,
-               "The other members are connected to it. If it has only just stopped, they notice "
-               "within seconds. If clients should reach it from here, check its "
-               "--advertise-client-urls.");
+               fmt::format("The other members are connected to it.{} If clients should reach it "
+                           "from here, check its --advertise-client-urls.",
+                           member.is_vouched_for
+                               ? ""
+                               : " If it has only just stopped, they notice within seconds."));
   }
-  const bool is_last = has_quorum_ && !member.is_learner && 2 * (missing_.size() + 1) >= voters_;
+  const bool is_last =
+      has_quorum_ && !member.is_learner && 2 * (missing_.size() + 1) >= voters_.size();
   std::string advice = is_last ? "The cluster stops if one more member fails. " : "";
   advice += member.has_started
                 ? "Start it, or check its server log and its network."
@@ -365,9 +506,6 @@ void Judge::check_view() {
 
 // Reads go on without the disk, so check_quorum() does not notice these.
 void Judge::check_disks() {
-  const auto is_stalled = [](const MemberState& member) {
-    return member.wal_wait_seconds >= kStallSeconds;
-  };
   std::size_t full_voters = 0;
   std::size_t stalled_voters = 0;
   for (const MemberState& member : state_.members) {
@@ -382,11 +520,11 @@ void Judge::check_disks() {
     const std::string name = shown(member.name);
     if (member.is_disk_full) {
       report(
-          !member.is_learner && full_voters == voters_,
+          !member.is_learner && full_voters == voters_.size(),
           fmt::format("The disk of {} is full, so it refuses puts.", name),
           "Enlarge the disk, or delete other files there. The server then resumes automatically.");
     } else if (is_stalled(member)) {
-      report(!member.is_learner && 2 * stalled_voters >= voters_,
+      report(!member.is_learner && 2 * stalled_voters >= voters_.size(),
              fmt::format("The WAL of {} has stalled for {} s.", name, member.wal_wait_seconds),
              "Check its disk, and whatever else uses that disk.");
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,9 @@ struct Finding {
 struct Diagnosis {
   Health health = Health::healthy;
   std::string headline;
-  std::vector<Finding> findings;  // the worst first
+  std::vector<Finding> findings;        // the worst first
+  std::optional<bool> can_lose_member;  // any one, right now; nothing if that is unknown
+  std::optional<std::string> survivor;  // without a quorum: the name of the member to force
 };
 
 // Warns of certificates that end within `certificate_days`.

@@ -10,6 +10,7 @@
 #include "common/client/errors.h"
 #include "common/full_disk.h"
 #include "common/grpc/endpoint.h"
+#include "ctl/overview/links.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/visit.h"
 #include "ctl/shell/io/progress_line.h"
@@ -59,6 +60,7 @@ std::vector<pb::Member> members_in(const Visit& visit) {
     member.set_name(view.name());
     member.set_islearner(view.learner());
     *member.mutable_clienturls() = view.client_urls();
+    *member.mutable_peerurls() = view.peer_urls();
   }
   return members;
 }
@@ -146,6 +148,10 @@ void take_metrics(std::string_view page, MemberState& member) {
     member.is_disk_full = metric.value < kDiskSpaceMin;  // false for NaN: not measured yet
   }
   member.wal_wait_seconds = gauge(page, "quorate_disk_wal_wait_seconds").value_or(0);
+  member.is_corrupt = gauge(page, "quorate_server_is_damaged") == 1;
+  const auto term = gauge(page, "quorate_raft_last_term");
+  const auto index = gauge(page, "quorate_raft_last_index");
+  if (term && index) member.position = LogPosition{*term, *index};
 }
 
 void take_status(const pb::StatusResponse& status, MemberState& member) {
@@ -337,6 +343,7 @@ MemberState listed_state(const pb::Member& listed, const Visit* visit, const Vis
   member.id = listed.id();
   member.name = name_of(listed);
   member.is_learner = listed.islearner();
+  member.peer_urls.assign(listed.peerurls().begin(), listed.peerurls().end());
   member.has_started = member.responds || !listed.clienturls().empty();
   if (member.responds && member.has_leader && visit->status && best.status) {
     const std::uint64_t committed = best.status->raftindex();
@@ -387,11 +394,15 @@ ClusterState put_together(Visits& visits, const std::vector<std::string>& endpoi
   const Visit& best = best_of(visits);
   state.others = mark_others(visits, best, endpoints);
   take_store(best, state);
+  std::vector<const Visit*> reached;
   for (const pb::Member& listed : members_in(best)) {
     const Visit* visit = visit_of(listed, visits);
     state.members.push_back(listed_state(listed, visit, best));
-    if (state.members.back().responds) add_watchers(*visit, state);
+    if (!state.members.back().responds) continue;
+    add_watchers(*visit, state);
+    reached.push_back(visit);
   }
+  add_links(reached, state.members);
   state.has_member_list = !state.members.empty();
   if (!state.has_member_list || !state.revision) state.view_error = best.error();
   for (const Visit& visit : visits) {

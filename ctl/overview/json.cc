@@ -56,8 +56,11 @@ json::Object member_json(const MemberState& member) {
       .add("lag_entries", member.lag)
       .add("certificates", json::each(member.certificates, certificate_json));
   if (!member.responds) return out.add("error", member.error);
+  const LogPosition last = member.position.value_or(LogPosition{});
   out.add("server", member.is_quorate ? "quorate" : "etcd")
       .add("version", member.version)
+      .add("last_term", null_unless(member.position.has_value(), last.term))
+      .add("last_index", null_unless(member.position.has_value(), last.index))
       .add("size_bytes", member.size)
       .add("size_in_use_bytes", member.size_in_use)
       .add("quota_bytes", null_unless(member.quota > 0, member.quota));
@@ -103,6 +106,8 @@ std::string status_json(const ClusterState& state, const Diagnosis& diagnosis) {
   return ascii_object()
       .add("health", health_name(diagnosis.health))
       .add("summary", diagnosis.headline)
+      .add("can_lose_member", diagnosis.can_lose_member)
+      .add("survivor", diagnosis.survivor)
       .add("findings", json::each(diagnosis.findings, finding_json))
       .add("members", json::each(state.members, member_json))
       .add("alarms", null_unless(state.revision.has_value(), state.alarms))

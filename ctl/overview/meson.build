@@ -4,6 +4,7 @@ ctl_overview_lib = static_library(
   'du_command.cc',
   'gather.cc',
   'json.cc',
+  'links.cc',
   'load.cc',
   'metrics_page.cc',
   'output.cc',
@@ -18,6 +19,6 @@ ctl_overview_lib = static_library(
   'visit.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
-  dependencies : [ctl_v3_dep, fmt_dep, openssl_dep],
+  dependencies : [ctl_v3_dep, fmt_dep, membership_dep, openssl_dep],
 )
 ctl_overview_dep = declare_dependency(link_with : ctl_overview_lib, dependencies : ctl_v3_dep)

@@ -154,7 +154,15 @@ std::string certificates_fact(const ClusterState& state) {
          (has_etcd ? "; etcd does not expose its peer certificates" : "");
 }
 
-std::string facts_block(const ClusterState& state, const MemberState& fullest, const Style& style) {
+std::string quorum_fact(const ClusterState& state, const Diagnosis& diagnosis) {
+  if (!state.has_member_list || !diagnosis.can_lose_member) return {};
+  const auto voters = std::ranges::count(state.members, false, &MemberState::is_learner);
+  return counted(voters, "voter") +
+         (*diagnosis.can_lose_member ? "; any one can be stopped" : "; none to spare");
+}
+
+std::string facts_block(const ClusterState& state, const Diagnosis& diagnosis,
+                        const MemberState& fullest, const Style& style) {
   std::string out;
   const auto add = [&](const char* label, const std::string& text) {
     if (text.empty()) return;
@@ -164,6 +172,7 @@ std::string facts_block(const ClusterState& state, const MemberState& fullest, c
     return cut(text, kColumns - 2 - kLabelColumns);
   };
   const std::string alarms = shown(fmt::format("{}", fmt::join(state.alarms, ", ")));
+  add("Quorum", quorum_fact(state, diagnosis));
   add("Space", space_fact(fullest, style));
   add("Contents", fitted(contents_fact(state)));
   add("History", history_fact(state));
@@ -192,7 +201,8 @@ std::string finding_block(const Finding& finding, const Style& style) {
 std::string status_text(const ClusterState& state, const Diagnosis& diagnosis, const Style& style) {
   std::string out = style.paint(ink_of(diagnosis.health), diagnosis.headline) + '\n';
   if (const MemberState* fullest = fullest_of(state)) {
-    out += '\n' + members_table(state, style) + '\n' + facts_block(state, *fullest, style);
+    out +=
+        '\n' + members_table(state, style) + '\n' + facts_block(state, diagnosis, *fullest, style);
   }
   for (const Finding& finding : diagnosis.findings) out += '\n' + finding_block(finding, style);
   return out;

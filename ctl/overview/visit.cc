@@ -46,6 +46,7 @@ void Visit::ask(rpc::Method<Request, Response> method, const Request& request,
     if (result) {
       response = std::move(*result);
       read_if_led();
+      if (std::is_same_v<Response, quoratepb::OverviewResponse>) ask_peers();
     } else if (!std::is_same_v<Response, quoratepb::OverviewResponse>) {
       error_ = result.error();
       // The metrics alone may name a leader, although the member responds to no call.
@@ -67,11 +68,33 @@ Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeou
   ask(rpc::kOverview, request, overview);
   ask(rpc::kStatus, {}, status);
   ask(rpc::kMemberList, {}, list);
-  if (detail != Detail::report) return;
+  if (detail == Detail::report) ask_variables();
+}
+
+void Visit::ask_variables() {
   const auto take_variables = [this](Result<http::Response> page) {
     if (page) variables_ = std::move(page->body);
   };
   v3::ask_page(round_, client_->config(), endpoint(), "/debug/vars", take_variables);
+}
+
+// A peer may miss one poll because it is busy, so a fault counts only if a second poll finds it
+// too. A release before 0.4 reports its links only in /debug/vars.
+void Visit::ask_peers() {
+  const auto& members = overview->members();
+  if (std::ranges::count(members, false, &quoratepb::MemberView::learner) < 2) return;
+  quoratepb::OverviewRequest request;
+  request.set_ask_members(true);
+  const auto take = [this](Result<quoratepb::OverviewResponse> result) {
+    if (!result) return;
+    const bool is_first = !poll;
+    poll = std::move(*result);
+    const auto own = std::ranges::find(poll->members(), member_id(), &quoratepb::MemberView::id);
+    if (!is_first || own == poll->members().end()) return;
+    if (!own->cannot_dial().empty()) return ask_peers();
+    if (own->dials().empty()) ask_variables();
+  };
+  round_.call(client_->core(), rpc::kOverview, request, take, kFailingFast);
 }
 
 // A member names its leader for a while after the quorum is gone. Only a read shows the truth.

@@ -16,7 +16,7 @@ namespace quorate::ctl::overview {
 // Only the read needs a quorum, and only the metrics need no login. Thread: the client's loop.
 class Visit {
  public:
-  // Requires: the client has one endpoint. `timeout` limits the questions, and again the read.
+  // Requires: the client has one endpoint. `timeout` limits each question.
   Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeout, Detail detail);
   Visit(const Visit&) = delete;
   Visit& operator=(const Visit&) = delete;
@@ -25,6 +25,7 @@ class Visit {
   [[nodiscard]] const std::string& endpoint() const { return client_->config().endpoints[0]; }
   [[nodiscard]] std::string_view metrics() const;  // empty if they have not come
   [[nodiscard]] std::uint64_t member_id() const;   // 0 if it is not known
+  [[nodiscard]] const std::string& variables() const { return variables_; }  // may be empty
   // True if the machine says that it waits to found or join a cluster.
   [[nodiscard]] bool is_waiting() const;
   // Why the status, or else the list of members, has not come.
@@ -37,6 +38,8 @@ class Visit {
   std::optional<etcdserverpb::StatusResponse> status;
   std::optional<etcdserverpb::MemberListResponse> list;
   std::optional<quoratepb::OverviewResponse> overview;
+  // An overview for which the member has asked its peers. Only Quorate with other voters has one.
+  std::optional<quoratepb::OverviewResponse> poll;
   std::optional<bool> serves;
   std::optional<Certificate> certificate;  // that the endpoint has presented
   bool is_of_other_cluster = false;        // set by the owner, once all visits are over
@@ -46,6 +49,8 @@ class Visit {
   void ask(rpc::Method<Request, Response> method, const Request& request,
            std::optional<Response>& response);
   void read_if_led();
+  void ask_peers();
+  void ask_variables();
 
   std::unique_ptr<v3::Client> client_;
   client::Round round_;

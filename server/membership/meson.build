@@ -2,6 +2,7 @@
 membership_lib = static_library(
   'membership',
   'downgrade.cc',
+  'health.cc',
   'ids.cc',
   'initial_cluster.cc',
   'member_json.cc',

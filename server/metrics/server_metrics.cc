@@ -30,6 +30,10 @@ Server::Server(Registry& r)
       is_corrupt{
           r, "quorate_server_is_damaged",
           "Whether this member has found corruption in its files. 1 if it has, 0 otherwise."},
+      unhealthy_voters{r, "quorate_server_unhealthy_voters",
+                       "The number of voters that this member knows to be unhealthy."},
+      last_term{r, "quorate_raft_last_term", "The term of the last entry in the Raft log."},
+      last_index{r, "quorate_raft_last_index", "The index of the last entry in the Raft log."},
       direct_reads{r, "quorate_server_direct_reads_total",
                    "The number of range requests served directly by connection threads."},
       client_memory_bytes{r, "quorate_client_memory_bytes",

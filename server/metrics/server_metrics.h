@@ -21,6 +21,9 @@ struct Server {
   Gauge is_leader;
   Gauge is_learner;
   Gauge is_corrupt;                 // quorate_server_is_damaged: 0 or 1
+  Gauge unhealthy_voters;           // quorate_server_unhealthy_voters
+  Gauge last_term;                  // quorate_raft_last_term
+  Gauge last_index;                 // quorate_raft_last_index
   Counter direct_reads;             // quorate_server_direct_reads_total
   Gauge client_memory_bytes;        // quorate_client_memory_bytes
   Counter connections_shed;         // quorate_client_connections_shed_total

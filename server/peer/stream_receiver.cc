@@ -107,6 +107,8 @@ void StreamReceiver::look_for_life() {
   const auto end = heard_ + context_.options.silence_max;
   if (steady_clock::now() >= end)
     return ended({Code::unavailable, "timed out reading from the peer"});
+  // A post from before the stream opened may have failed since, and no later post need follow.
+  if (is_open_) status_.reached();
   timer_.set(end, [this] { look_for_life(); });
 }
 

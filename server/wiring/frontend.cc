@@ -9,6 +9,7 @@
 #include "server/ui/console.h"
 #include "server/v2/guests.h"
 #include "server/v2/handlers.h"
+#include "server/v3/services/inspect/condition.h"
 #include "server/wiring/notify.h"
 #include "server/wiring/process.h"
 #include "server/wiring/tasks/sampler.h"
@@ -53,7 +54,6 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
                        runtime.timers},
       inspector_{runtime, listeners, cluster, auditing},
-      rollout_poll_{runtime.loop.event_loop(), cluster.transport(), replica_, runtime.log},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,
@@ -126,6 +126,21 @@ void Frontend::log_closed_connections() {
   runtime_.timers.arm(log_silence_, std::chrono::seconds{1}, [] {});
 }
 
+void Frontend::check_peers(std::function<void(const std::string&)> done) {
+  const membership::Member* const self = replica_.state().members().find(replica_.config().id);
+  // No quorum depends on a learner.
+  if (self != nullptr && self->is_learner) return done({});
+  inspector_.ask_members([this, done = std::move(done)](const v3::Inspection::Poll& poll) {
+    const std::string reason = membership::why_hold_rollout(poll.voters, v3::own_disk(services_));
+    // The kubelet shows only a probe's status code.
+    if (std::exchange(logged_hold_, reason) != reason && !reason.empty()) {
+      runtime_.log.info("not ready yet: the cluster cannot tolerate the loss of another member",
+                        {{"reason", reason}});
+    }
+    done(reason);
+  });
+}
+
 v3::Services Frontend::make_services(Storage& storage) {
   const config::Config& config = runtime_.config;
   return {.replica = replica_,
@@ -157,6 +172,7 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend,
   sources.scrape = [this, &metrics, &backend](std::function<void(std::string)> done) {
     sample(replica_, metrics);
     auditing_.count_lost_lines();
+    metrics.server.unhealthy_voters.set(static_cast<double>(v3::unhealthy_voters(services_)));
     const net::Account& account = *response_budget_.account();
     metrics::Counter& shed = metrics.server.connections_shed;
     shed.add(account.closed().connections - shed.value());
@@ -171,7 +187,7 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend,
     });
   };
   sources.variables = [this, &transport] { return debug_variables(replica_, transport); };
-  sources.check_peers = [this](RolloutPoll::Done done) { rollout_poll_.ask(std::move(done)); };
+  sources.check_peers = [this](auto done) { check_peers(std::move(done)); };
   sources.more = [this](const net::RequestHead& head, net::ExchangePtr exchange) {
     const config::HttpConfig& served = runtime_.config.http;
     if (served.enable_console && ui::is_console_path(head.path)) {

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "common/rng.h"
 #include "common/sys/worker_thread.h"
@@ -21,7 +23,6 @@
 #include "server/wiring/auditing.h"
 #include "server/wiring/cluster.h"
 #include "server/wiring/inspector.h"
-#include "server/wiring/rollout_poll.h"
 #include "server/wiring/storage.h"
 
 namespace quorate {
@@ -62,6 +63,7 @@ class Frontend {
  private:
   void log_closed_connections();
   void fit_account_to_heap();
+  void check_peers(std::function<void(const std::string&)> done);
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
                                                    const peer::Transport& transport);
@@ -80,7 +82,7 @@ class Frontend {
   net::Timer heap_rest_;    // armed after a release of the free heap
   std::size_t account_ceiling_ = 0;
   Inspector inspector_;
-  RolloutPoll rollout_poll_;
+  std::string logged_hold_;  // the last reason to hold a rollout
   v3::Services services_;
   std::optional<v3::CallAuditor> auditor_;
   v2::Context v2_context_;  // exists even without --enable-v2, because v2 users guard snapshots

@@ -59,7 +59,7 @@ Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& clus
       auditing_{auditing},
       backend_path_{data_layout(runtime.config.member).backend.string()},
       started_{runtime.clock.now()},
-      poll_{runtime.loop.event_loop(), cluster.transport()},
+      poll_{runtime.loop.event_loop(), cluster.transport(), cluster.replica()},
       certificates_{certificate_files(runtime.config, listeners)} {}
 
 void Inspector::close() {

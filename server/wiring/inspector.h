@@ -14,7 +14,7 @@
 #include "server/v3/rpc/inspection.h"
 #include "server/wiring/auditing.h"
 #include "server/wiring/cluster.h"
-#include "server/wiring/condition_poll.h"
+#include "server/wiring/health_poll.h"
 
 namespace quorate {
 
@@ -33,6 +33,12 @@ class Inspector final : public v3::Inspection {
       std::span<const RowNumber> rows, const std::atomic<bool>& is_cancelled) const override;
   void refresh(Callback<void()> done) override;
   void ask_members(Polled done) override { poll_.ask(std::move(done)); }
+  [[nodiscard]] std::vector<membership::VoterLink> links_by_streams() const override {
+    return poll_.links_by_streams();
+  }
+  [[nodiscard]] bool is_wal_stalled() const override {
+    return runtime_.metrics.disk.wal_wait.value() >= membership::kStallSeconds;
+  }
   void describe(quoratepb::OverviewResponse& response) const override;
   void add_settings(quoratepb::OverviewResponse& response) const override;
 
@@ -45,7 +51,7 @@ class Inspector final : public v3::Inspection {
   Auditing& auditing_;
   const std::string backend_path_;
   const Clock::Steady started_;
-  ConditionPoll poll_;
+  HealthPoll poll_;
   std::vector<CertificateFile> certificates_;
   std::vector<Callback<void()>> refreshing_;  // wait for the next read of the certificates
   bool is_reading_ = false;

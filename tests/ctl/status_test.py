@@ -18,6 +18,7 @@ import urllib.request
 from pathlib import Path
 
 from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, needs_etcd, wait_for
+from cluster_member import change_members, start_all
 from support.certificates import issue
 
 
@@ -126,6 +127,23 @@ class OfBothServers:
         self.report(at, kinds=["unreachable"], status=2)
         self.assertIn("connection refused", self.text)
 
+    def test_a_voter_that_nobody_can_dial(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        at, moved = endpoints(*members), members[2]
+        self.assertIs(self.report(at)["can_lose_member"], True)
+        self.assertIn("3 voters; any one can be stopped", self.text)
+        url = f"http://127.0.0.1:{free_port()}"
+        moved.stop()
+        moved.start(f"--listen-peer-urls={url}")
+
+        def names_the_links():  # etcd notices each with its next dial
+            report = self.report(at, kinds=["peer-link"], status=1)
+            self.assertIs(report["can_lose_member"], False)
+            return f"m1 and m2 cannot dial m3 at {moved.peer_url}." in self.text
+        wait_for("both links are named", names_the_links)
+        change_members(members[0], "update", {"ID": moved.id(), "peerURLs": [url]})
+        self.assertIs(self.report(at)["can_lose_member"], True)
+
     def test_a_member_that_hangs_costs_only_the_timeout(self):
         members = self.cluster(["m1", "m2", "m3"])
         members[2].process.send_signal(signal.SIGSTOP)
@@ -227,6 +245,89 @@ class OfQuorate(OfBothServers, StatusCase):
             self.assertGreaterEqual(added, 0)
             self.ctl(*words, status=None, SSL_CERT_FILE=bundle)
             return len(events.read(65536) or b"") // 32  # two events of 16 bytes each
+
+    def test_one_or_two_voters_are_healthy_with_none_to_spare(self):
+        for members in ([self.single()], self.cluster(["m1", "m2"])):
+            self.assertIs(self.report(endpoints(*members))["can_lose_member"], False)
+            self.assertIn("none to spare", self.text)
+
+    def test_peers_vouch_for_a_voter_only_while_it_responds_to_them(self):
+        members = self.cluster(["m1", "m2", "m3"])
+        for member in members[1:]:
+            member.stop()
+            member.start(f"--advertise-client-urls=http://127.0.0.1:{free_port()}")
+        at = endpoints(members[0])
+        self.assertIs(self.report(at, kinds=["not-reached"] * 2)["can_lose_member"], True)
+        members[2].process.send_signal(signal.SIGSTOP)  # its streams stay open
+        report = json.loads(self.ctl(at, "status", "-w", "json", status=None))
+        self.assertNotEqual(report["health"], "healthy")
+        self.assertIsNot(report["can_lose_member"], True)
+
+    def test_the_survivor_has_the_newest_term_and_not_the_longest_log(self):
+        members = self.cluster(["m1", "m2", "m3"], "--election-timeout=3000")
+        old = leader_of(members)
+        others = [member for member in members if member is not old]
+        self.assertIsNone(self.report(endpoints(old))["survivor"])
+        committed = old.metric("quorate_raft_last_index")
+        connections = [self.enterContext(contextlib.closing(old.new_connection()))
+                       for _ in range(20)]
+        for member in others:
+            member.process.send_signal(signal.SIGSTOP)
+        for connection in connections:
+            connection.request("POST", "/v3/kv/put", json.dumps({"key": "bG9zdA=="}))
+        wait_for("the leader has entries that nobody else gets",
+                 lambda: old.metric("quorate_raft_last_index") >= committed + 20)
+        old.process.terminate()
+        old.await_line("received signal")
+        old.stop(signal.SIGINT)
+        for member in others:
+            member.kill()
+        start_all(others)
+        new = leader_of(others)
+        new.put("acknowledged", "yes")
+        for member in others:
+            member.kill()
+
+        stopped = {member.name: json.loads(self.ctl("snapshot", "status", member.directory,
+                                                    "-w", "json")) for member in (old, new)}
+        self.assertIn(f"term {stopped[new.name]['lastTerm']}, index", self.stderr)
+        self.assertGreater(stopped[old.name]["lastIndex"], stopped[new.name]["lastIndex"])
+        self.assertLess(stopped[old.name]["lastTerm"], stopped[new.name]["lastTerm"])
+        for member in (old, new):  # at other ports, so that they form no quorum
+            member.spawn(f"--listen-peer-urls=http://127.0.0.1:{free_port()}")
+        report = self.await_survivor(old, new)
+        self.assertIn(report["survivor"], (new.name, new.url))
+        self.assertEqual(
+            {(each["last_term"], each["last_index"]) for each in report["members"]
+             if "error" not in each},
+            {(each["lastTerm"], each["lastIndex"]) for each in stopped.values()})
+
+    def await_survivor(self, *members, login=()):
+        reports = []
+
+        def has_all():
+            reports.append(json.loads(self.ctl(endpoints(*members), *login, "status", "-w", "json",
+                                               status=None)))
+            shown = [each for each in reports[-1]["members"] if each.get("last_index")]
+            return reports[-1]["survivor"] and len(shown) == len(members)
+        wait_for("status names a survivor", has_all)
+        return reports[-1]
+
+    def test_the_survivor_is_named_without_a_login(self):
+        members = self.cluster(["m1", "m2", "m3", "m4"], "--bcrypt-cost=4")
+        behind, ahead, *lost = members
+        behind.stop()
+        leader_of([ahead, *lost])
+        self.enable_auth(ahead)
+        self.ctl(endpoints(ahead), "--user=root:pw", "get", "key")
+        for member in (ahead, *lost):
+            member.kill()
+        for member in (behind, ahead):
+            member.spawn()
+        for login in ([], ["--user=root:pw", "--dial-timeout=300ms"]):
+            report = self.await_survivor(behind, ahead, login=login)
+            self.assertIn(report["survivor"], (ahead.name, ahead.url))
+            self.assertIn(f"choose {report['survivor']}.", report["findings"][0]["advice"])
 
     def test_a_standby_that_has_taken_over_is_found_through_the_member_list(self):
         voter = self.single(name="m1")
@@ -448,6 +549,17 @@ class OfEtcd(OfBothServers, StatusCase):
     def setUp(self):
         super().setUp()
         self.use_etcd()
+
+    def test_links_beside_quorate(self):
+        members = [self.member(name) for name in ("m1", "m2", "m3")]
+        members[0].use(type(self).program)
+        for member in members:
+            member.forms(members)
+        start_all(members)
+        report = self.report(endpoints(*members))
+        self.assertEqual([each["server"] for each in report["members"]],
+                         ["quorate", "etcd", "etcd"])
+        self.assertIs(report["can_lose_member"], True)
 
     def test_a_list_of_members_without_their_status(self):
         members = self.cluster(["m1", "m2"], "--bcrypt-cost=4")

@@ -149,6 +149,15 @@ class Alerts(bucket_case.BucketCase):
         self.prometheus.scrapes(members)
         self.all_clear()
 
+    def test_nobody_can_dial_a_member(self):
+        member = self.watch(self.three())[0]
+        member.stop()
+        member.start(f"--listen-peer-urls=http://127.0.0.1:{free_port()}")
+        self.fires("VoterUnhealthy")
+        member.stop()
+        member.start()
+        self.all_clear()
+
     def test_the_leader_changes_often(self):
         members = self.watch(self.three())
         self.fires("LeaderChangesOften",

@@ -2,7 +2,7 @@
 
 from cluster_member import leader_of
 from console_case import ConsoleCase, main
-from member import Wrong, wait_for
+from member import Wrong, free_port, wait_for
 from support.waiting import paused
 
 
@@ -100,6 +100,21 @@ class Cluster(ConsoleCase):
         self.tab.click("Cluster")
         self.tab.sees(".backups", "s ago")
         self.tab.sees(".backups", "up to revision")
+
+
+class Links(ConsoleCase):
+    def test_a_member_shows_that_nobody_can_dial_it(self):
+        first, second = (member for member in self.members if member is not self.member)
+        self.open("cluster")
+        self.tab.sees(".health", "Healthy")
+        second.stop()
+        second.start(f"--listen-peer-urls=http://127.0.0.1:{free_port()}")
+        self.open("cluster", second)
+        self.tab.sees(".findings", f"cannot dial {second.name}")
+        self.tab.sees(".findings", first.name)
+        second.stop()
+        second.start()
+        self.tab.sees(".health", "Healthy")
 
 
 class Corruption(ConsoleCase):

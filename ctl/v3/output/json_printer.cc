@@ -158,7 +158,9 @@ class JsonPrinter final : public Printer {
   Outcome<> snapshot_status(const SnapshotStatus& s) override {
     json::Object out;
     out.add("hash", s.hash).add("revision", s.revision).add("totalKey", s.keys);
-    return say(out.add("totalSize", s.bytes).add("version", s.version));
+    out.add("totalSize", s.bytes).add("version", s.version);
+    if (s.last_entry) out.add("lastTerm", s.last_entry->term).add("lastIndex", s.last_entry->index);
+    return say(out);
   }
   Outcome<> keys_hash(const KeysHash& h) override {
     json::Object out;

@@ -204,8 +204,9 @@ Result<wal::Contents> read_closed_log(const fs::path& dir) {
   }
 }
 
-Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
-                     FunctionRef<Status(std::string_view)> sink) try {
+Result<LogEnd> export_member(const Layout& member, const fs::path& scratch,
+                             FunctionRef<Status()> go_on,
+                             FunctionRef<Status(std::string_view)> sink) try {
   const DirectoryLock lock{member.lock};
   if (lock.is_in_use()) return in_use(member);
   if (etcd::is_switching(member)) {
@@ -216,16 +217,19 @@ Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<
   const auto directory = ScratchDirectory::create_in(scratch);
   if (!directory) return directory.error();
   const Layout copy{directory->path(), {}};
-  if (const Status made = make_with_parents(copy.wal); !made) return made;
+  if (const Status made = make_with_parents(copy.wal); !made) return made.error();
   const fs::path& backend = copy.backend;
   const bool is_etcds = etcd::has_etcd_data(member);
+  LogEnd end;
   try {
     auto log = is_etcds ? copy_etcds(member, copy, go_on) : copy_own(member, copy);
     if (!log) return log.error();
     // A restored directory has no LOCK to hold, so a server may have started meanwhile.
     if (DirectoryLock{member.lock}.is_in_use()) return in_use(member);
+    end = log->entries.empty() ? LogEnd{log->start_term, log->start_index}
+                               : LogEnd{log->entries.back().term, log->entries.back().index};
     const Status applied = bring_up_to_date(member, std::move(*log), backend, go_on);
-    if (!applied) return applied;
+    if (!applied) return applied.error();
   } catch (const backend::SqliteError& error) {
     if (error.cause() != backend::SqliteError::Cause::corrupt) throw;
     return unsound_backend(member.backend, finding_in(error, backend));
@@ -234,7 +238,8 @@ Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<
     const auto whole = check_revisions(backend);
     if (!whole) return unsound_backend(member.backend, whole.error().message);
   }
-  return write_snapshot(backend, go_on, sink);
+  if (const Status written = write_snapshot(backend, go_on, sink); !written) return written.error();
+  return end;
 } catch (const std::runtime_error& error) {
   return Error{Code::unavailable, "cannot read " + member.root.string() + ": " + error.what()};
 }

@@ -16,14 +16,21 @@ namespace quorate::datadir {
 // Reads a log and leaves its files as they are. Wal::open would cut off a torn write.
 [[nodiscard]] Result<wal::Contents> read_closed_log(const std::filesystem::path& dir);
 
+// The last entry of a Raft log.
+struct LogEnd {
+  Term term;
+  Index index;
+};
+
 // Passes the file to `sink` chunk by chunk, with its hash at the end. An error from `go_on` or
 // `sink` stops the work. The member's files are only read. During the call, a copy of the backend
 // lies in a directory below `scratch`. Refuses a directory that a server uses.
 //
 // The snapshot has the effect of every entry of the log, as with --force-new-cluster: the member
 // may have died before it noted that the last acknowledged writes were committed.
-Status export_member(const Layout& member, const std::filesystem::path& scratch,
-                     FunctionRef<Status()> go_on, FunctionRef<Status(std::string_view)> sink);
+Result<LogEnd> export_member(const Layout& member, const std::filesystem::path& scratch,
+                             FunctionRef<Status()> go_on,
+                             FunctionRef<Status(std::string_view)> sink);
 
 struct LoneBackend {
   Revision revision;

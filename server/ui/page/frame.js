@@ -1,7 +1,7 @@
 // What surrounds every view: the bar at the top, and the notice if the member has a problem.
 import {ApiError, currentUser} from './api/gateway.js';
 import {pulse} from './api/pulse.js';
-import {findings, outOfService} from './data/health.js';
+import {findings, hasUnknownLinks, outOfService} from './data/health.js';
 import {VIEWS, parseRoute} from './data/route.js';
 import {counted} from './data/units.js';
 import {logOut} from './login.js';
@@ -34,7 +34,8 @@ function health() {
   if (overview.isStarting) return ['bad', 'Starting'];
   if (!overview.leader) return ['bad', 'No leader'];
   const all = findings(overview);
-  return all.length > 0 ? [all[0].level, counted(all.length, 'problem')] : ['good', 'Healthy'];
+  if (all.length > 0) return [all[0].level, counted(all.length, 'problem')];
+  return hasUnknownLinks(overview) ? ['', 'Peer links unknown'] : ['good', 'Healthy'];
 }
 
 /** @returns {import('./data/health.js').Finding | null} */

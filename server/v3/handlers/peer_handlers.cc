@@ -43,8 +43,7 @@ bool awaits_downgrade(const replica::Replica& replica) {
 }
 
 std::string_view readiness_of(const Services& services) {
-  if (services.phase != Phase::serving || services.is_corrupt) return kMemberUnfit;
-  if (services.maintenance.has_failed_read()) return kMemberUnfit;
+  if (!services.is_fit()) return kMemberUnfit;
   return services.rollout_check == membership::RolloutCheck::held ? kMemberHeld : kMemberReady;
 }
 

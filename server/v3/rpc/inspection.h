@@ -13,6 +13,7 @@
 #include "common/callback.h"
 #include "common/result.h"
 #include "server/inspect/busiest.h"
+#include "server/membership/health.h"
 #include "server/replica/read/read_gate.h"
 #include "server/v3/rpc/method.h"
 
@@ -36,10 +37,16 @@ class Inspection {
       std::span<const RowNumber> rows, const std::atomic<bool>& is_cancelled) const = 0;
   // Looks at the files of the certificates, on another thread.
   virtual void refresh(Callback<void()> done) = 0;
-  // `done` gets the conditions of the other members that respond in time
-  // (server/v3/services/inspect/condition.h).
-  using Polled = Callback<void(std::span<const std::string> conditions)>;
+  struct Poll {
+    std::vector<membership::VoterLink> voters;  // without this member
+    // See server/v3/services/inspect/condition.h. Empty for a member that has sent none in time.
+    std::vector<std::string> conditions;
+  };
+  using Polled = Callback<void(const Poll&)>;
   virtual void ask_members(Polled done) = 0;
+  // The other voters, as far as this member knows them without asking.
+  [[nodiscard]] virtual std::vector<membership::VoterLink> links_by_streams() const = 0;
+  [[nodiscard]] virtual bool is_wal_stalled() const = 0;
   // Adds the connections, the backups, the certificates and the times to a response that has its
   // members.
   virtual void describe(quoratepb::OverviewResponse& response) const = 0;

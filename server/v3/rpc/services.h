@@ -105,6 +105,10 @@ struct Services {
   [[nodiscard]] replica::Counters& counters() const { return replica.state().counters(); }
   [[nodiscard]] bool is_leader() const { return replica.node().role() == raft::Role::leader; }
   [[nodiscard]] bool has_leader() const { return replica.leader() != MemberId{}; }
+  // As VoterLink::is_fit, except for the lag, which the other members judge.
+  [[nodiscard]] bool is_fit() const {
+    return phase == Phase::serving && !is_corrupt && !maintenance.has_failed_read();
+  }
   // True for a learner that is not a read replica.
   [[nodiscard]] bool refuses_as_learner() const {
     const auto* const self = replica.state().members().find(replica.config().id);

@@ -28,6 +28,9 @@ void sample_raft(const replica::Replica& replica, metrics::Server& out) {
   out.has_leader.set(raft.leader == MemberId{} ? 0 : 1);
   out.is_leader.set(raft.role == raft::Role::leader ? 1 : 0);
   out.is_learner.set(self != nullptr && self->is_learner ? 1 : 0);
+  const Index last = replica.node().last_index();
+  out.last_term.set(static_cast<double>(replica.node().term_of(last).value_or(Term{}).value()));
+  out.last_index.set(static_cast<double>(last.value()));
   out.proposals_committed.set(static_cast<double>(raft.commit.value()));
   out.proposals_applied.set(static_cast<double>(raft.applied.value()));
   out.proposals_pending.set(static_cast<double>(replica.proposer().pending()));

@@ -40,6 +40,20 @@ groups:
           summary: "Members of {{ $labels.job }} that are down or have no leader: {{ $value }}."
           runbook: docs/recovery.md#a-machine-is-dead-or-empty
 
+      # Stays silent while an alert with a more exact cause is pending or firing.
+      - alert: QuorateVoterUnhealthy
+        expr: |
+          max by (job, namespace) (quorate_server_unhealthy_voters{job=~".*quorate.*"}) > 0
+          unless on (job, namespace)
+          ALERTS{alertname=~"Quorate(NoQuorum|MemberMissing|MemberDamaged|DiskStalled)"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            All members of {{ $labels.job }} run, but the loss of one may stop the cluster.
+            Run `quoratectl status`.
+          runbook: docs/recovery.md#a-voter-is-unhealthy
+
       # A rolling restart of five members may change the leader five times.
       - alert: QuorateLeaderChangesOften
         expr: |

@@ -33,6 +33,11 @@ const memberOf = (member) => ({
   isCorrupt: Boolean(member.damaged),
   isDiskFull: Boolean(member.disk_full),
   hasReadErrors: Boolean(member.read_errors),
+  isDiskStalled: Boolean(member.disk_stalled),
+  isUnfit: Boolean(member.unfit),
+  peerUrls: list(member.peer_urls).map(String),
+  dials: list(member.dials).map(String),
+  cannotDial: list(member.cannot_dial).map(String),
 });
 
 export async function readOverview() {

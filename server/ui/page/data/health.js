@@ -27,7 +27,8 @@ export function outOfService({leader, members, self, isStarting}) {
 
 /** @param {Overview} overview */
 function* ofMembers({members, self}) {
-  for (const {name, isConnected, lag, isLagging, isCorrupt, isReadReplica} of members) {
+  for (const member of members) {
+    const {name, isConnected, lag, isLagging, isCorrupt, isReadReplica} = member;
     if (isCorrupt) {
       yield warning(`${name} has found corruption in its data`, isReadReplica ?
         'Its server log has the details. Start it with --join and an empty data directory.' :
@@ -40,16 +41,47 @@ function* ofMembers({members, self}) {
     } else if (isLagging) {
       yield warning(`${name} is ${count(lag ?? 0)} entries behind`,
         'Check its disk and its network if the lag persists.');
+    } else if (member.isUnfit && !isCorrupt && !member.hasReadErrors) {
+      yield warning(`${name} is not ready`, 'It starts, stops or catches up. See its server log.');
     }
   }
 }
 
+/**
+ * Any two voters must dial each other (server/membership/health.h).
+ * @param {Overview} overview
+ */
+function* ofLinks({members}) {
+  const voters = members.filter((member) => !member.isLearner && member.isConnected);
+  for (const {id, name, peerUrls} of voters) {
+    const failing = voters.filter((from) => from.cannotDial.includes(id));
+    if (failing.length === 0) continue;
+    yield warning(`${failing.map((from) => from.name).join(' and ')} cannot dial ${name}`,
+      `Stop no other member until this is fixed. If its peer URL is not ${peerUrls.join(', ')}, ` +
+      'run “quoratectl member update”. Otherwise check DNS, firewalls and peer certificates.');
+  }
+}
+
+/**
+ * etcd and releases before 0.4 do not report their links, so nobody here knows of one between two
+ * such voters.
+ * @param {Overview} overview
+ */
+export function hasUnknownLinks({members}) {
+  const voters = members.filter((member) => !member.isLearner);
+  return voters.length > 2 && voters.some((from) =>
+    voters.some(({id}) => id !== from.id && !from.dials.includes(id)));
+}
+
 /** @param {Overview} overview */
 function* ofDisks({members}) {
-  for (const {name, isDiskFull, hasReadErrors, isCorrupt} of members) {
+  for (const {name, isDiskFull, isDiskStalled, hasReadErrors, isCorrupt} of members) {
     if (isDiskFull) {
       yield warning(`The disk of ${name} is full`,
         'It refuses puts. Enlarge the disk, or delete other files there.');
+    }
+    if (isDiskStalled) {
+      yield warning(`The WAL of ${name} has stalled`, 'Check its disk, and what else uses it.');
     }
     if (hasReadErrors && !isCorrupt) {
       yield warning(`${name} cannot read its disk`, 'Look for I/O errors in the kernel log.');
@@ -109,6 +141,6 @@ function* ofCertificates({certificates, time}) {
 
 /** @param {Overview} overview  @returns {Finding[]} the worst first; without outOfService() */
 export const findings = (overview) =>
-  [ofSpace, ofMembers, ofDisks, ofBackups, ofBucket, ofCertificates]
+  [ofSpace, ofMembers, ofLinks, ofDisks, ofBackups, ofBucket, ofCertificates]
     .flatMap((check) => [...check(overview)])
     .sort((a, b) => a.level.localeCompare(b.level));

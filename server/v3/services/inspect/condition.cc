@@ -31,6 +31,48 @@ void add_lag(std::uint64_t entries, quoratepb::MemberView& member) {
   member.set_lagging(member.lag_entries() > kLagEntriesMax);
 }
 
+bool is_wal_stalled(const Services& services) {
+  return services.inspection != nullptr && services.inspection->is_wal_stalled();
+}
+
+// Both ends report on a stream. If they differ, one has not noticed its loss yet.
+void note_dial(quoratepb::MemberView& from, std::uint64_t to, bool works) {
+  if (std::ranges::count(from.cannot_dial(), to) > 0) return;
+  auto& dials = *from.mutable_dials();
+  dials.erase(std::remove(dials.begin(), dials.end(), to), dials.end());
+  works ? from.add_dials(to) : from.add_cannot_dial(to);
+}
+
+void add_streams(const Services& services, quoratepb::OverviewResponse& condition) {
+  const auto* const self = services.replica.state().members().find(services.replica.config().id);
+  if (services.inspection == nullptr || self == nullptr || self->is_learner) return;
+  for (const membership::VoterLink& voter : services.inspection->links_by_streams()) {
+    for (quoratepb::MemberView& member : *condition.mutable_members()) {
+      if (member.id() == self->id.value()) note_dial(member, voter.id.value(), voter.responds);
+      if (member.id() == voter.id.value()) note_dial(member, self->id.value(), voter.dials_me);
+    }
+  }
+}
+
+void merge_condition(const std::string& serialized, quoratepb::OverviewResponse& own) {
+  quoratepb::OverviewResponse other;
+  if (!other.ParseFromString(serialized)) return;
+  if (other.header().cluster_id() != own.header().cluster_id()) return;
+  // A follower that is cut off believes that it has everything, so only the leader is believed.
+  const bool is_of_leader = other.header().member_id() == own.leader();
+  for (quoratepb::MemberView& member : *own.mutable_members()) {
+    const auto told = std::ranges::find(other.members(), member.id(), &quoratepb::MemberView::id);
+    if (told == other.members().end()) continue;
+    if (told->damaged()) member.set_damaged(true);
+    if (told->disk_full()) member.set_disk_full(true);
+    if (told->read_errors()) member.set_read_errors(true);
+    if (told->disk_stalled()) member.set_disk_stalled(true);
+    for (const std::uint64_t to : told->dials()) note_dial(member, to, true);
+    for (const std::uint64_t to : told->cannot_dial()) note_dial(member, to, false);
+    if (told->lag_known() && is_of_leader) add_lag(told->lag_entries(), member);
+  }
+}
+
 }  // namespace
 
 quoratepb::OverviewResponse condition_of(const Services& services) {
@@ -46,28 +88,57 @@ quoratepb::OverviewResponse condition_of(const Services& services) {
       out.set_damaged(services.is_corrupt);
       out.set_disk_full(services.replica.quota().is_disk_full());
       out.set_read_errors(services.maintenance.has_failed_read());
+      out.set_disk_stalled(is_wal_stalled(services));
     }
     if (const auto position = position_of(services, member.id)) {
       add_lag(commit.value() - std::min(commit, *position).value(), out);
     }
   }
+  add_streams(services, condition);
   return condition;
 }
 
-void merge_condition(const std::string& serialized, quoratepb::OverviewResponse& own) {
-  quoratepb::OverviewResponse other;
-  if (!other.ParseFromString(serialized)) return;
-  if (other.header().cluster_id() != own.header().cluster_id()) return;
-  // A follower that is cut off believes that it has everything, so only the leader is believed.
-  const bool is_of_leader = other.header().member_id() == own.leader();
+void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own) {
+  for (const std::string& condition : poll.conditions) merge_condition(condition, own);
   for (quoratepb::MemberView& member : *own.mutable_members()) {
-    const auto told = std::ranges::find(other.members(), member.id(), &quoratepb::MemberView::id);
-    if (told == other.members().end()) continue;
-    if (told->damaged()) member.set_damaged(true);
-    if (told->disk_full()) member.set_disk_full(true);
-    if (told->read_errors()) member.set_read_errors(true);
-    if (told->lag_known() && is_of_leader) add_lag(told->lag_entries(), member);
+    const bool is_self = member.id() == own.header().member_id();
+    if (is_self) {
+      member.clear_dials();
+      member.clear_cannot_dial();
+    }
+    for (const membership::VoterLink& voter : poll.voters) {
+      if (is_self) note_dial(member, voter.id.value(), voter.responds);
+      if (member.id() == voter.id.value()) member.set_unfit(!voter.is_fit);
+    }
   }
+}
+
+membership::DiskState disk_in(const std::string& condition) {
+  const auto is_blocked = [](const quoratepb::MemberView& member) {
+    return member.disk_full() || member.disk_stalled();
+  };
+  quoratepb::OverviewResponse told;
+  return told.ParseFromString(condition) && std::ranges::any_of(told.members(), is_blocked)
+             ? membership::DiskState::blocked
+             : membership::DiskState::writable;
+}
+
+membership::DiskState own_disk(const Services& services) {
+  return services.replica.quota().is_disk_full() || is_wal_stalled(services)
+             ? membership::DiskState::blocked
+             : membership::DiskState::writable;
+}
+
+std::size_t unhealthy_voters(const Services& services) {
+  const auto* const self = services.replica.state().members().find(services.replica.config().id);
+  if (self == nullptr || self->is_learner) return 0;
+  const bool is_healthy =
+      services.is_fit() && own_disk(services) == membership::DiskState::writable;
+  std::size_t count = is_healthy ? 0 : 1;
+  for (const membership::VoterLink& voter : services.inspection->links_by_streams()) {
+    if (!voter.is_healthy()) ++count;
+  }
+  return count;
 }
 
 }  // namespace quorate::v3

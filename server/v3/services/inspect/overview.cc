@@ -1,6 +1,5 @@
 // Inspect.Overview: what this member knows of itself and its cluster.
 #include <algorithm>
-#include <span>
 #include <string>
 #include <utility>
 
@@ -28,12 +27,12 @@ void describe_members(const Services& services, quoratepb::OverviewResponse& res
   }
 }
 
-quoratepb::OverviewResponse overview_of(const Services& services,
-                                        std::span<const std::string> conditions) {
+// `poll` is null if the other members were not asked.
+quoratepb::OverviewResponse overview_of(const Services& services, const Inspection::Poll* poll) {
   const replica::Replica& replica = services.replica;
   quoratepb::OverviewResponse response = condition_of(services);
   describe_members(services, response);
-  for (const std::string& condition : conditions) merge_condition(condition, response);
+  if (poll != nullptr) merge_poll(*poll, response);
   for (const auto& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     etcdserverpb::AlarmMember& out = *response.add_alarms();
     out.set_memberid(alarm.member.value());
@@ -72,16 +71,16 @@ void inspect_overview(Services& services, const CallPtr& call, std::string_view 
   if (services.inspection == nullptr) return call->fail(no_inspection());
   if (!permit(services, *call, auth::Action::show_status)) return;
   services.inspection->refresh([&services, call, request] {
-    auto respond = [&services, call, request](std::span<const std::string> conditions) {
+    auto respond = [&services, call, request](const Inspection::Poll* poll) {
       if (!call->is_open()) return;
-      quoratepb::OverviewResponse response = overview_of(services, conditions);
+      quoratepb::OverviewResponse response = overview_of(services, poll);
       if (request.settings() && !response.starting() && may_see_settings(services, *call)) {
         services.inspection->add_settings(response);
       }
       call->send(Reply{response});
     };
-    if (!request.ask_members()) return respond({});
-    services.inspection->ask_members(std::move(respond));
+    if (!request.ask_members()) return respond(nullptr);
+    services.inspection->ask_members([respond](const Inspection::Poll& poll) { respond(&poll); });
   });
 }
 

@@ -1,55 +1,52 @@
-// Gathers the evidence for /readyz?include=peers from the other voters
-// (server/membership/rollout.h).
+// Gathers the evidence on the cluster's health (server/membership/health.h) from the other members.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "common/log/log.h"
 #include "common/sys/event_loop.h"
-#include "server/membership/rollout.h"
+#include "server/membership/health.h"
 #include "server/peer/transport.h"
 #include "server/replica/replica.h"
+#include "server/v3/rpc/inspection.h"
 
 namespace quorate {
 
 // One poll serves all callers that come while it runs. Thread: main.
-class RolloutPoll {
+class HealthPoll {
  public:
-  // Gets the reason to hold the rollout, or an empty text.
-  using Done = std::function<void(const std::string&)>;
-
   // The arguments must outlive this object. The loop must stop before this object is destroyed.
-  RolloutPoll(EventLoop& loop, peer::Transport& transport, const replica::Replica& replica,
-              const Log& log)
-      : transport_{transport}, replica_{replica}, log_{log}, deadline_{loop} {}
+  HealthPoll(EventLoop& loop, peer::Transport& transport, const replica::Replica& replica)
+      : transport_{transport}, replica_{replica}, deadline_{loop} {}
 
-  void ask(Done done);
+  void ask(v3::Inspection::Polled done);
+
+  // The other voters, without a poll. A stream outlasts its link by up to five seconds, and only
+  // the leader knows which voters lag.
+  [[nodiscard]] std::vector<membership::VoterLink> links_by_streams() const;
 
  private:
   struct Responses {
     bool has_position = false;
     bool is_behind = false;
     std::string readiness;
+    std::string condition;
   };
 
   void ask_voter(MemberId voter);
-  [[nodiscard]] std::vector<membership::VoterLink> links() const;
+  void ask_condition(MemberId member);
   void finish();
 
   peer::Transport& transport_;
   const replica::Replica& replica_;
-  const Log& log_;
   Timer deadline_;
   std::uint64_t round_ = 0;  // a response to an earlier round is dropped
   std::size_t pending_ = 0;
   std::map<MemberId, Responses> responses_;
-  std::vector<Done> waiting_;
-  std::string logged_reason_;
+  std::vector<v3::Inspection::Polled> waiting_;
 };
 
 }  // namespace quorate

@@ -10,8 +10,8 @@
 
 #include "common/client/errors.h"
 #include "common/lag.h"
+#include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
-#include "server/membership/health.h"
 
 namespace quorate::ctl::overview {
 namespace {
@@ -29,43 +29,6 @@ std::string listed(std::vector<std::string> names, const char* word = "and") {
 
 bool is_missing(const MemberState& member) {
   return !member.responds && member.is_connected != true;
-}
-
-bool takes_part(const MemberState& member) {
-  return member.responds && member.has_leader && !member.is_starting && member.serves != false;
-}
-
-// Also true of a voter that only its peers reach.
-bool is_active(const MemberState& member) {
-  return takes_part(member) || member.is_vouched_for;
-}
-
-bool is_fit(const MemberState& member) {
-  return is_active(member) && !member.is_corrupt && !member.has_read_errors &&
-         !(member.lag > kLagEntriesMax);
-}
-
-bool is_stalled(const MemberState& member) {
-  return member.wal_wait_seconds >= membership::kStallSeconds;
-}
-
-membership::DiskState disk_of(const MemberState& member) {
-  return member.is_disk_full || is_stalled(member) ? membership::DiskState::blocked
-                                                   : membership::DiskState::writable;
-}
-
-std::optional<bool> can_dial(const MemberState& from, const MemberState& to) {
-  const auto found = from.dials.find(to.id);
-  return found == from.dials.end() ? std::nullopt : std::optional{found->second};
-}
-
-// An inactive voter is no end of any link.
-membership::VoterLink link_of(const MemberState& from, const MemberState& to) {
-  return {.name = to.name,
-          .responds = is_active(to) && can_dial(from, to) == true,
-          .dials_me = is_active(to) && can_dial(to, from) == true,
-          .is_fit = is_fit(to),
-          .disk = disk_of(to)};
 }
 
 std::string advice_on_error(const MemberState& member) {
@@ -151,7 +114,6 @@ class Judge {
   void check_quorum();
   [[nodiscard]] std::string choose_survivor();
   void check_links();
-  [[nodiscard]] std::vector<std::string> voters_with_unknown_links() const;
   void check_redundancy();
   void check_alarms();
   void check_login();
@@ -169,7 +131,7 @@ class Judge {
   void check_certificates(std::int64_t days);
 
   const ClusterState& state_;
-  std::vector<const MemberState*> voters_;
+  Voters voters_;
   std::vector<std::string> missing_;  // voters
   bool has_quorum_ = true;
   Diagnosis diagnosis_;
@@ -296,40 +258,14 @@ void Judge::check_links() {
   }
 }
 
-// Leaves out the voters that are known to be out of service.
-std::vector<std::string> Judge::voters_with_unknown_links() const {
-  const auto may_be_active = [](const MemberState* member) {
-    return is_active(*member) ||
-           (!member->responds && member->is_connected == true && !member->is_unfit);
-  };
-  std::vector<std::string> names;
-  for (const MemberState* from : voters_) {
-    const auto is_unknown = [&](const MemberState* to) {
-      return to != from && may_be_active(to) && !can_dial(*from, *to).has_value();
-    };
-    if (may_be_active(from) && std::ranges::any_of(voters_, is_unknown)) {
-      names.push_back(shown(from->name));
-    }
-  }
-  return names;
-}
-
-// Any fit voter may become the leader, so each must pass the check of /readyz?include=peers.
 void Judge::check_redundancy() {
   if (!has_quorum_) diagnosis_.can_lose_member = false;
   if (!has_quorum_ || !state_.has_member_list) return;
-  bool can_lose = std::ranges::any_of(voters_, [](const auto* voter) { return is_fit(*voter); });
+  const bool can_lose = can_lose_member(voters_);
+  std::vector<std::string> unknown;
   for (const MemberState* voter : voters_) {
-    if (!is_fit(*voter)) continue;
-    std::vector<membership::VoterLink> others;
-    for (const MemberState* other : voters_) {
-      if (other != voter) others.push_back(link_of(*voter, *other));
-    }
-    can_lose = can_lose && membership::can_lose_member(others, disk_of(*voter));
+    if (has_unknown_links(*voter, voters_)) unknown.push_back(shown(voter->name));
   }
-  // Of two voters, the linearizable read has proved the link.
-  const auto unknown =
-      voters_.size() < 3 ? std::vector<std::string>{} : voters_with_unknown_links();
   if (can_lose || unknown.empty()) diagnosis_.can_lose_member = can_lose;
   if (unknown.empty() || !state_.revision) return;  // check_view() reports a missing login
   add(Health::warning, "partial-view",

@@ -8,6 +8,7 @@ ctl_overview_lib = static_library(
   'load.cc',
   'metrics_page.cc',
   'output.cc',
+  'redundancy.cc',
   'report.cc',
   'screen.cc',
   'space.cc',

@@ -45,7 +45,7 @@ groups:
         expr: |
           max by (job, namespace) (quorate_server_unhealthy_voters{job=~".*quorate.*"}) > 0
           unless on (job, namespace)
-          ALERTS{alertname=~"Quorate(NoQuorum|MemberMissing|MemberDamaged|DiskStalled)"}
+          ALERTS{alertname=~"Quorate(NoQuorum|MemberMissing|DiskStalled)|QuorateMemberDamaged"}
         for: 5m
         labels: {severity: warning}
         annotations:

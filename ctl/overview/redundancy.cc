@@ -1,0 +1,75 @@
+#include "ctl/overview/redundancy.h"
+
+#include <algorithm>
+
+#include "common/lag.h"
+#include "server/membership/health.h"
+
+namespace quorate::ctl::overview {
+namespace {
+
+bool is_fit(const MemberState& member) {
+  return is_active(member) && !member.is_corrupt && !member.has_read_errors &&
+         !(member.lag > kLagEntriesMax);
+}
+
+bool may_be_active(const MemberState& member) {
+  return is_active(member) || (!member.responds && member.is_connected == true && !member.is_unfit);
+}
+
+membership::DiskState disk_of(const MemberState& member) {
+  return member.is_disk_full || is_stalled(member) ? membership::DiskState::blocked
+                                                   : membership::DiskState::writable;
+}
+
+// A link to an inactive voter counts as broken in both directions.
+membership::VoterLink link_of(const MemberState& from, const MemberState& to) {
+  return {.name = to.name,
+          .responds = is_active(to) && can_dial(from, to) == true,
+          .dials_me = is_active(to) && can_dial(to, from) == true,
+          .is_fit = is_fit(to),
+          .disk = disk_of(to)};
+}
+
+}  // namespace
+
+bool takes_part(const MemberState& member) {
+  return member.responds && member.has_leader && !member.is_starting && member.serves != false;
+}
+
+bool is_active(const MemberState& member) {
+  return takes_part(member) || member.is_vouched_for;
+}
+
+bool is_stalled(const MemberState& member) {
+  return member.wal_wait_seconds >= membership::kStallSeconds;
+}
+
+std::optional<bool> can_dial(const MemberState& from, const MemberState& to) {
+  const auto found = from.dials.find(to.id);
+  return found == from.dials.end() ? std::nullopt : std::optional{found->second};
+}
+
+// Any fit voter may become the leader, so each must pass the check of /readyz?include=peers.
+bool can_lose_member(const Voters& voters) {
+  bool has_fit_voter = false;
+  for (const MemberState* voter : voters) {
+    if (!is_fit(*voter)) continue;
+    has_fit_voter = true;
+    std::vector<membership::VoterLink> others;
+    for (const MemberState* other : voters) {
+      if (other != voter) others.push_back(link_of(*voter, *other));
+    }
+    if (!membership::can_lose_member(others, disk_of(*voter))) return false;
+  }
+  return has_fit_voter;
+}
+
+bool has_unknown_links(const MemberState& from, const Voters& voters) {
+  if (voters.size() < 3) return false;  // a linearizable read has used the only link
+  return may_be_active(from) && std::ranges::any_of(voters, [&](const MemberState* to) {
+           return to != &from && may_be_active(*to) && !can_dial(from, *to).has_value();
+         });
+}
+
+}  // namespace quorate::ctl::overview

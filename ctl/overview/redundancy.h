@@ -1,0 +1,26 @@
+// Applies the definition of health (server/membership/health.h) to what `status` has found. Pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "ctl/overview/cluster_state.h"
+
+namespace quorate::ctl::overview {
+
+using Voters = std::vector<const MemberState*>;
+
+// It responds, has a leader, and has failed no read.
+[[nodiscard]] bool takes_part(const MemberState& member);
+// Also true of a voter that only its peers reach.
+[[nodiscard]] bool is_active(const MemberState& member);
+[[nodiscard]] bool is_stalled(const MemberState& member);
+// Nothing if that is unknown.
+[[nodiscard]] std::optional<bool> can_dial(const MemberState& from, const MemberState& to);
+
+// An unknown link counts as broken.
+[[nodiscard]] bool can_lose_member(const Voters& voters);
+// Leaves out the links of voters that are known to be out of service.
+[[nodiscard]] bool has_unknown_links(const MemberState& from, const Voters& voters);
+
+}  // namespace quorate::ctl::overview

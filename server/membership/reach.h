@@ -18,11 +18,20 @@ namespace quorate::membership {
          (is_number && host.starts_with("127."));
 }
 
-// True if the only member began with the default peer URL, and its flags now name another one.
+// True if no machine could dial the only member at its stored peer URL. Either it began with the
+// default, and its flags now name another URL, or they have changed its scheme or port.
 [[nodiscard]] inline bool has_no_address(const std::vector<Member>& members,
                                          const std::vector<std::string>& peer_urls) {
   const std::vector<std::string> by_default{"http://localhost:2380"};
-  return members.size() == 1 && members[0].peer_urls == by_default && peer_urls != by_default;
+  if (members.size() != 1 || members[0].peer_urls == peer_urls || peer_urls == by_default) {
+    return false;
+  }
+  const std::vector<std::string>& stored = members[0].peer_urls;
+  if (stored == by_default) return true;
+  if (stored.size() != 1 || peer_urls.size() != 1) return false;
+  const auto before = Url::parse(stored[0]);
+  const auto now = Url::parse(peer_urls[0]);
+  return before && now && !now->is_unix() && before->host_name() == now->host_name();
 }
 
 }  // namespace quorate::membership

@@ -13,10 +13,10 @@ import urllib.request
 
 from cluster_member import change_members, check_everywhere
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
-from member import WAIT_SECONDS, wait_for
+from member import WAIT_SECONDS, free_port, wait_for
 from member_case import main
 from relay import Relay
-from support.cluster import leader_of, start_all
+from support.cluster import QUICK, leader_of, start_all
 from support.program import take_program
 
 FORCE = "--force-new-cluster"
@@ -106,6 +106,17 @@ class UsedDirectories(Case):
         self.assertEqual((b.responds("/livez"), b.responds("/readyz")), (True, False))
         b.kill()
         self.assertEqual(b.start().get("own"), "key")
+
+    def test_a_single_server_with_another_peer_port_can_grow(self):
+        a, b = self.single(), self.member("b")
+        a.put("colour", "green")
+        a.stop()
+        a.peer_url = f"http://{a.host}:{free_port()}"
+        a.flags = [*QUICK, join_flag([a])]
+        a.start()
+        self.assertEqual(a.ask("cluster/member/list", {})["members"][0]["peerURLs"], [a.peer_url])
+        b.spawn(join_flag([a]))
+        await_voters(a, "ab")
 
     def test_the_first_member_starts_before_the_others_of_its_list_exist(self):
         a, b = self.single(), self.member("b")

@@ -24,6 +24,7 @@
 #include "server/tcp_gateway/gateway.h"
 #include "server/wiring/notify.h"
 #include "server/wiring/process.h"
+#include "server/wiring/scale_check.h"
 #include "server/wiring/server.h"
 #include "server/wiring/tasks/cluster_watch.h"
 
@@ -133,6 +134,7 @@ int main(int argc, char** argv) {
   quorate::print_no_parse_errors();
   static const quorate::SystemClock clock;  // a thread of the log can outlive main()
   try {
+    quorate::check_scale_if_asked();
     if (const auto gateway = quorate::config::read_gateway_command({argv, argv + argc})) {
       return serve_as_gateway(*gateway, clock);
     }

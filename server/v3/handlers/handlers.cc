@@ -1,7 +1,10 @@
 #include "server/v3/handlers/handlers.h"
 
+#include <algorithm>
+#include <charconv>
 #include <functional>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,18 +21,42 @@
 namespace quorate::v3 {
 namespace {
 
-bool has_parameter(std::string_view query, std::string_view name, std::string_view value) {
+std::vector<std::string> values_of(std::string_view query, std::string_view name) {
   std::vector<std::string> parts;
   boost::split(parts, query, boost::is_any_of("&"));
+  std::vector<std::string> values;
   for (const auto& part : parts) {
     const auto equals = part.find('=');
     if (std::string_view{part}.substr(0, equals) != name) continue;
-    if (value.empty()) return true;
-    if (equals != std::string::npos && std::string_view{part}.substr(equals + 1) == value) {
-      return true;
-    }
+    values.push_back(equals == std::string::npos ? "" : part.substr(equals + 1));
   }
-  return false;
+  return values;
+}
+
+std::optional<unsigned> number_in(std::string_view text) {
+  unsigned number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc{} || end != text.data() + text.size()) return {};
+  return number;
+}
+
+// The members that a StatefulSet with this many replicas has no pod for. It names its pods NAME-0,
+// NAME-1 and so on. Members with other names run elsewhere.
+std::string members_without_pod(const replica::Replica& replica, unsigned replicas) {
+  const auto& members = replica.state().members();
+  const membership::Member* const self = members.find(replica.config().id);
+  if (self == nullptr) return {};
+  const std::string prefix = self->name.substr(0, self->name.rfind('-')) + '-';
+  std::vector<std::string> names;
+  for (const membership::Member& member : members.list()) {
+    if (!member.name.starts_with(prefix)) continue;
+    const auto ordinal = number_in(std::string_view{member.name}.substr(prefix.size()));
+    if (ordinal && *ordinal >= replicas) names.push_back(member.name);
+  }
+  std::ranges::sort(names);
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : " and ") + name;
+  return text;
 }
 
 // A handler whose response depends on a read of the store.
@@ -64,7 +91,8 @@ class CheckHandler : public net::Responder {
   }
   [[nodiscard]] const replica::Alarms& alarms() const { return services_.replica.state().alarms(); }
   [[nodiscard]] bool asks(std::string_view name, std::string_view value = {}) const {
-    return has_parameter(query_, name, value);
+    const auto values = values_of(query_, name);
+    return value.empty() ? !values.empty() : std::ranges::count(values, value) > 0;
   }
 
   Services& services_;
@@ -195,6 +223,17 @@ class ProbeHandler final : public CheckHandler {
   void respond() {
     const net::HeaderLines headers = {http::kPlainText, http::kNoSniff};
     if (has_failed_) return exchange_->respond(503, headers, lines_ + "\n");
+    // Only now: the linearizable read has brought the member list up to date.
+    for (const std::string& text : values_of(type_ == "readyz" ? query_ : "", "replicas")) {
+      const auto replicas = number_in(text);
+      if (!replicas) return exchange_->respond(400, headers, "replicas must be a number\n");
+      const std::string names = members_without_pod(services_.replica, *replicas);
+      if (names.empty()) continue;
+      return exchange_->respond(409, headers,
+                                "some members would have no pod. Run `quoratectl member remove` "
+                                "for " +
+                                    names + " first, or raise the number of replicas\n");
+    }
     exchange_->respond(200, headers, (asks("verbose") ? lines_ : std::string{}) + "ok\n");
   }
 

@@ -1,10 +1,12 @@
 #!/usr/bin/python3 -B
 """/readyz?include=peers holds a rolling update until the cluster can lose the next member.
+/readyz?replicas=N holds a scale-down until the surplus members are removed.
 
     rollout_test.py --server PROGRAM [unittest's arguments]
 """
 
 import contextlib
+import subprocess
 
 from cluster_member import change_members, start_all
 from member import free_port, wait_for
@@ -63,6 +65,39 @@ class Rollout(MemberCase):
         a = self.single()
         change_members(a, "add", {"peerURLs": [self.member("b").peer_url], "isLearner": True})
         await_passing(a)
+
+
+class ScaleCheck(MemberCase):
+    def check(self, member, replicas):
+        """Runs the chart's hook."""
+        return subprocess.run([self.program, "--version"], capture_output=True, text=True, env={
+            "QUORATE_SCALE_CHECK_URL": member.url, "QUORATE_SCALE_CHECK_REPLICAS": str(replicas)},
+            check=False)
+
+    def await_refusal(self, member, replicas, words):
+        def is_refused():
+            done = self.check(member, replicas)
+            return done.returncode == 1 and words in done.stderr
+        wait_for(f"the check says: {words}", is_refused)
+
+    def test_each_member_of_the_set_keeps_its_pod_until_it_is_removed(self):
+        first, _, last = self.cluster(["db-0", "other-7", "db-10"])
+        self.await_refusal(first, 10, "member remove` for db-10 first")
+        self.await_refusal(first, "few", "must be a number")
+        self.assertEqual(self.check(first, 11).returncode, 0)
+        last_id = last.status()["header"]["member_id"]
+        last.stop()
+        self.await_refusal(first, 1, "member remove` for db-10 first")
+        change_members(first, "remove", {"ID": last_id})
+        self.assertEqual(self.check(first, 1).returncode, 0)
+
+    def test_a_cluster_without_quorum_or_without_pods_blocks_no_repair(self):
+        first, second = self.cluster(["db-0", "db-1"])
+        second.kill()
+        for member in (first, second):
+            done = self.check(member, 1)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn(member.url, done.stdout)
 
 
 if __name__ == "__main__":

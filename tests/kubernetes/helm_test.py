@@ -194,11 +194,14 @@ class Operator:
         expect(words in refusal, f"{script} does not say {words}: {refusal}")
 
     def sync(self, *flags):
-        """Does what Argo CD does: renders, applies in waves, and prunes."""
-        rendered = self.run("helm template quorate scripts/packaging/chart --no-hooks "
+        """Does what Argo CD does: renders, runs the hooks, applies in waves, and prunes."""
+        rendered = self.run("helm template quorate scripts/packaging/chart "
                             f"--values values.yaml {' '.join(flags)}")
         objects = {f"{each['kind']}/{each['metadata']['name']}": each
                    for each in yaml.safe_load_all(rendered) if each}
+        for name, each in list(objects.items()):
+            if "pre-upgrade" in each["metadata"].get("annotations", {}).get("helm.sh/hook", ""):
+                self.run_hook(name, objects.pop(name))
 
         def option(each, name):
             return each["metadata"].get("annotations", {}).get(f"argocd.argoproj.io/{name}", "")
@@ -210,6 +213,21 @@ class Operator:
             if name not in objects and "Prune=false" not in option(each, "sync-options"):
                 self.run(f"kubectl delete {name}")
         self.synced = objects
+
+    def run_hook(self, name, job):
+        (self.folder / "hook.yaml").write_text(yaml.safe_dump(job))
+        self.run("kubectl apply -f hook.yaml")
+        status = wait_for(f"{name} ends", lambda: re.search(r"Complete|Failed", self.run(
+            f"kubectl get {name} -o jsonpath='{{.status.conditions[*].type}}'")), WAIT_SECONDS, 1)
+        self.run(f"kubectl delete {name} --cascade=foreground")
+        expect(status[0] == "Complete", f"{name} has failed")
+
+    def refuse_sync(self, value, words):
+        try:
+            self.sync(f"--set={value}")
+            raise AssertionError(f"the sync has applied {value}")
+        except Wrong as refusal:
+            expect(words in str(refusal), refusal)
 
     def enter(self, namespace):
         wait_for("the earlier pods have ended", lambda: not self.kubelet.pods(), WAIT_SECONDS)
@@ -341,8 +359,8 @@ class Operator:
                               "cannot change"),
                              ("extraArgs[0]=--force-new-cluster", "all members are ready")):
             self.refuse(f"deploy --set '{value}'", words)
-        self.refuse("helm rollback quorate 1 --timeout=10s", "scale-down-first")
-        self.run("helm rollback quorate")
+        self.refuse("helm rollback quorate 1", "remove-members-first")
+        self.run("helm rollback quorate\nkubectl delete job --all")
         wait_for("only the same pods run", lambda: self.kubelet.pods() == pods, WAIT_SECONDS)
         with client.keeping_the_quorum():
             self.run("deploy --set image.repository=none --wait=false")
@@ -380,12 +398,8 @@ class Operator:
         self.sync()
         with client.writing():
             before, pods = client.check("quorate", 3), self.kubelet.pods()
-        for value in ("fullnameOverride=a", "replicaCount=1", "replicaCount=2"):
-            try:
-                self.sync(f"--set={value}")
-                raise AssertionError(f"the sync has applied {value}")
-            except Wrong as refusal:
-                expect("immutable" in str(refusal), refusal)
+        for value in ("fullnameOverride=a", "replicaCount=2,scaleCheck.enabled=false"):
+            self.refuse_sync(value, "immutable")
 
         self.make_certificates("quorate-headless.argo.svc.cluster.local")
         self.run("kubectl create secret generic peers --from-file=peers")
@@ -416,14 +430,47 @@ class Operator:
         client.check("quorate", 1)
         self.run("kubectl delete statefulset quorate")
 
+    def five_members_refuse_three_pods(self):
+        self.enter("five")
+        client = self.client("quorate-headless", "five")
+        self.run("deploy\ndeploy --set replicaCount=5")
+        before = client.check("quorate", 5)
+        self.refuse("deploy", "for quorate-3 and quorate-4 first")
+        self.refuse_sync("replicaCount=3,image.tag=next", "remove-members-first")
+        self.refuse("helm rollback quorate 1", "remove-members-first")
+        self.run("helm rollback quorate\nkubectl delete job --all\ndeploy --set replicaCount=0")
+        wait_for("the pods have ended", lambda: not self.kubelet.pods(), WAIT_SECONDS)
+        self.run("deploy --wait=false")
+        client.ask("quorate-0", "kv/range", LOAD)
+        self.refuse("deploy --set image.tag=next", "remove-members-first")
+        self.run("kubectl delete job --all\ndeploy --set replicaCount=5")
+        expect(client.check("quorate", 5) == before, "a member is replaced")
+
+        # No template can tell a missing pod from a removed member.
+        self.run("kubectl exec quorate-0 -- quoratectl member remove quorate-4\n"
+                 "kubectl wait --for=condition=Ready=false pod/quorate-4")
+        program = self.kubelet.image.pop("quorate")
+        self.kubelet.image["mirror"] = program
+        self.run("kubectl delete pod quorate-3")
+        shrink = "deploy --set image.repository=localhost/mirror"
+        self.refuse(shrink, "remove-members-first")
+        self.run("kubectl exec quorate-0 -- quoratectl member remove quorate-3")
+        old = set(self.kubelet.pods().values())
+        self.run(shrink)
+        self.await_update(client, lambda pod: pod not in old)
+        self.kubelet.image["quorate"] = self.kubelet.image.pop("mirror")
+        self.run("helm uninstall quorate --wait")
+
     def one_member_grows_and_is_closed(self):
         self.enter("small")
         client = self.client("quorate-headless", "small")
-        self.run("deploy --set replicaCount=1")
-        with client.writing():
-            self.run("deploy")
-        before = client.check("quorate", 3)
         tls = self.make_certificates("quorate-headless.small.svc.cluster.local")
+        self.run("deploy --set replicaCount=1\n"
+                 "kubectl create secret generic peers --from-file=peers\n"
+                 "echo 'auth: {peerTls: {enabled: true, existingSecret: peers}}' >>values.yaml")
+        with client.writing():
+            self.run("deploy --set replicaCount=1\ndeploy")
+        before = client.check("quorate", 3)
         self.run("echo secret >root-password\n"
                  "kubectl create secret generic quorate-tls --from-file=clients\n"
                  "deploy --set auth.rbac.create=true,auth.rbac.rootPassword=secret --set "
@@ -441,7 +488,7 @@ class Operator:
         with contextlib.suppress(OSError):
             stranger.send("quorate-0", "auth/status", {})
             raise Wrong("a client without a certificate gets a response")
-        self.run("helm rollback quorate 2\nkubectl get secret quorate")
+        self.run("helm rollback quorate 3\nkubectl get secret quorate")
         self.run("helm uninstall quorate --wait")
 
     def closed_release(self):
@@ -460,7 +507,7 @@ class Operator:
         self.follow("openssl rand")
         self.follow("deploy\n")
         client = self.client("quorate-headless", "closed", tls=tls,
-                             password=(self.folder / "root-password").read_text().strip())
+                             password=(self.folder / "root-password").read_text())
         with client.writing():
             self.lose_a_volume(client)
             self.scale(client)
@@ -536,8 +583,8 @@ class Operator:
                      self.ten_updates_beside_a_dns_cache,
                      self.upgrade_from_the_first_chart_and_roll_back,
                      self.no_change_takes_the_cluster_down, self.restore_a_file,
-                     self.as_argo_cd_runs_it, self.one_member_grows_and_is_closed,
-                     self.closed_release,
+                     self.as_argo_cd_runs_it, self.five_members_refuse_three_pods,
+                     self.one_member_grows_and_is_closed, self.closed_release,
                      self.move_from_etcd, self.apply_the_manifest_over_the_earlier_one):
             if not self.args.steps or step.__name__ in self.args.steps:
                 begin = time.monotonic()

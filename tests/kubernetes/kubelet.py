@@ -3,7 +3,7 @@
 The stand-in runs each pod as a process: with an address of its own, the user and the read-only root
 of its security context, and its variables, secrets and volumes. It reports the pod's probes to the
 API server. A real kubelet would change the kernel's settings and control groups. It also stands in
-for a DNS server with a cache, and for the scheduler's anti-affinity across all nodes.
+for a DNS server with a cache.
 """
 
 import base64
@@ -178,16 +178,9 @@ class Pod:
                              "link set eth0 up\nlink set lo up\n")
         return [*enter, shutil.which("chroot")], root
 
-    def _has_node(self):
-        rules = self._spec.get("affinity", {}).get("podAntiAffinity", {}).get(
-            "requiredDuringSchedulingIgnoredDuringExecution", [])
-        return not any(rule["labelSelector"]["matchLabels"].items() <= pod.labels.items()
-                       for rule in rules if rule["topologyKey"] == "kubernetes.io/os"
-                       for pod in self._kubelet.pods().values())
-
     def _prepare(self):
-        """Returns False while a node, the image or a volume is missing."""
-        if not self._has_node() or self._program not in self._kubelet.image:
+        """Returns False while the image or a volume is missing."""
+        if self._program not in self._kubelet.image:
             return False
         sources = {volume["name"]: self._source_of(volume)
                    for volume in self._spec.get("volumes", [])}

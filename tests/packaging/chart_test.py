@@ -36,6 +36,7 @@ EVERYTHING = {
     "metrics": {"serviceMonitor": {"enabled": True}, "prometheusRule": {"enabled": True}},
 }
 GUARD = "-remove-members-before-scaling-to-"
+HOOK = "-remove-members-first-"
 RESTORE = {"replicaCount": 0, "restore": {"from": "s3://b/a"}}
 
 
@@ -56,6 +57,11 @@ def blanked(values, blank, kept):
 
 def restore_job(objects):
     job, = (each for name, each in objects.items() if name.startswith("Job/shop-quorate-restore-"))
+    return job
+
+
+def hook(objects):
+    job, = (each for name, each in objects.items() if HOOK in name)
     return job
 
 
@@ -272,6 +278,43 @@ class Chart(unittest.TestCase):
         self.render({"replicaCount": 1, "readinessProbe": {"enabled": False},
                      "extraArgs": ["--listen-client-urls=http://[::]:2379,unix://q:0"]})
 
+    def test_extra_settings_that_the_server_refuses_beside_the_flags_are_refused(self):
+        given = variables(ETCD_INITIAL_CLUSTER_STATE="existing", ETCD_DISCOVERY="a",
+                          ETCD_DISCOVERY_SRV="a", ETCD_DISCOVERY_TOKEN="a",
+                          ETCD_DISCOVERY_ENDPOINTS="a")
+        self.assert_refused({"extraEnvVars": given},
+                            *(f"has {each['name']}, which conflicts" for each in given))
+        self.assert_refused({"extraArgs": ["--initial-cluster-state=existing"]}, "which conflicts")
+        self.assert_refused({"extraArgs": ["--log-level=warn"],
+                             "extraEnvVars": variables(ETCD_LOG_LEVEL="warn")}, "has its flag")
+        self.render({"extraEnvVars": variables(ETCD_INITIAL_CLUSTER_STATE="new"),
+                     "extraArgs": ["--discovery="]})
+        self.render({"extraEnvVars": variables(ETCD_INITIAL_CLUSTER_STATE="existing"),
+                     "extraArgs": ["--bootstrap-expect=0"]})
+
+    def test_the_hook_needs_nothing_that_the_release_creates_and_gets_no_clients(self):
+        nodes = {"nodeAffinity": {"a": "b"}}
+        job = hook(self.render(EVERYTHING | {
+            "replicaCount": 5, "serviceAccount": {"create": True},
+            "affinity": nodes | {"podAffinity": {"c": "d"}}}))
+        self.assertEqual(job["metadata"]["annotations"]["helm.sh/hook"], "pre-rollback,pre-upgrade")
+        self.assertEqual(job["spec"]["template"]["metadata"]["labels"],
+                         {"quorate/scale-check": "shop-quorate"})
+        pod = job["spec"]["template"]["spec"]
+        container, = pod["containers"]
+        self.assertFalse({"serviceAccountName", "volumes", "envFrom"} & {*pod, *container})
+        self.assertEqual(pod["affinity"], nodes)
+        self.assertEqual([each["value"] for each in container["env"][1:]],
+                         ["http://shop-quorate-headless.$(NAMESPACE).svc.cluster.local:2381", "5"])
+        for values in ({"replicaCount": 0}, {"scaleCheck": {"enabled": False}}):
+            self.assertFalse([name for name in self.render(values) if HOOK in name])
+
+    def test_the_password_file_of_the_manual_has_only_the_password(self):
+        line = re.search(r".*>root-password", (SOURCE / "docs/helm.md").read_text())[0]
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["bash", "-ec", line], cwd=folder, check=True)
+        self.assertRegex((folder / "root-password").read_text(), r"\A\w{32}\Z")
+
     def test_an_update_waits_for_the_peers_and_quoratectl_takes_flags(self):
         member = self.member(self.render(EVERYTHING))
         self.assertEqual(member["readinessProbe"]["httpGet"]["path"], "/readyz?include=peers")
@@ -435,7 +478,7 @@ class Chart(unittest.TestCase):
             "readinessProbe": {"enabled": True, "periodSeconds": 20},
             "autoCompactionMode": "revision", "autoCompactionRetention": 1000000,
             "extraEnvVars": [{"name": "ETCD_ELECTION_TIMEOUT", "value": "2500"}]}}, parent)
-        self.assertEqual(sorted(name for name in objects if GUARD not in name),
+        self.assertEqual(sorted(name for name in objects if "-remove-members-" not in name),
                          ["Client/shop-etcd", "ConfigMap/shop-etcd-fixed-names", "Secret/shop-etcd",
                           "Service/shop-etcd", "Service/shop-etcd-headless",
                           "StatefulSet/shop-etcd"])
@@ -495,14 +538,21 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(done.returncode, 1 if refusal else 0, (values, done.stderr))
         self.assertIn(refusal, done.stderr)
 
-    def test_a_scale_down_must_leave_a_quorum(self):
+    def test_a_scale_down_drops_no_ready_pod(self):
         for pods, count, more, refusal in (
                 ("RRR", 2, {}, "for shop-quorate-2 first"), ("RRc", 2, {}, ""),
-                ("RRRRR", 3, {}, ""), ("RRRcc", 3, self.NEW_IMAGE, ""),
-                ("RRRRR", 3, self.NEW_IMAGE, "would break quorum"),
-                ("pRRRR", 3, {}, "would break quorum")):
+                ("RRRRR", 3, {}, "for shop-quorate-3 and shop-quorate-4 first"),
+                ("RRRR", 3, {}, "for shop-quorate-3 first"), ("RRRcc", 3, self.NEW_IMAGE, ""),
+                ("pRRcc", 3, self.NEW_IMAGE, "would break quorum")):
             with self.subTest(pods=pods):
                 self.assert_outcome(self.installed(pods), {"replicaCount": count} | more, refusal)
+
+    def test_an_upgrade_asks_the_members_only_if_one_may_lack_a_pod(self):
+        three, claim = self.installed("RRR"), "PersistentVolumeClaim/data-shop-quorate-3"
+        for live, asks in ((self.installed("RRRcc"), True), (three, False),
+                           (three | {claim: {"metadata": {}}}, True)):
+            self.assertIn("helm.sh/hook: pre-rollback" + (",pre-upgrade\n" if asks else "\n"),
+                          self.upgrade(live, {}).stdout)
 
     def test_an_update_must_not_stop_a_pod_that_the_quorum_needs(self):
         for pods, refusal in (("RuR", "Wait for shop-quorate-1"), ("RRp", ""), ("pRRRR", ""),
@@ -520,6 +570,44 @@ class Upgrade(unittest.TestCase):
         self.assert_outcome(live, {"service": {"peerPort": 2480}}, "cannot change")
         self.assert_outcome(live, {"extraEnvVars": variables(ETCD_FORCE_NEW_CLUSTER="true")},
                             "all members are ready")
+
+    def test_only_a_sole_member_changes_its_peer_url(self):
+        tls = {"auth": {"peerTls": EVERYTHING["auth"]["peerTls"]}}
+        claim = {"PersistentVolumeClaim/data-shop-quorate-1": {"metadata": {}}}
+        for pods, claims, count, refusal in (
+                ("R", {}, 1, ""), ("R", {}, 3, "cannot change"), ("RRR", {}, 0, "cannot change"),
+                ("", claim, 3, "cannot change"), ("", {}, 3, ""), ("RRu", {}, 3, "")):
+            with self.subTest(pods=pods, count=count):
+                self.assert_outcome(self.installed(pods) | claims, tls | {"replicaCount": count},
+                                    refusal)
+
+    def test_no_empty_pod_gets_client_settings_that_the_members_lack(self):
+        tls = {"auth": {"tls": {"enabled": True, "existingSecret": "clients"}}}
+        mutual = {"auth": {"tls": EVERYTHING["auth"]["tls"]}}
+        no_claims = {"persistence": {"enabled": False}}
+        for before, after, refusal in (
+                ({}, tls, ""), ({}, tls | {"replicaCount": 5}, "then raise replicaCount"),
+                (no_claims, no_claims | tls, "Without volumes"),
+                (no_claims, no_claims | {"service": {"port": 2479}}, "Without volumes"),
+                (no_claims | mutual, no_claims | tls, "Without volumes"),
+                (no_claims | tls, no_claims | mutual, "")):
+            with self.subTest(before=before, after=after):
+                self.assert_outcome(self.installed("RRR", **before), after, refusal)
+
+    def test_a_parent_with_the_first_chart_must_keep_its_claims(self):
+        def claims(**annotations):
+            return {"PersistentVolumeClaim/": {"items": [
+                {"metadata": {"name": name, "annotations": each}}
+                for name, each in annotations.items()]}}
+        own = {"meta.helm.sh/release-name": "shop"}
+        live = self.installed("RRR")
+        self.assert_outcome(live | claims(orders=own), {}, "")
+        del live["StatefulSet/shop-quorate"]["metadata"]["annotations"]
+        for values in ({}, {"replicaCount": 0}):
+            self.assert_outcome(live | claims(orders=own), values, "pvc orders helm.sh/resource")
+        self.assert_outcome(live | claims(orders=own | {"helm.sh/resource-policy": "keep"},
+                                          data=None, other={"meta.helm.sh/release-name": "b"}),
+                            {}, "")
 
     def test_no_member_starts_before_the_restore_has_succeeded(self):
         live = self.installed("", **RESTORE)

@@ -5,6 +5,8 @@
 # Three members tolerate one failure, and five tolerate two. Run `quoratectl member remove` before
 # you lower this number. 0 stops all members, and keeps their PVCs.
 replicaCount: 3
+scaleCheck:
+  enabled: true  # a hook asks the members before a scale-down, a rollback, or a sync of Argo CD
 
 image:
   registry: ""  # prefixes the repository, and replaces "localhost"
@@ -35,7 +37,7 @@ clusterDomain: cluster.local  # empty: the members' DNS names end with .svc
 service:
   type: ClusterIP
   port: 2379  # the pods listen on these three ports too
-  peerPort: 2380  # immutable after the install
+  peerPort: 2380  # immutable with several members
   metricsPort: 2381  # probes and metrics, without TLS or authentication
   headlessName: ""  # the default is FULLNAME-headless
   annotations: {}
@@ -93,7 +95,7 @@ auth:
     certKeyFilename: ""  # the default is tls.key
     caFilename: ca.crt  # empty: a public CA has signed the certificate
     clientCertAuth: false  # mTLS: clients need a certificate from the same CA
-  peerTls:  # mTLS between members; `enabled` is immutable after the install
+  peerTls:  # mTLS between members; `enabled` is immutable with several members
     enabled: false
     existingSecret: ""
     certFilename: ""

@@ -13,21 +13,28 @@ setting for a protection.
 {{- end }}
 
 {{- $settings := list }}
-{{- range $v.extraEnvVars }}
-{{- $value := .valueFrom | empty | ternary (.value | default "") "unknown" }}
-{{- $settings = append $settings (dict "where" (print "extraEnvVars has " .name) "name" .name "value" $value "isTaken" (has .name $taken)) }}
-{{- end }}
+{{- $extraFlags := dict }}
 {{- range $v.extraArgs }}
 {{- $parts := splitn "=" 2 . }}
+{{- $name := include "quorate.variable" . }}
 {{- $value := contains "=" . | ternary $parts._1 "true" }}
-{{- $settings = append $settings (dict "where" (print "extraArgs has " $parts._0) "name" (include "quorate.variable" .) "value" $value) }}
+{{- $settings = append $settings (dict "where" (print "extraArgs has " $parts._0) "name" $name "value" $value) }}
+{{- $_ := set $extraFlags $name $value }}
+{{- end }}
+{{- range $v.extraEnvVars }}
+{{- $value := .valueFrom | empty | ternary (.value | default "") "unknown" }}
+{{- $settings = append $settings (dict "where" (print "extraEnvVars has " .name) "name" .name "value" $value "isTaken" (has .name $taken) "isTwice" (hasKey $extraFlags .name)) }}
 {{- end }}
 
 {{- range $settings }}
 {{- $isOn := has (lower .value) (list "" "0" "f" "false" "no") | not }}
 {{- $tls := hasPrefix "ETCD_PEER_" .name | ternary "peerTls" "tls" }}
-{{- if or .isTaken (has .name (list "ETCD_CONFIG_FILE" "ETCD_INITIAL_CLUSTER")) }}
+{{- if or .isTaken (has .name (list "ETCD_CONFIG_FILE" "ETCD_INITIAL_CLUSTER")) (and .value (regexMatch "^ETCD_DISCOVERY(_SRV|_ENDPOINTS|_TOKEN)?$" .name)) }}
 {{ .where }}, which conflicts with the chart's flags. Remove it, and use the chart's values.
+{{- else if .isTwice }}
+{{ .where }}, and extraArgs has its flag. Remove one of them.
+{{- else if and (eq .name "ETCD_INITIAL_CLUSTER_STATE") (eq .value "existing") (ne (get $extraFlags "ETCD_BOOTSTRAP_EXPECT") "0") }}
+{{ .where }}, which conflicts with the chart's flags. Remove it: an empty pod finds an existing cluster by itself.
 {{- else if and (eq .name "ETCD_LISTEN_CLIENT_URLS") (not (regexMatch (printf `%s://(0\.0\.0\.0|\[::\]|\$\(\w+\)|\[\$\(\w+\)\])?:%v\b` (include "quorate.clientScheme" $) $v.service.port) .value)) }}
 {{ .where }}, which would close the port that the Service targets. Keep {{ include "quorate.clientScheme" $ }}://0.0.0.0:{{ $v.service.port }} in its list.
 {{- else if and $isOn (eq .name "ETCD_READ_REPLICA") }}

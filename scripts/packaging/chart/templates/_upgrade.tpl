@@ -10,6 +10,12 @@ Takes the root, an API version, a kind and a name. Returns the live object as JS
 {{ include "quorate.lookup" (list . "apps/v1" "StatefulSet" (include "quorate.fullname" .)) }}
 {{- end }}
 
+{{- /* Takes the root and a pod's number. Empty unless that pod's PVC exists. */}}
+{{- define "quorate.hasClaim" -}}
+{{- $name := printf "data-%s-%d" (include "quorate.fullname" (first .)) (last .) }}
+{{- if include "quorate.lookup" (list (first .) "v1" "PersistentVolumeClaim" $name) | fromJson }}true{{ end }}
+{{- end }}
+
 {{- /* Takes the root and the live StatefulSet. Empty unless the upgrade changes the pod template. */}}
 {{- define "quorate.changesPods" -}}
 {{- $live := get ((last .).metadata.annotations | default dict) "checksum/pod" }}
@@ -18,13 +24,22 @@ Takes the root, an API version, a kind and a name. Returns the live object as JS
 
 {{- /*
 The changes that would take the installed cluster down, one message on each line. Without `lookup`,
-fixed-names.yaml guards the names, scale-down-guard.yaml guards replicaCount, and the readiness
-probe stops a change of the peer URLs at the first pod.
+fixed-names.yaml guards the names, scale-check.yaml guards replicaCount, and the readiness probe
+stops a change of the URLs at the first pod.
 */}}
 {{- define "quorate.upgradeMistakes" -}}
 {{- $name := include "quorate.fullname" . }}
-{{- if and .Release.IsUpgrade (int .Values.replicaCount) }}
+{{- if .Release.IsUpgrade }}
+{{- with include "quorate.liveStatefulSet" . | fromJson }}
+{{ include "quorate.parentMistakes" (list $ .) }}
+{{- /* A degraded cluster may need exactly such a change, to revert an earlier one. */}}
+{{- if eq (int .status.readyReplicas) (int .spec.replicas) }}
+{{ include "quorate.urlMistakes" (list $ .) }}
+{{- end }}
+{{- end }}
+{{- end }}
 
+{{- if and .Release.IsUpgrade (int .Values.replicaCount) }}
 {{- with (include "quorate.lookup" (list . "v1" "ConfigMap" (include "quorate.fixedNamesMap" .)) | fromJson).data }}
 {{- if ne .fullname $name }}
 The new name {{ $name }} would replace the cluster {{ .fullname }} with an empty one. Set fullnameOverride={{ .fullname }}.
@@ -48,16 +63,8 @@ The restore Job {{ . }} has not succeeded, so the members could bootstrap an emp
 {{- end }}
 {{- end }}
 
-{{- /* A degraded cluster may need exactly such a change, to revert an earlier one. */}}
 {{- $isWhole := eq (int .status.readyReplicas) $installed }}
 {{- if and (gt $installed 1) $isWhole }}
-{{- $listen := printf "--listen-peer-urls=%s://0.0.0.0:%v" (include "quorate.peerScheme" $) $.Values.service.peerPort }}
-{{- $args := (first .spec.template.spec.containers).args | default list }}
-{{- range $args }}
-{{- if and (regexMatch `^--listen-peer-urls=https?://0\.0\.0\.0:\d+$` .) (not (has $listen $args)) (not (has . $.Values.extraArgs)) }}
-auth.peerTls.enabled and service.peerPort cannot change: the members run with {{ . }}. Restrict the peer port with networkPolicy.enabled, or restore into a new release.
-{{- end }}
-{{- end }}
 {{- $isForced := or (has "--force-new-cluster" $.Values.extraArgs) (has "--force-new-cluster=true" $.Values.extraArgs) }}
 {{- range $.Values.extraEnvVars }}
 {{- $isForced = or $isForced (and (eq .name "ETCD_FORCE_NEW_CLUSTER") (has (lower (.value | default "")) (list "1" "t" "true"))) }}
@@ -76,9 +83,57 @@ auth.peerTls.enabled and service.peerPort cannot change: the members run with {{
 {{- end }}
 
 {{- /*
-Takes the root and the live StatefulSet. Kubernetes deletes the surplus pods at once. If the template
-changes, it also stops the last remaining pod, even while another one is down. The rest must be a
-quorum. A removed member exits, so a surplus pod that is ready still votes.
+Takes the root and the live StatefulSet. Version 0.2.0 could override the template that names a
+parent's objects. They now get their own names back, and Helm deletes the former ones.
+*/}}
+{{- define "quorate.parentMistakes" -}}
+{{- $root := first . }}
+{{- $set := last . }}
+{{- $args := (first $set.spec.template.spec.containers).args | default list | join " " }}
+{{- $isFirstChart := and (contains "--bootstrap-expect=" $args) (not (hasKey ($set.metadata.annotations | default dict) "checksum/pod")) }}
+{{- if and $isFirstChart (contains "/charts/" $root.Template.BasePath) }}
+{{- range (include "quorate.lookup" (list $root "v1" "PersistentVolumeClaim" "") | fromJson).items }}
+{{- $annotations := .metadata.annotations | default dict }}
+{{- if and (eq (get $annotations "meta.helm.sh/release-name") $root.Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+This upgrade may rename the parent's objects, and delete the PVC {{ .metadata.name }}. Run `kubectl annotate --overwrite -n {{ $root.Release.Namespace }} pvc {{ .metadata.name }} helm.sh/resource-policy=keep`, and see "Upgrade to 0.3" in docs/upgrade.md.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Takes the root and the live StatefulSet. The member list keeps the peer URLs, and only a sole member
+updates its own. An empty pod joins with its own client settings, so the others must have them too.
+*/}}
+{{- define "quorate.urlMistakes" -}}
+{{- $root := first . }}
+{{- $v := $root.Values }}
+{{- $count := int $v.replicaCount }}
+{{- $installed := int (last .).spec.replicas }}
+{{- $wanted := concat (include "quorate.flags" $root | splitList "\n") $v.extraArgs }}
+
+{{- range (first (last .).spec.template.spec.containers).args }}
+{{- if has . $wanted }}
+{{- else if regexMatch `^--listen-peer-urls=https?://0\.0\.0\.0:\d+$` . }}
+{{- $hasPeers := gt (max $installed $count) 1 }}
+{{- if not $installed }}{{ $hasPeers = include "quorate.hasClaim" (list $root 1) }}{{ end }}
+{{- if $hasPeers }}
+auth.peerTls.enabled and service.peerPort cannot change with several members: they run with {{ . }}. Restrict the peer port with networkPolicy.enabled, or restore into a new release.
+{{- end }}
+{{- else if and $installed (regexMatch `^--(listen-client-urls=https?://0\.0\.0\.0:\d+|client-cert-auth)$` .) }}
+{{- if and (gt $count 1) (not $v.persistence.enabled) }}
+Without volumes, auth.tls and service.port cannot change: an empty pod could not join members that run with {{ . }}. Install a new release.
+{{- else if gt $count $installed }}
+New pods could not join members that run with {{ . }}. Change auth.tls or service.port first, and then raise replicaCount.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Takes the root and the live StatefulSet. A removed member exits, so a surplus pod that is ready is
+still a member. scale-check.yaml asks about the others. If the template changes, Kubernetes stops
+the last remaining pod, even while another one is down. The rest must be a quorum.
 */}}
 {{- define "quorate.quorumMistakes" -}}
 {{- $root := first . }}
@@ -103,18 +158,12 @@ quorum. A removed member exits, so a surplus pod that is ready still votes.
 {{- end }}
 {{- end }}
 
-{{- $quorum := add1 (div (add (len $staying) (len $down) (len $surplus)) 2) }}
-{{- $left := $staying }}
+{{- $quorum := add1 (div (add (len $staying) (len $down)) 2) }}
 {{- $last := printf "%s-%d" $name (sub $count 1) }}
-{{- if and (include "quorate.changesPods" .) (ne (toString ($set.spec.updateStrategy).type) "OnDelete") }}
-{{- $left = without $staying $last }}
-{{- end }}
-
-{{- if lt (len $left) $quorum }}
+{{- $restartsLast := and (include "quorate.changesPods" .) (ne (toString ($set.spec.updateStrategy).type) "OnDelete") (has $last $staying) }}
 {{- if $surplus }}
-replicaCount={{ $count }} would break quorum. Run `quoratectl member remove` for {{ join " and " $surplus }} first, and wait until those pods are no longer ready.
-{{- else if and (ge $count 3) $down (ge (len $staying) $quorum) }}
+replicaCount={{ $count }} would stop members that count for quorum. Run `quoratectl member remove` for {{ join " and " $surplus }} first, and wait until those pods are no longer ready.
+{{- else if and $restartsLast (ge $count 3) $down (eq (len $staying) $quorum) }}
 Restarting {{ $last }} would break quorum. Wait for {{ join " and " $down }} to become ready, or see "Update a degraded cluster" in docs/helm.md.
-{{- end }}
 {{- end }}
 {{- end }}

@@ -59,6 +59,7 @@ containerSecurityContext:
   capabilities: {drop: [ALL]}
 metrics: {serviceMonitor: {interval: 30s, labels: {}}, prometheusRule: {labels: {}}}
 pdb: {create: true}
+scaleCheck: {enabled: true}
 serviceAccount: {}
 commonLabels: {}
 podLabels: {}

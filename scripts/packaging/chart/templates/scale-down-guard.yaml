@@ -1,7 +1,8 @@
 {{- /*
-Argo CD has no `lookup`, so Kubernetes must reject a scale-down that breaks quorum. A ConfigMap can
-become immutable, but never mutable again. Each size that would break quorum gets an immutable one,
-and the present size gets a mutable one. A sync to such a size then fails in its first wave.
+Argo CD has no `lookup`, and scale-check.yaml passes if it reaches no member or runs an earlier
+release. So Kubernetes must reject a scale-down that breaks quorum at once. A ConfigMap can become
+immutable, but never mutable again. Each size that would break quorum gets an immutable one, and the
+present size gets a mutable one. A sync to such a size then fails in its first wave.
 
 Helm goes on after such an error, and has the checks of _upgrade.tpl. So it gets none of these,
 except in a namespace that it has yet to create. Its first upgrade then deletes them.

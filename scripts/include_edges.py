@@ -92,7 +92,7 @@ FOLDERS = {
                      " server/net server/peer server/replica server/runtime server/ui server/v2"
                      " server/audit server/v2store/auth server/v3 server/wal",
     "server": "common server/bootstrap server/bootstrap/repair server/config server/datadir"
-              " server/runtime server/tcp_gateway server/wiring",
+              " server/bootstrap/probe server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
     "ctl/shell": "common common/cli common/pack",

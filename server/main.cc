@@ -12,6 +12,7 @@
 #include "common/sys/resolved_url.h"
 #include "common/sys/resources.h"
 #include "common/sys/service_lookup.h"
+#include "server/bootstrap/probe/scale_check.h"
 #include "server/bootstrap/repair/repair.h"
 #include "server/bootstrap/start.h"
 #include "server/config/config_error.h"
@@ -24,7 +25,6 @@
 #include "server/tcp_gateway/gateway.h"
 #include "server/wiring/notify.h"
 #include "server/wiring/process.h"
-#include "server/wiring/scale_check.h"
 #include "server/wiring/server.h"
 #include "server/wiring/tasks/cluster_watch.h"
 
@@ -134,7 +134,7 @@ int main(int argc, char** argv) {
   quorate::print_no_parse_errors();
   static const quorate::SystemClock clock;  // a thread of the log can outlive main()
   try {
-    quorate::check_scale_if_asked();
+    quorate::bootstrap::check_scale_if_asked();
     if (const auto gateway = quorate::config::read_gateway_command({argv, argv + argc})) {
       return serve_as_gateway(*gateway, clock);
     }

@@ -46,7 +46,6 @@ quorate = executable(
   'wiring/notify.cc',
   'wiring/process.cc',
   'wiring/rollout_poll.cc',
-  'wiring/scale_check.cc',
   'wiring/server.cc',
   'wiring/snapshots.cc',
   'wiring/state_log.cc',

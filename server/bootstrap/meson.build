@@ -38,6 +38,7 @@ bootstrap_lib = static_library(
   'join/join.cc',
   'probe/prober.cc',
   'probe/routes.cc',
+  'probe/scale_check.cc',
   'probe/wire.cc',
   'repair/facts.cc',
   'repair/repair.cc',

@@ -10,14 +10,18 @@ test(
   suite : 'release',
 )
 
-foreach name, case : {'chart' : 'Chart', 'chart-upgrade' : 'Upgrade'}
-  test(
-    name,
-    find_program('/usr/bin/python3'),
-    args : ['-B', files('chart_test.py'), '--server', quorate, case],
-    timeout : 120,
-  )
-endforeach
+test(
+  'chart',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('chart_test.py'), '--server', quorate],
+  timeout : 120,
+)
+test(
+  'chart-upgrade',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('chart_upgrade_test.py')],
+  timeout : 120,
+)
 
 # Installs the package in a separate Debian system.
 test(

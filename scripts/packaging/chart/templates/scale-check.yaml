@@ -15,7 +15,7 @@ spec:
       resources:
         requests: {cpu: 10m, memory: 32Mi}
         limits: {cpu: 100m, memory: 128Mi}
-      {{- /* server/wiring/scale_check.h explains this command line. */}}
+      {{- /* server/bootstrap/probe/scale_check.h explains this command line. */}}
       args: [--version]
       env:
         - name: NAMESPACE

@@ -6,11 +6,11 @@
 // so block every rollback.
 #pragma once
 
-namespace quorate {
+namespace quorate::bootstrap {
 
 // Does nothing without QUORATE_SCALE_CHECK_URL. Otherwise it asks every address of that URL about
 // QUORATE_SCALE_CHECK_REPLICAS, and throws if a member refuses. A cluster that does not exist yet,
 // or has no quorum, cannot refuse: the change may be its install or its repair.
 void check_scale_if_asked();
 
-}  // namespace quorate
+}  // namespace quorate::bootstrap

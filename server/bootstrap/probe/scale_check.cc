@@ -1,4 +1,4 @@
-#include "server/wiring/scale_check.h"
+#include "server/bootstrap/probe/scale_check.h"
 
 #include <chrono>
 #include <cstdio>
@@ -11,7 +11,7 @@
 #include "common/client/round.h"
 #include "common/sys/event_loop.h"
 
-namespace quorate {
+namespace quorate::bootstrap {
 namespace {
 
 // Longer than a member waits for a leader before it fails a read.
@@ -62,4 +62,4 @@ void check_scale_if_asked() {
   if (!refusal.empty()) throw std::runtime_error{refusal};
 }
 
-}  // namespace quorate
+}  // namespace quorate::bootstrap

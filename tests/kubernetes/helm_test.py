@@ -14,16 +14,12 @@ no network.
 
 import argparse
 import contextlib
-import http.client
-import itertools
-import json
 import os
 import re
 import shutil
 import ssl
 import subprocess
 import sys
-import threading
 import time
 from pathlib import Path
 
@@ -38,6 +34,7 @@ import own_names  # noqa: E402
 from kubelet import HOST, KUBECTL, WAIT_SECONDS, ControlPlane, Kubelet  # noqa: E402
 from kubernetes_test import Manual, expect, installed_programs  # noqa: E402
 from member import Member, Wrong, text, wait_for  # noqa: E402
+from pod_client import LOAD, Client  # noqa: E402
 from support.certificates import issue, make_ca  # noqa: E402
 from support.etcd import require  # noqa: E402
 from support.program import skip  # noqa: E402
@@ -45,108 +42,12 @@ from support.program import skip  # noqa: E402
 BEFORE_THE_CHART = "e9a2fd61"  # a commit with the statefulset.yaml that people have installed
 FIRST_CHART = "75b2e983"  # a commit with the chart that people have installed
 DNS_CACHE_SECONDS = 6  # long enough for an update that does not wait to outrun it
-LOAD = {"key": text("load/"), "range_end": text("load0")}
 
 
 class Bucket(object_store.Store):
     def _minio(self, folder):
         """The pods reach it too."""
         return [word.replace("=127.0.0.1:", "=:") for word in super()._minio(folder)]
-
-
-class Client:
-    """Writes new keys through each ready pod in turn."""
-
-    def __init__(self, kubelet, domain, tls=None, password=None):
-        self._kubelet, self._domain, self._tls, self._password = kubelet, domain, tls, password
-        self._numbers = itertools.count()
-        self._token = ""
-        self.acknowledged = []
-
-    def send(self, name, path, body, token=""):
-        # A service leads to a pod's address, whatever DNS has.
-        pod = self._kubelet.pods().get(name)
-        host = pod.address if pod and not self._tls else f"{name}.{self._domain}"
-        connection = (http.client.HTTPSConnection(host, 2379, timeout=10, context=self._tls)
-                      if self._tls else http.client.HTTPConnection(host, 2379, timeout=10))
-        with contextlib.closing(connection):
-            connection.request("POST", f"/v3/{path}", json.dumps(body),
-                               {"Authorization": token} if token else {})
-            return json.load(connection.getresponse())
-
-    def attempt(self, name, path, body):
-        with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
-            response = self.send(name, path, body, self._token)
-            if "header" in response:
-                return response
-            if self._password:
-                login = {"name": "root", "password": self._password}
-                self._token = self.send(name, "auth/authenticate", login).get("token", "")
-        return None
-
-    def ask(self, name, path, body):
-        return wait_for(f"{name} responds to {path}", lambda: self.attempt(name, path, body),
-                        WAIT_SECONDS, pause=0.2)
-
-    def _write(self, is_over):
-        while not is_over.wait(0.2):
-            ready = sorted(name for name, pod in self._kubelet.pods().items() if pod.is_ready)
-            number = next(self._numbers)
-            key = text(f"load/{number}")
-            if ready and self.attempt(ready[number % len(ready)], "kv/put", {"key": key}):
-                self.acknowledged.append(key)
-
-    @contextlib.contextmanager
-    def writing(self):
-        """Writes succeed before the block and after it."""
-        def await_more():
-            count = len(self.acknowledged) + 5
-            wait_for("writes succeed", lambda: len(self.acknowledged) >= count, WAIT_SECONDS)
-        is_over = threading.Event()
-        writer = threading.Thread(target=self._write, args=[is_over], daemon=True)
-        writer.start()
-        try:
-            await_more()
-            yield
-            await_more()
-        finally:
-            is_over.set()
-            writer.join()
-
-    @contextlib.contextmanager
-    def keeping_the_quorum(self):
-        """After the end of each pod, the others take a write before its successor starts."""
-        def write():
-            key = text(f"load/{next(self._numbers)}")
-            wait_for("the other pods have a quorum", lambda: any(
-                self.attempt(name, "kv/put", {"key": key})
-                for name, pod in self._kubelet.pods().items() if pod.is_ready), pause=0.2)
-            self.acknowledged.append(key)
-        earlier, self._kubelet.after_stop = self._kubelet.after_stop, write
-        try:
-            with self.writing():
-                yield
-        finally:
-            self._kubelet.after_stop = earlier
-
-    def check(self, prefix, count):
-        """These pods are the voters, and each has every write. Returns the members' ids."""
-        names = [f"{prefix}-{number}" for number in range(count)]
-
-        def voters():
-            pods = self._kubelet.pods()
-            if sorted(pods) != names or not all(pod.is_ready for pod in pods.values()):
-                return None
-            members = self.ask(names[0], "cluster/member/list", {})["members"]
-            ids = {each.get("name", ""): each["ID"] for each in members}
-            has_learner = any(each.get("isLearner") for each in members)
-            return sorted(ids) == names and not has_learner and ids
-        ids = wait_for(f"{names} are ready and vote", voters, WAIT_SECONDS, pause=0.5)
-        acknowledged = set(self.acknowledged)  # more may come while the members are asked
-        for name in names:
-            found = {each["key"] for each in self.ask(name, "kv/range", LOAD).get("kvs", [])}
-            expect(found >= acknowledged, f"{name} lacks {acknowledged - found}")
-        return ids
 
 
 class Operator:
@@ -194,11 +95,14 @@ class Operator:
         expect(words in refusal, f"{script} does not say {words}: {refusal}")
 
     def sync(self, *flags):
-        """Does what Argo CD does: renders, applies in waves, and prunes."""
-        rendered = self.run("helm template quorate scripts/packaging/chart --no-hooks "
+        """Does what Argo CD does: renders, runs the hooks, applies in waves, and prunes."""
+        rendered = self.run("helm template quorate scripts/packaging/chart "
                             f"--values values.yaml {' '.join(flags)}")
         objects = {f"{each['kind']}/{each['metadata']['name']}": each
                    for each in yaml.safe_load_all(rendered) if each}
+        for name, each in list(objects.items()):
+            if "pre-upgrade" in each["metadata"].get("annotations", {}).get("helm.sh/hook", ""):
+                self.run_hook(name, objects.pop(name))
 
         def option(each, name):
             return each["metadata"].get("annotations", {}).get(f"argocd.argoproj.io/{name}", "")
@@ -210,6 +114,21 @@ class Operator:
             if name not in objects and "Prune=false" not in option(each, "sync-options"):
                 self.run(f"kubectl delete {name}")
         self.synced = objects
+
+    def run_hook(self, name, job):
+        (self.folder / "hook.yaml").write_text(yaml.safe_dump(job))
+        self.run("kubectl apply -f hook.yaml")
+        status = wait_for(f"{name} ends", lambda: re.search(r"Complete|Failed", self.run(
+            f"kubectl get {name} -o jsonpath='{{.status.conditions[*].type}}'")), WAIT_SECONDS, 1)
+        self.run(f"kubectl delete {name} --cascade=foreground")
+        expect(status[0] == "Complete", f"{name} has failed")
+
+    def refuse_sync(self, value, words):
+        try:
+            self.sync(f"--set={value}")
+            raise AssertionError(f"the sync has applied {value}")
+        except Wrong as refusal:
+            expect(words in str(refusal), refusal)
 
     def enter(self, namespace):
         wait_for("the earlier pods have ended", lambda: not self.kubelet.pods(), WAIT_SECONDS)
@@ -341,8 +260,8 @@ class Operator:
                               "cannot change"),
                              ("extraArgs[0]=--force-new-cluster", "all members are ready")):
             self.refuse(f"deploy --set '{value}'", words)
-        self.refuse("helm rollback quorate 1 --timeout=10s", "scale-down-first")
-        self.run("helm rollback quorate")
+        self.refuse("helm rollback quorate 1", "remove-members-first")
+        self.run("helm rollback quorate\nkubectl delete job --all")
         wait_for("only the same pods run", lambda: self.kubelet.pods() == pods, WAIT_SECONDS)
         with client.keeping_the_quorum():
             self.run("deploy --set image.repository=none --wait=false")
@@ -380,12 +299,8 @@ class Operator:
         self.sync()
         with client.writing():
             before, pods = client.check("quorate", 3), self.kubelet.pods()
-        for value in ("fullnameOverride=a", "replicaCount=1", "replicaCount=2"):
-            try:
-                self.sync(f"--set={value}")
-                raise AssertionError(f"the sync has applied {value}")
-            except Wrong as refusal:
-                expect("immutable" in str(refusal), refusal)
+        for value in ("fullnameOverride=a", "replicaCount=2,scaleCheck.enabled=false"):
+            self.refuse_sync(value, "immutable")
 
         self.make_certificates("quorate-headless.argo.svc.cluster.local")
         self.run("kubectl create secret generic peers --from-file=peers")
@@ -416,14 +331,47 @@ class Operator:
         client.check("quorate", 1)
         self.run("kubectl delete statefulset quorate")
 
+    def five_members_refuse_three_pods(self):
+        self.enter("five")
+        client = self.client("quorate-headless", "five")
+        self.run("deploy\ndeploy --set replicaCount=5")
+        before = client.check("quorate", 5)
+        self.refuse("deploy", "for quorate-3 and quorate-4 first")
+        self.refuse_sync("replicaCount=3,image.tag=next", "remove-members-first")
+        self.refuse("helm rollback quorate 1", "remove-members-first")
+        self.run("helm rollback quorate\nkubectl delete job --all\ndeploy --set replicaCount=0")
+        wait_for("the pods have ended", lambda: not self.kubelet.pods(), WAIT_SECONDS)
+        self.run("deploy --wait=false")
+        client.ask("quorate-0", "kv/range", LOAD)
+        self.refuse("deploy --set image.tag=next", "remove-members-first")
+        self.run("kubectl delete job --all\ndeploy --set replicaCount=5")
+        expect(client.check("quorate", 5) == before, "a member is replaced")
+
+        # No template can tell a missing pod from a removed member.
+        self.run("kubectl exec quorate-0 -- quoratectl member remove quorate-4\n"
+                 "kubectl wait --for=condition=Ready=false pod/quorate-4")
+        program = self.kubelet.image.pop("quorate")
+        self.kubelet.image["mirror"] = program
+        self.run("kubectl delete pod quorate-3")
+        shrink = "deploy --set image.repository=localhost/mirror"
+        self.refuse(shrink, "remove-members-first")
+        self.run("kubectl exec quorate-0 -- quoratectl member remove quorate-3")
+        old = set(self.kubelet.pods().values())
+        self.run(shrink)
+        self.await_update(client, lambda pod: pod not in old)
+        self.kubelet.image["quorate"] = self.kubelet.image.pop("mirror")
+        self.run("helm uninstall quorate --wait")
+
     def one_member_grows_and_is_closed(self):
         self.enter("small")
         client = self.client("quorate-headless", "small")
-        self.run("deploy --set replicaCount=1")
-        with client.writing():
-            self.run("deploy")
-        before = client.check("quorate", 3)
         tls = self.make_certificates("quorate-headless.small.svc.cluster.local")
+        self.run("deploy --set replicaCount=1\n"
+                 "kubectl create secret generic peers --from-file=peers\n"
+                 "echo 'auth: {peerTls: {enabled: true, existingSecret: peers}}' >>values.yaml")
+        with client.writing():
+            self.run("deploy --set replicaCount=1\ndeploy")
+        before = client.check("quorate", 3)
         self.run("echo secret >root-password\n"
                  "kubectl create secret generic quorate-tls --from-file=clients\n"
                  "deploy --set auth.rbac.create=true,auth.rbac.rootPassword=secret --set "
@@ -441,7 +389,7 @@ class Operator:
         with contextlib.suppress(OSError):
             stranger.send("quorate-0", "auth/status", {})
             raise Wrong("a client without a certificate gets a response")
-        self.run("helm rollback quorate 2\nkubectl get secret quorate")
+        self.run("helm rollback quorate 3\nkubectl get secret quorate")
         self.run("helm uninstall quorate --wait")
 
     def closed_release(self):
@@ -460,7 +408,7 @@ class Operator:
         self.follow("openssl rand")
         self.follow("deploy\n")
         client = self.client("quorate-headless", "closed", tls=tls,
-                             password=(self.folder / "root-password").read_text().strip())
+                             password=(self.folder / "root-password").read_text())
         with client.writing():
             self.lose_a_volume(client)
             self.scale(client)
@@ -536,8 +484,8 @@ class Operator:
                      self.ten_updates_beside_a_dns_cache,
                      self.upgrade_from_the_first_chart_and_roll_back,
                      self.no_change_takes_the_cluster_down, self.restore_a_file,
-                     self.as_argo_cd_runs_it, self.one_member_grows_and_is_closed,
-                     self.closed_release,
+                     self.as_argo_cd_runs_it, self.five_members_refuse_three_pods,
+                     self.one_member_grows_and_is_closed, self.closed_release,
                      self.move_from_etcd, self.apply_the_manifest_over_the_earlier_one):
             if not self.args.steps or step.__name__ in self.args.steps:
                 begin = time.monotonic()

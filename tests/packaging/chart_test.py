@@ -36,6 +36,7 @@ EVERYTHING = {
     "metrics": {"serviceMonitor": {"enabled": True}, "prometheusRule": {"enabled": True}},
 }
 GUARD = "-remove-members-before-scaling-to-"
+HOOK = "-remove-members-first-"
 RESTORE = {"replicaCount": 0, "restore": {"from": "s3://b/a"}}
 
 
@@ -56,6 +57,11 @@ def blanked(values, blank, kept):
 
 def restore_job(objects):
     job, = (each for name, each in objects.items() if name.startswith("Job/shop-quorate-restore-"))
+    return job
+
+
+def hook(objects):
+    job, = (each for name, each in objects.items() if HOOK in name)
     return job
 
 
@@ -272,6 +278,43 @@ class Chart(unittest.TestCase):
         self.render({"replicaCount": 1, "readinessProbe": {"enabled": False},
                      "extraArgs": ["--listen-client-urls=http://[::]:2379,unix://q:0"]})
 
+    def test_extra_settings_that_the_server_refuses_beside_the_flags_are_refused(self):
+        given = variables(ETCD_INITIAL_CLUSTER_STATE="existing", ETCD_DISCOVERY="a",
+                          ETCD_DISCOVERY_SRV="a", ETCD_DISCOVERY_TOKEN="a",
+                          ETCD_DISCOVERY_ENDPOINTS="a")
+        self.assert_refused({"extraEnvVars": given},
+                            *(f"has {each['name']}, which conflicts" for each in given))
+        self.assert_refused({"extraArgs": ["--initial-cluster-state=existing"]}, "which conflicts")
+        self.assert_refused({"extraArgs": ["--log-level=warn"],
+                             "extraEnvVars": variables(ETCD_LOG_LEVEL="warn")}, "has its flag")
+        self.render({"extraEnvVars": variables(ETCD_INITIAL_CLUSTER_STATE="new"),
+                     "extraArgs": ["--discovery="]})
+        self.render({"extraEnvVars": variables(ETCD_INITIAL_CLUSTER_STATE="existing"),
+                     "extraArgs": ["--bootstrap-expect=0"]})
+
+    def test_the_hook_needs_nothing_that_the_release_creates_and_gets_no_clients(self):
+        nodes = {"nodeAffinity": {"a": "b"}}
+        job = hook(self.render(EVERYTHING | {
+            "replicaCount": 5, "serviceAccount": {"create": True},
+            "affinity": nodes | {"podAffinity": {"c": "d"}}}))
+        self.assertEqual(job["metadata"]["annotations"]["helm.sh/hook"], "pre-rollback,pre-upgrade")
+        self.assertEqual(job["spec"]["template"]["metadata"]["labels"],
+                         {"quorate/scale-check": "shop-quorate"})
+        pod = job["spec"]["template"]["spec"]
+        container, = pod["containers"]
+        self.assertFalse({"serviceAccountName", "volumes", "envFrom"} & {*pod, *container})
+        self.assertEqual(pod["affinity"], nodes)
+        self.assertEqual([each["value"] for each in container["env"][1:]],
+                         ["http://shop-quorate-headless.$(NAMESPACE).svc.cluster.local:2381", "5"])
+        for values in ({"replicaCount": 0}, {"scaleCheck": {"enabled": False}}):
+            self.assertFalse([name for name in self.render(values) if HOOK in name])
+
+    def test_the_password_file_of_the_manual_has_only_the_password(self):
+        line = re.search(r".*>root-password", (SOURCE / "docs/helm.md").read_text())[0]
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["bash", "-ec", line], cwd=folder, check=True)
+        self.assertRegex((folder / "root-password").read_text(), r"\A\w{32}\Z")
+
     def test_an_update_waits_for_the_peers_and_quoratectl_takes_flags(self):
         member = self.member(self.render(EVERYTHING))
         self.assertEqual(member["readinessProbe"]["httpGet"]["path"], "/readyz?include=peers")
@@ -435,7 +478,7 @@ class Chart(unittest.TestCase):
             "readinessProbe": {"enabled": True, "periodSeconds": 20},
             "autoCompactionMode": "revision", "autoCompactionRetention": 1000000,
             "extraEnvVars": [{"name": "ETCD_ELECTION_TIMEOUT", "value": "2500"}]}}, parent)
-        self.assertEqual(sorted(name for name in objects if GUARD not in name),
+        self.assertEqual(sorted(name for name in objects if "-remove-members-" not in name),
                          ["Client/shop-etcd", "ConfigMap/shop-etcd-fixed-names", "Secret/shop-etcd",
                           "Service/shop-etcd", "Service/shop-etcd-headless",
                           "StatefulSet/shop-etcd"])
@@ -449,102 +492,6 @@ class Chart(unittest.TestCase):
         self.assertEqual(member["env"][-1]["value"], "2500")
         self.assertNotIn("securityContext", member)
         self.assertEqual(member["image"], "mirror/quorate")
-
-
-class Upgrade(unittest.TestCase):
-    """A parent chart replaces the template that looks up live objects, and passes its own."""
-
-    POD_STATES = {
-        "R": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]},
-        "u": {"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}],
-              "containerStatuses": [{"name": "quorate", "state": {"running": {}}}]},
-        "c": {"phase": "Running",
-              "containerStatuses": [{"name": "quorate", "state": {"waiting": {}}}]},
-        "p": {"phase": "Pending"}}
-    NEW_IMAGE = {"image": {"tag": "new"}}
-
-    def setUp(self):
-        self.parent = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        shutil.copytree(CHART, self.parent / "charts/quorate")
-        (self.parent / "Chart.yaml").write_text("{apiVersion: v2, name: p, version: 1.0.0}")
-        (self.parent / "templates").mkdir()
-        (self.parent / "templates/_lookup.tpl").write_text(
-            '{{ define "quorate.lookup" }}{{ get (first .).Values.global.live '
-            '(print (index . 2) "/" (last .)) | default "{}" }}{{ end }}')
-
-    def upgrade(self, live, values):
-        return helm("template", "shop", self.parent, "--is-upgrade", values={
-            "quorate": values,
-            "global": {"live": {name: json.dumps(each) for name, each in live.items()}}})
-
-    @staticmethod
-    def stateful_sets(done):
-        return [each for each in yaml.load_all(done.stdout, LOADER)
-                if each and each["kind"] == "StatefulSet"]
-
-    def installed(self, pods, **values):
-        """`pods` has a letter for each: Ready, unready, crashing or pending."""
-        members, = self.stateful_sets(self.upgrade({}, {"replicaCount": len(pods), **values}))
-        members["status"] = {"readyReplicas": pods.count("R")}
-        return {"StatefulSet/shop-quorate": members} | {
-            f"Pod/shop-quorate-{number}": {"metadata": {}, "status": self.POD_STATES[state]}
-            for number, state in enumerate(pods)}
-
-    def assert_outcome(self, live, values, refusal):
-        done = self.upgrade(live, values)
-        self.assertEqual(done.returncode, 1 if refusal else 0, (values, done.stderr))
-        self.assertIn(refusal, done.stderr)
-
-    def test_a_scale_down_must_leave_a_quorum(self):
-        for pods, count, more, refusal in (
-                ("RRR", 2, {}, "for shop-quorate-2 first"), ("RRc", 2, {}, ""),
-                ("RRRRR", 3, {}, ""), ("RRRcc", 3, self.NEW_IMAGE, ""),
-                ("RRRRR", 3, self.NEW_IMAGE, "would break quorum"),
-                ("pRRRR", 3, {}, "would break quorum")):
-            with self.subTest(pods=pods):
-                self.assert_outcome(self.installed(pods), {"replicaCount": count} | more, refusal)
-
-    def test_an_update_must_not_stop_a_pod_that_the_quorum_needs(self):
-        for pods, refusal in (("RuR", "Wait for shop-quorate-1"), ("RRp", ""), ("pRRRR", ""),
-                              ("ppR", "")):
-            with self.subTest(pods=pods):
-                self.assert_outcome(self.installed(pods),
-                                    {"replicaCount": len(pods)} | self.NEW_IMAGE, refusal)
-        live = self.installed("pRR")
-        self.assert_outcome(live, {"service": {"type": "NodePort"}}, "")
-        live["StatefulSet/shop-quorate"]["spec"]["updateStrategy"] = {"type": "OnDelete"}
-        self.assert_outcome(live, self.NEW_IMAGE, "")
-
-    def test_a_healthy_cluster_keeps_its_peer_urls_and_is_not_forced(self):
-        live = self.installed("RRR")
-        self.assert_outcome(live, {"service": {"peerPort": 2480}}, "cannot change")
-        self.assert_outcome(live, {"extraEnvVars": variables(ETCD_FORCE_NEW_CLUSTER="true")},
-                            "all members are ready")
-
-    def test_no_member_starts_before_the_restore_has_succeeded(self):
-        live = self.installed("", **RESTORE)
-        job = live["StatefulSet/shop-quorate"]["metadata"]["annotations"]["quorate/restore-job"]
-        self.assertIn(f"  name: {job}\n", self.upgrade({}, RESTORE).stdout)
-        self.assert_outcome(live, {}, "")
-        for status, refusal in (({"active": 1}, "has not succeeded"), ({"succeeded": 1}, "")):
-            self.assert_outcome(live | {f"Job/{job}": {"status": status}}, {}, refusal)
-
-    def test_all_pods_are_replaced_only_if_no_quorum_runs_and_no_data_is_lost(self):
-        def replaces(live, values):
-            done = self.upgrade(live, values)
-            self.assertEqual(done.returncode, 0, done.stderr)
-            return len(self.stateful_sets(done)) == 2
-        no_claims = {"persistence": {"enabled": False}}
-        for pods, values, expected in (("ucp", {}, True), ("uup", {}, False), ("Rpp", {}, False),
-                                       ("ppp", no_claims, True), ("cpp", no_claims, False)):
-            self.assertEqual(replaces(self.installed(pods, **values), values | self.NEW_IMAGE),
-                             expected, pods)
-        live = self.installed("ppp")
-        self.assertEqual([replaces(live, values) for values in (self.NEW_IMAGE, {}, no_claims)],
-                         [True, False, False])
-        live["StatefulSet/shop-quorate"]["spec"]["persistentVolumeClaimRetentionPolicy"] = {
-            "whenDeleted": "Delete"}
-        self.assertFalse(replaces(live, self.NEW_IMAGE))
 
 
 if __name__ == "__main__":

@@ -34,6 +34,26 @@ TEST_CASE("heartbeats overtake large messages, and each kind keeps its order") {
   CHECK(queue.is_empty());
 }
 
+TEST_CASE("while both kinds keep coming, each gets half of the bytes") {
+  for (const MessageType other : {MessageType::append, MessageType::propose}) {
+    for (const std::size_t entry_bytes : {0UL, 1000UL, 30'000UL}) {
+      SendQueue queue;
+      REQUIRE(queue.push(numbered(MessageType::read_index, 1)));
+      REQUIRE(queue.push(numbered(other, 2, entry_bytes)));
+      std::size_t all_bytes = 0;
+      std::size_t urgent_bytes = 0;
+      while (all_bytes < 1'000'000) {
+        const raft::Message message = queue.pop().value();
+        all_bytes += size_of(message);
+        if (is_urgent(message)) urgent_bytes += size_of(message);
+        (void)queue.push(message);
+      }
+      CHECK(urgent_bytes > all_bytes * 45 / 100);
+      CHECK(urgent_bytes < all_bytes * 55 / 100);
+    }
+  }
+}
+
 TEST_CASE("a heartbeat takes the place of a queued one") {
   SendQueue queue{{.messages = 2}};
   CHECK(queue.push(numbered(MessageType::heartbeat, 1)));
@@ -56,7 +76,7 @@ TEST_CASE("the queue for a slow member is bounded, and urgent messages have thei
   CHECK_FALSE(queue.push(numbered(MessageType::append, 4)));
   CHECK_FALSE(queue.push(numbered(MessageType::heartbeat, 14)));
   CHECK(queue.size() == 6);
-  CHECK(drained(queue) == std::vector<std::uint64_t>{11, 12, 13, 1, 2, 3});
+  CHECK(drained(queue) == std::vector<std::uint64_t>{11, 1, 12, 2, 13, 3});
   CHECK(queue.push(numbered(MessageType::append, 5, 500)));  // there is space again
   queue.clear();
   CHECK(queue.push(numbered(MessageType::append, 6, 900)));

@@ -55,13 +55,17 @@ std::optional<raft::Message> SendQueue::pop_urgent() {
 }
 
 std::optional<raft::Message> SendQueue::pop() {
-  return urgent_.empty() ? pop_other() : pop_urgent();
+  if (others_.empty()) return pop_urgent();
+  if (urgent_.empty() || overtaken_bytes_ >= size_of(others_.front().message)) return pop_other();
+  overtaken_bytes_ += size_of(urgent_.front());
+  return pop_urgent();
 }
 
 std::optional<raft::Message> SendQueue::pop_other() {
   if (others_.empty()) return {};
   std::optional<raft::Message> message{std::move(others_.front().message)};
   others_.pop_front();
+  overtaken_bytes_ = 0;
   count_out(*message);
   ENSURE(others_.empty() == (bytes_ == 0));
   return message;
@@ -93,6 +97,7 @@ void SendQueue::clear() {
   others_.clear();
   bytes_ = 0;
   proposals_ = 0;
+  overtaken_bytes_ = 0;
 }
 
 }  // namespace quorate::peer

@@ -20,7 +20,8 @@ namespace quorate::peer {
 // The approximate size of the message on the wire.
 [[nodiscard]] std::size_t size_of(const raft::Message& message);
 
-// Urgent messages overtake all others; within each kind the order stays. Thread: that of its owner.
+// Urgent messages overtake the others, but starve none; within each kind the order stays.
+// Thread: that of its owner.
 class SendQueue {
  public:
   using Instant = std::chrono::steady_clock::time_point;
@@ -36,6 +37,8 @@ class SendQueue {
   // False if the message does not fit and is dropped. Urgent messages are counted separately. A
   // heartbeat replaces a queued one, because it confirms the earlier reads too.
   [[nodiscard]] bool push(raft::Message message, Instant now = {});
+  // Urgent messages overtake another one only until they add up to its size. So on a saturated
+  // link each kind gets half of the bytes.
   [[nodiscard]] std::optional<raft::Message> pop();
   // These pop only a message of one kind.
   [[nodiscard]] std::optional<raft::Message> pop_urgent();
@@ -58,8 +61,9 @@ class SendQueue {
   Limits limits_;
   std::deque<raft::Message> urgent_;
   std::deque<Waiting> others_;
-  std::size_t bytes_ = 0;      // of others_
-  std::size_t proposals_ = 0;  // in others_
+  std::size_t bytes_ = 0;            // of others_
+  std::size_t proposals_ = 0;        // in others_
+  std::size_t overtaken_bytes_ = 0;  // since the last of others_ was popped
 };
 
 }  // namespace quorate::peer

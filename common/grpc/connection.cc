@@ -186,7 +186,8 @@ H2Client& Connection::h2() {
 dial::Stream::Step Connection::awaited() const {
   if (!state_->stream || state_->is_ready) return {};
   const dial::Stream::Step step = state_->stream->awaited();
-  return step.name.empty() ? dial::Stream::Step{"HTTP/2 settings"} : step;
+  if (!step.name.empty()) return step;
+  return {"HTTP/2 settings (the server may be starting, or not a member yet)"};
 }
 
 void Connection::flush() {

@@ -99,7 +99,12 @@ Listeners::Listeners(Runtime& runtime, net::Limits shared_limits)
       clients{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::clients},
       peers{runtime.loop, runtime.timers, limits, admission, runtime.log, net::Audience::members},
       monitors(runtime.loop, runtime.timers, limits, admission, runtime.log,
-               net::Audience::monitors) {}
+               net::Audience::monitors) {
+  // A process that cannot serve must look down to gRPC clients, whatever it waits for. They keep
+  // an endpoint in rotation from its HTTP/2 preface on, and do not repeat a write that fails there.
+  // Only Frontend::serve_clients() ends the delay.
+  clients.delay_prefaces();
+}
 
 Listeners::Listeners(Runtime& runtime, const Listeners& bound) : Listeners{runtime, bound.limits} {
   clients.share(bound.clients);

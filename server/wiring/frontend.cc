@@ -191,7 +191,6 @@ void Frontend::open() {
   // members.
   services_.leader_gate.set_limit(
       std::clamp<std::size_t>(listeners_.limits.connections_max / 64, 4, 128));
-  listeners_.clients.delay_prefaces();
   listeners_.clients.admit_probes(v3::is_monitor_path);
   listeners_.clients.open(client_routes_, client_threads(runtime_.config));
   listeners_.monitors.open(metrics_handlers_);

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""No request fails because a learner is among a client's endpoints.
+"""No request fails because a client's endpoints include a learner, or a machine that cannot serve.
 
     learner_endpoint_test.py --server PROGRAM --ctl PROGRAM
 """
@@ -10,7 +10,7 @@ import tempfile
 
 from cluster_member import ClusterMember, kept_in_sight, make_members, start_all
 from grpc_calls import QUICK, Client, expect, failure_of, learn_messages
-from member import WAIT_SECONDS
+from member import WAIT_SECONDS, wait_for
 from support.program import arguments
 
 REFUSAL = "etcdserver: rpc not supported for learner"
@@ -43,6 +43,54 @@ def check_command_line(ctl, voter, learner):
     run("--user=root:secret", "put", "k", "v")
 
 
+def check_looks_down(ctl, voter, machine, line):
+    """gRPC clients avoid the machine, and a person learns why. It logs `line` in that state."""
+    machine.await_line(line)
+    alone, balanced = Client(machine), Client(machine, voter)
+    found = failure_of(lambda: alone.call("KV/Put", {"key": b"k"}, timeout=0.5))
+    expect(f"a put at {machine.name}", found and found[0], "DEADLINE_EXCEEDED")
+    for _ in range(20):
+        balanced.call("KV/Put", {"key": b"k"})
+    for client in (alone, balanced):
+        client.close()
+
+    def is_explained():
+        command = [ctl, f"--endpoints={machine.url}", "--command-timeout=500ms", "put", "k", "v"]
+        return "not a member yet" in subprocess.run(command, capture_output=True, text=True,
+                                                    check=False, timeout=WAIT_SECONDS).stderr
+    wait_for(f"quoratectl explains {machine.name}", is_explained)
+
+
+def check_waiting_machines(args, directory, voter):
+    joiner, founder, unconfirmed, lonely, absent = (
+        ClusterMember(args.server, directory, name, *QUICK)
+        for name in ("joiner", "founder", "unconfirmed", "lonely", "absent"))
+    for machine in (joiner, founder, unconfirmed, absent):
+        machine.advertises(machine.peer_url)
+    nobody = f"--join={absent.url}"
+    with kept_in_sight([joiner, founder, unconfirmed, lonely]):
+        joiner.spawn(nobody, "--read-replica")
+        check_looks_down(args.ctl, voter, joiner, "waiting to join the cluster")
+        founder.spawn(nobody, "--bootstrap-expect=3")
+        check_looks_down(args.ctl, voter, founder, "waiting for the other machines")
+        unconfirmed.start()
+        unconfirmed.kill()
+        unconfirmed.spawn(nobody)
+        check_looks_down(args.ctl, voter, unconfirmed, "rule join-unreachable")
+        lonely.forms([lonely, absent])
+        lonely.spawn()
+        check_looks_down(args.ctl, voter, lonely, "serving peer traffic")
+        for machine in (founder, unconfirmed, lonely):
+            machine.kill()
+        # A client that knows only the waiting machine gets its response once that serves.
+        patient = Client(joiner)
+        put = patient.begin("KV/Put", {"key": b"k"})
+        with kept_in_sight([absent]):
+            absent.start()
+            put.result()
+        patient.close()
+
+
 def main():
     args = arguments("ctl")
     with tempfile.TemporaryDirectory(prefix="quorate-learner-") as directory:
@@ -51,6 +99,7 @@ def main():
         learner = ClusterMember(args.server, directory, "b", *QUICK)
         with kept_in_sight([voter, learner]):
             start_all([voter])
+            check_waiting_machines(args, directory, voter)
             voter.ask("cluster/member/add", {"peerURLs": [learner.peer_url], "isLearner": True})
             learner.forms([voter, learner], "--initial-cluster-state=existing")
             learner.start()

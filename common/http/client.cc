@@ -1,11 +1,23 @@
 #include "common/http/client.h"
 
+#include <algorithm>
+#include <list>
+#include <map>
 #include <utility>
 #include <vector>
 
 #include "common/http/connection.h"
 
 namespace quorate::http {
+namespace {
+
+// Two round trips between continents, and the handshake of machines with CPU time to spare.
+constexpr std::chrono::milliseconds kQuickDial{700};
+
+// The server may have closed a connection that is not fresh.
+enum class Age : std::uint8_t { fresh, used };
+
+}  // namespace
 
 Origin origin_of(const Url& server) {
   const std::string name{server.host_name()};
@@ -16,7 +28,20 @@ Origin origin_of(const Url& server) {
           server.host(), name, server.is_tls()};
 }
 
+// The client opens the connections, and each waiting call takes the first that is free.
+//
+// A TLS handshake takes milliseconds of CPU time on both sides, or seconds under a CPU limit. If
+// each call made its own and dropped it at its deadline, the members of a starting cluster would
+// load each other until no handshake ended in time. So a handshake outlives the call that has
+// caused it, and handshakes run one at a time unless the last one was quick.
 struct Client::State {
+  struct Dial {
+    std::shared_ptr<Connection> connection;
+    std::uint64_t generation;
+    std::uint64_t last_ticket;  // of the calls that were waiting when it began
+    EventLoop::Instant begun = std::chrono::steady_clock::now();
+  };
+
   State(EventLoop& l, Origin s, ClientOptions o)
       : loop{l}, server{std::move(s)}, options{std::move(o)} {}
 
@@ -25,8 +50,17 @@ struct Client::State {
   const ClientOptions options;
   std::vector<std::shared_ptr<Connection>> resting;  // some may be closed by now
   std::uint64_t generation = 0;  // only the connections of this generation are reused
+  std::list<Dial> dials;
+  std::map<std::uint64_t, std::shared_ptr<Call::State>> waiting;  // by ticket
+  std::uint64_t last_ticket = 0;
+  bool was_quick = false;  // the last dial
 
-  Result<std::shared_ptr<Connection>> connect() {
+  void dial_for_waiting();
+  void dialed(std::list<Dial>::iterator dial, const Status& opened);
+  void fail_waiting(std::uint64_t up_to_ticket, const Error& error);
+  void offer(std::shared_ptr<Connection> connection, std::uint64_t its_generation, Age age);
+
+  Result<dial::StreamOptions> stream_options() const {
     dial::StreamOptions stream{{}, server.server_name, "http/1.1", options.tls_hooks};
     stream.tunnel_request = server.tunnel_request;
     if (server.is_tls && options.tls_hooks.worker != nullptr) {
@@ -36,8 +70,7 @@ struct Client::State {
       if (!made) return made.error();
       stream.tls = *std::move(made);
     }
-    return std::make_shared<Connection>(loop, server.destination, std::move(stream),
-                                        options.connect_timeout);
+    return stream;
   }
 
   // Takes the most recently used idle connection, which is the furthest from its idle timeout.
@@ -51,18 +84,18 @@ struct Client::State {
     return nullptr;
   }
 
-  void give_back(std::shared_ptr<Connection> connection, std::uint64_t its_generation) {
-    if (its_generation != generation || !connection->is_free()) return connection->close();
-    std::erase_if(resting, [](const auto& other) { return !other->is_free(); });
-    connection->rest(options.idle_timeout);
-    resting.push_back(std::move(connection));
+  // Of the dials that no call needs any more, only handshakes are worth finishing.
+  void stop_waiting(std::uint64_t ticket) {
+    waiting.erase(ticket);
+    const auto cheap = std::ranges::find_if(
+        dials, [](const Dial& each) { return !each.connection->is_in_handshake(); });
+    if (dials.size() > waiting.size() && cheap != dials.end()) dials.erase(cheap);
   }
 };
 
 struct Call::State final : public Requester, public std::enable_shared_from_this<Call::State> {
   State(std::shared_ptr<Client::State> c, const Request& request, CallEvents e)
       : client{std::move(c)},
-        generation{client->generation},
         events{std::move(e)},
         bytes{head_of(request, client->server.host) + request.body},
         body_rest{request.body_bytes.value_or(request.body.size()) - request.body.size()},
@@ -72,7 +105,8 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
                       request.method == "HEAD"} {}
 
   std::shared_ptr<Client::State> client;
-  const std::uint64_t generation;  // the client's, when the call began
+  std::uint64_t ticket = 0;      // while it waits for a connection
+  std::uint64_t generation = 0;  // of its connection
   CallEvents events;
   std::string bytes;
   std::uint64_t body_rest;
@@ -81,33 +115,32 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
   std::shared_ptr<Connection> connection;
   bool may_repeat = false;  // the connection is reused, and the server may have closed it
   bool is_over = false;     // the caller has given up
-  bool was_opened = false;  // true if an earlier connection of this call was opened
+  bool may_have_left = false;
+
+  // A call is repeated at most once, and a body that is sent in chunks cannot be repeated.
+  [[nodiscard]] bool needs_fresh() const { return may_have_left || body_rest > 0; }
 
   void start() {
-    // A body that is sent in chunks cannot be repeated, so it gets a new connection.
-    if (body_rest == 0) connection = client->take_resting();
-    if (connection == nullptr) return start_anew();
-    may_repeat = is_idempotent;
-    connection->ask(weak_from_this(), may_repeat ? bytes : std::move(bytes), body_rest, expected);
+    if (auto idle = needs_fresh() ? nullptr : client->take_resting()) {
+      return send(std::move(idle), client->generation, Age::used);
+    }
+    ticket = ++client->last_ticket;
+    client->waiting.emplace(ticket, shared_from_this());
+    client->dial_for_waiting();
   }
 
-  void start_anew() {
-    may_repeat = false;
-    auto made = client->connect();
-    if (made) {
-      connection = *std::move(made);
-      return connection->ask(weak_from_this(), std::move(bytes), body_rest, expected);
-    }
-    client->loop.post([weak = weak_from_this(), error = made.error()] {
-      const auto self = weak.lock();
-      if (self != nullptr && !self->is_over) self->events.failed(error);
-    });
+  void send(std::shared_ptr<Connection> free, std::uint64_t its_generation, Age age) {
+    connection = std::move(free);
+    generation = its_generation;
+    may_repeat = is_idempotent && age == Age::used;
+    may_have_left = true;
+    connection->ask(weak_from_this(), may_repeat ? bytes : std::move(bytes), body_rest, expected);
   }
 
   // May be called from within an event, so it must not destroy the callbacks.
   void give_up() {
     is_over = true;
-    if (connection == nullptr) return;
+    if (connection == nullptr) return client->stop_waiting(ticket);
     // After a plain close the kernel would still deliver the request once the network is back.
     if (!is_idempotent) connection->discard_unsent();
     std::exchange(connection, nullptr)->close();
@@ -125,17 +158,65 @@ struct Call::State final : public Requester, public std::enable_shared_from_this
     if (!is_over && body_rest > 0) events.written();
   }
   void on_responded() override {
-    was_opened = true;
-    client->give_back(std::exchange(connection, nullptr), generation);
+    client->offer(std::exchange(connection, nullptr), generation, Age::used);
     events.ended();
   }
   void on_failed(const Error& error, bool was_heard) override {
-    was_opened = was_opened || (connection != nullptr && connection->was_opened());
-    if (may_repeat && !was_heard) return start_anew();
     connection = nullptr;
-    events.failed(error);
+    may_repeat && !was_heard ? start() : events.failed(error);
   }
 };
+
+void Client::State::dial_for_waiting() {
+  while (dials.size() < waiting.size() && (dials.empty() || was_quick || !server.is_tls)) {
+    auto stream = stream_options();
+    if (!stream) return fail_waiting(last_ticket, stream.error());
+    const auto dial = dials.insert(dials.end(), {nullptr, generation, last_ticket});
+    dial->connection = std::make_shared<Connection>(
+        loop, server.destination, *std::move(stream), options.connect_timeout,
+        [this, dial](const Status& opened) { dialed(dial, opened); });
+  }
+}
+
+void Client::State::dialed(std::list<Dial>::iterator dial, const Status& opened) {
+  const Dial ended = std::move(*dial);
+  dials.erase(dial);
+  was_quick = opened && std::chrono::steady_clock::now() - ended.begun < kQuickDial;
+  if (opened) {
+    offer(ended.connection, ended.generation, Age::fresh);
+  } else if (!waiting.empty()) {
+    // Another dial may still serve the other calls. And a later call gets an attempt of its own,
+    // because the server may be back.
+    const std::uint64_t up_to = dials.empty() ? last_ticket : waiting.begin()->first;
+    fail_waiting(std::min(up_to, ended.last_ticket), opened.error());
+  }
+  dial_for_waiting();
+}
+
+void Client::State::fail_waiting(std::uint64_t up_to_ticket, const Error& error) {
+  while (!waiting.empty() && waiting.begin()->first <= up_to_ticket) {
+    loop.post([weak = std::weak_ptr{waiting.begin()->second}, error] {
+      const auto call = weak.lock();
+      if (call != nullptr && !call->is_over) call->events.failed(error);
+    });
+    waiting.erase(waiting.begin());
+  }
+}
+
+void Client::State::offer(std::shared_ptr<Connection> connection, std::uint64_t its_generation,
+                          Age age) {
+  const bool is_dropped = its_generation != generation;
+  if (!connection->is_free() || (is_dropped && age == Age::used)) return connection->close();
+  const auto next = std::ranges::find_if(
+      waiting, [&](const auto& each) { return age == Age::fresh || !each.second->needs_fresh(); });
+  if (next != waiting.end()) {
+    return waiting.extract(next).mapped()->send(std::move(connection), its_generation, age);
+  }
+  if (is_dropped) return connection->close();
+  std::erase_if(resting, [](const auto& other) { return !other->is_free(); });
+  connection->rest(options.idle_timeout);
+  resting.push_back(std::move(connection));
+}
 
 Call::~Call() {
   if (state_ != nullptr) state_->give_up();
@@ -153,7 +234,7 @@ void Call::write(std::string chunk) {
 }
 
 bool Call::may_have_left() const {
-  return state_->was_opened || (state_->connection != nullptr && state_->connection->was_opened());
+  return state_->may_have_left;
 }
 
 Client::Client(EventLoop& loop, const Url& server, ClientOptions options)

@@ -5,10 +5,18 @@
 #include "common/ensure.h"
 
 namespace quorate::http {
+namespace {
+
+// A handshake gets this long after the connect timeout, as in etcd. The server has been reached,
+// and one side is short of CPU time. A new attempt would only add to its load.
+constexpr std::chrono::seconds kHandshakeTimeout{10};
+
+}  // namespace
 
 Connection::Connection(EventLoop& loop, const dial::Destination& server,
-                       dial::StreamOptions options, std::chrono::nanoseconds connect_timeout)
-    : timer_{loop} {
+                       dial::StreamOptions options, std::chrono::nanoseconds connect_timeout,
+                       Callback<void(Status)> opened)
+    : timer_{loop}, opened_{std::move(opened)} {
   stream_.emplace(
       loop, server, std::move(options),
       dial::Stream::Events{.opened = [this] { on_opened(); },
@@ -17,15 +25,23 @@ Connection::Connection(EventLoop& loop, const dial::Destination& server,
                            .ended = [this] { on_ended(); },
                            .failed = [this](const Error& error) { fail(error); }});
   timer_.set(connect_timeout, [this] {
-    const dial::Stream::Step step = stream_->awaited();
-    fail({Code::unavailable, step.name + ": no response in time", step.failure});
+    is_in_handshake() ? timer_.set(kHandshakeTimeout, [this] { time_out(); }) : time_out();
   });
+}
+
+bool Connection::is_in_handshake() const {
+  return stream_ && stream_->awaited().failure == ConnectFailure::handshake;
+}
+
+void Connection::time_out() {
+  const dial::Stream::Step step = stream_->awaited();
+  fail({Code::unavailable, step.name + ": no response in time", step.failure});
 }
 
 void Connection::ask(std::weak_ptr<Requester> requester, std::string request,
                      std::uint64_t body_rest, ResponseParser::Body body) {
   ENSURE(is_free());
-  if (is_open_) timer_.cancel();
+  timer_.cancel();
   requester_ = std::move(requester);
   ResponseEvents& events = *this;
   parser_.emplace(events, body);
@@ -44,7 +60,7 @@ void Connection::write(std::string chunk) {
 }
 
 void Connection::send() {
-  if (!is_open_ || is_writing_ || output_.empty()) return;
+  if (is_writing_ || output_.empty()) return;
   is_writing_ = true;
   stream_->write(output_);
 }
@@ -63,9 +79,9 @@ void Connection::discard_unsent() {
 }
 
 void Connection::on_opened() {
+  const auto self = shared_from_this();
   timer_.cancel();
-  is_open_ = true;
-  send();
+  std::exchange(opened_, nullptr)(Status{});
 }
 
 void Connection::on_written() {
@@ -106,6 +122,7 @@ void Connection::finish() {
 void Connection::fail(const Error& error) {
   const auto self = shared_from_this();
   close();
+  if (opened_) return std::exchange(opened_, nullptr)(error);
   parser_.reset();
   if (const auto requester = std::exchange(requester_, {}).lock())
     requester->on_failed(error, was_heard_);

@@ -29,8 +29,10 @@ class Requester {
 // Thread: the loop's thread. The owner may release the connection at any time.
 class Connection final : public std::enable_shared_from_this<Connection>, private ResponseEvents {
  public:
+  // `opened` is called once from the loop, unless the connection is closed first. It may release
+  // the connection.
   Connection(EventLoop& loop, const dial::Destination& server, dial::StreamOptions options,
-             std::chrono::nanoseconds connect_timeout);
+             std::chrono::nanoseconds connect_timeout, Callback<void(Status)> opened);
   ~Connection() override = default;
 
   // `body_rest`: bytes of the request that follow with write(). Requires: is_free().
@@ -44,12 +46,12 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   // See dial::Stream::discard_unsent().
   void discard_unsent();
 
-  [[nodiscard]] bool is_free() const { return stream_.has_value() && !parser_; }
-  // While this is false, no byte of a request has been sent.
-  [[nodiscard]] bool was_opened() const { return is_open_; }
+  [[nodiscard]] bool is_free() const { return stream_.has_value() && !opened_ && !parser_; }
+  [[nodiscard]] bool is_in_handshake() const;
 
  private:
   void on_opened();
+  void time_out();
   void on_written();
   void on_received(std::string_view bytes);
   void on_ended();
@@ -62,12 +64,12 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   void on_body(std::string_view chunk) override;
   void on_end() override {}
 
-  Timer timer_;  // the connect timeout, later the idle timeout
+  Timer timer_;                    // the connect timeout, later the idle timeout
+  Callback<void(Status)> opened_;  // null once it is called
   std::weak_ptr<Requester> requester_;
   std::optional<ResponseParser> parser_;  // while a request is under way
   std::string output_;
   std::uint64_t body_rest_ = 0;
-  bool is_open_ = false;
   bool is_writing_ = false;
   bool was_heard_ = false;
   std::optional<dial::Stream> stream_;  // none: closed

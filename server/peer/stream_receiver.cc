@@ -129,7 +129,10 @@ void StreamReceiver::ended(const Error& why) {
   }
   status_.failed("dial " + to_hex(peer_) + " on " + std::string{name_of(kind_)}, why);
   timer_.set(pause_, [this] { dial(); });
-  pause_ = std::min(std::max(2 * pause_, kFirstPause), interval);
+  // A failed handshake costs both members far more CPU time than a refused connection.
+  const auto longest =
+      is_of_tls(why.connect_failure) ? context_.options.reconnect_interval : interval;
+  pause_ = std::min(std::max(2 * pause_, kFirstPause), longest);
   if (is_refusal(why) && addresses_.do_all_refuse()) status_.departure().all_addresses_refused();
 }
 

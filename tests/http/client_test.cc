@@ -1,6 +1,8 @@
 #include "common/http/client.h"
 
 #include <filesystem>
+#include <future>
+#include <list>
 #include <thread>
 
 #include <doctest/doctest.h>
@@ -75,6 +77,18 @@ void serve_script(const Listener& listener, const std::vector<std::vector<std::s
     }
     ::close(socket);
   }
+}
+
+// Trusts any server, and counts the dials.
+ClientOptions counting(int& dials) {
+  ClientOptions options{.connect_timeout = std::chrono::seconds{3}};
+  options.tls = [&dials] {
+    ++dials;
+    dial::TlsSettings trusting;
+    trusting.skip_verify = true;
+    return dial::make_tls_context(trusting);
+  };
+  return options;
 }
 
 }  // namespace
@@ -255,4 +269,60 @@ TEST_CASE("over TLS both sides show certificates, and the server's names its hos
   dial::TlsSettings missing = good;
   missing.ca_file = dir.path() / "none";
   CHECK(fetch_with(missing) == "open " + missing.ca_file + ": no such file or directory");
+}
+
+TEST_CASE("calls share one slow handshake, which outlasts them and the connect timeout") {
+  const TempDir dir;
+  const auto server = Ca{dir.path()}.issue("server");
+  LocalLoop loop;
+  Echo echo;
+  net::TlsServerSettings settings;
+  settings.cert_file = server.cert;
+  settings.key_file = server.key;
+  const auto tls = net::make_server_tls(settings);
+  const LocalPort port{loop, echo, {false, tls}};
+  std::promise<void> release;
+  const std::shared_future<void> released = release.get_future();
+  for (int i = 0; i < 4; ++i)
+    net::next_handshake_thread(*tls).post([released] { released.wait(); });
+  int dials = 0;
+  const ClientOptions options = counting(dials);
+  Client client{loop.events(), url_of("https://" + port.address()), options};
+  std::vector<std::string> results;
+  std::list<Fetch> fetches;
+  const auto fetch_three = [&](std::chrono::nanoseconds time) {
+    results.clear();
+    for (int i = 0; i < 3; ++i) {
+      fetches.emplace_back(
+          loop.events(), client, Request{.target = "/"}, Fetch::Limits{time},
+          [&](const Result<Response>& response) {
+            results.push_back(response ? response->body : response.error().message);
+          });
+    }
+  };
+  fetch_three(options.connect_timeout + std::chrono::milliseconds{100});
+  REQUIRE(loop.run_until([&] { return results.size() == 3; }));
+  CHECK(results == std::vector<std::string>(3, "no response in time"));
+  fetch_three(std::chrono::minutes{1});
+  CHECK(dials == 1);
+  release.set_value();
+  REQUIRE(loop.run_until([&] { return results.size() == 3; }));
+  CHECK(results == std::vector<std::string>(3, "GET /"));
+}
+
+TEST_CASE("a failed dial fails the calls that have waited for it, and a later call dials again") {
+  LocalLoop loop;
+  int dials = 0;
+  Client client{loop.events(), url_of("https://127.0.0.1:" + std::to_string(free_port())),
+                counting(dials)};
+  std::vector<std::string> errors;
+  std::list<Fetch> fetches;
+  for (int i = 0; i < 5; ++i) {
+    fetches.emplace_back(
+        loop.events(), client, Request{.target = "/"}, Fetch::Limits{std::chrono::minutes{1}},
+        [&](const Result<Response>& response) { errors.push_back(response.error().message); });
+  }
+  REQUIRE(loop.run_until([&] { return errors.size() == 5; }));
+  CHECK(errors == std::vector<std::string>(5, "connect: connection refused"));
+  CHECK(dials == 2);  // the first call's, and one for the four that came during it
 }

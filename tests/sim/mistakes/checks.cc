@@ -53,6 +53,8 @@ void World::check_start(const Host& host) {
     }
     if (network_healthy_since_ > std::min(host.process->begun, other.process->begun)) continue;
     if (!host.has_join || !other.is_in_join) continue;
+    // A machine without --join asks nobody, so it may start during the probe.
+    if (!other.has_join && other.process->begun >= host.process->begun) continue;
     const auto& since = other.process->leads_since;
     const bool is_alone = theirs.members.size() == 1 && find(theirs, theirs.member) != nullptr;
     // An older release is judged by its members that respond, which a leader notices a step later.
@@ -119,10 +121,16 @@ void World::check_removal(const Host& machine, Host& leader, MemberId member) {
 }
 
 // The limits in docs/cluster.md: a machine cannot give way to a group that it does not ask, and a
-// cluster does not give way to a single server.
+// cluster does not give way to a single server. A machine that another leader contacts must exit,
+// but it serves for a moment after each restart.
 bool World::may_stay_split(const std::vector<Host*>& leading) const {
-  return std::ranges::any_of(leading,
-                             [](const Host* each) { return !each->has_join || !each->is_in_join; });
+  return std::ranges::any_of(leading, [&](const Host* each) {
+    const auto contacts_it = [&](const Host* other) { return is_misaddressed(*other, *each); };
+    const bool must_know = each->release == Release::current &&
+                           each->process->begun < clock_.now() - 15s &&
+                           std::ranges::any_of(leading, contacts_it);
+    return (!each->has_join || !each->is_in_join) && !must_know;
+  });
 }
 
 // The network has been healthy for a while.

@@ -48,7 +48,8 @@ void World::advance(Host& host) {
 void World::boot(Host& host) {
   if (host.is_forced && !host.disk.data) return end(host, "--force-new-cluster needs data");
   Process& process = host.process.emplace(Process{bootstrap::ProcessId{rng_.next()}, clock_.now()});
-  if (!host.disk.data && !host.has_join) return found_as_listed(host);
+  const bool is_repair = host.disk.set_aside.has_value();
+  if (!host.disk.data && !host.has_join && !is_repair) return found_as_listed(host);
   if (host.release != Release::current) {
     process.phase = Phase::started;
     process.is_cleared = true;
@@ -57,7 +58,7 @@ void World::boot(Host& host) {
   bootstrap::Waiting self{.machine = {{}, host.name, {host.url}},
                           .expected = host.expected,
                           .token = token_of(host.team)};
-  if (host.expected == 0) {
+  if (host.expected == 0 || is_repair) {
     process.waiting = self;
     return begin_joining(host);
   }
@@ -81,6 +82,7 @@ void World::end(Host& host, const std::string& why) {
 
 std::vector<Url> World::join_of(const Host& host) const {
   std::vector<Url> urls;
+  if (host.disk.set_aside) bootstrap::add_peer_urls(host.disk.set_aside->members, urls);
   if (!host.has_join) return urls;
   for (const Host& each : hosts_) {
     if (each.exists && each.is_in_join && each.team == host.team) urls.push_back(each.url);
@@ -121,7 +123,8 @@ bootstrap::Self World::self_of(const Host& host) const {
           .expected = host.expected,
           .was_forced = data.was_forced,
           .is_rejected = process.is_rejected,
-          .overruled = process.overruled};
+          .overruled = process.overruled,
+          .caller = process.caller};
 }
 
 Running World::report_of(const Host& host) const {
@@ -249,11 +252,13 @@ void World::found_as_listed(Host& host) {
 }
 
 void World::begin_joining(Host& host) {
+  const std::optional<Data>& former = host.disk.set_aside;
   host.process->step = {};
   host.process->joiner.emplace(join::Machine{.name = host.name,
                                              .peer_urls = {host.url},
                                              .may_have_founded = host.expected > 0,
                                              .token = token_of(host.team),
+                                             .cluster = former ? former->cluster : ClusterId{},
                                              .name_taken_by = host.disk.name_taken_by},
                                clock_);
 }
@@ -264,7 +269,7 @@ void World::join(Host& host) {
   if (process.step.kind == Kind::ask) {
     const auto heard = probe(host, process.questions ? std::vector<Url>{} : joiner.begin_probe());
     if (!heard) return;
-    if (heard->running.empty() && host.expected > 0) return process.joiner.reset();
+    if (heard->running.empty() && process.bootstrapper) return process.joiner.reset();
     process.step = joiner.asked(*heard);
   }
   // Any member at --join passes the calls on to its leader.
@@ -365,6 +370,7 @@ void World::decide(Host& host) {
   if (has_started(host)) {
     process.is_cleared = true;
     process.is_rejected = false;
+    process.caller.clear();
     process.overruled = decision.overruled;
     process.due = clock_.now() + (decision.reason.empty() && serves(host) ? 10s : 2s);
   } else if (decision.action == Action::start) {

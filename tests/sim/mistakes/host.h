@@ -38,6 +38,7 @@ struct Disk {
   std::optional<Data> data{};
   std::optional<bootstrap::Waiting> promise{};
   MemberId name_taken_by{};
+  std::optional<Data> set_aside{};  // by --auto-repair, until the machine has rejoined
 };
 
 // A probe under way. Each address is read at a moment of its own.
@@ -81,6 +82,7 @@ struct Process {
   bool has_published = false;
   bool is_rejected = false;
   std::set<MemberId> overruled{};
+  std::vector<Url> caller{};
   MemberId leader{};
   std::optional<Follower> follower{};
 

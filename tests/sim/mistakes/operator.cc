@@ -22,7 +22,7 @@ std::string token_of(int team) {
 
 World::World(std::uint64_t seed, bool traces, Counts& counts)
     : rng_{seed}, traces_{traces}, counts_{counts} {
-  layout_ = static_cast<Layout>(rng_.below(3));
+  layout_ = static_cast<Layout>(rng_.below(4));
   has_login_ = layout_ == Layout::older && rng_.chance(1, 2);
   for (int team = 0; team < kTeams; ++team) add_team(team);
 }
@@ -32,8 +32,9 @@ void World::add_team(int team) {
   std::uint64_t voters = layout == Layout::sole_voter ? 1 : 3;
   std::uint64_t replicas = 0;
   if (team == 0) {
-    if (layout == Layout::voters) voters += rng_.below(3);
-    replicas = layout == Layout::voters ? rng_.below(2) : 1 + rng_.below(2);
+    const bool is_large = layout == Layout::voters || layout == Layout::grown;
+    if (is_large) voters += rng_.below(3);
+    replicas = is_large ? rng_.below(2) : 1 + rng_.below(2);
   }
   const Release release = rng_.chance(1, 2) ? Release::earlier : Release::etcd;
   const bool has_join =
@@ -47,7 +48,7 @@ void World::add_team(int team) {
                       .url = Url::parse("http://" + name + "." + token_of(team) + ":2380").value(),
                       .exists = i < voters + replicas,
                       .release = layout == Layout::older && i < voters ? release : Release::current,
-                      .has_join = has_join || i >= voters,
+                      .has_join = has_join || i >= voters || (layout == Layout::grown && i > 0),
                       .is_in_join = !is_replica,
                       .expected = is_replica ? 0 : std::min<std::size_t>(voters, 3),
                       .is_read_replica = is_replica});
@@ -120,7 +121,7 @@ void World::make_mistake() {
     if (each.team == 0 && each.exists && &each != &host && rng_.chance(2, 3)) some.push_back(&each);
   }
   if (rng_.chance(1, 2)) some.resize(1);
-  switch (rng_.below(19)) {
+  switch (rng_.below(21)) {
     case 0:
     case 1:
       for (Host* each : some) {
@@ -176,6 +177,9 @@ void World::make_mistake() {
     case 17:
       for (Host* each : some) upgrade(*each);
       return;
+    case 18:
+    case 19:
+      return repair(rng_.chance(1, 2) ? host : hosts_[0]);
     default:
       ++counts_["partitions"];
       for (Host* each : some) {
@@ -184,6 +188,18 @@ void World::make_mistake() {
       }
       network_healthy_since_ = Instant::max();
   }
+}
+
+// --auto-repair gives a corrupt member a new id, whatever its flags. It needs a majority without
+// it.
+void World::repair(Host& host) {
+  if (!is_well(0) || host.release != Release::current || spare_voters(*leaders(0)[0]) < 1) return;
+  stop(host, 0s, "repairs");
+  host.disk = {.set_aside = std::move(host.disk.data)};
+  if (rng_.chance(1, 2)) return;
+  pass(std::chrono::seconds{rng_.between(5, 25)});
+  stop(host, 0s, "wipes after a repair");
+  host.disk = {};
 }
 
 // The machine also gets --join.

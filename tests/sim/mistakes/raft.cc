@@ -105,6 +105,7 @@ void World::run_raft() {
     if (host->process && host->process->leader == MemberId{}) miss_leader(*host);
     if (host->process && host->team == 0 && rng_.chance(1, 4)) read_at(*host);
     if (host->process) notice_rejection(*host);
+    if (host->process && host->process->leads_since) send_misaddressed(*host);
   }
 }
 
@@ -215,6 +216,26 @@ void World::notice_rejection(Host& host) {
   if (!is_rejected || std::exchange(host.process->is_rejected, true)) return;
   if (host.release != Release::current) return end(host, "it was removed");
   host.process->due = std::min(host.process->due, clock_.now() + 1s);
+}
+
+// True if the leader's heartbeats for a member arrive at `host`, which has another id.
+bool World::is_misaddressed(const Host& leader, const Host& host) const {
+  if (&host == &leader || !has_started(host) || host.side != leader.side) return false;
+  const Data& theirs = *leader.disk.data;
+  const Data& own = *host.disk.data;
+  if (own.cluster != theirs.cluster || own.removed.contains(theirs.member)) return false;
+  return std::ranges::any_of(theirs.members, [&](const Member& listed) {
+    return listed.id != own.member && listed.id != theirs.member &&
+           listed.peer_urls[0] == host.url.text();
+  });
+}
+
+void World::send_misaddressed(const Host& leader) {
+  for (Host& host : hosts_) {
+    if (!is_misaddressed(leader, host)) continue;
+    if (std::exchange(host.process->caller, {leader.url}).empty())
+      ++counts_["misaddressed messages"];
+  }
 }
 
 membership::Contacts World::contacts_of(const Host& leader) const {

@@ -27,6 +27,7 @@ using Counts = std::map<std::string, std::uint64_t>;
 enum class Layout : std::uint8_t {
   voters,      // three to five, with --bootstrap-expect
   sole_voter,  // with a standby. Without --join, it comes back empty with its old ids.
+  grown,       // three to five voters. The first has no --join, and the others have joined it.
   older,       // three voters of etcd or an earlier release, which the operator upgrades in turn
 };
 
@@ -43,6 +44,7 @@ class World {
   void make_mistake();
   void take_over();
   void roll_back_voters();
+  void repair(Host& host);
   void upgrade(Host& host);
   void force(Host& host, const std::string& what);
   void restore(Host& host);
@@ -82,6 +84,8 @@ class World {
   void publish(Host& leader, Host& host);
   void promote_if_due(Host& leader, membership::Member& learner);
   void notice_rejection(Host& host);
+  [[nodiscard]] bool is_misaddressed(const Host& leader, const Host& host) const;
+  void send_misaddressed(const Host& leader);
   void remove_member(Data& data, MemberId id);
   [[nodiscard]] membership::Contacts contacts_of(const Host& leader) const;
 

@@ -65,7 +65,7 @@ bool must_ask_first(const Self& self) {
 
 // A forced member does not ask its former peers: it may be a copy that is meant to run beside them.
 // A sole voter asks its learners until it serves, because one of them may have taken over.
-// A single server asks a caller: it may be a cluster's first machine, which has lost its disk.
+// A member asks a caller, because it may be a cluster's first machine that has lost its disk.
 std::vector<Url> whom_to_ask(const Self& self) {
   const Running& me = self.report;
   std::vector<Url> urls;
@@ -74,8 +74,7 @@ std::vector<Url> whom_to_ask(const Self& self) {
   if (is_new || me.members.empty()) urls = self.listed;
   const bool is_back = shape_of(me) == Shape::sole_voter && me.phase != Running::Phase::serving;
   const bool is_suspect = is_new || is_back || self.is_rejected || differs_from_data(me);
-  if (shape_of(me) == Shape::single)
-    urls.insert(urls.end(), self.caller.begin(), self.caller.end());
+  if (shape_of(me) != Shape::last) urls.insert(urls.end(), self.caller.begin(), self.caller.end());
   if (!stands_alone(me) && (is_suspect || !me.join.empty())) add_peer_urls(me.members, urls);
   return urls;
 }

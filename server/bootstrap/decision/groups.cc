@@ -99,10 +99,14 @@ bool fits_token(const Running& member, std::string_view token) {
 
 // Only the member lists count. A single server comes last. A forced member has removed a whole
 // majority, which in turn has removed at most the few that were forced.
+//
+// A replaced member does not count. Example: a repair gives the first machine a new id. Then it
+// loses its disk, and bootstraps an empty cluster with its old id, which the others have removed.
 bool outranks(const Running& a, const Running& b) {
   const auto rank = [](const Running& own, const Running& other) {
     const auto thrown_out = std::ranges::count_if(own.members, [&](const membership::Member& each) {
-      return other.removed.contains(each.id);
+      return other.removed.contains(each.id) &&
+             std::ranges::count(other.members, each.peer_urls, &membership::Member::peer_urls) == 0;
     });
     std::set<MemberId> ids;  // two forced copies of one member may differ only in their learners
     for (const membership::Member& each : own.members) ids.insert(each.id);

@@ -419,7 +419,7 @@ class Removal(Case):
 
 
 class FirstMachine(Case):
-    def test_it_exits_after_it_has_lost_its_disk_although_it_has_had_a_new_id(self):
+    def wiped_after_a_repair(self):
         a = self.single()
         a.flags.remove(f"--initial-cluster=a={a.peer_url}")
         b, c = self.member("b", join_flag([a])), self.member("c", join_flag([a]))
@@ -431,9 +431,24 @@ class FirstMachine(Case):
         wait_for("a has a new id", lambda: ids_at(b).get("a") not in (None, first_id))
         await_voters(b, "abc")
         wipe(a)
+        return a, b, c
+
+    def test_it_exits_after_it_has_lost_its_disk_although_it_has_had_a_new_id(self):
+        a, b, _ = self.wiped_after_a_repair()
         a.spawn()
         await_end(a, "(rule split-brain)")
         b.put("colour", "green")
+
+    def test_it_exits_also_if_a_machine_has_joined_its_empty_cluster(self):
+        a, *others = self.wiped_after_a_repair()
+        for member in others:
+            member.process.send_signal(signal.SIGSTOP)
+        a.start()
+        self.member("d", join_flag([a]), "--read-replica").start()
+        for member in others:
+            member.process.send_signal(signal.SIGCONT)
+        await_end(a, "(rule split-brain)")
+        await_voters(others[0], "abc")
 
 
 class Quorum(Case):

@@ -198,8 +198,16 @@ void World::repair(Host& host) {
   host.disk = {.set_aside = std::move(host.disk.data)};
   if (rng_.chance(1, 2)) return;
   pass(std::chrono::seconds{rng_.between(5, 25)});
-  stop(host, 0s, "wipes after a repair");
-  host.disk = {};
+  // Behind a partition, another empty machine may join the cluster that this one bootstraps.
+  const bool is_cut_off = rng_.chance(1, 2);
+  for (Host* each : {&host, is_cut_off ? &any_host(0) : &host}) {
+    stop(*each, 0s, "wipes after a repair");
+    each->disk = {};
+    if (!is_cut_off) return;
+    trace(*each, "is cut off");
+    each->side = 1;
+    network_healthy_since_ = Instant::max();
+  }
 }
 
 // The machine also gets --join.

@@ -21,7 +21,8 @@ class Visit {
   Visit(const Visit&) = delete;
   Visit& operator=(const Visit&) = delete;
 
-  [[nodiscard]] bool is_over() const { return round_.is_over(); }
+  // A waiting machine responds to no gRPC call.
+  [[nodiscard]] bool is_over() const { return round_.is_over() || is_waiting(); }
   [[nodiscard]] const std::string& endpoint() const { return client_->config().endpoints[0]; }
   [[nodiscard]] std::string_view metrics() const;  // empty if they have not come
   [[nodiscard]] std::uint64_t member_id() const;   // 0 if it is not known

@@ -62,17 +62,17 @@ def check_looks_down(ctl, voter, machine, line):
 
 
 def check_waiting_machines(args, directory, voter):
-    joiner, founder, unconfirmed, lonely, absent = (
+    joiner, initial, unconfirmed, lonely, absent = (
         ClusterMember(args.server, directory, name, *QUICK)
-        for name in ("joiner", "founder", "unconfirmed", "lonely", "absent"))
-    for machine in (joiner, founder, unconfirmed, absent):
+        for name in ("joiner", "initial", "unconfirmed", "lonely", "absent"))
+    for machine in (joiner, initial, unconfirmed, absent):
         machine.advertises(machine.peer_url)
     nobody = f"--join={absent.url}"
-    with kept_in_sight([joiner, founder, unconfirmed, lonely]):
+    with kept_in_sight([joiner, initial, unconfirmed, lonely]):
         joiner.spawn(nobody, "--read-replica")
         check_looks_down(args.ctl, voter, joiner, "waiting to join the cluster")
-        founder.spawn(nobody, "--bootstrap-expect=3")
-        check_looks_down(args.ctl, voter, founder, "waiting for the other machines")
+        initial.spawn(nobody, "--bootstrap-expect=3")
+        check_looks_down(args.ctl, voter, initial, "waiting for the other machines")
         unconfirmed.start()
         unconfirmed.kill()
         unconfirmed.spawn(nobody)
@@ -80,7 +80,7 @@ def check_waiting_machines(args, directory, voter):
         lonely.forms([lonely, absent])
         lonely.spawn()
         check_looks_down(args.ctl, voter, lonely, "serving peer traffic")
-        for machine in (founder, unconfirmed, lonely):
+        for machine in (initial, unconfirmed, lonely):
             machine.kill()
         # A client that knows only the waiting machine gets its response once that serves.
         patient = Client(joiner)

@@ -143,8 +143,8 @@ void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
   const std::size_t input = bytes(Use::input);
   const std::size_t input_max = std::max(limit_ + limit_ / 2, kInputBytesMin);
   const std::size_t all = total();
-  if (const std::size_t eased = ceiling - ceiling / 4; all > eased)
-    reclaim(Use::output, all - eased);
+  const std::size_t eased = ceiling - ceiling / 4;
+  if (all > eased) reclaim(Use::output, all - eased);
   milliseconds& next = next_search_[static_cast<std::size_t>(Use::standing)];
   if ((all <= ceiling && input <= input_max) || now() < next) return;
   next = now() + milliseconds{1};

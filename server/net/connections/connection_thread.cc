@@ -1,5 +1,6 @@
 #include "server/net/connections/connection_thread.h"
 
+#include <algorithm>
 #include <pthread.h>
 #include <thread>
 #include <utility>
@@ -14,8 +15,11 @@
 namespace quorate::net {
 namespace {
 
-// Limits the bytes of requests that wait for the application.
-constexpr std::size_t kAheadBytesMax = std::size_t{4} << 20;
+// Limits the bytes of requests that wait for the application. The account sees them only later, and
+// they still arrive after it has closed their connections.
+std::size_t ahead_bytes_max(const Account& account) {
+  return std::clamp(account.limit() / 64, std::size_t{512} << 10, std::size_t{4} << 20);
+}
 
 }  // namespace
 
@@ -55,7 +59,7 @@ struct ConnectionThread::State {
   TimerWheel timers;
   WheelClock timers_clock{loop, timers};
   Channel to_application{port_context.loop, [this](MessageBatch& batch) { back.take(batch); },
-                         kAheadBytesMax};
+                         ahead_bytes_max(*port_context.application->account())};
   RelayFront front;
   std::unique_ptr<Application> shortcut;
   Connections connections;

@@ -1,5 +1,6 @@
 """The cluster as the manual recommends it for production, with its DNS and its object storage."""
 
+import contextlib
 import json
 import os
 import random
@@ -7,21 +8,25 @@ import shutil
 import signal
 import subprocess
 import threading
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from cluster_network import make_networks
 from container_hosts import Hosts
 from object_store import KEY_ID, SECRET, Proxy, Store
+from overload import wire
+from soak.checks.history import History
 from soak.hardware import Hardware, build_library
 from soak.machine import Machine
 from soak.pki import SERVICE, Pki
+from soak.switch import Switch
 from soak.timeline import Timeline
 
 Json = dict[str, Any]
 
 NAMES = "abcdefg"  # three voters, a read replica, and machines for replacements and scaling
-PASSWORDS = {"root": "root-password", "app": "app-password"}
+PASSWORDS = {"root": wire.PASSWORD, "app": "app-password"}
 BUCKET = "s3://backups/soak"
 DRIVER = "10.9.2.254"
 # Short periods and small limits, so that a run of minutes has all kinds of background work.
@@ -39,14 +44,19 @@ class StoreProxy(Proxy):
 
 class Deployment:
     def __init__(self, directory: Path, server: str, old_server: str | None, ctl: str,
-                 timeline: Timeline) -> None:
+                 kinds: Sequence[str], timeline: Timeline) -> None:
         self.directory, self.timeline = directory, timeline
+        self.kinds = kinds  # the faults, operations and optional checks of this run
+        self.history = History()
+        self.read_bursts: set[object] = set()
+        self.is_stormy = False  # a fault may keep a member from working
         self.server, self.old_server, self._ctl = server, old_server, ctl
         self.long_lived: Machine | None = None  # no fault restarts it, so that a leak can show
         self.dns_lock = threading.RLock()
         self._published: dict[str, tuple[str, str]] = {}
         make_networks()
         self._hosts = Hosts(directory)
+        self.switch = Switch(directory) if "delay" in kinds else None
         library = build_library(directory)
         self.pki = Pki(directory / "tls", NAMES, Hardware(library, "ca"))
         self.store = Store()
@@ -56,23 +66,26 @@ class Deployment:
         subprocess.run(["age-keygen", "-o", self.identity], check=True, capture_output=True)
         (directory / "root-password").write_text(PASSWORDS["root"])
         self.machines = [Machine(old_server or server, directory, name, Hardware(library, name),
-                                 timeline) for name in NAMES]
+                                 self.switch, timeline) for name in NAMES]
+        if self.switch:
+            self.switch.start()
         for machine in self.machines:
             machine.old_program = old_server
             self._configure(machine)
 
     def _configure(self, machine: Machine) -> None:
-        certificate, key = self.pki.files(machine.name)
         recipient = self.identity.read_text().partition("public key: ")[2].split()[0]
         machine.flags += [
             f"--join={SERVICE}", "--initial-cluster-token=soak", "--auto-repair", *PACE,
             f"--root-password-file={self.directory}/root-password", f"--backup-url={BUCKET}",
-            "--backup-continuous", f"--backup-recipients={recipient}"]
-        for port in ("--", "--peer-"):
-            machine.flags += [f"{port}cert-file={certificate}", f"{port}key-file={key}",
-                              f"{port}trusted-ca-file={self.pki.trusted}",
-                              f"{port}client-cert-auth"]
+            "--backup-continuous", f"--backup-recipients={recipient}", *self.tls_flags(machine)]
         machine.environment = machine.hardware.environment | self._variables(f"{DRIVER}:9000")
+
+    def tls_flags(self, machine: Machine) -> list[str]:
+        certificate, key = self.pki.files(machine.name)
+        return [port + flag for port in ("--", "--peer-") for flag in (
+            f"cert-file={certificate}", f"key-file={key}", f"trusted-ca-file={self.pki.trusted}",
+            "client-cert-auth")]
 
     def _variables(self, store: str) -> dict[str, str]:
         return {"AWS_ACCESS_KEY_ID": KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET,
@@ -82,7 +95,12 @@ class Deployment:
     # ---- The machines
 
     def members(self) -> list[Machine]:
-        return [machine for machine in self.machines if machine.is_in_service]
+        """Those that run Quorate."""
+        return [each for each in self.machines if each.is_in_service and not each.etcd_command]
+
+    def endpoints(self) -> list[Machine]:
+        """What a client lists: also etcd, and machines that are down or wait to join."""
+        return [each for each in self.machines if each.is_in_service and not each.is_leaving]
 
     def voters(self) -> list[Machine]:
         return [machine for machine in self.members() if not machine.is_replica]
@@ -102,10 +120,24 @@ class Deployment:
             machine.is_in_service = False
             self._withdraw(machine)
         machine.wipe()
+        machine.is_leaving, machine.etcd_command = False, []
 
     def supervise(self) -> None:
         for machine in self.machines:
             machine.supervise()
+
+    def processes(self) -> list[int]:
+        """The IDs of those on which a request depends."""
+        processes = [life.process for machine in self.machines if (life := machine.life)]
+        processes += [self.switch.process] if self.switch else []
+        return [process.pid for process in processes if process.returncode is None]
+
+    @contextlib.contextmanager
+    def read_burst(self) -> Iterator[None]:
+        burst = object()
+        self.read_bursts.add(burst)
+        yield
+        self.read_bursts.remove(burst)
 
     # ---- The DNS
 

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from soak.deployment import Deployment
-from soak.machine import NETWORKS, Machine
+from soak.machine import NETWORKS, PEER_PORTS, Machine
 
 Fault = Callable[[Deployment, list[Machine], random.Random], Iterator[str]]
 
@@ -77,7 +77,8 @@ def one_way(deployment: Deployment, victims: list[Machine], rng: random.Random) 
             yield f"loss of packets from {names(senders)} to {names(receivers)}"
         return
     # As a firewall does it: connections in the other direction go on working.
-    rules = [f"to {each.address('others')} ipproto tcp dport 2380 blackhole" for each in receivers]
+    rules = [f"to {each.address('others')} ipproto tcp dport {port} blackhole"
+             for each in receivers for port in PEER_PORTS]
     for machine in senders:
         machine.ip([f"rule add {rule}" for rule in rules])
     yield f"firewall for connections from {names(senders)} to {names(receivers)}"
@@ -159,4 +160,5 @@ def store_failure(deployment: Deployment, _: list[Machine], rng: random.Random) 
 FAULTS: dict[str, Fault] = {fault.__name__: fault for fault in (
     kill, stop, pause, partition, one_way, move, slow_disk, disk_error, full_disk, clock_jump,
     store_failure)}
+MILD = ("clock_jump", "store_failure")  # these excuse no failed request
 RESTARTING = ("kill", "stop", "move", "disk_error")

@@ -15,10 +15,13 @@ from pathlib import Path
 
 import cluster_network
 from soak.hardware import Hardware
+from soak.switch import Switch
 from soak.timeline import Timeline
 from soak.violation import Violation
 
 NETWORKS = {"others": 1, "clients": 2}
+PEER_PORTS = (2380, 2381)
+PLAIN_PORT = 2378  # for the crowd, which speaks no TLS
 RESTART_SECONDS = 1
 STOP_SECONDS = 20  # then SIGKILL follows SIGTERM, as under systemd
 SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
@@ -50,15 +53,19 @@ class Machine(cluster_network.Machine):
     host: str
 
     def __init__(self, program: str, directory: Path, name: str, hardware: Hardware,
-                 timeline: Timeline) -> None:
+                 switch: Switch | None, timeline: Timeline) -> None:
+        self._switch = switch
         super().__init__(program, str(directory), name)
         self.hardware, self._timeline = hardware, timeline
         self.number = int(self.host.rpartition(".")[2])  # the last byte of both addresses
         self.host = f"{name}.test"
-        self.url, self.peer_url = f"https://{self.host}:2379", f"https://{name}.peer.test:2380"
+        self.url = f"https://{self.host}:2379"
+        self.use_peer_port(PEER_PORTS[0])
         self.audit_log = Path(self._disk, "audit.jsonl")
         self.old_program: str | None = None
+        self.etcd_command: list[str] = []  # if it runs etcd: the program, and flags of its own
         self.is_replica = False
+        self.is_leaving = False  # the operator has taken it out of the clients' endpoints
         self.is_in_service = False
         self.is_established = False  # it was a member in the last calm, and has no reason to leave
         self.life: Life | None = None
@@ -70,13 +77,26 @@ class Machine(cluster_network.Machine):
         self.take_address(self.number)
 
     def command(self) -> list[str]:
-        return [*self._inside, self.program, f"--name={self.name}", f"--data-dir={self.directory}",
-                "--listen-client-urls=https://0.0.0.0:2379", f"--advertise-client-urls={self.url}",
-                "--listen-peer-urls=https://0.0.0.0:2380", f"--audit-log={self.audit_log}",
-                f"--initial-advertise-peer-urls={self.peer_url}",
-                "--read-replica" if self.is_replica else "--bootstrap-expect=3", *self.flags]
+        own = self.etcd_command or [
+            self.program, f"--audit-log={self.audit_log}",
+            "--read-replica" if self.is_replica else "--bootstrap-expect=3", *self.flags]
+        return [*self._inside, *own, f"--name={self.name}", f"--data-dir={self.directory}",
+                f"--listen-client-urls=https://0.0.0.0:2379,http://0.0.0.0:{PLAIN_PORT}",
+                f"--advertise-client-urls={self.url}",
+                f"--listen-peer-urls=https://0.0.0.0:{self.peer_port}",
+                f"--initial-advertise-peer-urls={self.peer_url}"]
 
     # ---- The network
+
+    def _plug_in(self, network: str, address: str) -> None:
+        if network == "others" and self._switch:
+            cluster_network.ip("link", "set", self._switch.add_port(self.name), "netns",
+                               str(self._holder.pid), "name", network, "up")
+        else:
+            super()._plug_in(network, address)
+
+    def use_peer_port(self, port: int) -> None:
+        self.peer_port, self.peer_url = port, f"https://{self.name}.peer.test:{port}"
 
     def address(self, network: str) -> str:
         return f"10.9.{NETWORKS[network]}.{self.number}"
@@ -110,7 +130,7 @@ class Machine(cluster_network.Machine):
             if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
                 offset = os.path.getsize(self.log_file) if life else 0
                 has_data = os.path.exists(self.backend)
-                self.spawn()
+                self.spawn(start_new_session=True)  # Linux shares the CPUs among sessions
                 self.life = Life(self.process, offset, has_data, self.program == self.old_program)
 
     def _judge_exit(self, life: Life) -> None:
@@ -146,17 +166,21 @@ class Machine(cluster_network.Machine):
             self._holds += 1
             if life := self.life:
                 life.is_told_to_end = True
-        if life:
-            life.process.send_signal(with_signal)
-            try:
-                life.process.wait(STOP_SECONDS)
-            except subprocess.TimeoutExpired:
-                self._timeline.note(f"{self.name} does not stop, and is killed")
-                life.process.kill()
-                life.process.wait()
+        if life and life.ended is None:
+            with self._timeline.disturbance():  # for the requests in flight
+                self._end(life.process, with_signal)
         yield
         with self._lock:
             self._holds -= 1
+
+    def _end(self, process: subprocess.Popen[bytes], with_signal: int) -> None:
+        process.send_signal(with_signal)
+        try:
+            process.wait(STOP_SECONDS)
+        except subprocess.TimeoutExpired:
+            self._timeline.note(f"{self.name} does not stop, and is killed")
+            process.kill()
+            process.wait()
 
     @contextlib.contextmanager
     def may_exit(self) -> Iterator[None]:

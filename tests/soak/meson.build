@@ -15,7 +15,8 @@ foreach bug : [
   'ready_without_leader', 'healthy_without_quorum', 'age_stays_zero', 'corrupt_backups',
   'lost_audit_lines', 'lasting_partition', 'leaked_connections', 'crash', 'lock_without_key',
   'ready_without_reads', 'healthy_without_member', 'restore_without_v2', 'restore_without_auth',
-  'unaudited_deletes', 'steady_growth', 'abort_at_stop',
+  'unaudited_deletes', 'steady_growth', 'abort_at_stop', 'refusing_endpoint', 'dropped_renewals',
+  'healthy_without_reserve', 'stuck_joiner', 'starved_driver', 'restore_without_wal',
 ]
   test(
     'soak_finds_' + bug,

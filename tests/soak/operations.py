@@ -2,6 +2,7 @@
 them, so a majority always keeps its data. They run beside the other faults."""
 
 import contextlib
+import json
 import random
 import shutil
 import signal
@@ -9,30 +10,23 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from soak.checks.recovery import STEP_SECONDS, await_join, await_ready, check_same_data
+from soak.checks.status import write_problem
+from soak.checks.tolerance import healthy_voters, try_stop
 from soak.clients.connections import Failed, Http
 from soak.deployment import Deployment
-from soak.machine import Machine
+from soak.machine import PEER_PORTS, Machine
 from soak.violation import await_no_problem
+from support.etcd import ETCD, etcd_version
 
 # Each is a generator. It yields when its work is done, and goes on when the cluster has recovered.
 Operation = Callable[[Deployment, random.Random], Iterator[None]]
 
-STEP_SECONDS = 240  # a step may have to wait for the end of the other faults
+MISTAKE_SECONDS = 10  # until the operator notices
 
 
 def _victim(deployment: Deployment, machines: list[Machine], rng: random.Random) -> Machine:
     return rng.choice([each for each in machines if each is not deployment.long_lived])
-
-
-def _await_ready(deployment: Deployment, machine: Machine) -> None:
-    def problem() -> str | None:
-        try:
-            with contextlib.closing(Http(machine, deployment.pki)) as connection:
-                connection.request("GET", "/readyz")
-        except Failed as failure:
-            return str(failure)
-        return None
-    await_no_problem("recovery", problem, STEP_SECONDS)
 
 
 def insist(deployment: Deployment, *words: str, done_if: str = "\0") -> None:
@@ -43,7 +37,7 @@ def insist(deployment: Deployment, *words: str, done_if: str = "\0") -> None:
             return None
         return f"`{' '.join(words)}` fails: {done.stdout[-500:]} {done.stderr}"
     deployment.timeline.note("quoratectl " + " ".join(words))
-    await_no_problem("recovery", problem, STEP_SECONDS)
+    await_no_problem("recovery", deployment.timeline, problem, STEP_SECONDS)
 
 
 def _add_voter(deployment: Deployment, rng: random.Random) -> Machine:
@@ -53,10 +47,35 @@ def _add_voter(deployment: Deployment, rng: random.Random) -> Machine:
     return machine
 
 
+@contextlib.contextmanager
+def _leaving(deployment: Deployment, machine: Machine) -> Iterator[None]:
+    """The clients drop the endpoint, the block removes the member, and the machine is retired."""
+    with deployment.timeline.disturbance():  # for the requests in flight
+        machine.is_leaving = True
+    with machine.may_exit():
+        yield
+        deployment.retire(machine)
+
+
+def _remove(deployment: Deployment, machine: Machine) -> None:
+    with _leaving(deployment, machine):
+        insist(deployment, "member", "remove", machine.name, done_if="member not found")
+
+
+@contextlib.contextmanager
+def _repairing(deployment: Deployment, machine: Machine) -> Iterator[None]:
+    with deployment.timeline.disturbance(), machine.may_exit():
+        yield
+    for kept in Path(machine.directory).glob("member/kept-damaged-*"):
+        deployment.timeline.count("repairs")
+        shutil.rmtree(kept)
+
+
 def wipe(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     machine = _victim(deployment, deployment.members(), rng)
     deployment.timeline.note(f"{machine.name} loses its data")
     machine.wipe()
+    await_join(deployment, machine)
     yield
 
 
@@ -80,7 +99,7 @@ def corrupt(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     """Ends with a restart, which verifies the files. Otherwise unnoticed corruption could add up on
     a majority."""
     machine = _victim(deployment, deployment.members(), rng)
-    with machine.may_exit():
+    with _repairing(deployment, machine):
         is_running = rng.random() < 0.5
         if is_running:
             deployment.timeline.note(_flip_bits(machine, rng))
@@ -90,17 +109,42 @@ def corrupt(deployment: Deployment, rng: random.Random) -> Iterator[None]:
             if not is_running:
                 deployment.timeline.note(_flip_bits(machine, rng))
         yield
-    for kept in Path(machine.directory).glob("member/kept-damaged-*"):
-        deployment.timeline.count("repairs")
-        shutil.rmtree(kept)
+
+
+def roll_back_disk(deployment: Deployment, rng: random.Random) -> Iterator[None]:
+    """A member returns with an older copy of its data directory, as from a disk snapshot. It has
+    forgotten entries and votes, which Raft tolerates only if all other voters have moved on."""
+    machine, timeline = _victim(deployment, deployment.members(), rng), deployment.timeline
+    copy = deployment.directory / "older-disk"
+    with machine.down(signal.SIGKILL):
+        timeline.note(f"{machine.name} restarts after a snapshot of its disk")
+        shutil.copytree(machine.directory, copy)
+    await_ready(deployment, machine)
+    time.sleep(rng.uniform(0, 5))
+    with _repairing(deployment, machine):
+        with machine.down(signal.SIGKILL):
+            other = next(each for each in deployment.voters() if each is not machine)
+            await_no_problem("recovery", timeline, lambda: write_problem(deployment, other)
+                             or _put_back(copy, machine), STEP_SECONDS)
+            timeline.note(f"{machine.name} restarts on that snapshot")
+        shutil.rmtree(copy)
+        yield
+
+
+def _put_back(copy: Path, machine: Machine) -> str | None:
+    shutil.rmtree(machine.directory, ignore_errors=True)
+    try:
+        shutil.copytree(copy, machine.directory)
+    except OSError as error:  # the disk is full
+        return f"{error!s:.300}"
+    return None
 
 
 def replace(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     old = _victim(deployment, deployment.voters(), rng)
-    with old.may_exit():
+    with _leaving(deployment, old), deployment.read_burst():
         new = _add_voter(deployment, rng)
         insist(deployment, "member", "replace", old.name, new.name)
-        deployment.retire(old)
     yield
 
 
@@ -108,12 +152,70 @@ def scale(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     """Grows to four or five voters, and shrinks to three."""
     added = [_add_voter(deployment, rng) for _ in range(rng.choice([1, 2]))]
     for machine in added:
-        _await_ready(deployment, machine)
+        await_join(deployment, machine)
+    try_stop(deployment, rng, deployment.voters())
     for _ in added:
-        old = _victim(deployment, deployment.voters(), rng)
-        with old.may_exit():
-            insist(deployment, "member", "remove", old.name, done_if="member not found")
-            deployment.retire(old)
+        _remove(deployment, _victim(deployment, deployment.voters(), rng))
+    yield
+
+
+def change_peer_url(deployment: Deployment, rng: random.Random) -> Iterator[None]:
+    """One or two voters restart with another peer port. The operator runs `member update` late, and
+    until then nobody can dial them."""
+    voters = [each for each in deployment.voters() if each is not deployment.long_lived]
+    changed = rng.sample(voters, rng.choice([1, 2, 2]))
+    with deployment.timeline.disturbance():
+        for machine in changed:
+            with machine.down(signal.SIGTERM):
+                machine.use_peer_port(sum(PEER_PORTS) - machine.peer_port)
+                deployment.timeline.note(f"{machine.name} restarts at {machine.peer_url}")
+        deadline = time.monotonic() + MISTAKE_SECONDS
+        while time.monotonic() < deadline and not healthy_voters(deployment):
+            time.sleep(2)
+        try_stop(deployment, rng, [each for each in voters if each not in changed])
+        for machine in changed:
+            insist(deployment, "member", "update", machine.name, f"--peer-urls={machine.peer_url}")
+        yield
+
+
+def _lower_cluster_version(deployment: Deployment, minor: int) -> None:
+    def problem() -> str | None:
+        for machine in deployment.members():
+            try:
+                with contextlib.closing(Http(machine, deployment.pki)) as connection:
+                    version = json.loads(connection.request("GET", "/version")[1])["etcdcluster"]
+            except Failed as failure:
+                return str(failure)
+            if (found := int(version.split(".")[1])) > minor:
+                said = deployment.ctl("downgrade", "enable", f"3.{found - 1}").stderr
+                return f"{machine.name} has the cluster version {version}. {said}"
+        return None
+    await_no_problem("recovery", deployment.timeline, problem, STEP_SECONDS)
+
+
+def add_etcd(deployment: Deployment, rng: random.Random) -> Iterator[None]:
+    """A real etcd is a fourth voter for a while, and often the leader. The storm must be mild: a
+    paused etcd has bugs of its own, such as leases that expire early."""
+    machine, timeline = deployment.unused(rng), deployment.timeline
+    _lower_cluster_version(deployment, etcd_version()[1])
+    insist(deployment, "member", "add", machine.name, f"--peer-urls={machine.peer_url}",
+           done_if="already exists")
+    peers = ",".join(f"{each.name}={each.peer_url}" for each in (*deployment.members(), machine))
+    machine.etcd_command = [ETCD, f"--initial-cluster={peers}", "--initial-cluster-state=existing",
+                            "--logger=zap", *deployment.tls_flags(machine)]
+    with deployment.read_burst():
+        with timeline.disturbance():  # etcd may take requests before it can serve them
+            deployment.put_in_service(machine)
+            await_ready(deployment, machine)
+        if rng.random() < 0.7:
+            with timeline.disturbance():
+                insist(deployment, "move-leader", machine.name)
+        time.sleep(rng.uniform(5, 10))
+    check_same_data(deployment)
+    with timeline.disturbance():
+        try_stop(deployment, rng, deployment.endpoints())
+    _remove(deployment, machine)
+    insist(deployment, "migrate", "finish")
     yield
 
 
@@ -136,7 +238,7 @@ def _roll(deployment: Deployment, program: str, machines: list[Machine]) -> None
         if machine.is_in_service:
             with machine.down(signal.SIGTERM):
                 deployment.timeline.note(f"{machine.name} restarts as {program}")
-            _await_ready(deployment, machine)
+            await_ready(deployment, machine)
 
 
 def upgrade(deployment: Deployment, rng: random.Random) -> Iterator[None]:
@@ -146,8 +248,9 @@ def upgrade(deployment: Deployment, rng: random.Random) -> Iterator[None]:
 
 def _roll_back_and_forth(deployment: Deployment, machines: list[Machine]) -> None:
     assert deployment.old_server
-    _roll(deployment, deployment.old_server, machines)
-    _roll(deployment, deployment.server, machines)
+    with deployment.timeline.disturbance():  # the older release may be less available
+        _roll(deployment, deployment.old_server, machines)
+        _roll(deployment, deployment.server, machines)
 
 
 def full_rollback(deployment: Deployment, rng: random.Random) -> Iterator[None]:
@@ -165,4 +268,4 @@ def rollback(deployment: Deployment, rng: random.Random) -> Iterator[None]:
 
 
 OPERATIONS: dict[str, Operation] = {operation.__name__: operation for operation in (
-    wipe, corrupt, replace, scale, rotate, rollback)}
+    wipe, corrupt, roll_back_disk, replace, scale, change_peer_url, add_etcd, rotate, rollback)}

@@ -2,30 +2,43 @@
 request or a response between a client and the real server."""
 
 import contextlib
+import ctypes
 import itertools
+import random
+import shutil
 import signal
 import sqlite3
 import sys
 import time
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 from unittest import mock
 
 from soak import rounds, storm, violation
-from soak.checks import audit, backups, recovery, resources
+from soak.checks import audit, backups, recovery, resources, tolerance
+from soak.clients.balanced import Endpoints
 from soak.clients.connections import Grpc, Http
 from soak.deployment import Deployment, Json
 from soak.faults import dropping
+from soak.machine import Machine
+from soak.operations import insist
 
 Plant = Callable[[Deployment], None]
-PLANTS: dict[str, tuple[str, Plant]] = {}  # with the check that must find each
 
+
+class Bug(NamedTuple):
+    plant: Plant
+    check: str  # the one that must find it
+    kinds: tuple[str, ...]  # what the run needs for that
+
+
+PLANTS: dict[str, Bug] = {}
 _kept: list[object] = []  # these must not be closed by the garbage collector
 
 
-def found_by(check: str) -> Callable[[Plant], Plant]:
+def found_by(check: str, *kinds: str) -> Callable[[Plant], Plant]:
     def register(plant: Plant) -> Plant:
-        PLANTS[plant.__name__] = check, plant
+        PLANTS[plant.__name__] = Bug(plant, check, kinds)
         return plant
     return register
 
@@ -37,10 +50,14 @@ def _relay(owner: Any, name: str, lie: Callable[..., Any]) -> None:
         real.__get__(self), *words, **options)).start()
 
 
-def _cut_off_replica(deployment: Deployment) -> None:
-    cut = dropping(deployment.voters(), [deployment.machines[3]])
+def _cut(senders: list[Machine], receivers: list[Machine]) -> None:
+    cut = dropping(senders, receivers)
     _kept.append(cut)
     cut.__enter__()
+
+
+def _cut_off_replica(deployment: Deployment) -> None:
+    _cut(deployment.voters(), [deployment.machines[3]])
 
 
 def _rewrite_paths(old: str, new: str) -> None:
@@ -164,6 +181,47 @@ def healthy_without_quorum(deployment: Deployment) -> None:
         machine.signal(signal.SIGSTOP)
 
 
+@found_by("availability", "availability")
+def refusing_endpoint(_: Deployment) -> None:
+    numbers = itertools.count(1)
+    _relay(Endpoints, "call", lambda call, method, request:
+           call(method, request if next(numbers) % 4 else {}))
+
+
+@found_by("availability", "availability")
+def dropped_renewals(_: Deployment) -> None:
+    dropped = itertools.cycle([True] * 30 + [False])
+    _relay(Endpoints, "renew", lambda renew, lease: [] if next(dropped) else renew(lease))
+
+
+@found_by("tolerance", "tolerance")
+def healthy_without_reserve(deployment: Deployment) -> None:
+    """Only one voter reaches both others."""
+    mock.patch.object(tolerance, "FAILOVER_SECONDS", 5).start()
+    first, *others = deployment.voters()
+    insist(deployment, "move-leader", first.name)
+    mock.patch.object(tolerance, "healthy_voters", lambda _: deployment.voters()).start()
+    _cut(others[:1], others[1:])
+    tolerance.try_stop(deployment, random.Random(0), [first])
+
+
+@found_by("joins", "wipe")
+def stuck_joiner(deployment: Deployment) -> None:
+    mock.patch.object(recovery, "JOIN_SECONDS", 15).start()
+    for machine in deployment.members():
+        machine.flags.append("--initial-cluster-token=another")
+
+
+@found_by("inconclusive")
+def starved_driver(deployment: Deployment) -> None:
+    """PyDLL keeps the interpreter's lock, so no thread of the driver runs."""
+    mock.patch.object(rounds, "LOST_SECONDS_MAX", 10).start()
+
+    def stall() -> None:
+        ctypes.PyDLL(None).sleep(2)
+    deployment.timeline.repeat(stall, 0.1)
+
+
 @found_by("backups")
 def age_stays_zero(deployment: Deployment) -> None:
     deployment.proxy.fault = lambda method, path: (503, "SlowDown")
@@ -195,6 +253,14 @@ def restore_without_v2(deployment: Deployment) -> None:
 @found_by("backups")
 def restore_without_auth(deployment: Deployment) -> None:
     _change_restores(deployment, "DELETE FROM auth")
+
+
+@found_by("backups")
+def restore_without_wal(deployment: Deployment) -> None:
+    def lie(restore: Callable[..., None], *words: Any) -> None:
+        restore(*words)
+        shutil.rmtree(deployment.directory / "restored" / "member" / "wal")
+    _relay(backups.BackupCheck, "_restore", lie)
 
 
 @found_by("audit")

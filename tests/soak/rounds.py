@@ -1,21 +1,24 @@
 """The course of a run. Clients and the checks of the reports work all the time. Each round has a
 storm of faults with one operation, and then a calm in which the cluster must recover."""
 
+import contextlib
 import functools
 import random
 import time
-from collections.abc import Sequence
 
 from soak.checks.audit import AuditCheck
-from soak.checks.backups import BackupCheck
-from soak.checks.history import History
+from soak.checks.availability import (DISTURBED, NEW_TERM, RENEWALS, REQUESTS, STARVED,
+                                      AvailabilityCheck)
+from soak.checks.backups import RESTORES, BackupCheck
 from soak.checks.leases import LeaseCheck
 from soak.checks.readiness import ReadinessProbe
-from soak.checks.recovery import await_recovery, check_same_data
+from soak.checks.recovery import JOINS, await_recovery, check_same_data
 from soak.checks.registers import RegisterCheck
 from soak.checks.resources import ResourceCheck
 from soak.checks.status import check_status
+from soak.checks.tolerance import STOPS, try_stop
 from soak.checks.v2 import V2Check
+from soak.clients.balanced import BurstReader, LeaseHolder, Requester
 from soak.clients.client import Checks, Client
 from soak.clients.connections import Connection, Gateway, Grpc, Http
 from soak.clients.leases import LeaseClient
@@ -24,10 +27,11 @@ from soak.clients.registers import PlainRegisterClient, RegisterClient
 from soak.clients.v2 import V2Client
 from soak.clients.watchers import PlainWatcher, Watcher
 from soak.deployment import PASSWORDS, Deployment
-from soak.faults import FAULTS
-from soak.operations import OPERATIONS, Operation, full_rollback, insist, upgrade
+from soak.operations import OPERATIONS, Operation, add_etcd, full_rollback, insist, upgrade
+from soak.pace import TICK_SECONDS
 from soak.storm import STORM_SECONDS, Storms, shuffled_forever
-from soak.violation import await_no_problem
+from soak.violation import Inconclusive, await_no_problem
+from soak.weather import Weather, draw_weather
 
 CLIENTS: list[tuple[type[Client], type[Connection]]] = [
     (Watcher, Grpc), (Watcher, Gateway), (PlainWatcher, Http),
@@ -38,22 +42,25 @@ CLIENTS: list[tuple[type[Client], type[Connection]]] = [
     (ReadinessProbe, Http), (ReadinessProbe, Http),
 ]
 CATCH_UP_SECONDS = 90
+LOST_SECONDS_MAX = 180  # the time bounds of one round stretch by no more than this
 LONG_RUN_SECONDS = 600  # in the second half of such a run, one voter is never restarted
 
 
 class Rounds:
-    def __init__(self, deployment: Deployment, seed: int, kinds: Sequence[str]) -> None:
-        self.deployment, self._timeline = deployment, deployment.timeline
+    def __init__(self, deployment: Deployment, seed: int) -> None:
+        self.deployment, self._timeline, self._seed = deployment, deployment.timeline, seed
+        self._round_begun = time.monotonic()
         self._rng = random.Random(f"{seed} operations")
-        history = History()
+        history, kinds = deployment.history, deployment.kinds
         self._checks = Checks(history, RegisterCheck(history, self._timeline),
                               V2Check(self._timeline), LeaseCheck(history, self._timeline),
                               AuditCheck(deployment))
         self._clients = [client(connection, deployment, self._checks, f"{seed} {number}")
                          for number, (client, connection) in enumerate(CLIENTS)]
-        self._backups = BackupCheck(deployment, history, self._checks.v2, seed)
+        self._backups = BackupCheck(deployment, self._checks.v2, seed)
+        self._availability = AvailabilityCheck(self._timeline)
         self.resources = ResourceCheck(deployment)
-        self._storms = Storms(deployment, [kind for kind in kinds if kind in FAULTS], seed)
+        self._storms = Storms(deployment, seed)
         self._operations = shuffled_forever([kind for kind in kinds if kind in OPERATIONS],
                                             self._rng)
         self._first_operations: list[Operation] = []
@@ -62,6 +69,7 @@ class Rounds:
 
     def start(self, rate: float) -> None:
         deployment, repeat = self.deployment, self._timeline.repeat
+        repeat(self._keep_pace, TICK_SECONDS)
         repeat(deployment.supervise, 0.1)
         deployment.put_in_service(*deployment.machines[:3])
         for words in (("role", "add", "app"),
@@ -74,6 +82,10 @@ class Rounds:
         await_recovery(deployment)
         for client in self._clients:
             repeat(functools.partial(client.step, rate), 0)
+        repeat(BurstReader(deployment, self._checks).step, 0)
+        if "availability" in deployment.kinds:
+            repeat(Requester(deployment, self._availability).step, 0.15 / rate)
+            repeat(LeaseHolder(deployment, self._availability).step, 0.5)
         repeat(self._checks.registers.verify, 0.5)
         repeat(self._checks.leases.verify, 0.5)
         repeat(functools.partial(check_status, deployment), 3)
@@ -83,36 +95,64 @@ class Rounds:
     def run(self, seconds: float) -> None:
         """A round that has begun is finished. Even the shortest run has the first operations."""
         begun, number = time.monotonic(), 0
-        for operation in self._first_operations:
+        for first in self._first_operations:
             number += 1
-            self._round(number, operation)
+            self._round(number, first, Weather())
         while (elapsed := time.monotonic() - begun) < seconds - STORM_SECONDS or not number:
             number += 1
             if seconds >= LONG_RUN_SECONDS and elapsed > seconds / 2:
                 self.deployment.long_lived = (self.deployment.long_lived
                                               or self.deployment.voters()[0])
-            self._round(number, OPERATIONS.get(next(self._operations, "")))
+            operation = OPERATIONS.get(next(self._operations, ""))
+            self._round(number, operation, draw_weather(
+                random.Random(f"{self._seed} weather {number}"), self.deployment.kinds,
+                must_be_mild=operation is add_etcd))
         self._backups.verify()
         self.resources.verify_level()
+        self._availability.verify_coverage()
 
-    def _round(self, number: int, operation: Operation | None) -> None:
-        name = operation.__name__ if operation else "none"
-        self._timeline.note(f"round {number}, with the operation {name}")
+    def _round(self, number: int, operation: Operation | None, weather: Weather) -> None:
+        deployment, name = self.deployment, operation.__name__ if operation else "none"
+        self._timeline.note(f"round {number}, with the operation {name}; {weather}")
         self._timeline.count(f"operation {name}")
-        rng = random.Random(self._rng.random())
-        storm = self._timeline.start(self._storms.run_one)
-        time.sleep(rng.uniform(0, STORM_SECONDS / 2))
-        steps = operation(self.deployment, rng) if operation else iter(())
-        next(steps, None)
-        storm.join()
-        ended = time.monotonic()
-        await_recovery(self.deployment)
-        recovery = time.monotonic() - ended
+        self._round_begun, rng = time.monotonic(), random.Random(self._rng.random())
+        stops = random.Random(f"{self._seed} stops {number}")
+        if deployment.switch:
+            deployment.switch.delay(weather.delays)
+        with contextlib.nullcontext() if weather.is_mild else self._timeline.disturbance():
+            storm = self._storms.start(weather.is_mild, weather.loads)
+            time.sleep(rng.uniform(0, STORM_SECONDS / 2))
+            steps = operation(deployment, rng) if operation else iter(())
+            next(steps, None)
+            while storm.is_alive():
+                storm.join(stops.uniform(0, STORM_SECONDS))
+                if storm.is_alive() and weather.has_stops:
+                    try_stop(deployment, stops, deployment.voters())
+            ended = time.monotonic()
+            await_recovery(deployment)
+            recovery = time.monotonic() - ended
         self._timeline.note("the cluster is healthy")
         next(steps, None)
+        if weather.has_stops:
+            try_stop(deployment, stops, deployment.voters())
         self._calm()
-        print(f"round {number}: {name}; healthy {recovery:.0f} s after the last fault; revision "
-              f"{self._checks.history.head}", flush=True)
+        print(f"round {number}: {name}; {weather}; healthy {recovery:.0f} s after the last fault; "
+              f"revision {self._checks.history.head}", flush=True)
+
+    def _keep_pace(self) -> None:
+        self._timeline.pace.tick(self.deployment.processes())
+        if self._timeline.pace.lost_since(self._round_begun) > LOST_SECONDS_MAX:
+            raise Inconclusive(f"one round has waited {LOST_SECONDS_MAX} s for a CPU")
+
+    def summary(self) -> str:
+        """How much the checks of availability have seen."""
+        counts, check = self._timeline.counts, self._availability
+        judged = [f"{check.judged[kind]} {kind}" for kind in (REQUESTS, RENEWALS)]
+        judged += [f"{counts[kind]} {kind}" for kind in (STOPS, JOINS, RESTORES)]
+        excused = [f"{check.excused[why]} {why}" for why in (DISTURBED, NEW_TERM, STARVED)]
+        return (f"judged: {', '.join(judged)}\n"
+                f"requests and renewals not judged: {', '.join(excused)}\n"
+                f"time lost to other programs: {self._timeline.pace.lost_since(0):.0f} s")
 
     def _calm(self) -> None:
         floor = self._checks.history.floor
@@ -126,8 +166,8 @@ class Rounds:
             if not self._checks.registers.is_verified(floor):
                 return f"the history lacks revision {floor}"
             return self._checks.leases.overdue()
-        await_no_problem("recovery", problem, CATCH_UP_SECONDS)
-        check_same_data(self.deployment, self._checks.history)
+        await_no_problem("recovery", self._timeline, problem, CATCH_UP_SECONDS)
+        check_same_data(self.deployment)
         self._checks.audit.verify()
         self.resources.verify()
         self.deployment.proxy.requests.clear()

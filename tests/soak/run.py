@@ -2,7 +2,8 @@
 """Runs a production cluster under random faults, and checks its data and its reports.
 
 The seed repeats the plan of the faults, but not the timing of the processes. A failure keeps the
-run's directory, with the timeline, the logs, the members' disks and the bucket.
+run's directory, with the timeline, the logs, the members' disks and the bucket. The exit status is
+77 if the run is skipped, or is inconclusive because other programs have starved it.
 """
 
 import argparse
@@ -20,16 +21,20 @@ from pathlib import Path
 
 import object_store
 from grpc_calls import learn_messages
+from soak import switch
 from soak.deployment import Deployment
 from soak.faults import FAULTS
+from soak.loads import LOADS
 from soak.operations import OPERATIONS
 from soak.plants import PLANTS
 from soak.rounds import Rounds
 from soak.timeline import Timeline
-from soak.violation import Violation
+from soak.violation import Inconclusive, Violation
+from support.etcd import ETCD
 from support.program import enter_namespaces, skip
 
-KINDS = [*FAULTS, *OPERATIONS]
+KINDS = [*FAULTS, *LOADS, "delay", *OPERATIONS, "availability", "tolerance"]
+SKIP_STATUS = 77
 TIMELINE_LINES = 60
 
 
@@ -80,23 +85,33 @@ def isolate() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 
 
-def soak(options: argparse.Namespace, deployment: Deployment) -> None:
-    kinds = [kind for kind in KINDS if kind not in options.without and not options.plant]
-    if not options.old and "rollback" in kinds:
-        print("skipped: upgrade and rollback, which need --old", flush=True)
-        kinds.remove("rollback")
-    rounds = Rounds(deployment, options.seed, kinds)
+def choose_kinds(options: argparse.Namespace) -> list[str]:
+    if options.plant:
+        return list(PLANTS[options.plant].kinds)
+    kinds = [kind for kind in KINDS if kind not in options.without]
+    for kind, is_possible, reason in (
+            ("rollback", options.old, "upgrade and rollback, which need --old"),
+            ("add_etcd", ETCD, "add_etcd, which needs an etcd in QUORATE_PEERS"),
+            ("delay", switch.is_possible(), f"delay, which needs {switch.TUN}")):
+        if kind in kinds and not is_possible:
+            print("skipped:", reason, flush=True)
+            kinds.remove(kind)
+    return kinds
+
+
+def soak(options: argparse.Namespace, rounds: Rounds) -> None:
+    deployment = rounds.deployment
     rounds.start(options.rate)
     if options.plant:
         deployment.timeline.note(f"planted bug: {options.plant}")
-        PLANTS[options.plant][1](deployment)
+        PLANTS[options.plant].plant(deployment)
     rounds.run(60 * options.minutes)
     print(rounds.resources.summary())
 
 
-def await_failure(options: argparse.Namespace, deployment: Deployment) -> BaseException | None:
-    timeline = deployment.timeline
-    thread = timeline.start(lambda: soak(options, deployment))
+def await_failure(options: argparse.Namespace, rounds: Rounds) -> BaseException | None:
+    timeline = rounds.deployment.timeline
+    thread = timeline.start(lambda: soak(options, rounds))
     try:
         while thread.is_alive() and not timeline.failures:
             thread.join(0.1)
@@ -131,17 +146,20 @@ def main() -> int:
     tempfile.tempdir = os.environ["TMPDIR"] = str(directory)
     learn_messages(directory)
     timeline, begun = Timeline(directory / "timeline"), time.monotonic()
-    deployment = Deployment(directory, options.server, options.old, options.ctl, timeline)
-    failure = await_failure(options, deployment)
+    deployment = Deployment(directory, options.server, options.old, options.ctl,
+                            choose_kinds(options), timeline)
+    rounds = Rounds(deployment, options.seed)
+    failure = await_failure(options, rounds)
     print(", ".join(f"{what}: {count}" for what, count in sorted(timeline.counts.items())))
+    print(rounds.summary())
     if options.plant:
-        if isinstance(failure, Violation) and failure.check == PLANTS[options.plant][0]:
+        if isinstance(failure, Violation) and failure.check == PLANTS[options.plant].check:
             print(f"found {options.plant}: {failure}")
             failure = None
         else:
             failure = failure or Violation("plants", f"no check has found {options.plant}")
     minutes = f"{(time.monotonic() - begun) / 60:.1f} minutes"
-    if failure:
+    if failure and not isinstance(failure, Inconclusive):
         keep_evidence(deployment, failure)
         print(f"after {minutes}; to repeat: {replay}")
         return 1
@@ -149,6 +167,9 @@ def main() -> int:
         print("kept:", directory)
     else:
         deployment.remove()
+    if failure:
+        print(f"skipped: {failure}, after {minutes}")
+        return SKIP_STATUS
     print(f"passed after {minutes}")
     return 0
 

@@ -1,16 +1,16 @@
 """The faults of one round. The seed decides their kinds, times and victims, but not who leads."""
 
 import collections
-import contextlib
 import functools
 import random
 import threading
 import time
 from collections.abc import Iterator, Sequence
 
-from soak.clients.connections import Failed, Grpc
+from soak.clients.connections import leads
 from soak.deployment import Deployment
-from soak.faults import FAULTS, RESTARTING
+from soak.faults import FAULTS, MILD, RESTARTING
+from soak.loads import LOADS
 from soak.machine import Machine
 
 STORM_SECONDS = 16  # all faults of a round begin within this time
@@ -26,21 +26,29 @@ def shuffled_forever(kinds: Sequence[str], rng: random.Random) -> Iterator[str]:
 
 
 class Storms:
-    def __init__(self, deployment: Deployment, kinds: Sequence[str], seed: int) -> None:
+    def __init__(self, deployment: Deployment, seed: int) -> None:
         self._deployment, self._timeline = deployment, deployment.timeline
         self._rng = random.Random(f"{seed} faults")
-        self._kinds = shuffled_forever(kinds, self._rng)
+        self._kinds = shuffled_forever([kind for kind in deployment.kinds if kind in FAULTS],
+                                       self._rng)
         # Two faults of one kind would undo each other's changes, so they take turns.
         self._turns: dict[str, threading.Lock] = collections.defaultdict(threading.Lock)
 
-    def run_one(self) -> None:
+    def start(self, is_mild: bool, loads: Sequence[str]) -> threading.Thread:
+        """In a mild storm, the cluster must serve every request."""
+        kinds = ([kind for kind in MILD if kind in self._deployment.kinds] if is_mild
+                 else [kind for _, kind in zip(range(FAULTS_PER_ROUND), self._kinds)])
+        self._deployment.is_stormy = not is_mild
+        return self._timeline.start(functools.partial(self._run, [*kinds, *loads]))
+
+    def _run(self, kinds: Sequence[str]) -> None:
         threads = [self._timeline.start(functools.partial(
             self._inject, kind, self._turns["network" if kind in NETWORK_FAULTS else kind],
-            random.Random(self._rng.random())))
-            for _, kind in zip(range(FAULTS_PER_ROUND), self._kinds)]
+            random.Random(self._rng.random()))) for kind in kinds]
         time.sleep(STORM_SECONDS if not threads else 0)
         for thread in threads:
             thread.join()
+        self._deployment.is_stormy = False
 
     def _inject(self, kind: str, turn: threading.Lock, rng: random.Random) -> None:
         time.sleep(rng.uniform(0, STORM_SECONDS))
@@ -48,7 +56,7 @@ class Storms:
         with turn:
             victims = self._victims(kind, rng)
             self._await_thaw()
-            fault = FAULTS[kind](self._deployment, victims, rng)
+            fault = (FAULTS | LOADS)[kind](self._deployment, victims, rng)
             description = next(fault)
             self._timeline.note(f"begin: {description}")
             self._timeline.count(f"fault {kind}")
@@ -70,12 +78,5 @@ class Storms:
             count = min(count, 2)
         random.Random(rng.random()).shuffle(members)
         if wants_leader:
-            members.sort(key=lambda machine: not self._leads(machine))
+            members.sort(key=lambda machine: not leads(self._deployment, machine))
         return members[:count]
-
-    def _leads(self, machine: Machine) -> bool:
-        with contextlib.closing(Grpc(machine, self._deployment.pki)) as connection:
-            with contextlib.suppress(Failed):
-                status = connection.call("Maintenance/Status", {})
-                return bool(status.get("leader") == status["header"]["member_id"])
-        return False

@@ -1,6 +1,5 @@
 """How a check fails."""
 
-import os
 import time
 from collections.abc import Callable
 
@@ -16,21 +15,21 @@ class Violation(Wrong):
         self.check = check
 
 
-def _pace() -> float:
-    """1, or less while other programs leave the servers only a small share of the CPUs."""
-    return min(1, 2 * len(os.sched_getaffinity(0)) / max(os.getloadavg()[0], 1))
+class Inconclusive(Violation):
+    """The machine is too busy for the run to pass or fail."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__("inconclusive", message)
 
 
-def await_no_problem(check: str, problem: Callable[[], str | None], seconds: float,
-                     pause: float = 0.5) -> None:
-    """Waits until `problem()` returns None. Otherwise the check fails with the last problem. The
-    bound stretches on an overloaded machine."""
-    begun = last = time.monotonic()
+def await_no_problem(check: str, timeline: Timeline, problem: Callable[[], str | None],
+                     seconds: float, pause: float = 0.5) -> None:
+    """Waits until `problem()` returns None. Otherwise the check fails with the last problem. Time
+    that is lost to other programs does not count; rounds.py limits that time."""
+    begun = time.monotonic()
     while (found := problem()) is not None:
-        now = time.monotonic()
-        seconds, last = seconds - (now - last) * _pace(), now
-        if seconds < 0:
-            raise Violation(check, f"after {now - begun:.0f} s, {found}")
+        if timeline.pace.run_since(begun) > seconds:
+            raise Violation(check, f"after {time.monotonic() - begun:.0f} s, {found}")
         time.sleep(pause)
 
 
@@ -39,8 +38,4 @@ def refuse_lasting(check: str, timeline: Timeline, contradiction: Callable[[], s
     two, and a busy machine may let one request time out. So the faults freeze, and the check fails
     only if the contradiction lasts."""
     with timeline.freeze:
-        deadline = time.monotonic() + LASTING_SECONDS
-        while (found := contradiction()) is not None:
-            if time.monotonic() > deadline:
-                raise Violation(check, f"for {LASTING_SECONDS} s, {found}")
-            time.sleep(0.5)
+        await_no_problem(check, timeline, contradiction, LASTING_SECONDS)

@@ -80,7 +80,7 @@ class AuditCheck:
             first = missing[0]
             return (f"{len(missing)} acknowledged writes have no line; the first is {first.line} "
                     f"on {first.machine.name}")
-        await_no_problem("audit", problem, WAIT_SECONDS)
+        await_no_problem("audit", self._deployment.timeline, problem, WAIT_SECONDS)
 
     def _is_accounted_for(self, write: Expected) -> bool:
         name, life, count = write.machine.name, write.life, self._deployment.timeline.count

@@ -1,8 +1,9 @@
 """A restore from the bucket has everything that is older than the age which any member reports, and
 its keys are those of the history at its revision. It has v2's keys too, and authentication is
-on."""
+on. A server starts on it, serves these keys, and takes a write."""
 
 import contextlib
+import functools
 import json
 import random
 import shutil
@@ -11,15 +12,20 @@ import threading
 import time
 from typing import NamedTuple
 
-from soak.checks.history import History, Version, fingerprint
+from grpc_calls import Client, grpc
+from soak.checks.history import Version, fingerprint
 from soak.checks.v2 import V2Check
-from soak.deployment import BUCKET, Deployment
+from soak.clients.connections import TIMEOUT_SECONDS
+from soak.deployment import BUCKET, PASSWORDS, Deployment
 from soak.violation import Violation, await_no_problem
+from support.server import Server
 
 # The age is in whole seconds, and a follower needs two election timeouts to miss its leader.
 SLACK_SECONDS = 5
 ATTEMPTS = 3  # retention may delete an object during a restore
 PAUSE_SECONDS_MAX = 34
+START_SECONDS = 30
+RESTORES = "servers on restored backups"
 
 
 class Restored(NamedTuple):
@@ -37,10 +43,11 @@ def reported_ages(deployment: Deployment) -> dict[str, int]:
 
 
 class BackupCheck:
-    def __init__(self, deployment: Deployment, history: History, v2: V2Check, seed: int) -> None:
-        self._deployment, self._history, self._v2 = deployment, history, v2
+    def __init__(self, deployment: Deployment, v2: V2Check, seed: int) -> None:
+        self._deployment, self._history, self._v2 = deployment, deployment.history, v2
         self._rng = random.Random(f"{seed} restores")
         self._target = deployment.directory / "restored"
+        self._server = Server(deployment.server, deployment.directory, self._target.name)
         self._lock = threading.Lock()
 
     def verify_at_random_moment(self) -> None:
@@ -59,25 +66,51 @@ class BackupCheck:
         moment = asked - min(ages.values()) - SLACK_SECONDS
         promised = self._history.floor_at(moment)
         self._restore(ages)
-        revision, keys, v2_keys, has_auth = self._restored_state()
+        revision, keys, v2_keys, has_auth = restored = self._restored_state()
         if revision < promised:
             raise Violation("backups", f"the ages {ages} promise revision {promised}, but the "
                             f"restore has {revision}")
-        await_no_problem("backups", lambda: None if self._history.head >= revision else
+        await_no_problem("backups", self._deployment.timeline,
+                         lambda: None if self._history.head >= revision else
                          f"the restore has revision {revision}, but the cluster has not", 300)
         if difference := (self._history.difference(keys, revision)
                           or self._v2.difference(v2_keys, moment)):
             raise Violation("backups", f"in the restore, {difference}")
         if revision > 1 and not has_auth:  # it was on before the first write
             raise Violation("backups", "in the restore, authentication is off")
-        self._deployment.timeline.count("restores")
+        with self._server:
+            self._server.spawn()
+            await_no_problem("backups", self._deployment.timeline,
+                             lambda: self._serving_problem(restored), START_SECONDS)
+        self._deployment.timeline.count(RESTORES)
+
+    def _serving_problem(self, restored: Restored) -> str | None:
+        if self._server.process.poll() is not None:
+            raise Violation("backups", f"a server exits on the restore; {self._server.log_tail()}")
+        with contextlib.closing(Client(self._server)) as client:
+            call = functools.partial(client.call, timeout=TIMEOUT_SECONDS)
+            try:
+                if restored.has_auth:
+                    login = call("Auth/Authenticate", {"name": "root",
+                                                       "password": PASSWORDS["root"]})
+                    call = functools.partial(call, metadata=[("token", login["token"])])
+                pairs = call("KV/Range", {"key": b"\0", "range_end": b"\0",
+                                          "revision": restored.revision}).get("kvs", [])
+                call("KV/Put", {"key": b"probe"})
+            except grpc.RpcError as error:
+                return f"a server on the restore fails: {error.details()}"
+        if {pair["key"].decode(): Version.of(pair) for pair in pairs} != restored.keys:
+            raise Violation("backups", "a server on the restore has other keys than its file")
+        return None
 
     def _restore(self, ages: dict[str, int]) -> None:
         for _ in range(ATTEMPTS):
             shutil.rmtree(self._target, ignore_errors=True)
             done = self._deployment.ctl(
                 "snapshot", "restore", BUCKET, f"--identity={self._deployment.identity}",
-                f"--data-dir={self._target}", *self._choice_of_history(), seconds=120)
+                f"--data-dir={self._target}", f"--name={self._server.name}",
+                *self._server.cluster_flags([self._server]), *self._choice_of_history(),
+                seconds=120)
             if done.returncode == 0:
                 return
         raise Violation("backups", f"the ages are {ages}, but the restore fails: {done.stderr}")

@@ -2,15 +2,46 @@
 
 import contextlib
 import re
+import time
 
-from soak.checks.history import History, Version
+from soak.checks.history import Version
 from soak.checks.status import write_problem
 from soak.clients.connections import Failed, Grpc, Http
 from soak.deployment import Deployment
+from soak.machine import Machine
 from soak.violation import Violation, await_no_problem
 
 RECOVERY_SECONDS = 180  # a member that has lost its disk and its address waits 60 s by design
+STEP_SECONDS = 240  # a step of an operation may have to wait for the end of the other faults
+JOIN_SECONDS = 60
 BUCKET_AGE_MAX = 15
+JOINS = "joins under load"
+
+
+def ready_problem(deployment: Deployment, machine: Machine) -> str | None:
+    try:
+        with contextlib.closing(Http(machine, deployment.pki)) as connection:
+            connection.request("GET", "/health" if machine.etcd_command else "/readyz")
+    except Failed as failure:
+        return str(failure)
+    return None
+
+
+def await_ready(deployment: Deployment, machine: Machine) -> None:
+    await_no_problem("recovery", deployment.timeline, lambda: ready_problem(deployment, machine),
+                     STEP_SECONDS)
+
+
+def await_join(deployment: Deployment, machine: Machine) -> None:
+    """A machine catches up and serves in bounded time, beside a burst of reads."""
+    begun = time.monotonic()
+    with deployment.read_burst():
+        while deployment.is_stormy and ready_problem(deployment, machine):
+            time.sleep(1)
+        await_no_problem("joins", deployment.timeline, lambda: ready_problem(deployment, machine),
+                         JOIN_SECONDS)
+    deployment.timeline.note(f"{machine.name} has joined after {time.monotonic() - begun:.0f} s")
+    deployment.timeline.count(JOINS)
 
 
 def _problem(deployment: Deployment) -> str | None:
@@ -25,12 +56,7 @@ def _problem(deployment: Deployment) -> str | None:
         if age is None or age > BUCKET_AGE_MAX:
             return f"{member['name']} reports the age {age} for the bucket"
     for machine in deployment.members():
-        try:
-            with contextlib.closing(Http(machine, deployment.pki)) as connection:
-                connection.request("GET", "/readyz")
-        except Failed as failure:
-            return str(failure)
-        if problem := write_problem(deployment, machine):
+        if problem := ready_problem(deployment, machine) or write_problem(deployment, machine):
             return problem
     return None
 
@@ -44,15 +70,16 @@ def await_recovery(deployment: Deployment) -> None:
             noted.add(kind)
             deployment.timeline.note(f"not healthy yet: {found:.300}")
         return found
-    await_no_problem("recovery", problem, RECOVERY_SECONDS, pause=1.5)
+    await_no_problem("recovery", deployment.timeline, problem, RECOVERY_SECONDS, pause=1.5)
     for machine in deployment.members():
         machine.is_established = True
 
 
-def _compare_members(deployment: Deployment, history: History) -> str | None:
+def _compare_members(deployment: Deployment) -> str | None:
     """Returns why the members cannot be compared right now."""
+    history = deployment.history
     revision, hashes = history.head, {}
-    for machine in deployment.members():
+    for machine in deployment.endpoints():
         with contextlib.closing(Grpc(machine, deployment.pki, "root")) as connection:
             try:
                 pairs = connection.call("KV/Range", {"key": b"\0", "range_end": b"\0",
@@ -72,5 +99,6 @@ def _compare_members(deployment: Deployment, history: History) -> str | None:
     return None
 
 
-def check_same_data(deployment: Deployment, history: History) -> None:
-    await_no_problem("hashes", lambda: _compare_members(deployment, history), RECOVERY_SECONDS)
+def check_same_data(deployment: Deployment) -> None:
+    await_no_problem("hashes", deployment.timeline, lambda: _compare_members(deployment),
+                     RECOVERY_SECONDS)

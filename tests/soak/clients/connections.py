@@ -9,7 +9,7 @@ from typing import Any
 
 import grpc_calls
 from grpc_calls import grpc
-from soak.deployment import PASSWORDS, Json
+from soak.deployment import PASSWORDS, Deployment, Json
 from soak.machine import Machine
 from soak.pki import NAMELESS, Pki
 
@@ -49,40 +49,53 @@ class Connection:
         return f"{self.machine.name} ({type(self).__name__})"
 
 
-class Grpc(Connection):
+def open_channel(machines: list[Machine], host: str, pki: Pki, user: str,
+                 options: list[tuple[str, object]]) -> Any:
     """The certificate names the user."""
+    certificate, key = pki.steady_files(user)
+    credentials = grpc.ssl_channel_credentials(pki.trusted.read_bytes(), key.read_bytes(),
+                                               certificate.read_bytes())
+    return grpc.secure_channel(
+        "ipv4:" + ",".join(f"{each.address('clients')}:2379" for each in machines), credentials,
+        [("grpc.ssl_target_name_override", host), ("grpc.use_local_subchannel_pool", 1),
+         ("grpc.enable_http_proxy", 0), *options])
 
+
+def stub(kind: Any, method: str) -> Any:
+    messages = grpc_calls.messages
+    path = messages.full_method(method)
+    return kind(path, lambda fields: messages.encode_request(path, fields),
+                lambda data: messages.decode_response(path, data))
+
+
+class Grpc(Connection):
     def _open(self) -> None:
-        certificate, key = self._pki.steady_files(self.user)
-        credentials = grpc.ssl_channel_credentials(self._pki.trusted.read_bytes(), key.read_bytes(),
-                                                   certificate.read_bytes())
-        self._channel = grpc.secure_channel(
-            f"ipv4:{self.machine.address('clients')}:2379", credentials,
-            [("grpc.ssl_target_name_override", self.machine.host), ("grpc.enable_retries", 0),
-             ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)])
-
-    def _stub(self, kind: Any, method: str) -> Any:
-        messages = grpc_calls.messages
-        path = messages.full_method(method)
-        return kind(path, lambda fields: messages.encode_request(path, fields),
-                    lambda data: messages.decode_response(path, data))
+        self._channel = open_channel([self.machine], self.machine.host, self._pki, self.user,
+                                     [("grpc.enable_retries", 0)])
 
     def call(self, method: str, request: Json) -> Json:
         try:
-            response: Json = self._stub(self._channel.unary_unary, method)(request, TIMEOUT_SECONDS)
+            response: Json = stub(self._channel.unary_unary, method)(request, TIMEOUT_SECONDS)
             return response
         except grpc.RpcError as error:
             raise Failed(f"{self}: {error.details()}") from None
 
     def stream(self, method: str, request: Json) -> Iterator[Json]:
         try:
-            yield from self._stub(self._channel.stream_stream, method)(iter([request]),
-                                                                       TIMEOUT_SECONDS)
+            yield from stub(self._channel.stream_stream, method)(iter([request]), TIMEOUT_SECONDS)
         except grpc.RpcError as error:
             raise Failed(f"{self}: {error.details()}") from None
 
     def close(self) -> None:
         self._channel.close()
+
+
+def leads(deployment: Deployment, machine: Machine) -> bool:
+    with contextlib.closing(Grpc(machine, deployment.pki)) as connection:
+        with contextlib.suppress(Failed):
+            status = connection.call("Maintenance/Status", {})
+            return bool(status.get("leader") == status["header"]["member_id"])
+    return False
 
 
 class Http(Connection):

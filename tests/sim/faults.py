@@ -10,6 +10,7 @@ Works on a copy of the sources in build/faults. The first build takes some minut
 """
 
 import argparse
+import contextlib
 import os
 import shutil
 import subprocess
@@ -234,11 +235,11 @@ def run(*command, **options):
     return subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False, **options)
 
 
-def copy_sources():
+def copy_sources(copy):
     """Unchanged files keep their times, so that little is built again."""
     listed = run("git", "ls-files", "-co", "--exclude-standard", "-z").stdout
     for name in filter(None, listed.split("\0")):
-        source, target = os.path.join(ROOT, name), os.path.join(COPY, name)
+        source, target = os.path.join(ROOT, name), os.path.join(copy, name)
         if not os.path.isfile(source):
             continue
         if os.path.exists(target) and read(source) == read(target):
@@ -264,13 +265,21 @@ def build():
         sys.exit("the simulation cannot be built")
 
 
-def is_found(fault, seeds):
-    path = os.path.join(COPY, fault.file)
+@contextlib.contextmanager
+def planted(fault, copy):
+    path = os.path.join(copy, fault.file)
     right = read(path)
     if right.count(fault.right.encode()) != 1:
         sys.exit(f"{fault.file} has changed: it should have once\n{fault.right}")
     write(path, right.replace(fault.right.encode(), fault.wrong.encode()))
     try:
+        yield
+    finally:
+        write(path, right)
+
+
+def is_found(fault, seeds):
+    with planted(fault, COPY):
         build()
         simulation = os.path.join(BUILD, "tests", "sim", "sim_test")
         for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
@@ -282,8 +291,6 @@ def is_found(fault, seeds):
                 return True
         print(f"MISSED: {fault.name}", flush=True)
         return False
-    finally:
-        write(path, right)
 
 
 def main():
@@ -291,7 +298,7 @@ def main():
     parser.add_argument("--only", default="")
     parser.add_argument("--seeds", type=int, default=1000)
     flags = parser.parse_args()
-    copy_sources()
+    copy_sources(COPY)
     if not os.path.exists(os.path.join(BUILD, "build.ninja")):
         set_up = run("meson", "setup", BUILD, COPY, "--buildtype=release")
         if set_up.returncode != 0:

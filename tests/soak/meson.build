@@ -27,3 +27,11 @@ foreach bug : [
     timeout : 300,
   )
 endforeach
+test(
+  'soak_server_bugs',
+  process_python,
+  args : ['-B', files('server_bugs.py')] + with_ctl,
+  env : process_env,
+  suite : 'on-demand',
+  timeout : 7200,
+)

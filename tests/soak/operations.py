@@ -10,10 +10,10 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from soak.checks.recovery import STEP_SECONDS, await_join, await_ready, check_same_data
+from soak.checks.recovery import STEP_SECONDS, await_join, await_ready, check_same_data, findings
 from soak.checks.status import write_problem
 from soak.checks.tolerance import healthy_voters, try_stop
-from soak.clients.connections import Failed, Http
+from soak.clients.connections import Failed, Http, leads
 from soak.deployment import Deployment
 from soak.machine import PEER_PORTS, Machine
 from soak.violation import await_no_problem
@@ -163,15 +163,19 @@ def change_peer_url(deployment: Deployment, rng: random.Random) -> Iterator[None
     """One or two voters restart with another peer port. The operator runs `member update` late, and
     until then nobody can dial them."""
     voters = [each for each in deployment.voters() if each is not deployment.long_lived]
-    changed = rng.sample(voters, rng.choice([1, 2, 2]))
+    rng.shuffle(voters)
+    if rng.random() < 0.8:  # followers go on working, which hides the mistake
+        voters.sort(key=lambda machine: leads(deployment, machine))
+    changed = voters[:rng.choice([1, 2, 2])]
     with deployment.timeline.disturbance():
         for machine in changed:
             with machine.down(signal.SIGTERM):
                 machine.use_peer_port(sum(PEER_PORTS) - machine.peer_port)
                 deployment.timeline.note(f"{machine.name} restarts at {machine.peer_url}")
-        deadline = time.monotonic() + MISTAKE_SECONDS
-        while time.monotonic() < deadline and not healthy_voters(deployment):
+        begun, pace = time.monotonic(), deployment.timeline.pace
+        while pace.run_since(begun) < MISTAKE_SECONDS and not healthy_voters(deployment):
             time.sleep(2)
+        deployment.timeline.note(f"status finds {findings(deployment.status())}")
         try_stop(deployment, rng, [each for each in voters if each not in changed])
         for machine in changed:
             insist(deployment, "member", "update", machine.name, f"--peer-urls={machine.peer_url}")

@@ -113,6 +113,7 @@ class BurstReader:
         self._deployment, self._checks = deployment, checks
         self._endpoints, self._rng = Endpoints(deployment), random.Random(0)
         self._reads: collections.deque[tuple[str, int, Any]] = collections.deque()
+        self._due = 0.0
 
     def step(self) -> None:
         while self._reads and self._reads[0][2].done():
@@ -121,7 +122,9 @@ class BurstReader:
             key, floor = self._rng.choice(KEYS), self._checks.history.floor
             self._reads.append((key, floor, self._endpoints.begin("KV/Range",
                                                                   {"key": key.encode()})))
-            time.sleep(1 / READS_PER_SECOND)
+            # After a delay it catches up, for a tenth of a second at most.
+            self._due = max(self._due, time.monotonic() - 0.1) + 1 / READS_PER_SECOND
+            time.sleep(max(self._due - time.monotonic(), 0))
         else:
             if not self._reads:
                 self._endpoints.close()

@@ -169,9 +169,11 @@ class Machine(cluster_network.Machine):
         if life and life.ended is None:
             with self._timeline.disturbance():  # for the requests in flight
                 self._end(life.process, with_signal)
-        yield
-        with self._lock:
-            self._holds -= 1
+        try:
+            yield
+        finally:
+            with self._lock:
+                self._holds -= 1
 
     def _end(self, process: subprocess.Popen[bytes], with_signal: int) -> None:
         process.send_signal(with_signal)

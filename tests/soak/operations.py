@@ -10,9 +10,9 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from soak.checks.recovery import STEP_SECONDS, await_join, await_ready, check_same_data, findings
+from soak.checks.recovery import STEP_SECONDS, await_join, await_ready, check_same_data
 from soak.checks.status import write_problem
-from soak.checks.tolerance import healthy_voters, try_stop
+from soak.checks.tolerance import try_stop
 from soak.clients.connections import Failed, Http, leads
 from soak.deployment import Deployment
 from soak.machine import PEER_PORTS, Machine
@@ -22,7 +22,7 @@ from support.etcd import ETCD, etcd_version
 # Each is a generator. It yields when its work is done, and goes on when the cluster has recovered.
 Operation = Callable[[Deployment, random.Random], Iterator[None]]
 
-MISTAKE_SECONDS = 10  # until the operator notices
+MISTAKE_SECONDS = 25  # until the operator notices; the warnings of most storms end sooner
 
 
 def _victim(deployment: Deployment, machines: list[Machine], rng: random.Random) -> Machine:
@@ -173,10 +173,9 @@ def change_peer_url(deployment: Deployment, rng: random.Random) -> Iterator[None
                 machine.use_peer_port(sum(PEER_PORTS) - machine.peer_port)
                 deployment.timeline.note(f"{machine.name} restarts at {machine.peer_url}")
         begun, pace = time.monotonic(), deployment.timeline.pace
-        while pace.run_since(begun) < MISTAKE_SECONDS and not healthy_voters(deployment):
+        while (pace.run_since(begun) < MISTAKE_SECONDS
+               and not try_stop(deployment, rng, voters[len(changed):])):
             time.sleep(2)
-        deployment.timeline.note(f"status finds {findings(deployment.status())}")
-        try_stop(deployment, rng, [each for each in voters if each not in changed])
         for machine in changed:
             insist(deployment, "member", "update", machine.name, f"--peer-urls={machine.peer_url}")
         yield

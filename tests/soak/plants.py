@@ -200,7 +200,7 @@ def healthy_without_reserve(deployment: Deployment) -> None:
     mock.patch.object(tolerance, "FAILOVER_SECONDS", 5).start()
     first, *others = deployment.voters()
     insist(deployment, "move-leader", first.name)
-    mock.patch.object(tolerance, "healthy_voters", lambda _: deployment.voters()).start()
+    mock.patch.object(tolerance, "_healthy_voters", lambda _: deployment.voters()).start()
     _cut(others[:1], others[1:])
     tolerance.try_stop(deployment, random.Random(0), [first])
 

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from soak.deployment import NAMES
+from soak.faults import FAULTS, MILD
 from soak.loads import LOADS
 
 MILD_CHANCE = 0.4
@@ -25,7 +26,8 @@ class Weather:
 
 
 def draw_weather(rng: random.Random, kinds: Sequence[str], must_be_mild: bool) -> Weather:
-    is_mild = rng.random() < MILD_CHANCE or must_be_mild
+    has_rough_faults = any(kind in FAULTS and kind not in MILD for kind in kinds)
+    is_mild = rng.random() < MILD_CHANCE or must_be_mild or not has_rough_faults
     loads = [kind for kind in LOADS if rng.random() < LOAD_CHANCE and kind in kinds]
     far = rng.sample(NAMES, rng.choice([len(NAMES), len(NAMES), len(NAMES) // 2]))
     delays = dict.fromkeys(far, rng.choice(ROUND_TRIPS_MS) // 2) if "delay" in kinds else {}

@@ -7,7 +7,7 @@ import time
 from soak.checks.history import Version
 from soak.checks.status import write_problem
 from soak.clients.connections import Failed, Grpc, Http
-from soak.deployment import Deployment, Json
+from soak.deployment import Deployment
 from soak.machine import Machine
 from soak.violation import Violation, await_no_problem
 
@@ -16,10 +16,6 @@ STEP_SECONDS = 240  # a step of an operation may have to wait for the end of the
 JOIN_SECONDS = 40
 BUCKET_AGE_MAX = 15
 JOINS = "joins under load"
-
-
-def findings(status: Json) -> list[str]:
-    return [each["problem"] for each in status["findings"]]
 
 
 def ready_problem(deployment: Deployment, machine: Machine) -> str | None:
@@ -51,7 +47,7 @@ def await_join(deployment: Deployment, machine: Machine) -> None:
 def _problem(deployment: Deployment) -> str | None:
     status = deployment.status()
     if status["health"] != "healthy" or status["alarms"]:
-        return f"status says {status['health']}: {findings(status)}"
+        return f"status says {status['health']}: {[each['problem'] for each in status['findings']]}"
     listed = sorted((member["name"], member["learner"]) for member in status["members"])
     if listed != [(machine.name, machine.is_replica) for machine in deployment.members()]:
         return f"the members, and whether they are learners, are {listed}"

@@ -19,7 +19,7 @@ LEASE_SECONDS = 300  # outlasts a stretched failover
 STOPS = "stops of a member after a healthy status"
 
 
-def healthy_voters(deployment: Deployment) -> list[Machine]:
+def _healthy_voters(deployment: Deployment) -> list[Machine]:
     """Empty unless `status` promises that the cluster can lose one."""
     status = deployment.status()
     names = [member["name"] for member in status["members"] if not member["learner"]]
@@ -37,16 +37,16 @@ def _renewal_problem(deployment: Deployment, machine: Machine, lease: int) -> st
     return None if responses and responses[0].get("TTL") else f"{connection} has lost a lease"
 
 
-def _outage(deployment: Deployment, victim: Machine, how: signal.Signals) -> Violation | None:
-    """Stops the victim if `status` allows that, and starts it again."""
-    timeline, voters = deployment.timeline, healthy_voters(deployment)
+def _stop(deployment: Deployment, victim: Machine, how: signal.Signals) -> bool:
+    """Stops the victim and starts it again. Returns False if `status` does not allow that."""
+    timeline, voters = deployment.timeline, _healthy_voters(deployment)
     if victim not in voters:
-        return None
+        return False
     with contextlib.closing(Grpc(victim, deployment.pki)) as connection:
         try:
             lease = connection.call("Lease/LeaseGrant", {"TTL": LEASE_SECONDS})["ID"]
         except Failed:  # the check `status` judges that
-            return None
+            return False
     voters.remove(victim)
 
     def problem() -> str | None:
@@ -58,36 +58,41 @@ def _outage(deployment: Deployment, victim: Machine, how: signal.Signals) -> Vio
         return None
     timeline.note(f"status says healthy, so {victim.name} gets {how.name}")
     with victim.down(how):
-        try:
-            await_no_problem("tolerance", timeline, problem, FAILOVER_SECONDS)
-        except Violation as outage:
-            timeline.note(str(outage))
-            return outage
+        await_no_problem("tolerance", timeline, problem, FAILOVER_SECONDS)
     timeline.count(STOPS)
-    return None
+    return True
 
 
-def try_stop(deployment: Deployment, rng: random.Random, among: list[Machine]) -> None:
-    """Stops one of these machines, often the leader. No operation may run meanwhile.
+def try_stop(deployment: Deployment, rng: random.Random, among: list[Machine]) -> bool:
+    """Stops one of these machines, often the leader, if `status` allows that. No operation may run
+    meanwhile.
 
-    A fault may have begun just before the report. So the faults freeze, and the check fails only if
-    the outage repeats after `status` has had time to notice."""
+    In a rough storm or during a repair, a fault may be too new for the report. Then the check fails
+    only if the outage repeats, with the faults frozen, after `status` has had time to notice."""
     how, wants_leader = rng.choice([signal.SIGKILL, signal.SIGTERM]), rng.random() < 0.6
     order = random.Random(rng.random())
     if "tolerance" not in deployment.kinds:
-        return
-    victims = [each for each in healthy_voters(deployment)
+        return False
+    victims = [each for each in _healthy_voters(deployment)
                if each in among and each is not deployment.long_lived]
     if not victims:
-        return
+        return False
     order.shuffle(victims)
     victim = next((each for each in victims if wants_leader and leads(deployment, each)),
                   victims[0])
     with deployment.timeline.freeze:
-        if _outage(deployment, victim, how):
+        is_settled = not deployment.is_stormy and all(each.is_established
+                                                      for each in deployment.members())
+        try:
+            has_stopped = _stop(deployment, victim, how)
+        except Violation as outage:
+            if is_settled or outage.check != "tolerance":
+                raise
+            deployment.timeline.note(f"to be repeated: {outage}")
+            deployment.timeline.count("outages after a healthy status")
             restarted = time.monotonic()
             while deployment.timeline.pace.run_since(restarted) < NOTICE_SECONDS:
                 time.sleep(0.5)
-            if outage := _outage(deployment, victim, how):
-                raise outage
+            has_stopped = _stop(deployment, victim, how)
     await_ready(deployment, victim)
+    return has_stopped

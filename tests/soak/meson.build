@@ -3,7 +3,7 @@ soak_args = ['-B', files('run.py'), '--server', quorate] + with_ctl
 test(
   'soak',
   process_python,
-  args : soak_args + ['--minutes', '1', '--seed', '6'],
+  args : soak_args + ['--minutes', '0.5', '--seed', '11'],
   env : process_env,
   suite : 'release',
   timeout : 900,

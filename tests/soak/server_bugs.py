@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 from sim.faults import FAULTS, ROOT, Fault, copy_sources, planted
@@ -25,11 +26,13 @@ BUGS = {
         _SIMULATED["a leader answers reads without asking whether it still leads"],
         ("linearizability", "readyz")),
     "lease_ends_at_election": (
-        _SIMULATED["a new leader goes on with the time that a lease had under the last one"],
+        replace(
+            _SIMULATED["a new leader goes on with the time that a lease had under the last one"],
+            wrong="later(now, extension / 4)"),  # an unused parameter would be a warning
         ("leases", "locks", "tolerance")),
-    "vote_for_short_log": (
-        _SIMULATED["a vote goes to a candidate that lacks entries"],
-        ("linearizability", "watches", "exits")),
+    "read_before_apply": (
+        _SIMULATED["a read does not wait until what it must see is applied"],
+        ("linearizability", "readyz")),
 }
 
 

@@ -15,15 +15,16 @@ from soak.clients.registers import KEYS
 from soak.deployment import Deployment, Json
 from soak.pki import SERVICE
 
-REQUEST_SECONDS = 10  # longer than the server's own timeout
+CALL_SECONDS = 10  # longer than the server's own timeout
+LEARNER_REFUSAL = "etcdserver: rpc not supported for learner"
+RETRY_SECONDS = 0.025
 LEASE_SECONDS = 10
 READS_PER_SECOND = 80
 KEY = f"{EVENTS}available".encode()  # the crowd watches it
 
 
 class Endpoints:
-    """Sends calls in turn to the endpoints that gRPC finds ready, and waits if there is none. It
-    repeats no call that a server has received."""
+    """Sends calls in turn to the endpoints that gRPC finds ready, and waits if there is none."""
 
     def __init__(self, deployment: Deployment) -> None:
         self._deployment = deployment
@@ -42,9 +43,16 @@ class Endpoints:
         return self._channel
 
     def call(self, method: str, request: Json) -> Json:
-        response: Json = stub(self._current().unary_unary, method)(
-            request, REQUEST_SECONDS, wait_for_ready=True)
-        return response
+        """Like etcd's client, it repeats a write that a server has received only after a learner's
+        refusal. Unlike that client, it treats reads in the same way."""
+        call, deadline = stub(self._current().unary_unary, method), time.monotonic() + CALL_SECONDS
+        while True:
+            try:
+                return dict(call(request, deadline - time.monotonic(), wait_for_ready=True))
+            except grpc.RpcError as error:
+                if error.details() != LEARNER_REFUSAL:
+                    raise
+            time.sleep(RETRY_SECONDS)
 
     def begin(self, method: str, request: Json) -> Any:
         return stub(self._current().unary_unary, method).future(

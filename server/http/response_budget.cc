@@ -23,6 +23,11 @@ bool keeps_up(const net::Holder& holder) {
   return holder.bytes(Use::output) <= net::kOwnBytes;
 }
 
+bool is_paused(const net::Holder& holder) {
+  return holder.bytes(Use::output) > net::kSmallBytes &&
+         holder.account().now() - holder.progress_time() >= net::Account::kStallTime;
+}
+
 bool always_has_space(const net::Holder& holder, std::size_t bytes) {
   return bytes <= ResponseBudget::kSmallBytes && keeps_up(holder);
 }
@@ -161,7 +166,7 @@ void ResponseBudget::serve() {
       begun_bytes_ += kSmallBytes - std::min(bytes, kSmallBytes);  // its length may be unknown
       return Choice::take;
     }
-    if (!keeps_up(*place.holder_)) return Choice::skip;
+    if (!keeps_up(*place.holder_) || is_paused(*place.holder_)) return Choice::skip;
     blocked_bytes_ = std::min(bytes, blocked_bytes_.value_or(bytes));
     is_starved_ |= is_short(bytes) && now - std::max(place.since_, last_grant_) >= kStarvedAfter;
     wanted_bytes += bytes;

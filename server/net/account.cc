@@ -12,6 +12,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kStep{100};
+// TCP reopens the window of a slow reader in steps of some 400 kB, so it seems to pause for longer.
+constexpr milliseconds kReaderStallTime = 3 * Account::kStallTime;
 // Beyond the ceiling, there is no time to wait for kStallTime.
 constexpr milliseconds kPause{200};
 // A client makes progress if it would move all that it owes in this many times kStallTime. So a
@@ -129,7 +131,8 @@ void Account::reclaim(Use use, std::size_t bytes) {
       bytes, [use](const Holder& holder) { return holder.owed(use); },
       [this, use](const Holder& holder) {
         if (use == Use::input && is_held_back(holder)) return false;
-        return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= kStallTime;
+        const milliseconds stall = use == Use::input ? kStallTime : kReaderStallTime;
+        return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= stall;
       });
 }
 

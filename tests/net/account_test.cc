@@ -50,7 +50,7 @@ TEST_CASE("the largest stalled connections pay, and no more of them than needed"
   const HoldingClient& small = world.add(Use::output, kMiB);
   const HoldingClient& large = world.add(Use::output, 8 * kMiB);
   const HoldingClient& tiny = world.add(Use::output, kSmallBytes);
-  world.wait(Account::kStallTime / 2);
+  world.wait(2500ms);  // a slow reader's TCP window may stay closed for so long
   world.account->reclaim(Use::output, kMiB);
   CHECK_FALSE(large.is_closed);
   world.wait(Account::kStallTime);
@@ -69,7 +69,7 @@ TEST_CASE("memory that a closing connection will free is not reclaimed twice") {
   AccountWorld world;
   world.add(Use::output, 8 * kMiB).frees_at_once = false;
   const HoldingClient& other = world.add(Use::output, kMiB);
-  world.wait(3s, [&] { world.account->reclaim(Use::output, kMiB); });
+  world.wait(5s, [&] { world.account->reclaim(Use::output, kMiB); });
   CHECK(world.account->closed().connections == 1);
   CHECK_FALSE(other.is_closed);
 }
@@ -157,7 +157,7 @@ TEST_CASE("near the ceiling, stalled readers pay although no response waits") {
   AccountWorld world;
   const HoldingClient& idle = world.add(Use::standing, 90 * kMiB);
   const HoldingClient& stalled = world.add(Use::output, 10 * kMiB);
-  world.wait(2s);
+  world.wait(4s);
   CHECK(stalled.is_closed);
   CHECK_FALSE(idle.is_closed);
 }
@@ -167,7 +167,7 @@ TEST_CASE("anonymous clients pay before authenticated ones") {
   const HoldingClient& user = world.add(Use::output, 4 * kMiB);
   user.holder->set_authenticated();
   const HoldingClient& anonymous = world.add(Use::output, kMiB);
-  world.wait(2s);
+  world.wait(4s);
   world.account->reclaim(Use::output, kMiB);
   CHECK(anonymous.is_closed);
   CHECK_FALSE(user.is_closed);

@@ -89,10 +89,13 @@ std::unique_ptr<net::Application> Application::make_shortcut(const net::Shortcut
   return std::make_unique<DirectReads>(context_, place);
 }
 
-// The admitted writes take at most half of the backlog, so they cannot flood the backend.
+// The admitted writes take at most half of the backlog, so they cannot flood the backend. Even a
+// slow member must commit them within the request timeout, which does not run at the gate.
 http::WriteGate::Limits Application::gate_limits() const {
   const std::size_t backlog = context_.services.replica.config().unflushed_bytes_max;
-  return {.admitted_bytes = std::min(context_.services.budget.bytes_max() / 8, backlog / 2),
+  constexpr std::size_t kAdmittedBytesMax = std::size_t{32} << 20;
+  const std::size_t budget = context_.services.budget.bytes_max();
+  return {.admitted_bytes = std::min({budget / 8, backlog / 2, kAdmittedBytesMax}),
           .unknown_bytes = context_.message_bytes_max};
 }
 

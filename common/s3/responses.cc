@@ -151,6 +151,9 @@ Result<Page> parse_page(const http::Response& response) {
     const auto written = parse_rfc3339(item.get("LastModified", ""));
     if (now && written && *written > Clock::Wall{} && *written < *now) object.age = *now - *written;
     object.tag = bare_tag(item.get("ETag", ""));
+    // GLACIER_IR, and ARCHIVE at Google, can be read at once.
+    const std::string storage_class = item.get("StorageClass", "");
+    object.is_archived = storage_class == "GLACIER" || storage_class == "DEEP_ARCHIVE";
     page.objects.push_back(std::move(object));
   }
   if (result->get("IsTruncated", "") != "true") return page;

@@ -18,7 +18,8 @@ struct Object {
   std::uint64_t bytes = 0;
   // By the store's clock alone. Zero if the store does not tell.
   Clock::Wall::duration age{};
-  std::string tag{};  // the ETag, without quotes
+  std::string tag{};         // the ETag, without quotes
+  bool is_archived = false;  // its storage class needs a restore request before a download
 };
 
 struct Page {

@@ -66,6 +66,9 @@ struct BackendBatch {
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch
   std::vector<EntryMark> marks{};
+  // When the oldest command reached this member's log. 0: unknown (arrivals.h). Nothing: the batch
+  // has no command.
+  std::optional<mvcc::Second> arrived{};
 
   [[nodiscard]] bool is_empty() const {
     return rows.empty() && changes.empty() && v2_store.is_empty();

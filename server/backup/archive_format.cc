@@ -17,7 +17,7 @@ using replica::Bucket;
 
 constexpr std::string_view kMagic = "QUORARCH";
 
-enum PayloadField : std::uint32_t { kRowField = 1, kEntryField, kStartField };
+enum PayloadField : std::uint32_t { kRowField = 1, kEntryField, kStartField, kLateField };
 enum RowField : std::uint32_t { kRowKey = 1, kRowValue };
 enum EntryField : std::uint32_t {
   kEntryIndex = 1,
@@ -210,7 +210,8 @@ Result<Index> parse_segment_header(std::string_view bytes) {
   return Index{get_little_endian<std::uint64_t>(bytes.data() + 12)};
 }
 
-EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time, StartId start) {
+EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time, StartId start,
+                          Timing timing) {
   ENSURE(batch.after <= batch.applied);
   EncodedBlock block{{batch.after, {batch.applied, batch.revision, time}}, {}};
   std::size_t expected =
@@ -219,6 +220,7 @@ EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time, 
   block.bytes.reserve(expected);
   block.bytes.resize(kBlockHeadBytes);
   wire::append_number(kStartField, start.value(), block.bytes);
+  wire::append_number(kLateField, std::uint64_t{timing == Timing::late}, block.bytes);
   for (const mvcc::Row* row : batch.rows) append_row(*row, block.bytes);
   append_entries(batch, block.bytes);
 
@@ -227,6 +229,14 @@ EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time, 
   block.head.payload_checksum = crc32c(0, payload);
   put_head(block.head, block.bytes.data());
   return block;
+}
+
+std::string encode_empty_block(Index after, const Point& end, Timing timing) {
+  replica::BackendBatch nothing;
+  nothing.after = after;
+  nothing.applied = end.index;
+  nothing.revision = end.revision;
+  return encode_block(nothing, end.time, {}, timing).bytes;
 }
 
 std::string encode_block_head(const BlockHead& head) {
@@ -255,10 +265,18 @@ StartId parse_start(std::string_view payload) {
   return {};
 }
 
+Timing timing_of(std::string_view payload) {
+  wire::Reader reader{payload};
+  while (const auto field = reader.next()) {
+    if (field->number == kLateField) return Timing::late;
+  }
+  return Timing::prompt;
+}
+
 bool has_changes(std::string_view payload) {
   wire::Reader reader{payload};
   while (const auto field = reader.next()) {
-    if (field->number != kStartField) return true;
+    if (field->number != kStartField && field->number != kLateField) return true;
   }
   return false;
 }

@@ -19,6 +19,7 @@
 //       5 node of the v2 store, repeated, as in the bucket `v2` of a snapshot
 //       6 path of a deleted v2 node, repeated; fields 5 and 6 apply in their order
 //   3 id of the server's start that wrote the block; earlier releases neither wrote nor read it
+//   4 1 if the block is late, and otherwise missing; releases up to 0.3 skip it
 #pragma once
 
 #include <cstdint>
@@ -46,6 +47,14 @@ struct Point {
   Index index;
   Revision revision;
   Clock::Wall time;
+};
+
+// A late block has entries that may be much older than its time, because the member caught up.
+enum class Timing : std::uint8_t { prompt, late };
+
+struct LateBlock {
+  Index end;
+  Clock::Steady added;
 };
 
 struct BlockHead {
@@ -76,11 +85,14 @@ struct ArchivedEntry {
 
 // Leaves out the members and the cluster's version, because a restored cluster has its own.
 [[nodiscard]] EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time,
-                                        StartId start);
+                                        StartId start, Timing timing = Timing::prompt);
+// For entries that changed nothing.
+[[nodiscard]] std::string encode_empty_block(Index after, const Point& end, Timing timing);
 [[nodiscard]] std::string encode_block_head(const BlockHead& head);
 // Requires: `bytes` has kBlockHeadBytes.
 [[nodiscard]] Result<BlockHead> parse_block_head(std::string_view bytes);
 [[nodiscard]] StartId parse_start(std::string_view payload);
+[[nodiscard]] Timing timing_of(std::string_view payload);
 // False if the entries of the block changed nothing that a restore brings back.
 [[nodiscard]] bool has_changes(std::string_view payload);
 [[nodiscard]] Status parse_rows(std::string_view payload,

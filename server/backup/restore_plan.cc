@@ -17,6 +17,7 @@ struct Reach {
   WalkEnd end;
   bool is_wanted = false;  // otherwise the state is an earlier one
   bool drops_entries = false;
+  Timing next_timing = Timing::prompt;  // of the block behind a wanted time
 };
 
 std::string describe(const Wanted& wanted) {
@@ -44,10 +45,12 @@ std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted&
 Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const Wanted& wanted) {
   PosixDisk disk;
   bool drops_entries = false;
+  Timing next_timing = Timing::prompt;
   auto end = walk_archive(
       disk, history.segments, base.point,
       [&](const Point& before, const BlockHead& head, std::string_view payload) -> Result<bool> {
         if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
+        if (wanted.time && head.end.time > *wanted.time) next_timing = timing_of(payload);
         if (!wanted.revision) return !wanted.time || head.end.time <= *wanted.time;
         if (before.revision >= *wanted.revision) return false;
         if (head.end.revision < *wanted.revision) return true;
@@ -61,7 +64,7 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
   if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
   if (wanted.time) is_wanted = end->refused || end->reached.time >= *wanted.time;
   if (wanted.index) is_wanted = end->reached.index == *wanted.index;
-  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries};
+  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries, next_timing};
 }
 
 // A block cannot be cut at an index, because consecutive changes of users and roles are archived as
@@ -218,6 +221,13 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     plan.warnings.push_back("this member archived nothing from " + local_time(plan.end.time) +
                             " to " + local_time(*chosen.end.refused) +
                             ". Changes that other members made in that time are left out");
+  }
+  // A bucket has no blocks for idle times, so a silence shows nothing there.
+  if (chosen.end.refused && catalog.is_from_bucket && chosen.next_timing == Timing::late) {
+    plan.warnings.push_back("the changes after " + describe(plan.end) +
+                            " come from a member that had caught up by " +
+                            local_time(*chosen.end.refused) +
+                            ". They are left out, but may be older than --time; use --revision");
   }
   return plan;
 }

@@ -14,6 +14,8 @@ struct MemberConfig {
   std::string name = "default";
   std::string data_dir;  // empty until load() has made it "<name>.etcd"
   std::string wal_dir;   // empty = member/wal in the data directory
+  // No flag: machine_of() the settings, before load() has filled in the host's name or address.
+  std::string configured_machine;
 };
 
 enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a C++ keyword
@@ -32,6 +34,9 @@ struct ClusterConfig {
   bool is_read_replica = false;  // --read-replica
   bool force_new_cluster = false;
 };
+
+// The name and the advertised peer URLs. The backups tell a copy from its original by them.
+[[nodiscard]] std::string machine_of(const MemberConfig& member, const ClusterConfig& cluster);
 
 // Entering a cluster through its client URLs. A member that already has a log ignores these
 // settings. With --join, ClusterConfig::initial_cluster is empty.

@@ -67,8 +67,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       application_{v3::GrpcContext{services_, methods, runtime.metrics,
                                    request_bytes_max(runtime.config.limits) + kGrpcOverheadBytes,
                                    listeners.limits.body_timeout},
-                   http_policy(runtime.config),
-                   handler_sources(storage.backend(), cluster.transport())},
+                   http_policy(runtime.config), handler_sources(storage.backend(), cluster)},
       peer_handlers_{services_, runtime.clock},
       raft_handlers_{cluster.transport(), peer_handlers_},
       metrics_handlers_{services_, application_.handlers()},
@@ -150,12 +149,13 @@ v3::Services Frontend::make_services(Storage& storage) {
           .has_root_password = !config.auth.root_password_file.empty()};
 }
 
-v3::HandlerSources Frontend::handler_sources(backend::Backend& backend,
-                                             const peer::Transport& transport) {
+v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster& cluster) {
+  const peer::Transport& transport = cluster.transport();
   metrics::Metrics& metrics = runtime_.metrics;
   v3::HandlerSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
-  sources.scrape = [this, &metrics, &backend](std::function<void(std::string)> done) {
+  sources.scrape = [this, &metrics, &backend, &cluster](std::function<void(std::string)> done) {
     sample(replica_, metrics);
+    if (const Uploader* const uploader = cluster.backups().uploader()) uploader->show_age();
     auditing_.count_lost_lines();
     const net::Account& account = *response_budget_.account();
     metrics::Counter& shed = metrics.server.connections_shed;

@@ -63,8 +63,7 @@ class Frontend {
   void log_closed_connections();
   void fit_account_to_heap();
   [[nodiscard]] v3::Services make_services(Storage& storage);
-  [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
-                                                   const peer::Transport& transport);
+  [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend, Cluster& cluster);
 
   Runtime& runtime_;
   Listeners& listeners_;

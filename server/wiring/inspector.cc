@@ -39,9 +39,12 @@ void fill_bucket(const config::BackupConfig& config, const Uploader::Report& rep
   out.set_interval_seconds(std::chrono::ceil<std::chrono::seconds>(config.interval).count());
   out.set_continuous(config.is_continuous);
   out.set_encrypted(!config.recipients.empty());
-  out.set_restorable(report.age.has_value());
-  out.set_age_seconds(whole_seconds(report.age.value_or(std::chrono::nanoseconds{})));
-  out.set_revision(report.revision.value());
+  if (report.restorable) {
+    out.set_restorable(true);
+    // Rounded up, because a script may wait for 0.
+    out.set_age_seconds(std::chrono::ceil<std::chrono::seconds>(report.restorable->age).count());
+    out.set_revision(report.restorable->revision.value());
+  }
   if (report.snapshot) {
     out.set_snapshot_time(whole_seconds(report.snapshot->end.time.time_since_epoch()));
     out.set_snapshot_bytes(static_cast<std::int64_t>(report.snapshot->bytes));

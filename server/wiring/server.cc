@@ -235,6 +235,7 @@ void Server::Parts::begin_stop() {
 void Server::Parts::continue_stop() {
   const bool is_late = runtime.clock.now() >= stop_deadline;
   if (stage == Stage::ended) {
+    if (!is_hurried && cluster.backups().is_finishing()) return;
     if (listeners.connections() == 0 || is_late) runtime.loop.stop();
     return;
   }

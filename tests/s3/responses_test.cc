@@ -96,7 +96,14 @@ TEST_CASE("a page has sizes, ages by the store's clock, and its token") {
   CHECK(page->objects[0].key == "a&b");
   CHECK(page->objects[0].bytes == 7);
   CHECK((page->objects[0].age == std::chrono::minutes{1}));
+  CHECK(!page->objects[0].is_archived);
   CHECK(page->next == "t");
+  for (const std::string name : {"GLACIER", "DEEP_ARCHIVE", "GLACIER_IR", "STANDARD_IA"}) {
+    const std::string body = "<ListBucketResult><Contents><StorageClass>" + name +
+                             "</StorageClass></Contents></ListBucketResult>";
+    CHECK(s3::parse_page({head, body}).value().objects.at(0).is_archived ==
+          (name == "GLACIER" || name == "DEEP_ARCHIVE"));
+  }
   CHECK(s3::parse_page({head, begin + "</ListBucketResult>"}).error().code == Code::unimplemented);
   CHECK(s3::parse_page({head, "<html></html>"}).error().code == Code::failed_precondition);
 }

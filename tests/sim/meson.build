@@ -97,7 +97,7 @@ test(
   'sim_uploads',
   executable(
     'uploads_sim_test', 'uploads/bucket.cc', 'uploads/checks.cc', 'uploads/host.cc',
-    'uploads/uploads_main.cc', 'uploads/world.cc', 'scheduler.cc',
+    'uploads/scenarios.cc', 'uploads/uploads_main.cc', 'uploads/world.cc', 'scheduler.cc',
     include_directories : root_inc,
     dependencies : backup_dep,
   ),

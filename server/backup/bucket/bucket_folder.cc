@@ -68,6 +68,7 @@ Status BucketFolder::visit(const HistoryFolder& folder, std::string_view kind,
       if (!object) return true;
       object->bytes = listed.bytes;
       object->age = listed.age;
+      object->is_archived = listed.is_archived;
       return take(*object);
     });
   });

@@ -7,8 +7,8 @@
 
 namespace quorate::backup {
 
-bool can_continue(const Note& note, const Progress& progress) {
-  return progress.end != Index{} && note.spool_since && *note.spool_since <= progress.clean;
+bool can_continue(std::optional<Index> spool_since, const Progress& progress) {
+  return progress.end != Index{} && spool_since && *spool_since <= progress.clean;
 }
 
 MemberId choose_uploader(const std::vector<Note>& notes, const Progress& progress) {
@@ -18,8 +18,8 @@ MemberId choose_uploader(const std::vector<Note>& notes, const Progress& progres
     return std::tuple{note.is_encrypting,
                       !note.is_failing,
                       note.is_continuous,
-                      can_continue(note, progress),
-                      note.has_leader ? Witness::kNoEnd : note.applied,
+                      can_continue(note.spool_since, progress),
+                      note.has_leader ? KnownStart::kNoEnd : note.applied,
                       note.is_leader,
                       note.member};
   };
@@ -37,11 +37,12 @@ Progress after_gap(Progress progress, Index spool_since, const Point& state) {
 Expired expired(const std::vector<Stored>& snapshots, const Retention& retention, Clock::Wall now) {
   Expired found;
   Rotation rotation{retention.count};
+  bool is_window_covered = false;
   for (auto each = snapshots.rbegin(); each != snapshots.rend(); ++each) {
-    const bool is_old = retention.age_max.count() > 0 && each != snapshots.rbegin() &&
-                        std::min(each->age, now - each->end.time) > retention.age_max;
-    if (rotation.keeps(each->trigger) && !is_old) {
+    if (!is_window_covered && rotation.keeps(each->trigger)) {
       found.changes_end = each->end.index;
+      is_window_covered = retention.age_max.count() > 0 &&
+                          std::min(each->age, now - each->end.time) > retention.age_max;
     } else {
       found.snapshots.push_back(*each);
     }

@@ -12,11 +12,12 @@
 
 namespace quorate::backup {
 
-// True if the member's spool goes on where the bucket ends.
-[[nodiscard]] bool can_continue(const Note& note, const Progress& progress);
+// True if a spool with the entries behind `spool_since` goes on where the bucket ends.
+[[nodiscard]] bool can_continue(std::optional<Index> spool_since, const Progress& progress);
 
 // Normally the leader. Another member stands in if the leader lacks changes or cannot reach the
 // store. A member without recipients never uploads for one that has some.
+// All releases must choose alike, or two members could wait for each other.
 // Requires: there is a note.
 [[nodiscard]] MemberId choose_uploader(const std::vector<Note>& notes, const Progress& progress);
 
@@ -40,8 +41,9 @@ struct Expired {
   Index changes_end;  // no kept snapshot needs the changes that end here or earlier
 };
 
-// The newest snapshot always stays. The order is that of the log, and a snapshot is too old only if
-// the store's clock and `now` both say so.
+// The newest snapshot always stays. So does the newest one that is older than `age_max`, because
+// the first moments within that age are restored from it. The order is that of the log, and a
+// snapshot is old only if the store's clock and `now` both say so.
 [[nodiscard]] Expired expired(const std::vector<Stored>& snapshots, const Retention& retention,
                               Clock::Wall now);
 

@@ -48,11 +48,12 @@ struct Stored {
   StartId writer{};
   std::optional<Index> after{};  // nothing: it is a snapshot
   Trigger trigger = Trigger::schedule;
-  std::uint32_t recipients = 0;
+  std::uint32_t recipients = 0;  // of changes: not in the name, and 0 if unknown
   bool is_encrypted = false;
-  // These two are not in the name. The age is by the store's clock.
+  // These three are not in the name. The age is by the store's clock.
   std::uint64_t bytes = 0;
   Clock::Wall::duration age{};
+  bool is_archived = false;  // by its storage class
 };
 
 // Begins with kSnapshotsFolder or kChangesFolder.

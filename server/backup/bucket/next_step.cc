@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "server/backup/bucket/report.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -9,158 +11,189 @@ namespace {
 // So each waits this long for such a member.
 constexpr std::chrono::seconds kPeerWait{30};
 constexpr std::chrono::seconds kGapWait{5};
+// A peer's note may lag behind the peer's upload, so a divergence must last for another round.
+constexpr std::chrono::milliseconds kDivergenceWait{1500};
 // Without a listing, the uploader would overlook the objects of a copy of its cluster.
 constexpr std::chrono::minutes kUploadWithoutListingMax{2};
+constexpr std::chrono::minutes kDeleteWithoutListingMax{1};
 // A longer plan gets a new snapshot, because each listing and each restore reads all of it. With
 // the default interval, a plan has at most 21,600 objects.
 constexpr std::size_t kPlanLengthMax = 25'000;
 
 Note uploader_of(const UploadState& state) {
-  std::vector<Note> notes = state.peers;
+  std::vector<Note> notes = state.peers.notes;
   notes.push_back(state.note());
   return *std::ranges::find(notes, choose_uploader(notes, state.progress), &Note::member);
 }
 
-bool is_stranded(const UploadState& state) {
-  return state.policy.is_continuous && !can_continue(state.note(), state.progress);
-}
-
 bool has_heard_peers(const UploadState& state) {
-  return state.member.has_leader &&
-         (!state.incomplete_since || state.now - *state.incomplete_since >= kPeerWait);
+  const auto& since = state.peers.incomplete_since;
+  return state.seen.has_leader && (!since || state.seen.now - *since >= kPeerWait);
 }
 
-bool is_view_too_old_to_upload(const UploadState& state, const View& view) {
-  const Clock::Steady listed_at = std::max(view.ended, state.confirmed_at.value_or(view.ended));
-  return state.now - listed_at > kUploadWithoutListingMax;
+bool has_fresh_listing(const UploadState& state) {
+  const std::optional<Check>& check = state.bucket.check;
+  return check &&
+         std::max(check->ended, state.verified_at) >= state.seen.now - kUploadWithoutListingMax;
+}
+
+bool may_upload(const UploadState& state) {
+  return (state.bucket.phase == Phase::consistent || state.lacks_objects()) &&
+         has_fresh_listing(state) && state.spool.has_epoch;
 }
 
 bool has_uploads(const UploadState& state) {
-  return !state.is_barred() && state.member.has_leader &&
-         (snapshot_needed(state) || is_stranded(state) || state.spool.has_changes);
+  return !state.lacks_recipients() &&
+         (state.spool.state.has_changes ||
+          (state.seen.has_leader && (snapshot_needed(state) || has_gap(state))));
 }
 
-// The time by which a listing must begin, apart from the intervals.
-std::optional<Clock::Steady> listing_deadline(const UploadState& state, const View& view) {
-  const std::optional<Clock::Steady> times[] = {
-      state.shortfall ? std::optional{state.shortfall->confirm_at} : std::nullopt,
-      state.stranded_since ? std::optional{*state.stranded_since + kPeerWait} : std::nullopt,
-      state.uploaded_snapshot_at};
-  std::optional<Clock::Steady> first;
-  for (const auto& time : times) {
-    if (time > view.began && (!first || time < first)) first = time;
-  }
-  return first;
-}
-
-// Each member lists once in an epoch. Later it has the uploader's listings, unless the uploader is
-// an earlier release, or the claims are uncertain.
+// Each member lists once in an epoch. Later it has the uploader's listings, unless they are
+// suspicious.
 bool is_listing_due(const UploadState& state, bool is_responsible) {
-  if (!state.view || !state.listing.error.empty()) return true;
-  if (const auto deadline = listing_deadline(state, *state.view)) {
-    if (state.now >= *deadline) return true;
-  }
-  if (is_responsible && has_uploads(state) && is_view_too_old_to_upload(state, *state.view)) {
+  const std::optional<Check>& check = state.bucket.check;
+  if (!check || !state.listing.error.empty()) return true;
+  const Clock::Steady now = state.seen.now;
+  const auto has_passed = [&](Clock::Steady time) { return check->began < time && time <= now; };
+  if (state.lacks_objects() && has_passed(state.bucket.recheck_at)) return true;
+  if (state.spool.gap_since && has_passed(*state.spool.gap_since + kPeerWait)) return true;
+  const bool is_suspicious = state.is_inconsistent() ||
+                             std::ranges::any_of(state.peers.notes, &Note::is_inconsistent) ||
+                             (state.progress.snapshot && !restorable(state, state.seen));
+  if (is_suspicious && now - check->began >= kBusyListInterval) return true;
+  // Retention follows each snapshot, and needs a listing with it.
+  const bool is_consistent = state.bucket.phase == Phase::consistent;
+  const std::optional<Stored>& snapshot = state.progress.snapshot;
+  if (is_consistent && snapshot && snapshot->writer == state.policy.start &&
+      !check->review.progress.has_same_snapshot(state.progress)) {
     return true;
   }
-  const bool lacks_age = state.progress.snapshot && !restorable(state);
-  if ((state.is_in_dispute() || state.is_disputed_by_peer || lacks_age) &&
-      state.now - state.view->began >= kBusyListInterval) {
-    return true;
-  }
-  return is_responsible && !state.is_in_dispute() && state.is_evidence_old();
+  if (!is_responsible) return false;
+  if (has_uploads(state) && !has_fresh_listing(state)) return true;
+  if (!is_consistent) return false;
+  if (!state.verified_at) return true;
+  const bool is_busy = state.timeline.next_growth(*state.verified_at) ||
+                       std::ranges::any_of(state.peers.notes, &Note::wants_listing);
+  return now - *state.verified_at >= (is_busy ? kBusyListInterval : kIdleListInterval);
 }
 
-bool is_retention_due(const UploadState& state, const View& view) {
-  if (view.is_pruned || state.shortfall || view.review.snapshots.empty() ||
-      state.now - view.ended > kBusyEvidenceLife) {
-    return false;
-  }
-  if (state.uploaded_snapshot_at) return view.began >= *state.uploaded_snapshot_at;
-  return state.now >= state.retention_at &&
-         !expired(view.review.snapshots, state.policy.retention, state.wall).snapshots.empty();
+bool is_retention_due(const UploadState& state, const Check& check) {
+  const std::vector<Stored>& snapshots = check.review.snapshots;
+  return state.bucket.phase == Phase::consistent && !check.is_pruned && check.review.newest &&
+         check.ended >= state.seen.now - kDeleteWithoutListingMax &&
+         (snapshots.back().end.time != state.bucket.pruned_for ||
+          !expired(snapshots, state.policy.retention, state.seen.wall).snapshots.empty());
 }
 
 // The listing proves that the bucket has worked while the others had their time to continue.
-bool may_skip_gap(const UploadState& state, const View& view) {
+bool may_skip_gap(const UploadState& state, const Check& check) {
   const Progress& progress = state.progress;
-  if (!state.member.has_leader || !state.spool.since ||
-      state.member.applied < std::max(progress.clean, *state.spool.since)) {
+  const std::optional<Index>& since = state.spool.state.since;
+  if (!state.seen.has_leader || !since || state.seen.applied < std::max(progress.clean, *since)) {
     return false;
   }
   const bool might_another_continue =
-      state.incomplete_since || std::ranges::any_of(state.peers, [&](const Note& peer) {
-        return peer.is_continuous && (!peer.spool_since || can_continue(peer, progress));
+      state.peers.incomplete_since || std::ranges::any_of(state.peers.notes, [&](const Note& peer) {
+        return peer.is_continuous &&
+               (!peer.spool_since || can_continue(peer.spool_since, progress));
       });
   return progress.end == Index{} || !might_another_continue ||
-         (state.stranded_since && view.began >= *state.stranded_since + kPeerWait);
+         (state.spool.gap_since && check.began >= *state.spool.gap_since + kPeerWait);
+}
+
+bool are_changes_due(const UploadState& state) {
+  return state.spool.state.has_changes && !has_gap(state) && !state.is_late() &&
+         state.changes.is_ready(state.seen.now);
 }
 
 // A gap needs a snapshot behind it, so wait a moment for the gap. But a spool that stays unusable
 // must not end the snapshots too.
 bool is_snapshot_due(const UploadState& state) {
-  const bool awaits_gap = state.stranded_since && state.now - *state.stranded_since < kGapWait;
-  return snapshot_needed(state) && state.member.has_leader && !awaits_gap &&
-         state.listing.error.empty() && state.snapshots.is_ready(state.now) &&
-         std::ranges::none_of(state.peers, &Note::is_snapshotting);
+  const bool awaits_gap = state.spool.gap_since > state.seen.now - kGapWait;
+  return snapshot_needed(state) && state.seen.has_leader && !awaits_gap &&
+         state.listing.error.empty() && state.snapshots.is_ready(state.seen.now) &&
+         std::ranges::none_of(state.peers.notes, &Note::is_snapshotting);
 }
 
-Step upload_step(const UploadState& state, const View& view) {
-  if (!state.is_history_saved || is_view_too_old_to_upload(state, view)) return Step::wait;
-  if (is_retention_due(state, view)) return Step::remove_expired;
-  if (is_stranded(state)) {
-    if (may_skip_gap(state, view)) return Step::skip_gap;
-  } else if (state.spool.has_changes && state.changes.is_ready(state.now) &&
-             state.now >= state.changes_at) {
-    return Step::upload_changes;
+bool may_list(const UploadState& state) {
+  return state.listing.is_ready(state.seen.now) && !state.bucket.next;
+}
+
+// The peers may be stopping too. Changes for other recipients would spoil the newest snapshot.
+Step last_step(const UploadState& state) {
+  const std::optional<Stored>& snapshot = state.progress.snapshot;
+  if (!are_changes_due(state) || state.lacks_recipients() ||
+      (snapshot && snapshot->recipients != state.policy.recipients)) {
+    return Step::wait;
   }
-  return is_snapshot_due(state) ? Step::upload_snapshot : Step::wait;
+  if (!has_fresh_listing(state)) return may_list(state) ? Step::list : Step::wait;
+  return may_upload(state) ? Step::upload_changes : Step::wait;
 }
 
 }  // namespace
 
 Step next_step(const UploadState& state) {
+  if (state.is_stopping) return last_step(state);
   const Note uploader = uploader_of(state);
   const bool is_chosen = uploader.member == state.policy.member;
-  // An earlier release overlooks most losses, but it repairs one that a peer declares.
-  const bool is_responsible = is_chosen || !uploader.confirms_claims;
-  if (state.listing.is_ready(state.now) && is_listing_due(state, is_responsible)) return Step::list;
-  if (!is_responsible || state.is_barred() || !state.view) return Step::wait;
-  const View& view = *state.view;
-  if (state.progress.history.empty() || !view.is_accepted) {
-    return is_chosen && has_heard_peers(state) ? Step::begin_history : Step::wait;
-  }
-  if (state.shortfall && state.shortfall->is_confirmed && has_heard_peers(state)) {
-    return Step::declare_loss;
-  }
-  return is_chosen ? upload_step(state, view) : Step::wait;
+  // Release 0.2 overlooks most losses, but it repairs one that a peer declares.
+  const bool is_responsible = is_chosen || !uploader.verifies;
+  if (may_list(state) && is_listing_due(state, is_responsible)) return Step::list;
+  if (!is_responsible || state.lacks_recipients() || !state.bucket.check) return Step::wait;
+  const Check& check = *state.bucket.check;
+  const Phase phase = state.bucket.phase;
+  const bool needs_history =
+      phase == Phase::no_history ||
+      (phase == Phase::diverged && check.ended <= state.seen.now - kDivergenceWait);
+  if (needs_history && is_chosen && has_heard_peers(state)) return Step::begin_history;
+  if (phase == Phase::lost && has_heard_peers(state)) return Step::declare_loss;
+  if (!is_chosen || !may_upload(state)) return Step::wait;
+  if (is_retention_due(state, check)) return Step::remove_expired;
+  if (has_gap(state) && may_skip_gap(state, check)) return Step::skip_gap;
+  if (are_changes_due(state)) return Step::upload_changes;
+  return is_snapshot_due(state) ? Step::upload_snapshot : Step::wait;
 }
 
 bool needs_round(const UploadState& state) {
-  const bool is_behind = state.peers_applied > state.member.applied;
-  return (state.member.has_leader && (!state.is_informed || is_behind)) ||
-         is_listing_due(state, true) || state.is_in_dispute() || is_stranded(state) ||
-         state.spool.has_changes || snapshot_needed(state);
+  const bool is_behind = !state.peers.is_informed || state.peers_applied() > state.seen.applied;
+  return (state.seen.has_leader && is_behind) || state.bucket.next || state.is_inconsistent() ||
+         state.spool.state.has_changes || has_gap(state) || snapshot_needed(state) ||
+         is_listing_due(state, true);
 }
 
 bool is_uploader(const UploadState& state) {
   return uploader_of(state).member == state.policy.member;
 }
 
+bool has_gap(const UploadState& state) {
+  return state.policy.is_continuous && !can_continue(state.spool.state.since, state.progress);
+}
+
 std::optional<Trigger> snapshot_needed(const UploadState& state) {
   const Progress& progress = state.progress;
-  const Index applied = state.member.applied;
-  if (applied < progress.since) return std::nullopt;
+  const Observation& seen = state.seen;
+  if (seen.applied < progress.since) return std::nullopt;
   if (!progress.snapshot) return Trigger::schedule;
+  // A new snapshot must sort behind this one, or a restore would not use it.
   const Stored& newest = *progress.snapshot;
-  if (applied < newest.end.index) return std::nullopt;
-  if (state.now >= state.snapshot_at && applied > newest.end.index) return Trigger::schedule;
-  const bool is_plan_long = state.view && state.view->review.plan_length > kPlanLengthMax &&
-                            state.view->review.snapshots.back().end.index == newest.end.index;
-  // With new recipients, their keys alone must restore the newest state.
-  if (!progress.is_whole() || newest.recipients != state.policy.recipients || is_plan_long) {
-    return Trigger::gap;
+  if (std::pair{seen.applied, seen.wall} <= std::pair{newest.end.index, newest.end.time}) {
+    return std::nullopt;
   }
+  // The interval counts from the state in the snapshot, however long its upload took. A time in the
+  // future comes from a wrong clock.
+  const auto age = seen.wall - (progress.scheduled ? progress.scheduled->end.time : Clock::Wall{});
+  if (seen.applied > newest.end.index && std::chrono::abs(age) >= state.policy.interval) {
+    return Trigger::schedule;
+  }
+  const std::optional<Check>& check = state.bucket.check;
+  const bool is_plan_long = state.bucket.phase == Phase::consistent &&
+                            check->review.plan_length > kPlanLengthMax &&
+                            check->review.progress.has_same_snapshot(progress);
+  // The keys of this member's recipients alone must restore the newest state.
+  const std::uint32_t recipients = state.policy.recipients;
+  const bool needs_key = newest.recipients != recipients ||
+                         (progress.needs_other_key(recipients) && seen.applied >= progress.end);
+  if (!progress.is_whole() || needs_key || is_plan_long) return Trigger::gap;
   return std::nullopt;
 }
 

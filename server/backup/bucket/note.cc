@@ -1,6 +1,7 @@
 #include "server/backup/bucket/note.h"
 
 #include <algorithm>
+#include <concepts>
 #include <tuple>
 #include <type_traits>
 
@@ -8,6 +9,9 @@
 
 namespace quorate::backup {
 namespace {
+
+constexpr std::size_t kStartsMax = 64;
+constexpr std::size_t kUploadsMax = 32;  // two minutes of changes; listings come more often
 
 void keep_newer(std::optional<Stored>& known, const std::optional<Stored>& other) {
   const auto rank = [](const Stored& each) { return std::tie(each.end.index, each.end.time); };
@@ -17,10 +21,14 @@ void keep_newer(std::optional<Stored>& known, const std::optional<Stored>& other
 // Calls `visit` with the number and the value of each field. A number never changes its meaning.
 template <class T, class Visit>
 void visit_fields(T& value, Visit visit) {
-  if constexpr (std::is_same_v<std::remove_const_t<T>, Witness>) {
+  if constexpr (std::is_same_v<std::remove_const_t<T>, KnownStart>) {
     visit(1, value.start);
     visit(2, value.last);
     visit(3, value.during);
+    visit(4, value.recipients);
+  } else if constexpr (requires { value.second; }) {
+    visit(1, value.first);
+    visit(2, value.second);
   } else {
     visit(1, value.place);
     visit(2, value.member);
@@ -41,13 +49,18 @@ void visit_fields(T& value, Visit visit) {
     visit(17, value.progress.clean);
     visit(18, value.progress.snapshot);
     visit(19, value.progress.scheduled);
-    visit(20, value.witnesses);
+    visit(20, value.starts);
     visit(21, value.progress.is_encrypted);
-    visit(22, value.machine);
-    visit(23, value.confirms_claims);
-    visit(24, value.confirmed_ago);
+    visit(22, value.machine.effective);
+    visit(23, value.verifies);
+    visit(24, value.verified_ago);
     visit(25, value.wants_listing);
-    visit(26, value.is_in_dispute);
+    visit(26, value.is_inconsistent);
+    visit(27, value.machine.configured);
+    visit(28, value.recipients);
+    visit(29, value.progress.ends_by_recipients);
+    visit(30, value.tells_uploads);
+    visit(31, value.uploads.ends);
   }
 }
 
@@ -66,6 +79,10 @@ struct FieldWriter {
   void operator()(std::uint32_t field, Note::Duration time) const {
     (*this)(field, static_cast<std::uint64_t>(time.count()));
   }
+  void operator()(std::uint32_t field, Clock::Wall time) const {
+    const std::chrono::nanoseconds since_1970 = time.time_since_epoch();
+    (*this)(field, static_cast<std::uint64_t>(since_1970.count()));
+  }
   void operator()(std::uint32_t field, const std::string& text) const {
     wire::append_bytes(field, text, out);
   }
@@ -78,10 +95,11 @@ struct FieldWriter {
   void operator()(std::uint32_t field, const std::optional<T>& value) const {
     if (value) (*this)(field, *value);
   }
-  void operator()(std::uint32_t field, const std::vector<Witness>& witnesses) const {
-    for (const Witness& witness : witnesses) {
+  template <std::ranges::range Items>
+  void operator()(std::uint32_t field, const Items& items) const {
+    for (const auto& item : items) {
       std::string bytes;
-      visit_fields(witness, FieldWriter{bytes});
+      visit_fields(item, FieldWriter{bytes});
       (*this)(field, bytes);
     }
   }
@@ -92,11 +110,12 @@ using Field = wire::Reader::Field;
 template <class T>
 bool read_fields(std::string_view bytes, T& value);
 
-void take_field(const Field& field, bool& flag) {
-  flag = field.value != 0;
+template <std::unsigned_integral Number>
+void take_field(const Field& field, Number& number) {
+  number = static_cast<Number>(field.value);
 }
-void take_field(const Field& field, std::uint64_t& number) {
-  number = field.value;
+void take_field(const Field& field, Clock::Wall& time) {
+  time = Clock::Wall{std::chrono::nanoseconds{static_cast<std::int64_t>(field.value)}};
 }
 template <class Tag, class Rep>
 void take_field(const Field& field, Id<Tag, Rep>& id) {
@@ -117,8 +136,12 @@ void take_field(const Field& field, std::optional<Stored>& object) {
   object = parse_stored(rest);
   if (object) object->bytes = bytes.value_or(0);
 }
-void take_field(const Field& field, std::vector<Witness>& witnesses) {
-  if (Witness witness; read_fields(field.bytes, witness)) witnesses.push_back(witness);
+template <class T>
+void take_field(const Field& field, std::vector<T>& items) {
+  if (T item{}; read_fields(field.bytes, item)) items.push_back(item);
+}
+void take_field(const Field& field, std::map<std::uint32_t, Index>& items) {
+  if (std::pair<std::uint32_t, Index> item; read_fields(field.bytes, item)) items.insert(item);
 }
 
 template <class T>
@@ -134,8 +157,30 @@ bool read_fields(std::string_view bytes, T& value) {
 
 }  // namespace
 
+bool Progress::needs_other_key(std::uint32_t recipients) const {
+  if (!snapshot) return false;
+  return (snapshot->is_encrypted && snapshot->recipients != recipients) ||
+         std::ranges::any_of(ends_by_recipients, [&](const auto& each) {
+           return each.first != recipients && each.second > snapshot->end.index;
+         });
+}
+
+bool Progress::has_same_epoch(const Progress& other) const {
+  return epoch == other.epoch && history == other.history;
+}
+
+bool Progress::has_same_snapshot(const Progress& other) const {
+  return snapshot && other.snapshot ? snapshot->end.time == other.snapshot->end.time
+                                    : !snapshot && !other.snapshot;
+}
+
+bool Progress::has_same_objects(const Progress& other) const {
+  return has_same_epoch(other) && since == other.since && end == other.end &&
+         has_same_snapshot(other);
+}
+
 void Progress::merge(const Progress& other) {
-  if (std::tie(epoch, history) != std::tie(other.epoch, other.history)) {
+  if (!has_same_epoch(other)) {
     if (std::tie(epoch, history) < std::tie(other.epoch, other.history)) *this = other;
     return;
   }
@@ -146,10 +191,17 @@ void Progress::merge(const Progress& other) {
   keep_newer(snapshot, other.snapshot);
   keep_newer(scheduled, other.scheduled);
   is_encrypted = is_encrypted || other.is_encrypted;
+  for (const auto& [recipients, last] : other.ends_by_recipients) {
+    ends_by_recipients[recipients] = std::max(ends_by_recipients[recipients], last);
+  }
 }
 
 void Progress::add(const Stored& object) {
   is_encrypted = is_encrypted || object.is_encrypted;
+  if (object.after && object.recipients != 0) {
+    Index& last = ends_by_recipients[object.recipients];
+    last = std::max(last, object.end.index);
+  }
   if (!object.after) {
     keep_newer(snapshot, object);
     if (object.trigger == Trigger::schedule) keep_newer(scheduled, object);
@@ -159,6 +211,28 @@ void Progress::add(const Stored& object) {
     revision = object.end.revision;
     clean = std::max(clean, end);
   }
+}
+
+void meet(std::vector<KnownStart>& starts, const KnownStart& met) {
+  const auto known = std::ranges::find(starts, met.start, &KnownStart::start);
+  if (known != starts.end() && known->during == met.during) return;
+  if (known != starts.end()) starts.erase(known);
+  starts.push_back(met);
+  if (starts.size() <= kStartsMax) return;
+  starts.erase(starts.begin() + (starts.front().start == met.during ? 1 : 0));
+}
+
+void Uploads::add(const Stored& object) {
+  const std::pair end{object.end.index, object.end.time};
+  const auto place = std::ranges::lower_bound(ends, end);
+  if (place == ends.end() || *place != end) ends.insert(place, end);
+  if (ends.size() > kUploadsMax) ends.erase(ends.begin());
+}
+
+bool Uploads::may_include(const Stored& object) const {
+  const std::pair end{object.end.index, object.end.time};
+  return std::ranges::binary_search(ends, end) ||
+         (ends.size() >= kUploadsMax && end < ends.front());
 }
 
 std::string encode_note(const Note& note) {

@@ -3,9 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "server/backup/bucket/layout.h"
@@ -25,9 +27,15 @@ struct Progress {
   std::optional<Stored> snapshot{};   // the newest one
   std::optional<Stored> scheduled{};  // the newest scheduled one
   bool is_encrypted = false;          // a member with recipients has known this history
+  std::map<std::uint32_t, Index> ends_by_recipients{};  // of the encrypted changes
 
   // True if a snapshot and the changes lead to the newest state in the bucket.
   [[nodiscard]] bool is_whole() const { return snapshot && snapshot->end.index >= since; }
+  // True if the keys of these recipients may not decrypt all objects of the newest state.
+  [[nodiscard]] bool needs_other_key(std::uint32_t recipients) const;
+  [[nodiscard]] bool has_same_epoch(const Progress& other) const;
+  [[nodiscard]] bool has_same_snapshot(const Progress& other) const;
+  [[nodiscard]] bool has_same_objects(const Progress& other) const;
   // Adds what another member knows.
   void merge(const Progress& other);
   void add(const Stored& object);
@@ -35,12 +43,31 @@ struct Progress {
 
 // A member has met this start of a server in its own cluster, so both had the same entries. That
 // holds only up to `last` if the member has restarted since: it may be a copy now (lineage.h).
-struct Witness {
+struct KnownStart {
   StartId start;
   Index last = kNoEnd;
-  StartId during{};  // the member's own start at the time
+  StartId during{};              // the member's own start at the time
+  std::uint32_t recipients = 0;  // of `start`; 0: none, or unknown
 
   static constexpr Index kNoEnd{UINT64_MAX};
+};
+
+// Adds the start. A long list loses its oldest one, but never that of the member itself.
+void meet(std::vector<KnownStart>& starts, const KnownStart& met);
+
+// The newest objects that a process has tried to upload. If a machine is reverted with its memory,
+// the process keeps the id of its start, but does not know its later objects.
+struct Uploads {
+  std::vector<std::pair<Index, Clock::Wall>> ends{};  // ascending
+
+  void add(const Stored& object);
+  [[nodiscard]] bool may_include(const Stored& object) const;
+};
+
+// A member's name and peer URLs.
+struct Machine {
+  std::string effective{};
+  std::string configured{};  // without the host's own name and address; empty up to release 0.3
 };
 
 struct Note {
@@ -58,13 +85,17 @@ struct Note {
   bool is_failing = false;
   bool is_snapshotting = false;
   Progress progress{};
-  std::vector<Witness> witnesses{};
-  std::string machine{};  // only in the spool: the member's name and peer URLs, as in its flags
-  // Earlier releases send none of these.
-  bool confirms_claims = false;
-  std::optional<Duration> confirmed_ago{};  // when a listing last confirmed `progress`
-  bool wants_listing = false;               // from the uploader
-  bool is_in_dispute = false;               // the member's last listing did not confirm `progress`
+  std::vector<KnownStart> starts{};  // the oldest first
+  Machine machine{};                 // only in the spool
+  // Since release 0.3.
+  bool verifies = false;
+  std::optional<Duration> verified_ago{};  // when a listing last verified `progress`
+  bool wants_listing = false;              // from the uploader
+  bool is_inconsistent = false;            // the member's last listing did not verify `progress`
+  // Since release 0.4.
+  std::uint32_t recipients = 0;
+  bool tells_uploads = false;
+  Uploads uploads{};
 };
 
 // A protobuf message. Later releases may add fields.

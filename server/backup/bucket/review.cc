@@ -21,68 +21,111 @@ Stored last_reached(const Selection& plan) {
 }
 
 // Changes that still wait for their snapshot count too, because that snapshot will rely on them.
-bool has_claimed_objects(const Progress& claims, const Listing& listing) {
+bool has_objects(const Progress& expected, const Listing& listing) {
   const Index newest = listing.snapshots.empty() ? Index{} : listing.snapshots.back().end.index;
-  if (newest < snapshot_index_of(claims)) return false;
-  const Stored base{.end = {std::max(newest, claims.since), {}, {}}};
+  if (newest < snapshot_index_of(expected)) return false;
+  const Stored base{.end = {std::max(newest, expected.since), {}, {}}};
   const auto plan = select_objects({{base}, listing.changes}, {});
-  return plan && last_reached(*plan).end.index >= claims.end;
+  return plan && last_reached(*plan).end.index >= expected.end;
 }
 
-void add_unclaimed(const std::vector<Stored>& objects, Index claimed, std::vector<Stored>& last) {
-  for (const Stored& object : objects) {
-    if (object.end.index <= claimed) continue;
-    const auto known = std::ranges::find(last, object.writer, &Stored::writer);
-    if (known == last.end()) {
-      last.push_back(object);
-    } else if (known->end.index < object.end.index) {
-      *known = object;
+// A restore fails at an archived object, and does not fall back on an earlier one.
+bool drop_up_to_archived(std::vector<Stored>& objects) {
+  const auto end = std::find_if(objects.rbegin(), objects.rend(), [](const Stored& each) {
+                     return each.is_archived;
+                   }).base();
+  const bool has_archived = end != objects.begin();
+  objects.erase(objects.begin(), end);
+  return has_archived;
+}
+
+// Example: a data directory is copied at index 100, and the original goes on to upload index 200.
+// The copy has the same cluster id and history, and soon an index 200 of its own. But no member of
+// the copy has met the writer of that object, or else only up to index 100.
+bool is_own(const Stored& object, const std::vector<Note>& notes) {
+  const auto writer = std::ranges::find(notes, object.writer, &Note::start);
+  if (writer != notes.end() && writer->tells_uploads) return writer->uploads.may_include(object);
+  return std::ranges::any_of(notes, [&](const Note& note) {
+    return std::ranges::any_of(note.starts, [&](const KnownStart& each) {
+      return each.start == object.writer && object.end.index <= each.last;
+    });
+  });
+}
+
+// An unknown writer may have had any recipients that the snapshots show.
+std::uint32_t recipients_of(StartId writer, const std::vector<Stored>& snapshots,
+                            const std::vector<Note>& notes) {
+  for (const Note& note : notes) {
+    const auto known = std::ranges::find(note.starts, writer, &KnownStart::start);
+    if (known != note.starts.end() && known->recipients != 0) return known->recipients;
+  }
+  std::uint32_t former = 0;
+  for (const Stored& each : snapshots) {
+    if (each.writer == writer) return each.recipients;
+    if (each.is_encrypted && each.recipients != snapshots.back().recipients) {
+      former = each.recipients;
     }
   }
+  return former;
 }
 
 }  // namespace
 
-Index first_to_list(const Progress& claims, Index trusted) {
-  return std::min(trusted, snapshot_index_of(claims));
+Index first_to_list(const Progress& expected, Index checked_end) {
+  return std::min(checked_end, snapshot_index_of(expected));
 }
 
-Review review(const Progress& claims, Index trusted, Listing listing) {
-  const auto is_empty = [](const Stored& object) { return object.bytes == 0; };
-  std::erase_if(listing.snapshots, is_empty);
-  std::erase_if(listing.changes, is_empty);
-  Review found{.snapshots = listing.snapshots,
-               .is_complete = has_claimed_objects(claims, listing),
-               .progress = claims};
+Review review(const Progress& expected, Index checked_end, Listing listing) {
+  Review found{.progress = expected};
+  for (std::vector<Stored>* objects : {&listing.snapshots, &listing.changes}) {
+    std::erase_if(*objects, [](const Stored& each) { return each.bytes == 0; });
+    for (const Stored& each : *objects) {
+      const Index checked = each.after ? checked_end : snapshot_index_of(expected);
+      if (each.end.index > checked) found.unchecked.push_back(each);
+    }
+    if (objects == &listing.snapshots) found.snapshots = *objects;
+    found.has_archived |= drop_up_to_archived(*objects);
+  }
+  found.is_complete = has_objects(expected, listing);
   if (const auto plan = select_objects(listing, {})) {
     found.newest = last_reached(*plan);
     found.plan_length = plan->changes.size();
   }
-  add_unclaimed(listing.snapshots, snapshot_index_of(claims), found.unclaimed);
-  add_unclaimed(listing.changes, trusted, found.unclaimed);
+  for (const Stored& each : listing.changes) {
+    std::erase_if(found.last_changes,
+                  [&](const Stored& last) { return last.writer == each.writer; });
+    found.last_changes.push_back(each);
+  }
   std::ranges::sort(listing.changes, {}, &Stored::after);
   for (const Stored& each : listing.snapshots) found.progress.add(each);
   for (const Stored& each : listing.changes) found.progress.add(each);
   return found;
 }
 
-// Example: a data directory is copied at index 100, and the original goes on to upload index 200.
-// The copy has the same cluster id and history, and soon an index 200 of its own. But no member of
-// the copy has met the writer of that object, or else only up to index 100.
-bool is_foreign(const Review& review, const std::vector<Witness>& witnesses) {
-  return std::ranges::any_of(review.unclaimed, [&](const Stored& object) {
-    return std::ranges::none_of(witnesses, [&](const Witness& each) {
-      return each.start == object.writer && object.end.index <= each.last;
-    });
+bool has_diverged(const Review& review, const Progress& progress, Index checked_end,
+                  const std::vector<Note>& notes) {
+  return std::ranges::any_of(review.unchecked, [&](const Stored& each) {
+    return each.end.index > (each.after ? checked_end : snapshot_index_of(progress)) &&
+           !is_own(each, notes);
   });
 }
 
-Progress after_loss(const Progress& claims, const Review& review) {
-  Progress progress = claims;
+Progress with_recipients(const Review& review, const std::vector<Note>& notes) {
+  Progress progress = review.progress;
+  for (Stored last : review.last_changes) {
+    if (last.is_encrypted) last.recipients = recipients_of(last.writer, review.snapshots, notes);
+    progress.add(last);
+  }
+  return progress;
+}
+
+Progress after_loss(Progress progress, const Review& review) {
   ++progress.epoch;
   progress.since = progress.end;
   progress.snapshot = progress.scheduled = std::nullopt;
-  for (const Stored& each : review.snapshots) progress.add(each);
+  std::vector<Stored> snapshots = review.snapshots;
+  drop_up_to_archived(snapshots);
+  for (const Stored& each : snapshots) progress.add(each);
   return progress;
 }
 

@@ -41,7 +41,7 @@ bool SnapshotUpload::is_useful(const Packed& packed, const Progress& progress) c
          std::filesystem::file_size(path_of(packed), error) == packed.object.bytes;
 }
 
-Result<Stored> SnapshotUpload::send(const Progress& progress, Trigger trigger) {
+Result<Stored> SnapshotUpload::send(const Progress& progress, Trigger trigger, Named named) {
   Packed packed{{settings_.origin.cluster, progress.history},
                 {.end = {},
                  .writer = settings_.origin.start,
@@ -58,7 +58,9 @@ Result<Stored> SnapshotUpload::send(const Progress& progress, Trigger trigger) {
     if (!is_spooled) return is_spooled.error();
     if (*is_spooled) packed_ = packed;
   }
-  if (const Status sent = packed_ ? upload(packed) : stream(packed); !sent) return sent.error();
+  if (packed_) named(packed.object);
+  const Status sent = packed_ ? upload(packed) : stream(packed, named);
+  if (!sent) return sent.error();
   packed_.reset();
   (void)PosixDisk{}.remove(path_of(packed));
   return packed.object;
@@ -109,7 +111,7 @@ Result<bool> SnapshotUpload::pack_into_spool(Packed& packed) {
 }
 
 // Writes pile up in the backend's write-ahead file while the snapshot waits for the bucket.
-Status SnapshotUpload::stream(Packed& packed) {
+Status SnapshotUpload::stream(Packed& packed, Named named) {
   const std::filesystem::path backend = settings_.backend_path;
   const auto first = disk_space(backend);
   bool has_run_out = false;
@@ -122,6 +124,7 @@ Status SnapshotUpload::stream(Packed& packed) {
   std::optional<s3::Upload> upload;
   Status sent = pack(packed, [&](std::string_view bytes) {
     if (!upload) {
+      named(packed.object);
       // After a crash, the name of this empty file tells which upload to abort.
       PosixDisk disk;
       (void)write_synced(disk, path_of(packed), {});

@@ -21,7 +21,7 @@ struct UploadSettings {
   std::string backend_path;
   Origin origin;  // with an empty `history`
   std::vector<pack::Recipient> recipients;
-  std::string machine;     // note.h
+  Machine machine;
   bool is_forced = false;  // --force-new-cluster
 
   [[nodiscard]] std::uint32_t recipients_checksum() const;
@@ -35,8 +35,9 @@ class SnapshotUpload {
       : settings_{settings}, bucket_{bucket}, clock_{clock}, is_cancelled_{is_cancelled} {}
 
   // Sends the snapshot of a failed call if `progress` still needs it, and otherwise a new one.
-  // Code::data_loss: the backend cannot be read.
-  Result<Stored> send(const Progress& progress, Trigger trigger);
+  // Calls `named` before the first request for it. Code::data_loss: the backend cannot be read.
+  using Named = FunctionRef<void(const Stored&)>;
+  Result<Stored> send(const Progress& progress, Trigger trigger, Named named);
   // Removes all packed snapshots, also those of an earlier process, and aborts their uploads.
   Status discard();
 
@@ -51,7 +52,7 @@ class SnapshotUpload {
   Status pack(Packed& packed, FunctionRef<Status(std::string_view)> sink);
   // False if the spool cannot take the snapshot.
   Result<bool> pack_into_spool(Packed& packed);
-  Status stream(Packed& packed);
+  Status stream(Packed& packed, Named named);
   [[nodiscard]] bool is_useful(const Packed& packed, const Progress& progress) const;
   Status upload(const Packed& packed);
   [[nodiscard]] std::filesystem::path path_of(const Packed& packed) const;

@@ -74,21 +74,27 @@ Status note_spool_start(const std::filesystem::path& spool, const Start& start) 
   return noted ? Status{} : noted.error();
 }
 
+std::optional<Note> note_of_copy(const Note& saved, const Machine& machine, Forced forced) {
+  const Machine& before = saved.machine;
+  const bool has_moved = !before.effective.empty() && before.effective != machine.effective &&
+                         before.configured != machine.configured;
+  if (saved.progress.history.empty() || (forced == Forced::no && !has_moved)) return std::nullopt;
+  // The next history must outrank this one, and must be encrypted if this one is.
+  const Progress kept{.epoch = saved.progress.epoch, .is_encrypted = saved.progress.is_encrypted};
+  return Note{.place = saved.place, .progress = kept, .machine = machine};
+}
+
 Result<std::string> forget_history_of_copy(const std::filesystem::path& spool,
-                                           const std::string& machine, Forced forced) {
+                                           const Machine& machine, Forced forced) {
   PosixDisk disk;
   const auto bytes = read_small_file(disk, spool / "note");
   if (!bytes) return bytes.error();
-  const Note note = parse_note(bytes->value_or("")).value_or(Note{});
-  const bool has_moved = !note.machine.empty() && note.machine != machine;
-  if (note.progress.history.empty() || (forced == Forced::no && !has_moved)) return std::string{};
-  // The next history must outrank this one, and must be encrypted if this one is.
-  const Progress kept{.epoch = note.progress.epoch, .is_encrypted = note.progress.is_encrypted};
-  const Status saved =
-      write_durably(disk, spool / "note",
-                    encode_note({.place = note.place, .progress = kept, .machine = machine}));
-  if (!saved) return saved.error();
-  return note.progress.history;
+  const Note saved = parse_note(bytes->value_or("")).value_or(Note{});
+  const auto note = note_of_copy(saved, machine, forced);
+  if (!note) return std::string{};
+  const Status written = write_durably(disk, spool / "note", encode_note(*note));
+  if (!written) return written.error();
+  return saved.progress.history;
 }
 
 Result<Note> open_spool(const std::filesystem::path& spool, const Start& start,
@@ -100,15 +106,15 @@ Result<Note> open_spool(const std::filesystem::path& spool, const Start& start,
   if (!bytes) return bytes.error();
   auto note = parse_note(bytes->value_or(""));
   if (!note || note->place != place) return Note{};
-  limit_witnesses(note->witnesses, lineage->starts);
+  limit_known_starts(note->starts, lineage->starts);
   return *note;
 }
 
-void limit_witnesses(std::vector<Witness>& witnesses, const std::vector<Start>& starts) {
-  for (Witness& witness : witnesses) {
-    const auto during = std::ranges::find(starts, witness.during, &Start::id);
+void limit_known_starts(std::vector<KnownStart>& known, const std::vector<Start>& starts) {
+  for (KnownStart& each : known) {
+    const auto during = std::ranges::find(starts, each.during, &Start::id);
     const bool has_next = starts.end() - during > 1;
-    witness.last = std::min(witness.last, has_next ? during[1].last_index : Index{});
+    each.last = std::min(each.last, has_next ? during[1].last_index : Index{});
   }
 }
 
@@ -176,8 +182,8 @@ Result<std::optional<PackedChanges>> pack_changes(const std::filesystem::path& s
     if (total >= kObjectBytes) return false;
     // An empty block stands for the entries that changed nothing. No spool needs to have them.
     if (total == 0 && head.after > progress.end) {
-      head_bytes +=
-          encode_block_head({progress.end, {head.after, progress.revision, head.end.time}});
+      head_bytes += encode_empty_block(progress.end, {head.after, progress.revision, head.end.time},
+                                       timing_of(payload));
     }
     head_bytes += encode_block_head(head);
     total += head_bytes.size() + payload.size();

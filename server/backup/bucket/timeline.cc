@@ -41,4 +41,10 @@ std::optional<Clock::Steady> Timeline::first_time_beyond(Index index) const {
   return beyond == samples_.end() ? std::nullopt : std::optional{beyond->first};
 }
 
+std::optional<Clock::Steady> Timeline::next_growth(Clock::Steady time) const {
+  const auto later = std::ranges::upper_bound(samples_, time, {}, &Sample::first);
+  if (later == samples_.end()) return std::nullopt;
+  return later == samples_.begin() ? time : std::max(time, std::prev(later)->last);
+}
+
 }  // namespace quorate::backup

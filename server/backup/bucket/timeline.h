@@ -20,6 +20,8 @@ class Timeline {
   [[nodiscard]] std::optional<Clock::Steady> last_time_at(Index index) const;
   // The first time at which something beyond `index` is known to have been committed.
   [[nodiscard]] std::optional<Clock::Steady> first_time_beyond(Index index) const;
+  // The earliest time from `time` on at which the log may have grown. Nothing if it has not.
+  [[nodiscard]] std::optional<Clock::Steady> next_growth(Clock::Steady time) const;
 
  private:
   struct Sample {

@@ -1,30 +1,27 @@
-// What a member has observed of the bucket, its spool and its peers. Pure.
+// The state of an UploadNode (upload_node.h). Pure.
 //
-// The members share a Progress (note.h), which holds their claims: the objects whose uploads the
-// bucket has acknowledged. Claims count only while a recent listing confirms them.
+// The members share a Progress (note.h): the objects whose uploads the bucket has acknowledged.
+// Those count for the backup's age only while a recent listing verifies them.
 #pragma once
 
 #include <chrono>
-#include <optional>
-#include <string>
-#include <vector>
 
 #include "server/backup/bucket/review.h"
-#include "server/backup/bucket/spool_state.h"
+#include "server/backup/bucket/spool.h"
 #include "server/backup/bucket/timeline.h"
 
 namespace quorate::backup {
 
-// The time from one listing to the next, and the time for which a listing counts as evidence.
+// The time from one listing to the next, while the log grows and while it does not.
 inline constexpr std::chrono::seconds kBusyListInterval{45};
-inline constexpr std::chrono::seconds kBusyEvidenceLife{60};
 inline constexpr std::chrono::minutes kIdleListInterval{60};
-inline constexpr std::chrono::minutes kIdleEvidenceLife{61};
+// After a longer time without a tick or a round, what this member knows of its peers is void.
+inline constexpr std::chrono::seconds kPauseMax{4};
 
 struct UploadPolicy {
   std::string url;
-  std::string place;    // note.h
-  std::string machine;  // note.h
+  std::string place;  // note.h
+  Machine machine;
   MemberId member;
   StartId start;
   std::uint32_t recipients = 0;  // their checksum; 0 without encryption
@@ -34,9 +31,13 @@ struct UploadPolicy {
   Retention retention;
 };
 
-struct MemberState {
+// The clocks and the member, at the moment of an event or a question.
+struct Observation {
+  Clock::Steady now{};
+  Clock::Wall wall{};
   Index applied{};
   Index committed{};
+  Index last_index{};
   Revision revision{};
   // A member that does not serve yet may hold nothing, or a history that is not the cluster's.
   bool is_serving = false;
@@ -44,94 +45,102 @@ struct MemberState {
   bool is_leader = false;
   bool is_corrupt = false;
   std::string spool_error{};  // why the changes do not reach the spool
+  LateBlock late{};           // the newest one in the spool
 };
 
 // A kind of request to the bucket. One of each kind runs at a time.
 struct Job {
   std::optional<Clock::Steady> began{};  // nothing: it does not run
+  std::string history{};                 // in which it began
+  Clock::Steady next_at{};               // the earliest time for the next one
   std::chrono::nanoseconds usual_time{};
-  std::string error{};  // of the last attempt
-  int failure_count = 0;
-  Clock::Steady retry_at{};
+  std::optional<Clock::Steady> works_since{};  // nothing: the last attempt failed, or none was made
+  std::string error{};
+  int failure_count = 0;  // in a row
 
-  [[nodiscard]] bool is_ready(Clock::Steady now) const { return !began && now >= retry_at; }
-  [[nodiscard]] bool is_stalled(Clock::Steady now) const;
+  [[nodiscard]] bool is_ready(Clock::Steady now) const { return !began && now >= next_at; }
 };
 
-// This member's newest listing in the present epoch.
-struct View {
-  Review review;
+// One listing, compared with the progress.
+struct Check {
+  Progress expected;
   Clock::Steady began;
-  Clock::Steady ended;
-  bool is_accepted = false;  // false while no member vouches for some of its objects
-  bool is_pruned = false;    // retention has used it
+  std::optional<Clock::Steady> verifies_at;  // the progress, if the listing is complete
+  std::optional<Clock::Steady> ended{};
+  Review review{};
+  bool is_pruned = false;  // retention has used it
 };
 
-// A listing lacked objects. A listing may lag, or race with retention, so it takes a second one.
-struct Shortfall {
-  Progress claims;  // as they were when the first listing began
-  Clock::Steady began;
-  Clock::Steady confirm_at;
-  bool is_confirmed = false;
+enum class Phase : std::uint8_t {
+  unlisted,
+  no_history,
+  diverged,    // the history has objects that this cluster did not write
+  consistent,  // the history has all expected objects
+  incomplete,  // it lacks some; but a listing may lag, or race with retention
+  lost,        // a second listing lacked them too
 };
 
 struct UploadState {
   UploadPolicy policy;
-  Clock::Steady now{};
-  Clock::Wall wall{};
-  MemberState member{};
-
-  // The bucket.
-  Progress progress{};
-  // Each claimed object was in a listing that began at this time or later, or was uploaded since.
-  std::optional<Clock::Steady> confirmed_at{};
-  std::optional<Clock::Steady> written_at{};  // the first write since `confirmed_at`
-  std::optional<View> view{};
-  std::optional<Shortfall> shortfall{};
-  bool has_listed = false;
-
-  // The spool.
-  SpoolState spool{};
-  std::string spool_error{};
-  bool is_history_saved = false;  // or the disk has refused the note
-  // Since when this member is the uploader, although its spool does not continue the changes.
-  std::optional<Clock::Steady> stranded_since{};
-
-  // The peers.
-  std::vector<Witness> witnesses{};  // the oldest first
-  std::vector<Note> peers{};         // the responses of the last round
-  // Since when this member has had a leader, and each round has lacked a response.
-  std::optional<Clock::Steady> incomplete_since{};
-  bool is_listing_wanted = false;    // by a peer
-  bool is_disputed_by_peer = false;  // since this member's last listing
-  Index peers_applied{};             // the highest one
-  bool is_informed = false;          // a round has ended since this member found its leader
+  Observation seen;
+  Clock::Steady ticked_at{};
   Timeline timeline{};
+  bool is_stopping = false;
 
-  // The work.
+  // What this member tells its peers. The spool keeps the first two.
+  Progress progress{};
+  std::vector<KnownStart> starts{};
+  Uploads uploads{};
+  // Each object of `progress` was in a listing that began then or later, or was uploaded since.
+  std::optional<Clock::Steady> verified_at{};
+
+  struct Bucket {
+    Phase phase = Phase::unlisted;
+    std::optional<Check> check{};  // has led to the phase
+    std::optional<Check> next{};   // runs, or waits for a round
+    Index checked_end{};           // a member has checked the writers of the changes up to here
+    Clock::Steady recheck_at{};    // of an incomplete listing
+    int loss_count = 0;            // since a whole history last passed its first check
+    Clock::Wall pruned_for{};      // the newest snapshot at the last run of retention
+  } bucket{};
+
+  struct Spool {
+    SpoolState state{};
+    std::string error{};
+    std::optional<Progress> saving{};  // while a check runs
+    bool wants_check = false;
+    bool has_epoch = false;     // in its note; or the disk has refused the note
+    bool has_leftovers = true;  // of snapshots, perhaps
+    // Since when this member is the uploader, although its spool does not continue the changes.
+    std::optional<Clock::Steady> gap_since{};
+  } spool{};
+
+  struct Peers {
+    std::vector<Note> notes{};  // the responses of the last round, or later requests
+    std::optional<Clock::Steady> round_began{};
+    Clock::Steady round_ended{};
+    bool wants_round = false;
+    // Since when this member has had a leader, and each round has lacked a response.
+    std::optional<Clock::Steady> incomplete_since{};
+    bool is_informed = false;  // a round has ended since this member found its leader
+  } peers{};
+
   Job listing{};
   Job changes{};
   Job snapshots{};
-  Clock::Steady changes_at{};  // the earliest time for the next ones
-  Clock::Steady snapshot_at{};
-  std::optional<Clock::Steady> uploaded_snapshot_at{};  // until retention has run
-  Clock::Steady retention_at{};
 
   // True if the history is encrypted, and this member has no recipients.
-  [[nodiscard]] bool is_barred() const { return progress.is_encrypted && policy.recipients == 0; }
-  // True if this member's last listing did not confirm the claims.
-  [[nodiscard]] bool is_in_dispute() const { return shortfall || (view && !view->is_accepted); }
-  // True if the claims need a new listing, after the interval that applies.
-  [[nodiscard]] bool is_evidence_old() const;
+  [[nodiscard]] bool lacks_recipients() const;
+  [[nodiscard]] bool lacks_objects() const;    // incomplete or lost
+  [[nodiscard]] bool is_inconsistent() const;  // that, or diverged
+  // True for a while if this member has caught up, and a peer may upload the true times.
+  [[nodiscard]] bool is_late() const;
+  [[nodiscard]] Index peers_applied() const;
+  // True if the wall clock was set since the last event, as after a suspend or a revert.
+  [[nodiscard]] bool has_clock_jumped(const Observation& later) const;
+  [[nodiscard]] bool has_stopped() const;  // after Stop, nothing is left to wait for
   [[nodiscard]] Note note() const;
+  [[nodiscard]] Note note_to_save() const;
 };
-
-struct Restorable {
-  Revision revision;
-  Clock::Steady at;  // the cluster was last known to be in this state
-};
-
-// The newest state that the bucket restores. Nothing if there is none, or if that is unknown.
-[[nodiscard]] std::optional<Restorable> restorable(const UploadState& state);
 
 }  // namespace quorate::backup

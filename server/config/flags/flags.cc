@@ -236,7 +236,7 @@ Flags storage_flags(Config& c) {
       {"backup-recipients", StringList{&c.backup.recipients},
        "Encrypt the backups in --backup-url to these age public keys, or files that list them.", g},
       {"backup-max-age", &c.backup.age_max,
-       "Delete older snapshots from --backup-url, except the newest; 0 means no limit.", g},
+       "Delete the backups in --backup-url that only older states need; 0 means no limit.", g},
       {"backup-spool-bytes", &c.backup.spool_bytes,
        "Disk space for changes not yet uploaded to --backup-url.", g},
       renamed("experimental-compaction-batch-limit",

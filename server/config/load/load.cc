@@ -6,6 +6,7 @@
 
 #include "common/log/log.h"
 #include "common/log/log_sink.h"
+#include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/typed_path.h"
 #include "server/config/flags/derive.h"
@@ -204,6 +205,10 @@ void check_against_machine(Config& config, DataState data, const Surroundings& a
 
 }  // namespace
 
+std::string machine_of(const MemberConfig& member, const ClusterConfig& cluster) {
+  return member.name + ' ' + join_commas(url_texts(cluster.advertise_peer_urls));
+}
+
 Loaded load(const Surroundings& around, const Clock& clock) {
   Loaded to{defaults(), std::make_shared<OutputSink>(clock), {}};
   open_log(to, LogConfig{});  // standard error, until the configuration is read
@@ -211,6 +216,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   std::vector<ValueWarning> warnings;
   try {
     warnings = read_values(to, around);
+    to.config.member.configured_machine = machine_of(to.config.member, to.config.cluster);
     use_host_name(to.config, around.host_name);
     check(to.config, to.log);
   } catch (ConfigError& error) {

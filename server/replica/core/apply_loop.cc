@@ -1,5 +1,6 @@
 #include "server/replica/core/apply_loop.h"
 
+#include <algorithm>
 #include <mutex>
 #include <utility>
 
@@ -173,6 +174,8 @@ void ApplyLoop::finish_command() {
   // A command makes at most one revision, and a command that fails makes none.
   ENSURE(store.revision() == before || (result && store.revision() == before.next()));
   const auto arrived = core_.consensus.arrivals().take(in_progress_->work.index);
+  std::optional<mvcc::Second>& oldest = core_.state.batch().arrived;
+  oldest = std::min(oldest.value_or(mvcc::Second::max()), arrived.value_or(mvcc::Second{}));
   if (store.revision() != before) note_new_revision(core_, in_progress_->work.command, arrived);
   parts_.watches.applied(rows_before);
   PendingCommands::Entry done = std::move(in_progress_->pending);

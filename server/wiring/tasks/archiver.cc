@@ -16,6 +16,8 @@ constexpr std::chrono::seconds kIdleInterval{5};
 // A change that waits this long means that the disk stalls. The docs name the same age for
 // alerts.
 constexpr std::chrono::seconds kStalledAfter{30};
+// Arrivals have whole seconds.
+constexpr std::chrono::seconds kLateAfter{3};
 
 Status write_blocks(backup::ArchiveWriter& writer, const Blocks& blocks, bool syncs) {
   for (const auto& block : blocks) {
@@ -156,14 +158,25 @@ void Archiver::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
   backend_.locate(main, std::move(done));
 }
 
+// A busy follower gets some entries only after their commit, and so without a time. Those are new
+// if they follow a new batch closely.
+backup::Timing Archiver::timing_of(const replica::BackendBatch& batch) {
+  if (!batch.arrived) return backup::Timing::prompt;
+  const Clock::Steady now = clock_.now();
+  if (clock_.wall() - *batch.arrived <= kLateAfter) last_prompt_ = now;
+  if (now - last_prompt_ <= kLateAfter) return backup::Timing::prompt;
+  late_block_ = {batch.applied, now};
+  return backup::Timing::late;
+}
+
 void Archiver::add(const replica::BackendBatch& batch) {
   if (unsynced_bytes_ >= unsynced_bytes_max_ && !std::exchange(is_dropping_, true)) {
     log_.error("the archive is too far behind, and drops changes until it has caught up",
                {{"first-lost-index", batch.after.next().value()}});
   }
   if (is_dropping_) return;
-  auto block =
-      std::make_shared<backup::EncodedBlock>(backup::encode_block(batch, clock_.wall(), start_));
+  auto block = std::make_shared<backup::EncodedBlock>(
+      backup::encode_block(batch, clock_.wall(), start_, timing_of(batch)));
   unsynced_bytes_ += block->bytes.capacity();
   last_added_ = clock_.now();
   unsynced_.push_back({std::move(block), last_added_});

@@ -51,6 +51,7 @@ class Archiver final : public replica::BackendPort {
   [[nodiscard]] std::string failure() const;
   // Empty unless the last write has failed.
   [[nodiscard]] std::string write_error() const { return is_failing_ ? failure_ : ""; }
+  [[nodiscard]] backup::LateBlock last_late_block() const { return late_block_; }
 
   // Call about every second. `settled` is the member's state, if the member has a leader and has
   // passed everything that is committed to write().
@@ -83,6 +84,7 @@ class Archiver final : public replica::BackendPort {
     Callback<void()> call;
   };
 
+  [[nodiscard]] backup::Timing timing_of(const replica::BackendBatch& batch);
   void add(const replica::BackendBatch& batch);
   void hold(Callback<void()> call);
   void release();
@@ -117,6 +119,8 @@ class Archiver final : public replica::BackendPort {
   std::optional<backup::ArchiveRun> run_;  // as of the last sync
   std::optional<Index> snapshot_;          // the newest one
   Clock::Steady last_added_;
+  Clock::Steady last_prompt_;  // the last batch that is known to be new
+  backup::LateBlock late_block_{};
   // The state of this moment can be restored. Nothing after a loss of files.
   std::optional<Clock::Steady> restorable_at_;
   Revision restorable_revision_;

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "common/sys/thread_priority.h"
-#include "common/text/comma_list.h"
-#include "common/text/url.h"
 #include "server/replica/replica.h"
 #include "server/runtime/part_settings.h"
 
@@ -38,8 +36,8 @@ backup::HistorySettings history_settings(const config::Config& config,
           .last_index = std::max(last, data.state.applied)};
 }
 
-std::string machine_of(const config::Config& config) {
-  return config.member.name + ' ' + join_commas(url_texts(config.cluster.advertise_peer_urls));
+backup::Machine machine_of(const config::Config& config) {
+  return {config::machine_of(config.member, config.cluster), config.member.configured_machine};
 }
 
 // Also without --backup-url, because a later start with that flag is no longer forced.
@@ -245,7 +243,8 @@ void Backups::note_corruption() {
 }
 
 void Backups::finish(replica::Replica& replica) {
-  if (config_.is_continuous) replica.when_written([] {});
+  if (archiver_) replica.when_written([] {});
+  if (uploader_) uploader_->begin_stop(replica);
 }
 
 Backups::Report Backups::report() const {

@@ -42,6 +42,8 @@ class Backups {
   void note_corruption();
   // Call before the replica stops, so that the archive gets the last changes.
   void finish(replica::Replica& replica);
+  // Call repeatedly after that. True while the last changes are on their way to the bucket.
+  [[nodiscard]] bool is_finishing() { return uploader_ && uploader_->continue_stop(); }
 
   struct Report {
     backup::Point newest{};  // all zero: there is no snapshot

@@ -17,6 +17,7 @@ using backup::Progress;
 
 // A removed member never responds.
 constexpr std::chrono::seconds kRoundMax{2};
+constexpr std::chrono::seconds kLastUploadMax{5};
 
 template <class T>
 T or_throw(Result<T> result) {
@@ -68,13 +69,13 @@ Uploader::Uploader(const config::BackupConfig& config, backup::UploadSettings se
                       clock_, log_);
     archiver_->begin(or_throw(backup::open_spool_writer(settings_.spool, config_.spool_bytes)));
   }
-  reconciler_.emplace(policy, saved, static_cast<UploadPort&>(*this), clock_, log_);
+  node_.emplace(policy, saved, observe(), log_);
   peers_.respond_to_notes([this](std::string_view bytes) {
-    return backup::encode_note(reconciler_->respond(backup::parse_note(bytes).value_or(Note{})));
+    step(backup::NoteReceived{backup::parse_note(bytes).value_or(Note{})});
+    return backup::encode_note(node_->state().note());
   });
   snapshot_thread_.post(make_this_thread_background);
-  reconciler_->start();
-  show_metrics();
+  step(backup::Tick{});
 }
 
 // The note in the spool may be a second old, and then lacks the last uploads.
@@ -82,15 +83,7 @@ Uploader::~Uploader() {
   peers_.respond_to_notes(nullptr);
   is_cancelled_ = true;
   spool_thread_.stop();
-  (void)backup::save_note(settings_.spool, start_, reconciler_->note_to_save());
-}
-
-template <class Work, class Then>
-void Uploader::run_on(WorkerThread& thread, Work work, Then done) {
-  thread.post([this, work = std::move(work), done = std::move(done)]() mutable {
-    executor_.post(
-        [result = work(), done = std::move(done)]() mutable { done(std::move(result)); });
-  });
+  (void)backup::save_note(settings_.spool, start_, node_->state().note_to_save());
 }
 
 void Uploader::tick(replica::Replica& replica, const std::optional<backup::Point>& settled) {
@@ -102,65 +95,97 @@ void Uploader::tick(replica::Replica& replica, const std::optional<backup::Point
     if (!archiver_->is_open() && !archiver_->is_busy()) reopen_spool();
   }
   if (round_ && clock_.now() >= round_->deadline) end_round();
-  reconciler_->tick();
-  show_metrics();
+  step(backup::Tick{});
+  metrics_.spool_bytes.set(static_cast<double>(node_->state().spool.state.bytes));
 }
 
-void Uploader::show_metrics() {
-  const backup::UploadState& state = reconciler_->state();
-  const auto before = std::exchange(shown_, reconciler_->report());
-  metrics_.failures.add(shown_.failure_count - before.failure_count);
-  metrics_.archive_gaps.add(shown_.gap_count - before.gap_count);
-  metrics_.spool_bytes.set(static_cast<double>(state.spool.bytes));
-  metrics_.bucket_age.set(
-      shown_.restorable ? std::chrono::duration<double>(state.now - shown_.restorable->at).count()
-                        : std::numeric_limits<double>::infinity());
+void Uploader::begin_stop(replica::Replica& replica) {
+  replica_ = &replica;
+  stop_deadline_ = clock_.now() + kLastUploadMax;
+  if (archiver_) replica.when_written([this] { has_last_batch_ = true; });
+}
+
+bool Uploader::continue_stop() {
+  if (!archiver_ || !stop_deadline_ || clock_.now() >= *stop_deadline_) return false;
+  if (has_last_batch_ && !node_->state().is_stopping) {
+    archiver_->tick(std::nullopt);  // syncs the spool
+    if (archiver_->is_busy() && archiver_->write_error().empty()) return true;
+    step(backup::Stop{});
+    if (round_) end_round();
+  }
+  return !node_->state().has_stopped();
 }
 
 Uploader::Report Uploader::report() const {
-  auto found = reconciler_->report();
-  Report report{found.snapshot, {}, {}, std::move(found.error)};
-  if (found.restorable) {
-    report.revision = found.restorable->revision;
-    report.age = clock_.now() - found.restorable->at;
-  }
-  return report;
+  const backup::UploadState& state = node_->state();
+  return {state.progress.snapshot, backup::restorable(state, observe()), backup::error_of(state)};
 }
 
-backup::MemberState Uploader::member() const {
-  backup::MemberState state{.is_corrupt = is_backend_corrupt_,
-                            .spool_error = archiver_ ? archiver_->write_error() : ""};
-  if (replica_ == nullptr) return state;
+void Uploader::show_age() const {
+  const auto found = backup::restorable(node_->state(), observe());
+  metrics_.bucket_age.set(found ? std::chrono::duration<double>(found->age).count()
+                                : std::numeric_limits<double>::infinity());
+}
+
+backup::Observation Uploader::observe() const {
+  backup::Observation seen{
+      .now = clock_.now(), .wall = clock_.wall(), .is_corrupt = is_backend_corrupt_};
+  if (archiver_) {
+    seen.spool_error = archiver_->write_error();
+    seen.late = archiver_->last_late_block();
+  }
+  if (replica_ == nullptr) return seen;
   const MemberId leader = replica_->raft_status().leader;
-  state.applied = replica_->applied();
-  state.committed = replica_->node().commit_index();
-  state.revision = replica_->store().revision();
-  state.is_serving = replica_->position().is_serving;
-  state.has_leader = leader != MemberId{} && state.is_serving;
-  state.is_leader = leader == settings_.origin.member;
-  return state;
+  seen.applied = replica_->applied();
+  seen.committed = replica_->node().commit_index();
+  seen.last_index = replica_->node().last_index();
+  seen.revision = replica_->store().revision();
+  seen.is_serving = replica_->position().is_serving;
+  seen.has_leader = leader != MemberId{} && seen.is_serving;
+  seen.is_leader = leader == settings_.origin.member;
+  return seen;
+}
+
+void Uploader::step(backup::UploadEvent event) {
+  const backup::UploadActions actions = node_->step(observe(), std::move(event));
+  metrics_.failures.add(actions.failure_count);
+  metrics_.archive_gaps.add(actions.gap_count);
+  if (actions.check_spool) check_spool(*actions.check_spool);
+  if (actions.list) {
+    listing_thread_.post([this, what = *actions.list] { post(backup::Listed{list(what)}); });
+  }
+  if (actions.upload_changes) {
+    changes_thread_.post([this, what = *actions.upload_changes] { post(upload_changes(what)); });
+  }
+  if (actions.discards_snapshots) {
+    snapshot_thread_.post([this] { (void)snapshot_upload_.discard(); });
+  }
+  if (actions.remove) snapshot_thread_.post([this, what = *actions.remove] { remove(what); });
+  if (actions.upload_snapshot) upload_snapshot(*actions.upload_snapshot);
+  if (actions.send) begin_round(*actions.send);
+}
+
+void Uploader::post(backup::UploadEvent event) {
+  executor_.post([this, event = std::move(event)]() mutable { step(std::move(event)); });
 }
 
 // ---- The peers
 
-void Uploader::exchange_notes(const Note& own, Callback<void(backup::Round)> done) {
+// A member that stops has left its peers.
+void Uploader::begin_round(const Note& own) {
   const auto others = peers_.peers();
-  round_ = OpenRound{{}, others.size(), clock_.now() + kRoundMax, std::move(done)};
+  if (others.empty() || stop_deadline_) return post(backup::RoundEnded{{}, !stop_deadline_});
+  round_ = Round{{}, others.size(), clock_.now() + kRoundMax};
   const std::uint64_t number = ++round_number_;
-  if (others.empty()) {
-    return executor_.post([this, number] {
-      if (round_ && number == round_number_) end_round();
-    });
-  }
   const std::string bytes = backup::encode_note(own);
   for (const auto& other : others) {
     peers_.exchange_notes(other.id, bytes, [this, number](std::string_view response) {
       if (!round_ || number != round_number_) return;
       // A member of etcd, or one without --backup-url, has no note.
       if (auto heard = backup::parse_note(response); heard && !heard->place.empty()) {
-        round_->round.responses.push_back(*std::move(heard));
+        round_->result.responses.push_back(*std::move(heard));
       } else {
-        round_->round.is_complete = false;
+        round_->result.is_complete = false;
       }
       if (--round_->awaited == 0) end_round();
     });
@@ -168,63 +193,61 @@ void Uploader::exchange_notes(const Note& own, Callback<void(backup::Round)> don
 }
 
 void Uploader::end_round() {
-  OpenRound ended = *std::exchange(round_, std::nullopt);
-  if (ended.awaited > 0) ended.round.is_complete = false;
-  ended.done(std::move(ended.round));
+  Round ended = *std::exchange(round_, std::nullopt);
+  if (ended.awaited > 0) ended.result.is_complete = false;
+  step(std::move(ended.result));
 }
 
 // ---- The spool
 
 // An idle member touches no file. Its writer notices deleted files with the next change.
-void Uploader::keep_spool(const Note& saved, Done<backup::SpoolState> done) {
+void Uploader::check_spool(const Note& saved) {
   std::string bytes = backup::encode_note(saved);
   const auto written =
       archiver_ && archiver_->run() ? std::optional{archiver_->run()->end} : std::nullopt;
-  const backup::Job& snapshots = reconciler_->state().snapshots;
+  const backup::Job& snapshots = node_->state().snapshots;
   const bool must_save = bytes != saved_note_;
   if (idle_spool_ && written == idle_spool_end_ && !must_save && !snapshots.began &&
       snapshots.error.empty()) {
-    return executor_.post(
-        [state = *idle_spool_, done = std::move(done)]() mutable { done(state); });
+    return post(backup::SpoolChecked{*idle_spool_});
   }
-  const auto work = [this, saved, written, must_save]() -> Result<backup::TrimmedSpool> {
+  auto checked = [this, bytes = std::move(bytes),
+                  written](const Result<backup::TrimmedSpool>& trimmed) {
+    idle_spool_.reset();
+    saved_note_ = trimmed ? bytes : "";
+    if (!trimmed) return step(backup::SpoolChecked{trimmed.error()});
+    if (trimmed->is_cut) {
+      archiver_->close({Code::aborted, "files of the spool were deleted or are corrupt"});
+    } else if (!trimmed->state.has_changes) {
+      idle_spool_ = trimmed->state;
+      idle_spool_end_ = written;
+    }
+    step(backup::SpoolChecked{trimmed->state});
+  };
+  spool_thread_.post([this, saved, written, must_save, checked = std::move(checked)] {
     const Status noted = must_save ? backup::save_note(settings_.spool, start_, saved) : Status{};
     // A full disk refuses the note, and needs the trimming most.
     auto trimmed = backup::trim_spool(settings_.spool, noted ? saved.progress.clean : Index{},
                                       written, config_.spool_bytes);
-    if (!noted) return noted.error();
-    return trimmed;
-  };
-  run_on(spool_thread_, work,
-         [this, bytes = std::move(bytes), written,
-          done = std::move(done)](const Result<backup::TrimmedSpool>& trimmed) mutable {
-           idle_spool_.reset();
-           saved_note_ = trimmed ? std::move(bytes) : "";
-           if (!trimmed) return done(trimmed.error());
-           if (trimmed->is_cut) {
-             archiver_->close({Code::aborted, "files of the spool were deleted or are corrupt"});
-           } else if (!trimmed->state.has_changes) {
-             idle_spool_ = trimmed->state;
-             idle_spool_end_ = written;
-           }
-           done(trimmed->state);
-         });
+    if (!noted) trimmed = noted.error();
+    executor_.post([checked, trimmed = std::move(trimmed)] { checked(trimmed); });
+  });
 }
 
 // The changes wait in the archiver meanwhile. The next look into the spool shows what is missing.
 void Uploader::reopen_spool() {
   if (std::exchange(is_reopening_, true)) return;
-  run_on(
-      spool_thread_,
-      [this] { return backup::open_spool_writer(settings_.spool, config_.spool_bytes); },
-      [this](Result<std::unique_ptr<backup::ArchiveWriter>> writer) {
-        is_reopening_ = false;
-        if (!writer) return;
-        log_.warn("the backup spool was changed by another program; writing new files",
-                  {{"path", settings_.spool.string()}, {"error", archiver_->write_error()}});
-        saved_note_.clear();
-        archiver_->begin(*std::move(writer));
-      });
+  spool_thread_.post([this] {
+    auto opened = backup::open_spool_writer(settings_.spool, config_.spool_bytes);
+    executor_.post([this, writer = std::move(opened)]() mutable {
+      is_reopening_ = false;
+      if (!writer) return;
+      log_.warn("the backup spool was changed by another program; writing new files",
+                {{"path", settings_.spool.string()}, {"error", archiver_->write_error()}});
+      saved_note_.clear();
+      archiver_->begin(*std::move(writer));
+    });
+  });
 }
 
 // ---- The bucket
@@ -235,86 +258,70 @@ Result<backup::Review> Uploader::review_prefix() {
   backup::Review review{.other_histories = content->histories.size()};
   for (const backup::HistoryFolder& folder : content->histories) {
     if (!settings_.recipients.empty() || review.is_other_history_encrypted) break;
-    const auto listing = listing_bucket_.list(folder, backup::Witness::kNoEnd);
+    const auto listing = listing_bucket_.list(folder, backup::KnownStart::kNoEnd);
     review.is_other_history_encrypted =
         listing && std::ranges::any_of(listing->snapshots, &backup::Stored::is_encrypted);
   }
   return review;
 }
 
-Result<backup::Review> Uploader::review_history(const Progress& claims, Index trusted) {
-  auto listing =
-      listing_bucket_.list(folder_of(claims.history), backup::first_to_list(claims, trusted));
-  if (!listing) return listing.error();
-  return backup::review(claims, trusted, *std::move(listing));
-}
-
-void Uploader::list(const Progress& claims, Index trusted, Done<backup::Review> done) {
-  const auto work = [this, claims, trusted] {
-    auto review = claims.history.empty() ? review_prefix() : review_history(claims, trusted);
-    if (review && !std::exchange(has_checked_skew_, true)) {
-      const auto& skew = listing_bucket_.client().transport().skew();
-      if (skew) log_.warn(*skew, {{"backup-url", config_.url}});
-    }
-    return review;
+Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
+  const auto review_history = [&]() -> Result<backup::Review> {
+    auto listing = listing_bucket_.list(folder_of(list.expected.history),
+                                        backup::first_to_list(list.expected, list.checked_end));
+    if (!listing) return listing.error();
+    return backup::review(list.expected, list.checked_end, *std::move(listing));
   };
-  run_on(listing_thread_, work, std::move(done));
-}
-
-void Uploader::upload_changes(const Progress& progress, Done<backup::UploadedChanges> done) {
-  const auto work = [this, progress]() -> Result<backup::UploadedChanges> {
-    auto packed = backup::pack_changes(settings_.spool, progress, settings_.recipients);
-    if (!packed) return packed.error();
-    if (!*packed) return backup::UploadedChanges{};
-    backup::Stored& object = (*packed)->object;
-    object.writer = start_.id;
-    const auto place = changes_bucket_.place_of(folder_of(progress.history), object);
-    const Status sent = changes_bucket_.client().put(place.key, (*packed)->bytes);
-    if (!sent) return sent.error();
-    return backup::UploadedChanges{object, (*packed)->has_more};
-  };
-  run_on(changes_thread_, work, std::move(done));
-}
-
-void Uploader::upload_snapshot(const Progress& progress, backup::Trigger trigger,
-                               Done<backup::Stored> done) {
-  if (is_backend_corrupt_) {
-    return executor_.post([done = std::move(done)]() mutable {
-      done(
-          Error{Code::unavailable, "this member's data is corrupt, so it takes no more snapshots"});
-    });
+  auto review = list.expected.history.empty() ? review_prefix() : review_history();
+  if (review && !std::exchange(has_checked_skew_, true)) {
+    const auto& skew = listing_bucket_.client().transport().skew();
+    if (skew) log_.warn(*skew, {{"backup-url", config_.url}});
   }
-  auto ended = [this, folder = folder_of(progress.history),
-                done = std::move(done)](Result<backup::Stored> snapshot) mutable {
-    if (snapshot) {
-      log_.info("uploaded a snapshot", {{"url", snapshot_bucket_.place_of(folder, *snapshot).url()},
-                                        {"size-bytes", snapshot->bytes}});
+  return review;
+}
+
+backup::ChangesUploaded Uploader::upload_changes(const Progress& progress) {
+  auto packed = backup::pack_changes(settings_.spool, progress, settings_.recipients);
+  if (!packed) return {packed.error()};
+  if (!*packed) return {};
+  backup::Stored& object = (*packed)->object;
+  object.writer = start_.id;
+  object.recipients = settings_.recipients_checksum();
+  post(backup::UploadBegan{object});
+  const auto place = changes_bucket_.place_of(folder_of(progress.history), object);
+  const Status sent = changes_bucket_.client().put(place.key, (*packed)->bytes);
+  if (!sent) return {sent.error()};
+  return {std::optional{object}, (*packed)->has_more};
+}
+
+void Uploader::upload_snapshot(const backup::UploadActions::Snapshot& snapshot) {
+  if (is_backend_corrupt_) {
+    return post(backup::SnapshotUploaded{
+        Error{Code::unavailable, "this member's data is corrupt, so it takes no more snapshots"}});
+  }
+  const auto send = [this, snapshot] {
+    auto sent = snapshot_upload_.send(
+        snapshot.progress, snapshot.trigger,
+        [this](const backup::Stored& object) { post(backup::UploadBegan{object}); });
+    if (sent) {
+      const auto place = snapshot_bucket_.place_of(folder_of(snapshot.progress.history), *sent);
+      log_.info("uploaded a snapshot", {{"url", place.url()}, {"size-bytes", sent->bytes}});
     } else {
-      replica_->snapshot_failed(snapshot.error());
+      executor_.post([this, error = sent.error()] { replica_->snapshot_failed(error); });
     }
-    done(std::move(snapshot));
+    post(backup::SnapshotUploaded{std::move(sent)});
   };
   // The snapshot must hold every change that was acknowledged before now.
-  replica_->when_written([this, progress, trigger, ended = std::move(ended)]() mutable {
-    run_on(
-        snapshot_thread_,
-        [this, progress, trigger] { return snapshot_upload_.send(progress, trigger); },
-        std::move(ended));
-  });
-}
-
-void Uploader::discard_snapshots() {
-  snapshot_thread_.post([this] { (void)snapshot_upload_.discard(); });
+  replica_->when_written([this, send] { snapshot_thread_.post(send); });
 }
 
 // A bucket that refuses deletes may be meant to, so a failure here is only a warning.
-void Uploader::remove(const std::string& history, backup::Expired old, Index newest_snapshot) {
-  snapshot_thread_.post([this, folder = folder_of(history), old = std::move(old), newest_snapshot] {
-    const Status removed = snapshot_bucket_.remove(folder, old, newest_snapshot);
-    if (removed || is_cancelled_) return;
-    log_.warn("failed to remove old backups",
-              {{"backup-url", config_.url}, {"error", removed.error().message}});
-  });
+void Uploader::remove(const backup::UploadActions::Remove& remove) {
+  const Status removed =
+      snapshot_bucket_.remove(folder_of(remove.history), remove.old, remove.newest_snapshot);
+  if (removed || is_cancelled_) return;
+  log_.warn("failed to remove old backups",
+            {{"backup-url", config_.url}, {"error", removed.error().message}});
 }
 
 }  // namespace quorate

@@ -2,7 +2,7 @@
 //
 //   replica --> Archiver --> spool --> uploader --> bucket
 //
-// Every member fills its spool. backup::Reconciler decides what to do, and this class does it.
+// Every member fills its spool. backup::UploadNode decides what to do, and this class does it.
 #pragma once
 
 #include <atomic>
@@ -11,9 +11,9 @@
 #include <string>
 
 #include "common/sys/worker_thread.h"
-#include "server/backup/bucket/reconciler.h"
+#include "server/backup/bucket/report.h"
 #include "server/backup/bucket/snapshot_upload.h"
-#include "server/backup/bucket/spool.h"
+#include "server/backup/bucket/upload_node.h"
 #include "server/config/config.h"
 #include "server/metrics/registry.h"
 #include "server/peer/transport.h"
@@ -26,58 +26,54 @@ class Replica;
 }
 
 // Thread: main. Worker threads do all access to files and to the bucket.
-class Uploader final : private backup::UploadPort {
+class Uploader {
  public:
   // The referenced arguments must outlive this object. Throws if the spool cannot be opened.
   Uploader(const config::BackupConfig& config, backup::UploadSettings settings, Index last_index,
            replica::BackendPort& backend, peer::Transport& peers, metrics::Backup& metrics,
            Executor& executor, const Clock& clock, Log log);
-  ~Uploader() override;  // gives up the uploads that are under way, and saves the note
+  ~Uploader();  // gives up the uploads that are under way, and saves the note
 
   // The port to which the replica must write.
   [[nodiscard]] replica::BackendPort& backend() { return archiver_ ? *archiver_ : backend_; }
   // About every second. `settled` is as for Archiver::tick().
   void tick(replica::Replica& replica, const std::optional<backup::Point>& settled);
   void note_corruption() { is_backend_corrupt_ = true; }
+  // Call right before the replica stops. Then continue_stop() uploads the last changes, for a few
+  // seconds at most: call it until it returns false.
+  void begin_stop(replica::Replica& replica);
+  [[nodiscard]] bool continue_stop();
 
+  // These two are as of now, not of the last tick.
   struct Report {
     std::optional<backup::Stored> snapshot;  // the newest one
-    Revision revision;                       // of the newest state that the bucket restores
-    // How long ago the cluster was last known to be in that state. Nothing: none is known.
-    std::optional<std::chrono::nanoseconds> age;
+    std::optional<backup::Restorable> restorable;
     std::string error;
   };
   [[nodiscard]] Report report() const;
+  void show_age() const;  // in the metrics
 
  private:
-  struct OpenRound {
-    backup::Round round;
+  struct Round {
+    backup::RoundEnded result;
     std::size_t awaited = 0;
     Clock::Steady deadline;
-    Callback<void(backup::Round)> done;
   };
 
-  [[nodiscard]] backup::MemberState member() const override;
-  [[nodiscard]] std::string new_history() override { return backup::random_history(); }
-  void exchange_notes(const backup::Note& own, Callback<void(backup::Round)> done) override;
-  void keep_spool(const backup::Note& saved, Done<backup::SpoolState> done) override;
-  void list(const backup::Progress& claims, Index trusted, Done<backup::Review> done) override;
-  void upload_changes(const backup::Progress& progress,
-                      Done<backup::UploadedChanges> done) override;
-  void upload_snapshot(const backup::Progress& progress, backup::Trigger trigger,
-                       Done<backup::Stored> done) override;
-  void discard_snapshots() override;
-  void remove(const std::string& history, backup::Expired old, Index newest_snapshot) override;
+  [[nodiscard]] backup::Observation observe() const;
+  void step(backup::UploadEvent event);
+  void post(backup::UploadEvent event);  // from any thread
 
-  // These two run on the listing thread.
-  Result<backup::Review> review_prefix();
-  Result<backup::Review> review_history(const backup::Progress& claims, Index trusted);
+  void begin_round(const backup::Note& own);
   void end_round();
+  void check_spool(const backup::Note& saved);
   void reopen_spool();
-  void show_metrics();
-  // Runs `work` on the thread, and passes its result to `done` on the main thread.
-  template <class Work, class Then>
-  void run_on(WorkerThread& thread, Work work, Then done);
+  void upload_snapshot(const backup::UploadActions::Snapshot& snapshot);
+  // These run on the worker threads.
+  [[nodiscard]] Result<backup::Review> review_prefix();
+  [[nodiscard]] Result<backup::Review> list(const backup::UploadActions::List& list);
+  [[nodiscard]] backup::ChangesUploaded upload_changes(const backup::Progress& progress);
+  void remove(const backup::UploadActions::Remove& remove);
   [[nodiscard]] backup::HistoryFolder folder_of(const std::string& history) const {
     return {settings_.origin.cluster, history};
   }
@@ -103,9 +99,10 @@ class Uploader final : private backup::UploadPort {
   std::optional<backup::SpoolState> idle_spool_;
   std::optional<Index> idle_spool_end_;
 
-  std::optional<backup::Reconciler> reconciler_;  // set by the constructor
-  backup::Reconciler::Report shown_;              // in the metrics
-  std::optional<OpenRound> round_;
+  std::optional<backup::UploadNode> node_;  // set by the constructor
+  std::optional<Clock::Steady> stop_deadline_;
+  bool has_last_batch_ = false;  // the archiver has it
+  std::optional<Round> round_;
   std::uint64_t round_number_ = 0;
   bool has_checked_skew_ = false;  // used by the listing thread
 

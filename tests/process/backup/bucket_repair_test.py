@@ -4,11 +4,12 @@
     bucket_repair_test.py --server PROGRAM --ctl PROGRAM
 """
 
+import datetime
 import pathlib
 import shutil
 import threading
 
-from bucket_case import BucketCase, hash_of, main
+from bucket_case import BucketCase, ctl, hash_of, main
 from member import wait_for
 from slow_disk import delayed_syncs, is_strace_allowed
 from support.cluster import form, leader_of, start_all
@@ -95,6 +96,21 @@ class RepairTest(BucketCase):
             released.set()
         self.await_uploaded(first.put("after", "the restart"))
         self.assertEqual(len(self.histories()), 1)
+
+    def test_a_restore_warns_of_the_times_of_a_member_that_caught_up(self):
+        members, proxies = self.cluster_with_own_proxies()
+        late = next(member for member in members if member is not leader_of(members))
+        late.stop()
+        others = [member for member in members if member is not late]
+        for member in others:
+            proxies[member].fault = lambda *_: (403, "AccessDenied")
+        last = others[0].put("colour", "green")
+        moment = datetime.datetime.now(datetime.timezone.utc).isoformat()
+        late.start()
+        self.await_uploaded(last)
+        done = ctl("snapshot", "restore", self.url, self.identity, "--dry-run", f"--time={moment}")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("a member that had caught up", " ".join(done.stderr.split()))
 
     def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
         await_safe(self.single(*self.flags))

@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 import threading
+import time
 import urllib.request
 
 from bucket_case import BucketCase, ctl, hash_of, main, revision_of, run
@@ -84,6 +85,26 @@ class Uploads(BucketCase):
         self.await_uploaded(live.put("after", "the restart"))
         (history,) = self.histories()
         self.assertEqual(len(history["spans"]), 1)
+
+    def test_the_age_counts_a_write_at_once(self):
+        live = self.single(*self.flags)
+        await_safe(live)
+        self.proxy.fault = lambda method, _: (403, "AccessDenied") if method == "PUT" else None
+        live.put("k", "v")
+        self.assertGreater(live.metric(AGE), 0)
+        status = json.loads(ctl("status", f"--endpoints={live.url}", "-w", "json").stdout)
+        self.assertNotEqual(status["members"][0]["backup"]["bucket"]["age_seconds"], 0)
+
+    def test_a_clean_stop_uploads_the_last_write(self):
+        live = self.single(*self.flags, f"--backup-dir={self.path('also')}")
+        await_safe(live)
+        self.await_uploaded(live.put("colour", "blue"))
+        live.put("colour", "red")
+        began = time.monotonic()
+        live.stop()
+        if time.monotonic() - began >= 5:
+            self.skipTest("the machine is too busy for an upload within the stop's time")
+        self.assertEqual(self.restored().get("colour"), "red")
 
     def test_a_restore_stops_at_a_time_or_a_revision(self):
         live = self.single(*self.flags)

@@ -1,5 +1,6 @@
-// The invariants: the age is true, retention keeps the last restorable state, a cluster stays in
-// its history, and a healthy bucket catches up.
+// The user's invariants: the age is true; every moment inside the retention window and older than
+// the age restores exactly; today's key restores the newest state; a cluster stays in its history;
+// and a healthy bucket catches up.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -11,53 +12,140 @@ namespace quorate::sim::uploads {
 
 using namespace std::chrono_literals;
 
-Index World::last_change_before(Time time) const {
-  const auto later = std::ranges::lower_bound(entries_, time, {}, &Entry::committed);
-  Index index{static_cast<std::uint64_t>(later - entries_.begin())};
+Index World::last_change_up_to(Index index) const {
   while (index != Index{} && !is_change(index)) index = index.prev();
   return index;
 }
 
-// A member may vouch for the state of `claimed` without knowing of a deletion: for a minute, and
-// in an idle cluster until the next write or for an hour.
-bool World::may_be_unnoticed(Time deleted, Time claimed, Time slack) const {
-  if (calm_since_ <= deleted && scheduler.now() - deleted > 65s) return false;
-  const bool is_idle = last_change_before(claimed - slack) <= last_change_before(deleted);
-  return claimed - deleted <= (is_idle ? 61min : 1min);
+Index World::last_change_before(Time time) const {
+  const auto later =
+      std::ranges::lower_bound(entries_.begin() + 1, entries_.end(), time, {}, &Entry::committed);
+  return last_change_up_to(Index{static_cast<std::uint64_t>(later - entries_.begin() - 1)});
+}
+
+// A member may count on the state of `moment` without knowing of a loss: for a minute, and in an
+// idle cluster until the next write or for an hour.
+bool World::may_be_unnoticed(Time lost, Time moment, Time slack) const {
+  if (calm_since_ <= lost && scheduler.now() - lost > 65s) return false;
+  const bool is_idle = last_change_before(moment - slack) <= last_change_before(lost);
+  return moment - lost <= (is_idle ? 61min : 1min);
 }
 
 void World::check_age(const Host& host) {
-  const auto report =
-      host.reconciler() != nullptr ? host.reconciler()->report().restorable : std::nullopt;
+  const auto report = host.serves() ? host.restorable() : std::nullopt;
   if (!report) return;
+  const backup::UploadState& state = host.state();
+  const std::string& history = state.progress.history;
+  if (history == abandoned_history_) return;
   ++counts_.checked_ages;
-  const backup::UploadState& state = host.reconciler()->state();
-  const bool has_own_listing = state.view && state.now - state.view->began <= 61s;
-  claim(state.listing.error.empty() || has_own_listing || !state.written_at ||
-            state.now - *state.written_at <= 61s,
-        "a member reports an age although it has had no listing for a minute of writes");
-  const auto claimed = std::chrono::duration_cast<Time>(report->at.time_since_epoch());
+  const auto growth =
+      state.verified_at ? state.timeline.next_growth(*state.verified_at) : std::nullopt;
+  const bool has_own_listing =
+      state.bucket.check && state.seen.now - state.bucket.check->began <= 61s;
+  claim(
+      state.listing.error.empty() || has_own_listing || !growth || state.seen.now - *growth <= 61s,
+      "a member reports an age although it has had no listing for a minute of writes");
+  const Time moment = scheduler.now() - std::chrono::ceil<Time>(report->age);
   // A member that lags hears of later entries only with the next notes.
-  const Time slack = host.lagged_at + 5s >= claimed - 1min ? 1min : 4s;
-  const Bucket::Object* newest =
-      bucket.newest(host.reconciler()->state().progress.history, [&](const Bucket::Object& each) {
-        return !each.deleted || may_be_unnoticed(*each.deleted, claimed, slack);
-      });
-  const Index needed = last_change_before(claimed - slack);
+  const Time slack = host.lagged_at + 5s >= moment - 1min ? 1min : 4s;
+  const Bucket::Object* newest = bucket.newest(history, [&](const Bucket::Object& each) {
+    return !each.lost || may_be_unnoticed(*each.lost, moment, slack);
+  });
+  const bool is_zero = report->age == 0s;
+  const Index needed = std::max(last_change_before(moment - slack),
+                                is_zero ? last_change_up_to(host.applied()) : Index{});
   // For a state from before its start, a member has only the times in the listing.
-  const bool is_true = newest != nullptr && newest->stored.end.revision >= report->revision &&
-                       (newest->stored.end.index >= needed ||
-                        claimed <= std::min(newest->made + skew_max_, newest->uploaded) + slack);
-  if (is_true) return;
-  throw Failure{fmt::format(
-      "at {} ms, m{} reports revision {} as of {} ms, which needs index {}; the bucket restores {}",
-      scheduler.now() / 1ms, host.id().value(), report->revision.value(), claimed / 1ms,
-      needed.value(), newest == nullptr ? 0 : newest->stored.end.index.value())};
+  const bool is_true =
+      newest != nullptr && newest->stored.end.revision >= report->revision &&
+      (newest->stored.end.index >= needed ||
+       (!is_zero && moment <= std::min(newest->made + skew_max_, newest->uploaded) + slack));
+  if (!is_true) {
+    throw Failure{fmt::format(
+        "at {} ms, m{} reports revision {} as of {} ms, which needs index {}; the bucket has {}",
+        scheduler.now() / 1ms, host.id().value(), report->revision.value(), moment / 1ms,
+        needed.value(), newest == nullptr ? 0 : newest->stored.end.index.value())};
+  }
+  if (has_one_key_since_ <= scheduler.now()) {
+    claim(needs_only_todays_key(history), "there is an age, but today's key does not restore");
+  }
+  if (rng.chance(1, 2)) check_moment(state, moment - slack);
 }
 
-// S3 has no transactions, so an object may be lost between the listing and the deletes.
-void World::check_retention(const std::string& history, Index before, Clock::Steady listed) const {
-  claim(bucket.newest_index(history) >= before || bucket.lost_at >= listed.time_since_epoch(),
+bool World::needs_only_todays_key(const std::string& history) const {
+  return std::ranges::all_of(bucket.restore(history, {}).keys,
+                             [&](std::uint32_t key) { return key == policy.recipients; });
+}
+
+// The window begins anew with the first snapshot after a reported gap, or after a loss.
+void World::check_moment(const backup::UploadState& state, Time latest) {
+  const backup::Progress& progress = state.progress;
+  if (state.lacks_objects() || (policy.is_continuous && progress.end == Index{})) return;
+  const Bucket::Objects& objects = bucket.objects(progress.history);
+  const auto first =
+      std::find_if(objects.lower_bound(std::max(progress.since, lost_index_)), objects.end(),
+                   [&](const auto& each) {
+                     return !each.second.stored.after && each.second.made > bucket.lost_at;
+                   });
+  if (first == objects.end()) return;
+  const Time earliest = std::max(window_begin_, first->second.made) + 1ms;
+  if (earliest > latest) return;
+  const Time moment = rng.chance(1, 3) ? earliest : earliest + up_to(latest - earliest);
+  const auto require = [&](bool holds, const char* how) {
+    ++counts_.checked_moments;
+    if (holds) return;
+    throw Failure{fmt::format("at {} ms, the state of {} ms does not restore by {}",
+                              scheduler.now() / 1ms, moment / 1ms, how)};
+  };
+  Index oldest = last_change_before(moment - 3s);  // a prompt block may be that much younger
+  Index newest = last_change_before(moment + 1us);
+  if (policy.is_continuous) {
+    // A snapshot's own revision is restored from the snapshot before it, which may be archived.
+    const Entry& wanted = entry(newest);
+    const bool is_of_snapshot = std::any_of(first, objects.end(), [&](const auto& each) {
+      return !each.second.stored.after && each.second.stored.end.revision == wanted.revision;
+    });
+    if (is_of_snapshot && std::any_of(objects.begin(), objects.end(), [](const auto& each) {
+          return each.second.stored.is_archived;
+        })) {
+      return;
+    }
+    require(
+        bucket.restore(progress.history, {.revision = wanted.revision}).content == wanted.content,
+        "its revision");
+  } else {
+    for (const auto& [index, object] : objects) {
+      if (object.made <= moment) oldest = newest = index;
+    }
+  }
+  if (skew_max_ > 0s) return;
+  const auto restored = bucket.restore(progress.history, {.time = Clock::Wall{1'000h + moment}});
+  bool is_exact = false;
+  for (Index index = oldest; index <= newest; index = index.next()) {
+    is_exact = is_exact || restored.content == entry(index).content;
+  }
+  counts_.late_moments += is_exact ? 0 : 1;
+  require(is_exact || (restored.warns && !needs_true_times_), "its time");
+}
+
+// The window has the last --backup-keep snapshots, and the moments within --backup-max-age. S3 has
+// no transactions, so an object may be lost between the listing and the deletes.
+void World::retain(const backup::UploadActions::Remove& remove, const backup::Retention& retention,
+                   Time listed) {
+  if (retention.age_max > 0s) {
+    const Time age_max = std::chrono::duration_cast<Time>(retention.age_max);
+    window_begin_ = std::max(window_begin_, scheduler.now() - age_max);
+  }
+  std::uint64_t count = 0;
+  const Bucket::Objects& objects = bucket.objects(remove.history);
+  for (auto each = objects.rbegin(); each != objects.rend() && count < retention.count; ++each) {
+    if (each->second.stored.after || ++count < retention.count) continue;
+    for (auto older = each; older != objects.rend(); ++older) {
+      if (!older->second.stored.after) window_begin_ = std::max(window_begin_, older->second.made);
+    }
+  }
+  const Index before = bucket.newest_index(remove.history);
+  bucket.remove(remove.history, remove.old);
+  claim(bucket.newest_index(remove.history) >= before || bucket.lost_at >= listed,
         "retention has deleted the newest restorable state");
 }
 
@@ -67,15 +155,16 @@ void World::check_histories() const {
 }
 
 bool World::has_caught_up() const {
-  const std::string& history = hosts[0]->reconciler()->state().progress.history;
-  return bucket.newest_index(history) >= last_change_before(Time::max()) &&
-         bucket.newest_index(history) != Index{} &&
-         std::ranges::all_of(hosts, [&](const auto& host) {
-           const auto report = host->reconciler()->report();
-           return report.restorable && report.error.empty() &&
-                  host->reconciler()->state().progress.history == history &&
-                  host->clock.now() - report.restorable->at < 2s;
-         });
+  const bool is_current = std::ranges::all_of(hosts, [&](const auto& host) {
+    const auto report = host->restorable();
+    return report && report->age == 0s && backup::error_of(host->state()).empty() &&
+           host->state().progress.history == history();
+  });
+  return is_current && restores_last_write(history()) && needs_only_todays_key(history());
+}
+
+bool World::restores_last_write(const std::string& history) const {
+  return bucket.restore(history, {}).content == entries_.back().content;
 }
 
 }  // namespace quorate::sim::uploads

@@ -1,10 +1,10 @@
 #include "tests/sim/uploads/host.h"
 
 #include <algorithm>
+#include <memory>
 
-#include <fmt/format.h>
-
-#include "server/backup/bucket/spool.h"
+#include "server/backup/bucket/invariants.h"
+#include "tests/sim/failure.h"
 #include "tests/sim/uploads/world.h"
 
 namespace quorate::sim::uploads {
@@ -13,181 +13,264 @@ using namespace std::chrono_literals;
 using backup::Note;
 using backup::Progress;
 using backup::Stored;
-
-Host::Host(World& world, MemberId id) : clock{world.scheduler}, world_{world}, id_{id} {}
+using backup::UploadActions;
 
 void Host::start() {
-  if (reconciler_) return;
+  if (serves()) return;
+  if (runs()) exit();
   const backup::Start start{backup::StartId{world_.rng.next() | 1}, applied()};
-  starts_.push_back(start);
-  Note saved = backup::parse_note(saved_note_).value();
-  backup::limit_witnesses(saved.witnesses, starts_);
+  image_.starts.push_back(start);
   backup::UploadPolicy policy = world_.policy;
   policy.member = id_;
   policy.start = start.id;
-  reconciler_ = std::make_unique<backup::Reconciler>(policy, saved, static_cast<UploadPort&>(*this),
-                                                     clock, world_.log_of(id_));
-  reconciler_->start();
+  policy.machine = {"at address " + std::to_string(address), "at all addresses"};
+  Note saved = backup::parse_note(image_.saved_note).value();
+  saved = backup::note_of_copy(saved, policy.machine, backup::Forced::no).value_or(saved);
+  backup::limit_known_starts(saved.starts, image_.starts);
+  image_.node.emplace(policy, saved, observe(), world_.log_of(id_));
+  step(backup::Tick{});
   after(world_.up_to(1s), [this] { tick(); });
 }
 
+void Host::kill() {
+  image_.node.reset();
+  image_.late = {};
+  image_.packed.reset();
+  ++life_;
+}
+
 void Host::stop() {
-  if (reconciler_) saved_note_ = backup::encode_note(reconciler_->note_to_save());
+  if (!serves()) return;
+  if (!world_.policy.is_continuous) return exit();
+  after(5s, [this] { exit(); });
+  step(backup::Stop{});
+}
+
+void Host::exit() {
+  image_.saved_note = backup::encode_note(state().note_to_save());
   kill();
 }
 
 // The member comes back with a snapshot from its leader.
 void Host::wipe() {
-  applied_at_.assign(world_.last_index().value(), world_.scheduler.now());
-  spool_since_.reset();
-  saved_note_.clear();
-  starts_.clear();
+  image_ = {};
+  image_.applied.assign(world_.last_index().value(), {world_.scheduler.now(), wall()});
 }
 
 void Host::apply_up_to(Index index) {
-  if (!spool_since_) spool_since_ = applied();
-  applied_at_.resize(index.value(), world_.scheduler.now());
+  const Time now = world_.scheduler.now();
+  std::optional<Index>& since = image_.spool_since;
+  if (!since) since = applied();
+  while (applied() < index) {
+    const bool is_late = now - world_.entry(applied().next()).committed > 3s;
+    image_.applied.push_back({now, wall(), is_late});
+    if (is_late) image_.late = {applied(), observe().now};
+  }
   // A full spool drops its oldest changes.
   if (index.value() > world_.spool_entries_max) {
-    spool_since_ = std::max(*spool_since_, Index{index.value() - world_.spool_entries_max});
+    since = std::max(*since, Index{index.value() - world_.spool_entries_max});
   }
 }
 
+void Host::revert(const Image& image, Time ago) {
+  kill();
+  image_ = image;
+  reverted_by_ += ago;
+  after(world_.up_to(1s), [this] { tick(); });
+}
+
+std::optional<backup::Restorable> Host::restorable() const {
+  return backup::restorable(state(), observe());
+}
+
+bool Host::is_idle() const {
+  const backup::UploadState& node = state();
+  return !node.peers.round_began && !node.spool.saving && !node.listing.began &&
+         !node.changes.began && !node.snapshots.began;
+}
+
+Clock::Wall Host::wall() const {
+  return Clock::Wall{1'000h + world_.scheduler.now() + clock_offset};
+}
+
+backup::Observation Host::observe() const {
+  return {.now = Clock::Steady{world_.scheduler.now() - reverted_by_},
+          .wall = wall(),
+          .applied = applied(),
+          .committed = applied(),
+          .last_index = applied(),
+          .revision = world_.entry(applied()).revision,
+          .is_serving = true,
+          .has_leader = is_connected() && world_.leader != nullptr,
+          .is_leader = world_.leader == this,
+          .late = image_.late};
+}
+
+void Host::step(backup::UploadEvent event) {
+  const Progress before = state().progress;
+  const UploadActions actions = image_.node->step(observe(), std::move(event));
+  if (const char* broken = backup::broken_invariant(before, state(), actions)) {
+    throw Failure{std::string{"a broken invariant: "} + broken};
+  }
+  if (actions.check_spool) check_spool(*actions.check_spool);
+  if (actions.list) list(*actions.list);
+  if (actions.upload_changes) upload_changes(*actions.upload_changes);
+  if (actions.upload_snapshot) upload_snapshot(*actions.upload_snapshot);
+  if (actions.discards_snapshots) image_.packed.reset();
+  if (actions.remove) remove(*actions.remove);
+  if (actions.send) exchange_notes(*actions.send);
+  if (state().has_stopped()) exit();
+}
+
 void Host::tick() {
-  reconciler_->tick();
+  if (!serves()) return;
+  step(backup::Tick{});
   after(1s + world_.up_to(20ms), [this] { tick(); });
 }
 
-void Host::after(Time delay, Callback<void()> action) {
-  // Shared, because the scheduler copies its actions.
-  auto shared = std::make_shared<Callback<void()>>(std::move(action));
-  world_.scheduler.after(delay, [this, start = starts_.back().id, shared] {
-    if (reconciler_ && starts_.back().id == start) (*shared)();
+void Host::after(Time delay, std::function<void()> action) {
+  world_.scheduler.after(delay, [this, life = life_, action = std::move(action)] {
+    if (life == life_) action();
   });
 }
 
-backup::MemberState Host::member() const {
-  const bool has_leader = is_connected() && world_.leader != nullptr;
-  return {.applied = applied(),
-          .committed = applied(),
-          .revision = world_.revision_at(applied()),
-          .is_serving = true,
-          .has_leader = has_leader,
-          .is_leader = world_.leader == this};
-}
-
-std::string Host::new_history() {
-  return fmt::format("{:012x}", world_.rng.below(1ULL << 48));
-}
-
-void Host::exchange_notes(const Note& own, Callback<void(backup::Round)> done) {
+void Host::exchange_notes(const Note& own) {
   // Shared by the responses and the end of the round.
-  auto round = std::make_shared<backup::Round>();
+  auto round = std::make_shared<backup::RoundEnded>();
   Time longest{};
-  for (const auto& peer : world_.hosts) {
-    if (peer.get() == this) continue;
+  for (const auto& each : world_.hosts) {
+    Host* const peer = each.get();
+    if (peer == this || !serves()) continue;
     if (is_partitioned || !peer->is_connected() || world_.loses_message()) {
-      if (peer->reconciler_) longest = 1s;  // a closed port refuses at once
+      if (peer->serves()) longest = 1s;  // a closed port refuses at once
       continue;
     }
     const Time delay = world_.up_to(20ms);
     longest = std::max(longest, delay);
-    peer->after(delay, [peer = peer.get(), own, round] {
-      round->responses.push_back(peer->reconciler_->respond(own));
+    peer->after(delay, [this, peer, request = world_.transmit(own), round] {
+      if (!peer->serves()) return;
+      peer->step(backup::NoteReceived{request});
+      round->responses.push_back(world_.transmit(peer->state().note()));
     });
   }
-  after(longest + world_.up_to(20ms), [this, round, done = std::move(done)]() mutable {
+  after(longest + world_.up_to(20ms), [this, round] {
     round->is_complete = round->responses.size() + 1 == world_.hosts.size();
-    done(std::move(*round));
+    step(std::move(*round));
   });
 }
 
-void Host::keep_spool(const Note& saved, Done<backup::SpoolState> done) {
-  after(world_.up_to(world_.disk_time_max), [this, saved, done = std::move(done)]() mutable {
-    if (world_.may_crash) saved_note_ = backup::encode_note(saved);
-    backup::SpoolState state{.clean = saved.progress.clean};
-    if (world_.policy.is_continuous && spool_since_) {
-      spool_since_ = state.since = std::max(*spool_since_, std::min(applied(), state.clean));
+void Host::check_spool(const Note& saved) {
+  after(world_.up_to(world_.disk_time_max), [this, saved] {
+    if (world_.may_crash) image_.saved_note = backup::encode_note(saved);
+    backup::SpoolState spool{.clean = saved.progress.clean};
+    std::optional<Index>& since = image_.spool_since;
+    if (world_.policy.is_continuous && since) {
+      since = spool.since = std::max(*since, std::min(applied(), spool.clean));
     }
-    if (state.since && state.clean != Index{}) {
-      while (state.since <= state.clean && state.clean < applied() &&
-             !world_.is_change(state.clean.next())) {
-        state.clean = state.clean.next();
+    if (spool.since && spool.clean != Index{}) {
+      while (spool.since <= spool.clean && spool.clean < applied() &&
+             !world_.is_change(spool.clean.next())) {
+        spool.clean = spool.clean.next();
       }
-      state.has_changes = state.clean < applied();
+      spool.has_changes = spool.clean < applied();
     }
-    done(state);
+    step(backup::SpoolChecked{spool});
   });
 }
 
-template <class T>
-void Host::request(bool is_put, Time duration, std::function<T()> effect, Done<T> done) {
+void Host::request(bool is_put, Time duration, std::function<void()> effect,
+                   std::function<void(const Status&)> done) {
   ++world_.bucket.request_count;
-  if (is_firewalled) {
-    return after(24s, [done = std::move(done)]() mutable {
-      done(Error{Code::unavailable, "no response in time"});
-    });
-  }
-  after(duration, [this, is_put, effect, done = std::move(done)]() mutable {
-    Result<T> result = Error{Code::unavailable, "the bucket has failed"};
-    if (!world_.bucket.is_down && !(is_put && world_.bucket.is_full)) {
-      T value = effect();
-      if (!world_.loses_message()) result = std::move(value);
-    }
-    after(world_.up_to(50ms), [result = std::move(result), done = std::move(done)]() mutable {
-      done(std::move(result));
-    });
+  const Error error{Code::unavailable, "the bucket has failed"};
+  if (is_firewalled) return after(24s, [done, error] { done(error); });
+  after(duration, [this, is_put, effect = std::move(effect), done = std::move(done), error] {
+    const bool works = !world_.bucket.is_down && !(is_put && world_.bucket.is_full);
+    if (works) effect();
+    const Status status = works && !world_.loses_message() ? Status{} : error;
+    after(world_.up_to(50ms), [done, status] { done(status); });
   });
 }
 
-void Host::list(const Progress& claims, Index trusted, Done<backup::Review> done) {
-  const auto review = [this, claims, trusted] {
-    Bucket& bucket = world_.bucket;
-    if (claims.history.empty()) return backup::Review{.other_histories = bucket.history_count()};
-    return backup::review(claims, trusted,
-                          bucket.list(claims.history, backup::first_to_list(claims, trusted)));
+void Host::list(const UploadActions::List& list) {
+  auto review = std::make_shared<backup::Review>();  // shared by the request and its response
+  const auto read = [this, list, review] {
+    const Index from = backup::first_to_list(list.expected, list.checked_end);
+    *review = list.expected.history.empty()
+                  ? backup::Review{.other_histories = world_.bucket.history_count()}
+                  : backup::review(list.expected, list.checked_end,
+                                   world_.bucket.list(list.expected.history, from));
   };
-  request<backup::Review>(false, world_.listing_time + world_.up_to(world_.request_time_max),
-                          review, std::move(done));
+  request(false, world_.listing_time + world_.up_to(world_.request_time_max), read,
+          [this, review](const Status& status) {
+            step(status ? backup::Listed{*review} : backup::Listed{status.error()});
+          });
 }
 
-void Host::upload_changes(const Progress& progress, Done<backup::UploadedChanges> done) {
-  if (applied() <= progress.clean || !spool_since_ || *spool_since_ > progress.clean) {
-    return after({}, [done = std::move(done)]() mutable { done(backup::UploadedChanges{}); });
+Stored Host::name_object(Index end, Clock::Wall time) const {
+  const backup::UploadPolicy& policy = state().policy;
+  return {.end = {end, world_.entry(end).revision, time},
+          .writer = policy.start,
+          .recipients = policy.recipients,
+          .is_encrypted = policy.recipients != 0};
+}
+
+void Host::upload_changes(const Progress& progress) {
+  if (applied() <= progress.clean || !backup::can_continue(image_.spool_since, progress)) {
+    return after({}, [this] { step(backup::ChangesUploaded{}); });
   }
   const Index end = std::min(applied(), Index{progress.clean.value() + 50});
-  const Time made = applied_at_[end.value() - 1];
-  const Stored object{
-      .end = {end, world_.revision_at(end), clock.wall() - (world_.scheduler.now() - made)},
-      .writer = starts_.back().id,
-      .after = progress.end};
-  const auto put = [this, history = progress.history, object, made, has_more = end < applied()] {
-    world_.bucket.put(history, object, made);
-    return backup::UploadedChanges{object, has_more};
-  };
-  request<backup::UploadedChanges>(true, world_.up_to(world_.request_time_max), put,
-                                   std::move(done));
+  const Applied& last = image_.applied[end.value() - 1];
+  Bucket::Object object{name_object(end, last.stamp), {}, last.at};
+  object.stored.after = progress.end;
+  for (Index index = progress.end; index <= end; index = index.next()) {
+    const World::Entry& entry = world_.entry(index);
+    const Applied& own = image_.applied[index.value() - 1];
+    object.records.push_back({entry.content, entry.revision, own.stamp, own.is_late});
+  }
+  after({}, [this, name = object.stored] { step(backup::UploadBegan{name}); });
+  request(
+      true, world_.up_to(world_.request_time_max),
+      [this, history = progress.history, object] { world_.bucket.put(history, object); },
+      [this, name = std::optional{object.stored},
+       has_more = end < applied()](const Status& status) {
+        step(status ? backup::ChangesUploaded{name, has_more}
+                    : backup::ChangesUploaded{status.error()});
+      });
 }
 
-void Host::upload_snapshot(const Progress& progress, backup::Trigger trigger, Done<Stored> done) {
-  const Stored object{.end = {applied(), world_.revision_at(applied()), clock.wall()},
-                      .writer = starts_.back().id,
-                      .trigger = trigger};
-  const auto put = [this, history = progress.history, object, made = world_.scheduler.now()] {
-    world_.bucket.put(history, object, made);
-    return object;
-  };
-  request<Stored>(true, world_.up_to(10 * world_.request_time_max), put, std::move(done));
+void Host::upload_snapshot(const UploadActions::Snapshot& snapshot) {
+  const World::Entry& entry = world_.entry(applied());
+  Bucket::Object object{name_object(applied(), wall()),
+                        {{entry.content, entry.revision, wall()}},
+                        world_.scheduler.now()};
+  object.stored.trigger = snapshot.trigger;
+  // As SnapshotUpload does, repeats a failed upload while its snapshot is of use.
+  const Progress& progress = snapshot.progress;
+  const Index needed =
+      std::max(progress.since, progress.snapshot ? progress.snapshot->end.index : Index{});
+  auto& packed = image_.packed;
+  if (packed && packed->first == progress.history && packed->second.stored.end.index >= needed) {
+    object = packed->second;
+  }
+  packed.emplace(progress.history, object);
+  after({}, [this, name = object.stored] { step(backup::UploadBegan{name}); });
+  request(
+      true, world_.up_to(10 * world_.request_time_max),
+      [this, history = snapshot.progress.history, object] { world_.bucket.put(history, object); },
+      [this, name = object.stored](const Status& status) {
+        if (status) image_.packed.reset();
+        step(status ? backup::SnapshotUploaded{name} : backup::SnapshotUploaded{status.error()});
+      });
 }
 
-void Host::remove(const std::string& history, backup::Expired old, Index /*newest_snapshot*/) {
-  const auto remove = [this, history, old, listed = reconciler_->state().view->began] {
-    const Index before = world_.bucket.newest_index(history);
-    world_.bucket.remove(history, old);
-    world_.check_retention(history, before, listed);
-    return true;
-  };
-  request<bool>(false, world_.up_to(world_.request_time_max), remove, [](const Result<bool>&) {});
+void Host::remove(const UploadActions::Remove& remove) {
+  const Time listed =
+      std::chrono::duration_cast<Time>(state().bucket.check->began.time_since_epoch()) +
+      reverted_by_;
+  request(
+      false, world_.up_to(world_.request_time_max),
+      [this, remove, listed] { world_.retain(remove, state().policy.retention, listed); },
+      [](const Status&) {});
 }
 
 }  // namespace quorate::sim::uploads

@@ -1,71 +1,91 @@
-// One simulated member: its disk, and the process that runs the real backup::Reconciler.
+// One simulated member: its disk, and the process that runs the real backup::UploadNode.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "server/backup/bucket/reconciler.h"
-#include "server/backup/lineage.h"
-#include "tests/sim/machine_clock.h"
+#include "server/backup/bucket/report.h"
+#include "server/backup/bucket/upload_node.h"
+#include "tests/sim/uploads/bucket.h"
 
 namespace quorate::sim::uploads {
 
 class World;
 
-class Host final : private backup::UploadPort {
+class Host {
  public:
-  Host(World& world, MemberId id);
+  struct Applied {
+    Time at;
+    Clock::Wall stamp;
+    bool is_late = false;
+  };
+  // All that a snapshot of the virtual machine holds.
+  struct Image {
+    std::vector<Applied> applied;  // from index 1
+    std::optional<Index> spool_since;
+    std::string saved_note;
+    std::vector<backup::Start> starts;
+    std::optional<backup::UploadNode> node;  // nothing: the process does not run
+    backup::LateBlock late{};
+    std::optional<std::pair<std::string, Bucket::Object>> packed{};  // a snapshot, and its history
+  };
 
-  void start();
-  void kill() { reconciler_.reset(); }
-  void stop();  // saves the note first
+  Host(World& world, MemberId id) : world_{world}, id_{id} {}
+
+  void start();  // with the world's present flags
+  void kill();
+  void stop();  // takes up to five seconds
   void wipe();  // requires: it does not run
   void apply_up_to(Index index);
-  void empty_spool() { spool_since_.reset(); }
+  void empty_spool() { image_.spool_since.reset(); }
+  // Requires: the image was taken `ago`, while the host was idle.
+  void revert(const Image& image, Time ago);
 
   [[nodiscard]] MemberId id() const { return id_; }
-  [[nodiscard]] Index applied() const { return Index{applied_at_.size()}; }
-  // Null unless the process runs.
-  [[nodiscard]] const backup::Reconciler* reconciler() const { return reconciler_.get(); }
-  [[nodiscard]] bool is_connected() const { return reconciler_ && !is_partitioned; }
+  [[nodiscard]] const Image& image() const { return image_; }
+  [[nodiscard]] Index applied() const { return Index{image_.applied.size()}; }
+  [[nodiscard]] bool runs() const { return image_.node.has_value(); }
+  [[nodiscard]] bool serves() const { return runs() && !state().is_stopping; }
+  [[nodiscard]] bool is_connected() const { return serves() && !is_partitioned; }
+  // These three require that the process runs.
+  [[nodiscard]] const backup::UploadState& state() const { return image_.node->state(); }
+  [[nodiscard]] std::optional<backup::Restorable> restorable() const;
+  [[nodiscard]] bool is_idle() const;  // nothing is under way
 
-  MachineClock clock;
+  Time clock_offset{};
+  std::uint64_t address = 0;    // its flags do not name it
   bool is_partitioned = false;  // from its peers
   bool is_lagging = false;      // applies nothing, and does not know of later commits
   bool is_firewalled = false;   // its requests to the bucket time out
   Time lagged_at{};             // the last time that it was behind
 
  private:
-  [[nodiscard]] backup::MemberState member() const override;
-  [[nodiscard]] std::string new_history() override;
-  void exchange_notes(const backup::Note& own, Callback<void(backup::Round)> done) override;
-  void keep_spool(const backup::Note& saved, Done<backup::SpoolState> done) override;
-  void list(const backup::Progress& claims, Index trusted, Done<backup::Review> done) override;
-  void upload_changes(const backup::Progress& progress,
-                      Done<backup::UploadedChanges> done) override;
-  void upload_snapshot(const backup::Progress& progress, backup::Trigger trigger,
-                       Done<backup::Stored> done) override;
-  void discard_snapshots() override {}
-  void remove(const std::string& history, backup::Expired old, Index newest_snapshot) override;
-
+  [[nodiscard]] Clock::Wall wall() const;
+  [[nodiscard]] backup::Observation observe() const;
+  void step(backup::UploadEvent event);
   void tick();
+  void exit();
+
+  void exchange_notes(const backup::Note& own);
+  void check_spool(const backup::Note& saved);
+  void list(const backup::UploadActions::List& list);
+  void upload_changes(const backup::Progress& progress);
+  void upload_snapshot(const backup::UploadActions::Snapshot& snapshot);
+  void remove(const backup::UploadActions::Remove& remove);
+  [[nodiscard]] backup::Stored name_object(Index end, Clock::Wall time) const;
+
   // Runs the action after the delay, unless the process has exited meanwhile.
-  void after(Time delay, Callback<void()> action);
+  void after(Time delay, std::function<void()> action);
   // `effect` runs at the bucket. A request that fails may have had its effect all the same.
-  template <class T>
-  void request(bool is_put, Time duration, std::function<T()> effect, Done<T> done);
+  void request(bool is_put, Time duration, std::function<void()> effect,
+               std::function<void(const Status&)> done);
 
   World& world_;
   MemberId id_;
-  std::unique_ptr<backup::Reconciler> reconciler_;
-
-  // The disk.
-  std::vector<Time> applied_at_;  // of each entry, from index 1
-  std::optional<Index> spool_since_;
-  std::string saved_note_;
-  std::vector<backup::Start> starts_;
+  Image image_;
+  std::uint64_t life_ = 0;  // grows when the process exits or is reverted
+  Time reverted_by_{};      // the steady clock is part of the memory
 };
 
 }  // namespace quorate::sim::uploads

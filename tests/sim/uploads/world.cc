@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -32,43 +33,56 @@ World::World(std::uint64_t seed, bool traces, Counts& counts)
   policy.is_continuous = rng.chance(4, 5);
   policy.interval = 20s + up_to(rng.chance(1, 2) ? 100s : 10min);
   if (policy.is_continuous && rng.chance(1, 2)) policy.interval = 24h;
-  policy.retention = {1 + rng.below(3), rng.chance(1, 4) ? 1min : 0min};
+  policy.recipients = rng.chance(1, 4) ? 0 : 1;
+  choose_retention();
+  encodes_notes_ = rng.chance(1, 8);
   spool_entries_max = rng.chance(1, 3) ? 60 : 100'000;
   disk_time_max = rng.chance(1, 4) ? 900ms : 20ms;
   request_time_max = rng.chance(1, 4) ? 1500ms : 200ms;
   skew_max_ = rng.chance(1, 4) ? 10min : 0min;
   for (std::uint64_t id = rng.chance(1, 4) ? 1 : 3; id > 0; --id) {
     hosts.push_back(std::make_unique<Host>(*this, MemberId{id}));
-    hosts.back()->clock.set_off(up_to(skew_max_));
+    hosts.back()->clock_offset = up_to(skew_max_);
   }
-  entries_.push_back({{}, Revision{1}});
+  entries_.assign(2, {{}, Revision{1}});
+}
+
+void World::choose_retention() {
+  policy.retention = {1 + rng.below(rng.chance(1, 2) ? 3 : 9),
+                      rng.chance(1, 2) ? 10s + up_to(2min) : 0s};
+}
+
+backup::Note World::transmit(const backup::Note& note) const {
+  return encodes_notes_ ? backup::parse_note(backup::encode_note(note)).value() : note;
 }
 
 Time World::up_to(Time longest) {
   return Time{rng.between(0, longest.count())};
 }
 
-Revision World::revision_at(Index index) const {
-  return index == Index{} ? Revision{1} : entries_[index.value() - 1].revision;
-}
-
 bool World::is_change(Index index) const {
-  return revision_at(index) != revision_at(index.prev());
+  return entry(index).revision != entry(index.prev()).revision;
 }
 
 void World::trace(const std::string& line) const {
   if (!traces_) return;
   fmt::print("{:9.3f} index={} {}\n", std::chrono::duration<double>(scheduler.now()).count(),
-             entries_.size(), line);
+             last_index().value(), line);
 }
 
 Log World::log_of(MemberId member) {
   const auto take = [this, member](std::string_view text) {
     trace(fmt::format("m{} {}", member.value(), text));
-    if (text.starts_with("backups were deleted")) ++counts_.losses;
+    if (text.starts_with("backups were")) ++counts_.losses;
     if (text.starts_with("the archive has a gap")) ++counts_.gaps;
   };
   return {std::make_shared<LogLines>(take), LogLevel::info};
+}
+
+void World::commit(bool is_change) {
+  const Entry last = entries_.back();
+  entries_.push_back({scheduler.now(), is_change ? last.revision.next() : last.revision,
+                      is_change ? rng.next() : last.content});
 }
 
 void World::replicate() {
@@ -85,10 +99,9 @@ void World::replicate() {
   const Time now = scheduler.now();
   if (leader != nullptr && leader != before) {
     trace(fmt::format("m{} leads", leader->id().value()));
-    entries_.push_back({now, entries_.back().revision});
+    commit(false);
   } else if (leader != nullptr && is_writing_ && rng.chance(1, 2)) {
-    const Revision last = entries_.back().revision;
-    entries_.push_back({now, rng.chance(4, 5) ? last.next() : last});
+    commit(rng.chance(4, 5));
   }
   for (Host* host : current) host->apply_up_to(leader != nullptr ? last_index() : host->applied());
   for (const auto& host : hosts) {
@@ -112,6 +125,24 @@ void World::await(Time longest, const char* what, const std::function<bool()>& h
   }
 }
 
+void World::await_catch_up() {
+  is_writing_ = false;
+  await(25min, "a healthy bucket does not catch up", [&] { return has_caught_up(); });
+}
+
+// The container gets another address.
+void World::restart(Host& host) {
+  host.stop();
+  await(6s, "a clean stop takes too long", [&] { return !host.runs(); });
+  ++host.address;
+  host.start();
+}
+
+void World::lose_objects() {
+  rng.chance(1, 3) ? bucket.archive_objects(rng) : bucket.lose_objects(rng);
+  lost_index_ = last_index();
+}
+
 // One after the other, with writes in between. The first to stop is often the first to start.
 void World::restart_all() {
   for (const auto& host : hosts) {
@@ -132,6 +163,14 @@ void World::inject_fault() {
   const std::pair<const char*, std::function<void()>> faults[] = {
       {"kill", [&] { host.kill(); }},
       {"restart", [&] { host.kill(), host.start(); }},
+      {"stop", [&] { host.stop(); }},
+      {"clean restart", [&] { restart(host); }},
+      {"new recipients",
+       [&] {
+         if (policy.recipients != 0) ++policy.recipients, restart(host);
+       }},
+      {"new retention", [&] { choose_retention(), restart(host); }},
+      {"set the clock", [&] { host.clock_offset = up_to(skew_max_); }},
       {"wipe",
        [&] {
          if (hosts.size() > 1 && has_majority_left) host.kill(), host.wipe(), host.start();
@@ -146,7 +185,7 @@ void World::inject_fault() {
       {"bucket full", [&] { bucket.is_full = true; }},
       {"listings lag", [&] { bucket.listing_lag = up_to(30s); }},
       {"lose messages", [&] { is_lossy_ = true; }},
-      {"lose objects", [&] { bucket.lose_objects(rng); }},
+      {"lose objects", [&] { lose_objects(); }},
       {"toggle writes", [&] { is_writing_ = !is_writing_; }},
   };
   const auto& [name, inject] = faults[rng.below(std::size(faults))];
@@ -166,77 +205,63 @@ void World::heal() {
 }
 
 void World::run_faults() {
-  for (int count = 0; count < 16; ++count) {
+  has_one_key_since_ = Time::max();
+  for (int count = 0; count < 18; ++count) {
     rng.chance(1, 3) ? heal() : inject_fault();
     run_for(up_to(rng.chance(1, 6) ? 90s : 15s));
   }
   heal();
+  for (const auto& host : hosts) {
+    if (host->state().policy.recipients != policy.recipients) restart(*host);
+  }
   is_writing_ = true;
   run_for(40s);  // until the last request has timed out
   calm_since_ = scheduler.now();
-  if (rng.chance(1, 2)) bucket.lose_objects(rng);
+  has_one_key_since_ = calm_since_ + 1min;
+  if (rng.chance(1, 2)) lose_objects();
   run_for(90s);
-  is_writing_ = false;
-  await(15min, "a healthy bucket does not catch up", [&] { return has_caught_up(); });
-}
-
-void World::run_firewalled_uploader() {
-  run_for(20s + up_to(1min));
-  trace("the leader's requests time out");
-  leader->is_firewalled = true;
-  calm_since_ = Time::max();
-  const std::string history = leader->reconciler()->state().progress.history;
-  for (int count = 0; count < 400; ++count) {
-    run_for(250ms);
-    claim(bucket.newest_index(history) >= last_change_before(scheduler.now() - 10s),
-          "a change has needed more than 10 seconds");
-  }
-}
-
-// A long history on a slow store.
-void World::run_slow_listings() {
-  run_for(30s);
-  listing_time = 150s;
-  calm_since_ = Time::max();
-  run_for(5min);
-  const Index before = last_change_before(scheduler.now());
-  const std::string history = hosts[0]->reconciler()->state().progress.history;
-  await(15min, "slow listings stop the uploads",
-        [&] { return bucket.newest_index(history) >= before; });
-}
-
-void World::run_idle_hours() {
-  may_crash = false;
-  run_for(1min);
-  is_writing_ = false;
-  await(15min, "a quiet cluster gets no snapshot", [&] { return has_caught_up(); });
-  run_for(12min);
-  const std::uint64_t before = bucket.request_count;
-  for (int count = 0; count < 130; ++count) {
-    run_for(1min);
-    claim(has_caught_up(), "an idle cluster's age is not zero");
-  }
-  // Two listings, and at most one call of retention after each.
-  claim(bucket.request_count - before <= 4, "an idle cluster makes too many requests");
+  await_catch_up();
 }
 
 void World::run() {
-  const std::uint64_t scenario = rng.below(40);
-  const bool is_firewall_run = scenario >= 36 && hosts.size() > 1 && policy.is_continuous;
-  if (is_firewall_run) disk_time_max = request_time_max = 200ms;
+  enum class Needs : std::uint8_t { nothing, changes, changes_and_peers };
+  struct Scenario {
+    std::uint64_t weight;  // of 60; the rest have random faults
+    Needs needs;
+    void (World::*run)();
+  };
+  const Scenario scenarios[] = {
+      {1, Needs::nothing, &World::run_idle_hours},
+      {1, Needs::nothing, &World::run_slow_listings},
+      {1, Needs::nothing, &World::run_full_store},
+      {4, Needs::nothing, &World::run_revert},
+      {4, Needs::changes, &World::run_planned_move},
+      {4, Needs::changes_and_peers, &World::run_firewalled_uploader},
+      {4, Needs::changes_and_peers, &World::run_key_rotation},
+      {2, Needs::changes_and_peers, &World::run_late_member},
+  };
+  auto story = &World::run_faults;
+  std::uint64_t drawn = rng.below(60);
+  for (const Scenario& each : scenarios) {
+    if (std::exchange(drawn, drawn - each.weight) >= each.weight) continue;
+    story = each.run;
+    if (story == &World::run_full_store) policy.is_continuous = false, policy.interval = 4min;
+    if (each.needs == Needs::nothing) break;
+    policy.is_continuous = true;
+    policy.recipients = 1;
+    disk_time_max = request_time_max = 200ms;
+    spool_entries_max = 100'000;
+    while (each.needs == Needs::changes_and_peers && hosts.size() < 3) {
+      hosts.push_back(std::make_unique<Host>(*this, MemberId{hosts.size() + 1}));
+    }
+    break;
+  }
   trace(fmt::format("{} members, continuous={}", hosts.size(), policy.is_continuous));
   for (const auto& host : hosts) host->start();
   replicate();
-  if (scenario == 0) {
-    run_idle_hours();
-  } else if (scenario == 1) {
-    run_slow_listings();
-  } else if (is_firewall_run) {
-    run_firewalled_uploader();
-  } else {
-    run_faults();
-  }
+  (this->*story)();
   counts_.histories += bucket.history_count() - 1;
+  counts_.requests += bucket.request_count;
 }
 
 }  // namespace quorate::sim::uploads

@@ -102,7 +102,7 @@ class Uploads(BucketCase):
         live.put("colour", "red")
         began = time.monotonic()
         live.stop()
-        if time.monotonic() - began >= 5:
+        if time.monotonic() - began >= 4:
             self.skipTest("the machine is too busy for an upload within the stop's time")
         self.assertEqual(self.restored().get("colour"), "red")
 

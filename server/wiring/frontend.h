@@ -65,8 +65,7 @@ class Frontend {
   void fit_account_to_heap();
   void check_peers(std::function<void(const std::string&)> done);
   [[nodiscard]] v3::Services make_services(Storage& storage);
-  [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend,
-                                                   const peer::Transport& transport);
+  [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend, Cluster& cluster);
 
   Runtime& runtime_;
   Listeners& listeners_;

@@ -9,9 +9,12 @@ namespace {
 constexpr std::uint64_t kKeptMax = 128'000'000;
 constexpr std::uint64_t kKeptShare = 4;
 
-DiskSpace space_of(const struct ::statvfs& disk) {
+// A file system without a size, such as ramfs, reports zeros (statfs(2)). Its space is unknown.
+std::optional<DiskSpace> space_of(const struct ::statvfs& disk) {
   const std::uint64_t size = std::uint64_t{disk.f_blocks} * disk.f_frsize;
-  return {std::uint64_t{disk.f_bavail} * disk.f_frsize, std::min(kKeptMax, size / kKeptShare)};
+  if (size == 0) return std::nullopt;
+  return DiskSpace{std::uint64_t{disk.f_bavail} * disk.f_frsize,
+                   std::min(kKeptMax, size / kKeptShare)};
 }
 
 }  // namespace

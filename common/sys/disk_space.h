@@ -22,7 +22,7 @@ struct DiskSpace {
   }
 };
 
-// The space of the disk that holds `path`. Returns nothing if statvfs(3) fails.
+// The space of the disk that holds `path`. Returns nothing if that is unknown.
 [[nodiscard]] std::optional<DiskSpace> disk_space(const std::filesystem::path& path);
 [[nodiscard]] std::optional<DiskSpace> disk_space(int descriptor);
 

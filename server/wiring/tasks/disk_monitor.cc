@@ -11,8 +11,10 @@
 namespace quorate {
 namespace {
 
+constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::max();
+
 std::uint64_t least_free_bytes(const config::MemberConfig& member) {
-  std::uint64_t free_bytes = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t free_bytes = kUnknownFreeBytes;
   // member/ holds the backend, and may be a mount point.
   for (const auto& directory : {member.data_dir + "/member", member.wal_dir}) {
     const auto disk = directory.empty() ? std::nullopt : disk_space(directory);
@@ -43,7 +45,9 @@ void DiskMonitor::tick() {
 
 void DiskMonitor::measured(std::uint64_t free_bytes) {
   is_measuring_ = false;
-  runtime_.metrics.disk.available_bytes.set(static_cast<double>(free_bytes));
+  runtime_.metrics.disk.available_bytes.set(free_bytes == kUnknownFreeBytes
+                                                ? std::numeric_limits<double>::quiet_NaN()
+                                                : static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
   quota_.set_disk_space(is_full ? 0 : free_bytes);
   wal_.set_free_bytes(free_bytes);

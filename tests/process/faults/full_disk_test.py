@@ -79,11 +79,22 @@ def check(member, others, ctl):
     wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < DISK // 3)
 
 
+def check_without_size(server, directory):
+    """A tmpfs with size=0 reports neither a size nor free space."""
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=0", "tmpfs", directory], check=True)
+    try:
+        with Member(server, directory) as member:
+            member.put("colour", "green")
+    finally:
+        subprocess.run(["umount", directory], check=True)
+
+
 def main():
     options = arguments("ctl")
     if not enter_namespaces("--mount"):
         skip("this system allows no mount namespaces")
     with tempfile.TemporaryDirectory() as directory:
+        check_without_size(options.server, directory)
         disk = os.path.join(directory, "data")
         os.mkdir(disk, 0o700)
         options_of_disk = f"mode=700,size={DISK}"

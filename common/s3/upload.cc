@@ -87,9 +87,10 @@ Status Upload::send_part() {
 Status Upload::finish() {
   if (id_.empty()) return client_.put(key_, part_);
   if (Status sent = part_.empty() ? Status{} : send_part(); !sent) return sent;
-  // S3 sends the status 200 at once, then blanks while it works, and then the result.
+  // S3 sends the status 200 at once, then blanks while it works, and then the result. Some
+  // releases of Ceph leave its ETag empty (https://tracker.ceph.com/issues/58879).
   const auto is_confirmed = [](const http::Response& response) {
-    return xml_text(response.body, "CompleteMultipartUploadResult.ETag").empty()
+    return response.body.find("</CompleteMultipartUploadResult>") == std::string::npos
                ? Error{Code::unavailable, "the object storage did not confirm the upload"}
                : Status{};
   };

@@ -169,6 +169,14 @@ TEST_CASE("the status 200 alone does not complete an upload") {
   CHECK(bucket.server.requests().back().starts_with("DELETE /b/k?uploadId=u "));
 }
 
+TEST_CASE("a whole result completes an upload, even without an ETag") {
+  const std::string begin = "<CompleteMultipartUploadResult><Key>k</Key><ETag></ETag>";
+  Bucket bucket{{kBegun, kPart, kPart, reply(200, begin),
+                 reply(200, begin + "</CompleteMultipartUploadResult>")}};
+  CHECK(bucket.upload_two_parts().has_value());
+  CHECK(bucket.server.requests().size() == 5);
+}
+
 TEST_CASE("an upload whose confirmation was lost is recognised by its ETag") {
   const auto finds = [](const std::string& tag) {
     Bucket bucket{

@@ -55,8 +55,11 @@ class Download {
       return std::nullopt;
     }
     if (head.status != 206) return 0;  // a server may ignore the range (RFC 9110 §14.2)
-    const bool is_rest =
-        head.find("content-range").starts_with("bytes " + std::to_string(done_) + '-');
+    // Without the range, only the length shows that the response has all the rest.
+    const std::string_view range = head.find("content-range");
+    const bool is_rest = range.empty() ? lacks_bytes() && head.find("content-length") ==
+                                                              std::to_string(whole_ - done_)
+                                       : range.starts_with("bytes " + std::to_string(done_) + '-');
     return is_rest ? std::optional{done_} : std::nullopt;
   }
 

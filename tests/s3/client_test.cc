@@ -132,6 +132,14 @@ TEST_CASE("a download never joins two objects or the wrong range") {
   }
 }
 
+TEST_CASE("a download resumes without a Content-Range if the response has the length of the rest") {
+  const auto rest = [](const char* bytes) { return reply(206, bytes, "ETag: 1\r\n"); };
+  Bucket bucket{{without_last(8, kDigits), without_last(6, rest("23456789")),
+                 without_last(3, rest("456789")), rest("789")}};
+  CHECK(bucket.get().value() == "0123456789");
+  CHECK(Bucket{{without_last(6, kDigits), rest("56789")}}.get().error().code == Code::aborted);
+}
+
 TEST_CASE("a 404 that is not from S3 proves no object missing") {
   CHECK(Bucket{{reply(404, error_xml("NoSuchKey"))}}.client.remove("k").has_value());
   CHECK_FALSE(Bucket{{reply(404, "no such route")}}.client.remove("k").has_value());

@@ -20,10 +20,15 @@ struct Client::State {
   State(EventLoop& l, Origin s, ClientOptions o)
       : loop{l}, server{std::move(s)}, options{std::move(o)} {}
 
+  struct Resting {
+    std::shared_ptr<Connection> connection;
+    std::chrono::steady_clock::time_point since;
+  };
+
   EventLoop& loop;
   const Origin server;
   const ClientOptions options;
-  std::vector<std::shared_ptr<Connection>> resting;  // some may be closed by now
+  std::vector<Resting> resting;  // some may be closed by now
   std::uint64_t generation = 0;  // only the connections of this generation are reused
 
   Result<std::shared_ptr<Connection>> connect() {
@@ -41,21 +46,24 @@ struct Client::State {
   }
 
   // Takes the most recently used idle connection, which is the furthest from its idle timeout.
-  // Returns null if there is none.
+  // Returns null if there is none. A connection's timer is not enough: a blocking caller runs the
+  // loop only during its requests, and a firewall may have forgotten the connection since the last.
   std::shared_ptr<Connection> take_resting() {
     while (!resting.empty()) {
-      auto connection = std::move(resting.back());
+      Resting last = std::move(resting.back());
       resting.pop_back();
-      if (connection->is_free()) return connection;
+      const bool is_recent = std::chrono::steady_clock::now() - last.since < options.idle_timeout;
+      if (is_recent && last.connection->is_free()) return std::move(last.connection);
+      last.connection->close();
     }
     return nullptr;
   }
 
   void give_back(std::shared_ptr<Connection> connection, std::uint64_t its_generation) {
     if (its_generation != generation || !connection->is_free()) return connection->close();
-    std::erase_if(resting, [](const auto& other) { return !other->is_free(); });
+    std::erase_if(resting, [](const auto& other) { return !other.connection->is_free(); });
     connection->rest(options.idle_timeout);
-    resting.push_back(std::move(connection));
+    resting.push_back({std::move(connection), std::chrono::steady_clock::now()});
   }
 };
 

@@ -16,6 +16,8 @@ using std::chrono::steady_clock;
 constexpr std::size_t kSendBytes = 256 * 1024;
 constexpr std::size_t kResponseBytesMax = 8 << 20;  // unless it is an object
 constexpr std::chrono::milliseconds kPollInterval{100};
+// Longer than the pause between a busy server's uploads, so that those share a connection.
+constexpr std::chrono::seconds kIdleTimeout{8};
 
 Error cancelled() {
   return {Code::cancelled, "stopped"};
@@ -144,7 +146,8 @@ Result<http::Response> Transport::ask(const Target& target, http::Request head,
     const auto context = std::make_shared<dial::RenewableTlsContext>(
         tls, [](boost::asio::ssl::context&) { return Status{}; });
     client_.emplace(loop_, *std::move(origin),
-                    http::ClientOptions{.tls = [context] { return context->newest(); }});
+                    http::ClientOptions{.tls = [context] { return context->newest(); },
+                                        .idle_timeout = kIdleTimeout});
   }
   auto response = exchange(std::move(head), request, taken);
   if (proxy && needs_proxy_credentials(response)) {

@@ -93,6 +93,28 @@ TEST_CASE("requests follow each other on one connection") {
   CHECK(echo.clients.front() == echo.clients.back());
 }
 
+TEST_CASE("an idle connection expires even if the loop has not run meanwhile") {
+  LocalLoop loop;
+  Echo echo;
+  const LocalPort port{loop, echo};
+  Client client{loop.events(),
+                url_of("http://" + port.address()),
+                {.idle_timeout = std::chrono::nanoseconds{1}}};
+  std::optional<Fetch> second;
+  std::optional<bool> has_response;
+  // The second request starts before the loop can run the connection's timer.
+  const Fetch first{loop.events(), client, {.target = "/a"}, {}, [&](const auto&) {
+                      second.emplace(
+                          loop.events(), client, Request{.method = "POST", .target = "/b"},
+                          Fetch::Limits{},
+                          [&](const auto& response) { has_response = response.has_value(); });
+                    }};
+  REQUIRE(loop.run_until([&] { return has_response.has_value(); }));
+  CHECK(*has_response);
+  REQUIRE(echo.clients.size() == 2);
+  CHECK(echo.clients[0] != echo.clients[1]);
+}
+
 TEST_CASE("a dropped connection is not used again, but its request ends first") {
   LocalLoop loop;
   Echo echo;

@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <map>
 #include <sstream>
+#include <strings.h>
 
 #include "common/fs/text_file.h"
 #include "common/http/proxy.h"
@@ -90,8 +91,8 @@ struct Sources {
 };
 
 // Empty for AWS. `service` is its name in the files.
-Result<std::string> endpoint_of(const Sources& from, const char* variable,
-                                const std::string& service) {
+Result<std::string> given_endpoint(const Sources& from, const char* variable,
+                                   const std::string& service) {
   std::string given = first_of({from.variables(variable), from.variables("AWS_ENDPOINT_URL")});
   if (!given.empty()) return given;
   const std::string services = "services " + from.profile["services"];
@@ -104,9 +105,52 @@ Result<std::string> endpoint_of(const Sources& from, const char* variable,
   return first_of({from.sections[services][key], from.profile[key], from.profile["endpoint_url"]});
 }
 
-std::string aws_endpoint(const std::string& service, const std::string& region) {
-  return "https://" + service + '.' + region + ".amazonaws.com" +
-         (region.starts_with("cn-") ? ".cn" : "");
+// AWS's SDKs refuse a variant beside any given endpoint. One that has the variant in its name does
+// what was asked for.
+Result<std::string> endpoint_of(const Sources& from, const char* variable,
+                                const std::string& service, const Variant& variant) {
+  auto given = given_endpoint(from, variable, service);
+  if (!given || given->empty()) return given;
+  const auto has = [&](const char* part) { return given->find(part) != std::string::npos; };
+  const bool lacks_fips = variant.is_fips && !has("fips");
+  const bool lacks_dual_stack = variant.is_dual_stack && !has("dualstack") && !has(".api.aws");
+  if (!lacks_fips && !lacks_dual_stack) return given;
+  return Error{Code::invalid_argument,
+               std::string{lacks_fips ? "AWS_USE_FIPS_ENDPOINT" : "AWS_USE_DUALSTACK_ENDPOINT"} +
+                   " cannot be combined with a custom endpoint: set it to false, or remove the "
+                   "endpoint"};
+}
+
+Result<bool> read_switch(const Sources& from, const char* variable, const std::string& key) {
+  const std::string text =
+      first_of({from.variables(variable), from.profile[key], from.profile["s3." + key], "false"});
+  if (::strcasecmp(text.c_str(), "true") == 0) return true;
+  if (::strcasecmp(text.c_str(), "false") == 0) return false;
+  return Error{Code::invalid_argument,
+               std::string{variable} + " and " + key + " must be true or false"};
+}
+
+Result<Variant> read_variant(const Sources& from) {
+  const auto fips = read_switch(from, "AWS_USE_FIPS_ENDPOINT", "use_fips_endpoint");
+  if (!fips) return fips.error();
+  const auto dual_stack = read_switch(from, "AWS_USE_DUALSTACK_ENDPOINT", "use_dualstack_endpoint");
+  if (!dual_stack) return dual_stack.error();
+  return Variant{*fips, *dual_stack};
+}
+
+// Follows the endpoint rules of AWS's SDKs. In GovCloud, the usual STS endpoint is the FIPS one.
+std::string aws_endpoint(const std::string& service, const Settings& settings) {
+  const auto [is_fips, is_dual_stack] = settings.variant;
+  const std::string& region = settings.region;
+  const bool is_china = region.starts_with("cn-");
+  const bool is_sts = service == "sts";
+  const bool is_always_fips = is_sts && !is_dual_stack && region.starts_with("us-gov-");
+  const std::string name = "https://" + service + (is_fips && !is_always_fips ? "-fips." : ".");
+  if (is_sts && is_dual_stack) {
+    return name + region + (is_china ? ".api.amazonwebservices.com.cn" : ".api.aws");
+  }
+  return name + (is_dual_stack ? "dualstack." : "") + region + ".amazonaws.com" +
+         (is_china ? ".cn" : "");
 }
 
 Result<Url> parse_endpoint(std::string text) {
@@ -153,9 +197,9 @@ Status use_web_identity(const Sources& from, Settings& settings) {
   if (role.empty()) {
     return Error{Code::unauthenticated, "a web identity token needs a role: set AWS_ROLE_ARN"};
   }
-  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_STS", "sts");
+  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_STS", "sts", settings.variant);
   if (!endpoint) return endpoint.error();
-  const std::string url = first_of({*endpoint, aws_endpoint("sts", settings.region)});
+  const std::string url = first_of({*endpoint, aws_endpoint("sts", settings)});
   const auto address =
       http::parse_web_address(url.find("://") == url.npos ? "https://" + url : url);
   if (!address || url.find('@') != url.npos) {
@@ -243,6 +287,9 @@ Result<Settings> read_settings(const Variables& variables) {
   Settings settings{{},
                     first_of({variables("AWS_REGION"), variables("AWS_DEFAULT_REGION"),
                               profile["region"], "us-east-1"})};
+  const auto variant = read_variant(from);
+  if (!variant) return variant.error();
+  settings.variant = *variant;
   const std::string cause = first_of({*no_keys, *no_config});
   const Error missing{Code::unauthenticated,
                       "no access keys were found for the object storage" +
@@ -253,7 +300,7 @@ Result<Settings> read_settings(const Variables& variables) {
   if (const Status chosen = choose_credentials(from, missing, settings); !chosen) {
     return chosen.error();
   }
-  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_S3", "s3");
+  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_S3", "s3", settings.variant);
   if (!endpoint) return endpoint.error();
   if (!endpoint->empty()) {
     const auto url = parse_endpoint(*endpoint);
@@ -275,7 +322,7 @@ Result<Settings> read_settings(const Variables& variables) {
 
 Result<Address> address_of(const Settings& settings, const std::string& bucket) {
   auto server = settings.endpoint ? Result<Url>{*settings.endpoint}
-                                  : Url::parse(aws_endpoint("s3", settings.region) + ":443");
+                                  : Url::parse(aws_endpoint("s3", settings) + ":443");
   // A certificate for *.s3.amazonaws.com covers no bucket with a dot in its name.
   const bool is_label = bucket.find_first_of("._ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos;
   const bool is_virtual = settings.addressing == Addressing::automatic

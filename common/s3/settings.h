@@ -34,6 +34,12 @@ struct Issuer {
 
 enum class Addressing { automatic, path, virtual_host };
 
+// The kind of AWS endpoint to use.
+struct Variant {
+  bool is_fips = false;
+  bool is_dual_stack = false;
+};
+
 struct Settings {
   Credentials credentials;
   std::string region;
@@ -42,6 +48,7 @@ struct Settings {
   std::string ca_file{};           // empty: the system's CAs
   std::optional<Issuer> issuer{};  // if it is set, `credentials` is empty
   Fields encryption{};             // the headers for server-side encryption
+  Variant variant{};
 };
 
 // Returns the value of an environment variable; empty if it is not set.

@@ -69,6 +69,28 @@ TEST_CASE("STS has its own endpoint, or the common one, but never that of S3") {
   CHECK(sts() == "http://127.0.0.1:4");
 }
 
+TEST_CASE("the FIPS and dual-stack settings choose the endpoints of S3 and STS") {
+  const auto hosts = [](Environment values, const std::string& config = "") -> std::string {
+    values.insert({{"AWS_ROLE_ARN", "r"}, {"AWS_WEB_IDENTITY_TOKEN_FILE", "/t"}});
+    const auto settings = settings_of(values, config);
+    if (!settings) return settings.error().message;
+    return s3::address_of(*settings, "b").value().host + ' ' + settings->issuer->address.host;
+  };
+  const Environment::value_type fips{"AWS_USE_FIPS_ENDPOINT", "true"};
+  const Environment::value_type dual_stack{"AWS_USE_DUALSTACK_ENDPOINT", "True"};
+  CHECK(hosts({fips}) == "b.s3-fips.us-east-1.amazonaws.com sts-fips.us-east-1.amazonaws.com");
+  CHECK(hosts({dual_stack}) == "b.s3.dualstack.us-east-1.amazonaws.com sts.us-east-1.api.aws");
+  CHECK(hosts({dual_stack}, "use_fips_endpoint = true\n") ==
+        "b.s3-fips.dualstack.us-east-1.amazonaws.com sts-fips.us-east-1.api.aws");
+  CHECK(hosts({fips}, "region = us-gov-west-1\n") ==
+        "b.s3-fips.us-gov-west-1.amazonaws.com sts.us-gov-west-1.amazonaws.com");
+  CHECK(hosts({{fips.first, "false"}}, "use_fips_endpoint = true\n") == hosts({}));
+  CHECK(has(hosts({{fips.first, "yes"}}), "must be true or false"));
+  CHECK(has(hosts({fips, {"AWS_ENDPOINT_URL_S3", "s.test"}}), "FIPS_ENDPOINT cannot be combined"));
+  CHECK(has(hosts({dual_stack}, "endpoint_url = s.test\n"), "STACK_ENDPOINT cannot be combined"));
+  CHECK(hosts({fips, {"AWS_ENDPOINT_URL_S3", "s3-fips.test"}}).starts_with("s3-fips.test "));
+}
+
 TEST_CASE("a container's token does not cross the network in plain text") {
   const auto allows = [](const char* url) {
     return settings_of({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", url}}).has_value();

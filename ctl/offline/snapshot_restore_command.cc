@@ -217,7 +217,10 @@ Outcome<backup::Wanted> SnapshotRestore::wanted() {
   if (wanted.revision) return bad_args("give --revision or --time, not both");
   const auto time = parse_typed_time(time_, std::chrono::system_clock::now());
   if (!time) return bad_args("--time: " + time.error().message);
-  wanted.time = *time;
+  // A time includes the changes of its own second, as it does for `get` and `undo`.
+  wanted.is_whole_second = *time == std::chrono::floor<std::chrono::seconds>(*time);
+  wanted.time =
+      wanted.is_whole_second ? *time + std::chrono::seconds{1} - Clock::Wall::duration{1} : *time;
   return wanted;
 }
 

@@ -59,7 +59,11 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
   if (!end) return end.error();
   bool is_wanted = true;
   if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
-  if (wanted.time) is_wanted = end->refused || end->reached.time >= *wanted.time;
+  if (wanted.time) {
+    const Clock::Wall second = std::chrono::floor<std::chrono::seconds>(*wanted.time);
+    is_wanted =
+        end->refused || end->reached.time >= (wanted.is_whole_second ? second : *wanted.time);
+  }
   if (wanted.index) is_wanted = end->reached.index == *wanted.index;
   return Reach{&history, &base, std::move(*end), is_wanted, drops_entries};
 }

@@ -18,6 +18,8 @@ struct Wanted {
   // Only a restore point sets these (restore_point.h).
   std::optional<Index> base{};   // the index of the snapshot to start from
   std::optional<Index> index{};  // the state after this log entry
+  // `time` is the end of a whole second, and backups that end within that second reach it.
+  bool is_whole_second = false;
 
   [[nodiscard]] bool is_newest() const { return !revision && !time && !index; }
 };

@@ -11,6 +11,7 @@ import http.client
 import json
 import os
 import random
+import re
 import shutil
 import subprocess
 import threading
@@ -134,6 +135,19 @@ class PointInTimeTest(ArchiveCase):
         self.assertIn("the backups do not reach it", self.refused(f"--revision={last + 1}"))
         self.assertIn("the backups do not reach it", self.refused("--time=2100-01-01 00:00"))
         self.assertIn("begin with revision", self.refused("--time=2020-01-01 00:00"))
+
+    def test_the_times_that_ls_prints_restore_both_ends_of_the_archive(self):
+        (live,) = self.archiving("a")
+        last = live.put("colour", "blue")
+        self.await_archived(last)
+        stop(live)
+        listed = ctl("snapshot", "ls", self.folder).stdout
+        begin, end = re.search(r"^ +(\S+ \S+ \S+) to (\S+ \S+ \S+) +revisions", listed,
+                               re.MULTILINE).groups()
+        for moment, least in ((begin, 1), (end, last)):
+            done = ctl("snapshot", "restore", self.folder, "--dry-run", "-w=json", "--time", moment)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertGreaterEqual(json.loads(done.stdout)["revision"], least)
 
     def test_a_restore_can_stop_at_a_revision_inside_a_batch(self):
         # The backend gets a batch with each heartbeat.

@@ -11,7 +11,6 @@
 #include "common/crc32c.h"
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
-#include "ctl/offline/bucket_download.h"
 #include "server/backup/archived_changes.h"
 #include "server/backup/bucket/bucket_folder.h"
 #include "server/backup/unfinished_copy.h"
@@ -28,6 +27,8 @@ backup::Origin origin_of(const backup::HistoryFolder& folder) {
 
 // Other folders may be many, and belong to somebody else.
 constexpr std::size_t kForeignFoldersMax = 20;
+// Retention could outrun a slow download forever.
+constexpr int kRelistCountMax = 5;
 
 std::filesystem::path file_of(const std::filesystem::path& scratch, const Stored& object) {
   const std::filesystem::path name = std::filesystem::path{backup::name_of(object)}.filename();
@@ -270,6 +271,42 @@ void BucketBackups::set_aside(History& history, const Stored& object, const std:
                 });
 }
 
+Status BucketBackups::list_again(History& history) {
+  const std::string folder = backup::name_of(history.folder);
+  const auto content = prefix_.below(folder);
+  if (!content) return content.error();
+  history.listing = {};
+  for (const backup::ForeignFile& file : content->files) {
+    auto object = backup::parse_stored(file.path.string().substr(folder.size()));
+    const std::filesystem::path place = prefix_.place_of(file.path.string());
+    if (!object || std::ranges::count(other_, place, &backup::SnapshotInfo::path) > 0) continue;
+    object->bytes = file.bytes;
+    (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
+  }
+  return {};
+}
+
+Result<bool> BucketBackups::take_faults(History& history,
+                                        const std::vector<ObjectDownload>& downloads) {
+  const bool lists_again = std::ranges::any_of(downloads, &ObjectDownload::is_missing) &&
+                           history.relist_count++ < kRelistCountMax;
+  std::set<std::string> listed;
+  if (lists_again) {
+    if (const Status again = list_again(history); !again) return again.error();
+    for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
+      for (const Stored& each : *objects) listed.insert(name_of(history, each));
+    }
+  }
+  bool has_faults = false;
+  for (const ObjectDownload& each : downloads) {
+    if (each.fault.empty()) continue;
+    has_faults = true;
+    const bool is_deleted = lists_again && each.is_missing && !listed.contains(each.name);
+    if (!is_deleted) set_aside(history, each.object, each.fault);
+  }
+  return has_faults;
+}
+
 Error BucketBackups::no_backups() const {
   std::string text = prefix_.place_of() + " holds no backups of a server";
   if (!elsewhere_.empty()) return {Code::not_found, text + ". " + elsewhere_};
@@ -282,23 +319,24 @@ Error BucketBackups::no_backups() const {
 Status BucketBackups::read_all(History& history, const std::vector<pack::Identity>& identities,
                                const std::filesystem::path& scratch,
                                const std::function<bool()>& is_cancelled, std::ostream& err) {
-  std::set<std::string> kept;
-  if (const auto newest = backup::select_objects(history.listing, {})) {
-    for (const Stored& each : objects_of(*newest)) kept.insert(backup::name_of(each));
-  }
-  std::vector<ObjectDownload> downloads;
-  for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
-    for (const Stored& each : *objects) {
-      downloads.push_back({name_of(history, each), each});
-      if (kept.contains(backup::name_of(each))) downloads.back().file = file_of(scratch, each);
+  for (std::set<std::string> read;;) {
+    std::set<std::string> kept;
+    if (const auto newest = backup::select_objects(history.listing, {})) {
+      for (const Stored& each : objects_of(*newest)) kept.insert(backup::name_of(each));
     }
+    std::vector<ObjectDownload> downloads;
+    for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
+      for (const Stored& each : *objects) {
+        if (!read.insert(backup::name_of(each)).second) continue;
+        downloads.push_back({name_of(history, each), each});
+        if (kept.contains(backup::name_of(each))) downloads.back().file = file_of(scratch, each);
+      }
+    }
+    const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
+    const auto has_changed = got ? take_faults(history, downloads) : got.error();
+    if (!has_changed) return has_changed.error();
+    if (!*has_changed) return {};
   }
-  const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
-  if (!got) return got;
-  for (const ObjectDownload& each : downloads) {
-    if (!each.fault.empty()) set_aside(history, each.object, each.fault);
-  }
-  return {};
 }
 
 Result<BucketBackups::Checked> BucketBackups::check(const std::vector<pack::Identity>& identities,
@@ -312,7 +350,7 @@ Result<BucketBackups::Checked> BucketBackups::check(const std::vector<pack::Iden
     Status read = PosixDisk{}.make_dir(folder);
     if (read) read = read_all(history, identities, folder, is_cancelled, err);
     if (!read) return read.error();
-    if (refusal.empty() && !corruption_) {
+    if (refusal.empty() && !corruption_ && !history.listing.snapshots.empty()) {
       const auto found = download_history(history, {}, identities, folder, is_cancelled, err);
       if (const Status tried = found ? try_restore(*found) : found.error(); !tried) {
         refusal = "history " + history.folder.history + ": " + tried.error().message;
@@ -322,6 +360,7 @@ Result<BucketBackups::Checked> BucketBackups::check(const std::vector<pack::Iden
     std::filesystem::remove_all(folder, ignored);
   }
   std::erase_if(histories_, [](const History& each) { return each.listing.snapshots.empty(); });
+  if (histories_.empty() && !corruption_) return no_backups();
   return Checked{refusal};
 }
 
@@ -369,7 +408,7 @@ Result<backup::Catalog> BucketBackups::download_history(
     const std::filesystem::path& scratch, const std::function<bool()>& is_cancelled,
     std::ostream& err) {
   std::optional<Selection> selection;
-  for (std::size_t known = SIZE_MAX; std::exchange(known, other_.size()) != other_.size();) {
+  for (;;) {
     selection = backup::select_objects(history.listing, wanted);
     if (!selection) break;
     std::vector<ObjectDownload> downloads;
@@ -380,13 +419,13 @@ Result<backup::Catalog> BucketBackups::download_history(
       downloads.push_back({name_of(history, each), each, file});
     }
     const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
-    if (!got) return got.error();
-    for (const ObjectDownload& each : downloads) {
-      if (!each.fault.empty()) set_aside(history, each.object, each.fault);
-    }
+    const auto has_changed = got ? take_faults(history, downloads) : got.error();
+    if (!has_changed) return has_changed.error();
+    if (!*has_changed) break;
   }
   if (!selection && corruption_) return Error{Code::data_loss, corruption_->why};
   if (!selection && wanted.base) return backup::base_is_gone(prefix_.place_of());
+  if (history.listing.snapshots.empty()) return no_backups();
   if (!selection) {
     return Error{Code::out_of_range, "that state cannot be restored: the backups in " +
                                          prefix_.place_of() + " begin with " +

@@ -13,6 +13,7 @@
 #include "common/pack/age_keys.h"
 #include "common/s3/location.h"
 #include "ctl/offline/backup_prefix.h"
+#include "ctl/offline/bucket_download.h"
 #include "server/backup/bucket/selection.h"
 
 namespace quorate::ctl::offline {
@@ -53,6 +54,7 @@ class BucketBackups {
     backup::HistoryFolder folder;
     backup::Listing listing;
     std::optional<backup::Gap> missing_end{};  // as a leftover of an interrupted copy shows
+    int relist_count = 0;
   };
 
   explicit BucketBackups(BackupPrefix prefix) : prefix_{std::move(prefix)} {}
@@ -73,6 +75,10 @@ class BucketBackups {
                                            std::ostream& err);
   [[nodiscard]] std::string advice_on_rivals(const History& history) const;
   [[nodiscard]] static std::string name_of(const History& history, const backup::Stored& object);
+  // Sets the faulty objects aside. Retention may have deleted a missing one since it was listed, so
+  // this first lists the history again. True if the listing or the set of faults has changed.
+  Result<bool> take_faults(History& history, const std::vector<ObjectDownload>& downloads);
+  Status list_again(History& history);
   void set_aside(History& history, const backup::Stored& object, const std::string& fault);
 
   BackupPrefix prefix_;

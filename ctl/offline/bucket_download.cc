@@ -63,7 +63,11 @@ Status download_objects(const BackupPrefix& prefix, std::vector<ObjectDownload>&
         if (is_over.exchange(true)) return {};  // only the first error is a cause
         return Error{error.code, prefix.place_of(downloads[at].name) + ": " + error.message};
       }
+      if (std::error_code ignored; !downloads[at].file.empty()) {
+        std::filesystem::remove(downloads[at].file, ignored);  // it must not pass for a whole one
+      }
       downloads[at].fault = error.message;
+      downloads[at].is_missing = error.code == Code::not_found;
     }
     return {};
   };

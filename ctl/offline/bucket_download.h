@@ -18,6 +18,7 @@ struct ObjectDownload {
   backup::Stored object;
   std::filesystem::path file{};  // empty: the object is only checked
   std::string fault{};           // afterwards: why it is corrupt or missing
+  bool is_missing = false;
 };
 
 // A corrupt object is not a failure of this call. `is_cancelled` may be empty.

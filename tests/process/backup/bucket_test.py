@@ -10,6 +10,7 @@ import os
 import shutil
 import threading
 import urllib.request
+import urllib.parse
 
 from bucket_case import BucketCase, ctl, hash_of, main, revision_of, run
 from member import wait_for
@@ -84,6 +85,32 @@ class Uploads(BucketCase):
         self.await_uploaded(live.put("after", "the restart"))
         (history,) = self.histories()
         self.assertEqual(len(history["spans"]), 1)
+
+    def test_readers_go_on_if_retention_deletes_what_they_have_listed(self):
+        live = self.single(f"--backup-url={self.url}", "--backup-interval=1s", "--backup-keep=100")
+        for count in range(1, 4):
+            self.await_uploaded(live.put("count", str(count)))
+        live.stop()
+        *older, newest = self.keys("/snapshots/")
+        content = self.read(newest)
+
+        def retention(method, path):
+            """Uploads the newest snapshot, and deletes the one that the reader asks for."""
+            key = urllib.parse.unquote(path).removeprefix(f"/{self.bucket}/")
+            if method == "GET" and key == older[-1]:
+                self.store.ask("PUT", f"/{self.bucket}/{newest}", body=content)
+                self.store.ask("DELETE", f"/{self.bucket}/{key}")
+
+        self.proxy.fault = retention
+        for command in (("status",), ("restore", "--dry-run", "-w=json")):
+            self.store.ask("DELETE", f"/{self.bucket}/{newest}")
+            said = self.succeeds("snapshot", *command, self.url)
+            self.assertNotIn(older.pop(), self.keys())
+        self.assertIn('"revision":4', said)
+
+        # An object that stays in the listing is a fault.
+        self.proxy.fault = lambda _, path: (404, "NoSuchKey") if "/snapshots/" in path else None
+        self.assertIn("no such object", self.fails("snapshot", "status", self.url))
 
     def test_a_restore_stops_at_a_time_or_a_revision(self):
         live = self.single(*self.flags)

@@ -3,6 +3,7 @@
 #include <ostream>
 #include <string>
 
+#include "common/fs/durable.h"
 #include "common/fs/scratch_directory.h"
 #include "common/json/writer.h"
 #include "common/sys/resolved_url.h"
@@ -163,6 +164,11 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   const Status is_free = has_place ? datadir::NewDirectory::check(place()) : Status{};
   if (!is_free) return failed(is_free.error());
   if (has_place) source_.scratch = datadir::nearest_existing(place().root);
+  // A killed restore may have had another TMPDIR, or have run before the directory existed.
+  for (const auto& each :
+       {source_.scratch_directory(), source_.scratch, parent_of(source_.scratch)}) {
+    ScratchDirectory::remove_abandoned(each);
+  }
   const auto is_folder = is_folder_of_backups(args[0]);
   if (!is_folder) return failed(is_folder.error());
   const auto from = !*is_folder                  ? &SnapshotRestore::restore_file

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "common/ensure.h"
+#include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
 #include "server/backend/sqlite/sqlite.h"
@@ -108,6 +109,7 @@ class Opening {
     auto lock = out_.disk->lock(paths_.lock);
     if (!lock) refuse(lock.error().message);
     out_.lock = std::move(*lock);
+    ScratchDirectory::remove_abandoned(paths_.root);  // of a killed restore
     if (const Status moved = move_late_log(paths_); !moved) refuse(moved.error().message);
     make_dir(paths_.member, log_);
     const auto start = settings_.is_left_alone ? etcd::Start::forced : etcd::Start::usual;

@@ -8,11 +8,12 @@ import datetime
 import json
 import os
 import shutil
+import subprocess
 import threading
 import urllib.request
 import urllib.parse
 
-from bucket_case import BucketCase, ctl, hash_of, main, revision_of, run
+from bucket_case import CTL, BucketCase, ctl, hash_of, main, revision_of, run
 from member import wait_for
 from object_store import KEY_ID, SECRET
 from support.cluster import form, leader_of, start_all
@@ -111,6 +112,28 @@ class Uploads(BucketCase):
         # An object that stays in the listing is a fault.
         self.proxy.fault = lambda _, path: (404, "NoSuchKey") if "/snapshots/" in path else None
         self.assertIn("no such object", self.fails("snapshot", "status", self.url))
+
+    def test_the_downloads_of_a_killed_restore_go_with_the_next_one(self):
+        live = self.single(*self.flags)
+        self.await_uploaded(live.put("colour", "blue"))
+        live.stop()
+        volume = self.path("volume")
+        os.mkdir(volume)
+        restore = ("snapshot", "restore", self.url, self.identity, f"--data-dir={volume}")
+        stalled, is_asked, is_over = self.another_proxy(), threading.Event(), threading.Event()
+        self.addCleanup(is_over.set)
+        stalled.fault = lambda _, path: "/snapshots/" in path and (is_asked.set() or is_over.wait())
+        with subprocess.Popen([CTL, *restore], env={**os.environ, "TMPDIR": "",
+                                                    "AWS_ENDPOINT_URL": stalled.url}) as first:
+            try:
+                wait_for("the download has begun", is_asked.is_set)
+                (scratch,) = os.listdir(volume)
+                self.succeeds(*restore, "--dry-run", TMPDIR="")
+                self.assertEqual(os.listdir(volume), [scratch])
+            finally:
+                first.kill()
+        self.succeeds(*restore)
+        self.assertEqual(os.listdir(volume), ["member"])
 
     def test_a_restore_stops_at_a_time_or_a_revision(self):
         live = self.single(*self.flags)

@@ -1,6 +1,7 @@
 # The data directory: the log and the backend together.
 datadir_lib = static_library(
   'datadir',
+  'open/accepted_backend.cc',
   'agreement.cc',
   'snapshot/apply_entries.cc',
   'snapshot/check_copy.cc',

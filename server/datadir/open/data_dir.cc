@@ -18,6 +18,7 @@
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
 #include "server/datadir/new_directory.h"
+#include "server/datadir/open/accepted_backend.h"
 #include "server/datadir/open/forced_files.h"
 #include "server/datadir/open/ignored_flags.h"
 #include "server/datadir/open/lone_member.h"
@@ -261,7 +262,7 @@ class Opening {
       return begin(settings_.first_cluster());
     }
     const bool is_last_copy = settings_.is_left_alone || is_only_voter(newest);
-    heed_acceptance(is_last_copy);
+    if (is_accepted()) loaded = load_accepted(is_last_copy);
     out_.state =
         restored_of(std::move(loaded), *out_.backend, is_last_copy ? Copies::one : Copies::several);
     if (settings_.is_left_alone) return leave_member_alone(newest);
@@ -269,17 +270,24 @@ class Opening {
     warn_of_ignored_flags(settings_, out_, newest, log_);
   }
 
+  bool is_accepted() const {
+    backend::Database database{paths_.backend.string(), backend::Database::Access::read};
+    return backend::is_accepted(database);
+  }
+
   // Accepted data must not spread from one member of a cluster. The saved index may still have the
   // rows that the backend lacks.
-  void heed_acceptance(bool is_last_copy) const {
-    backend::Database database{paths_.backend.string(), backend::Database::Access::read};
-    if (!backend::is_accepted(database)) return;
+  backend::Loaded load_accepted(bool is_last_copy) {
     if (!is_last_copy) {
       refuse_corrupt("the manifest of " + paths_.backend.string() +
                      " says \"accept\", which only the last copy of the data may use");
     }
     log_.warn("the backend was accepted without verification; check its keys, users and leases");
     remove_saved_index(*out_.disk, paths_);
+    out_.backend.reset();
+    make_consistent(paths_, log_);
+    open_backend();
+    return out_.backend->load();
   }
 
   bool is_only_voter(const Roster& roster) const {

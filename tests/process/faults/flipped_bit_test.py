@@ -164,6 +164,43 @@ class FlippedBit(MemberCase):
         self.assertEqual((member.get("long"), member.get("short")), (None, PAIRS["short"]))
         self.assertEqual(ctl(*save).returncode, 0)
 
+    def test_an_accepted_server_stays_healthy(self):
+        def lose_cells(member):
+            page, size = member.sqlite("SELECT pageno, pgsize FROM dbstat WHERE name = 'revisions' "
+                                       "AND pagetype = 'leaf' LIMIT 1").split("|")
+            with open(member.backend, "r+b") as file:
+                file.seek((int(page) - 1) * int(size) + 3)  # the count of the page's cells
+                file.write((5).to_bytes(2, "big"))
+
+        def sql(statement):
+            return lambda member: member.sqlite(statement)
+
+        faults = {"cells": lose_cells,
+                  "first": sql("DELETE FROM revisions WHERE row < 3"),
+                  "middle": sql("DELETE FROM revisions WHERE row BETWEEN 7 AND 9"),
+                  "key": sql("UPDATE revisions SET key = CAST('x' AS BLOB) WHERE row = 7"),
+                  "last": sql("UPDATE revisions SET value = x'00' WHERE row = 30")}
+        for name, fault in faults.items():
+            with self.subTest(name):
+                member = self.single(name=name)
+                for number in range(30):
+                    last = member.put(f"k{number}", "v" * 300)
+                member.stop()
+                fault(member)
+                member.sqlite(ACCEPT)
+                for revision in (last + 1, last + 2):
+                    member.start()
+                    self.assertEqual(member.put("after", "the start"), revision)
+                    self.assertEqual((member.get("k28"), member.get("x")), ("v" * 300, None))
+                    at = f"--endpoints={member.url}"
+                    self.assertIn("compacted", ctl(at, "get", "k0", "--rev=2").stderr)
+                    save = ctl(at, "snapshot", "save", self.path(f"{name}{revision}.db"))
+                    self.assertEqual(save.returncode, 0, save.stderr)
+                    self.assertTrue(member.is_ready())
+                    member.stop()
+                    self.assertEqual(member.sqlite("PRAGMA integrity_check"), "ok")
+                self.assertNotIn("this member is damaged", member.log())
+
     def test_a_member_of_a_cluster_may_not_accept_its_data(self):
         member = self.filled("ab")[1]
         wait_for("the backend has a key", lambda: member.sqlite("SELECT key FROM latest"))

@@ -20,6 +20,7 @@
 #include "server/config/flags/join_settings.h"
 #include "server/config/initial_cluster.h"
 #include "server/datadir/agreement.h"
+#include "server/datadir/directory_lock.h"
 #include "server/datadir/new_directory.h"
 #include "server/membership/running_cluster.h"
 #include "server/peer/clients/member_lists.h"
@@ -213,7 +214,7 @@ Beginning Start::found_or_join() {
   std::unique_ptr<DiskLock> lock;
   if (!is_locked_) {
     make_member_dir(place_);
-    auto locked = PosixDisk{}.lock(place_.lock);
+    auto locked = datadir::ExclusiveLock::take(place_);
     if (!locked) throw std::runtime_error{locked.error().message};
     lock = std::move(*locked);
   }

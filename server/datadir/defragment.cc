@@ -4,8 +4,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "common/fs/posix_disk.h"
 #include "server/backend/backend_writer.h"
+#include "server/datadir/directory_lock.h"
 #include "server/datadir/file_owner.h"
 
 namespace quorate::datadir {
@@ -15,11 +15,10 @@ Status defragment(const Layout& place) {
   if (!std::filesystem::exists(place.backend, error)) {
     return Error{Code::not_found, "stat " + place.backend.string() + ": no such file or directory"};
   }
-  PosixDisk disk;
   const bool had_lock = std::filesystem::exists(place.lock, error);
-  const auto lock = disk.lock(place.lock);
+  const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  // A restored directory has no LOCK yet, and the server could not open one that belongs to root.
+  // If this process is killed, the server could not open a LOCK that belongs to root.
   if (const auto owner = service_owner(place.backend); owner && !had_lock) {
     if (const Status given = give_to(*owner, place.lock); !given) return given;
   }

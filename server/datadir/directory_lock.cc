@@ -1,14 +1,110 @@
 #include "server/datadir/directory_lock.h"
 
+#include <atomic>
 #include <cerrno>
+#include <exception>
 #include <fcntl.h>
+#include <string>
 #include <sys/file.h>
+#include <sys/stat.h>
+#include <system_error>
+#include <unistd.h>
+
+#include "server/wal/directory.h"
 
 namespace quorate::datadir {
+namespace {
 
-DirectoryLock::DirectoryLock(const std::filesystem::path& lock_file)
-    : file_{Descriptor::open(lock_file, O_RDONLY)},
-      is_in_use_{file_.is_open() && ::flock(file_.get(), LOCK_SH | LOCK_NB) != 0 &&
-                 errno == EWOULDBLOCK} {}
+constexpr const char* kLockName = "LOCK";
+
+// The descriptors of the newest ExclusiveLock. Global, so that a signal handler can reach them.
+std::atomic<int> locked_directory{-1};
+std::atomic<int> locked_file{-1};
+
+bool keeps_readers_out(const Descriptor& file) {
+  return file.is_open() && ::flock(file.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+}
+
+Error lock_error(const char* what, const std::filesystem::path& path) {
+  const int error = errno;
+  if (error == EWOULDBLOCK) {
+    return {Code::failed_precondition, path.string() + " is locked: another process uses this WAL"};
+  }
+  return {error == ENOENT ? Code::not_found : Code::unavailable,
+          std::string{what} + " " + path.string() + ": " + std::generic_category().message(error)};
+}
+
+bool is_lock_of(int directory, int file) {
+  struct ::stat named {};
+  struct ::stat opened {};
+  return ::fstatat(directory, kLockName, &named, 0) == 0 && ::fstat(file, &opened) == 0 &&
+         named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
+}
+
+// The name may belong to another process by now, if an operator has deleted or moved the file.
+void remove_lock_file(int directory, int file) {
+  if (is_lock_of(directory, file)) ::unlinkat(directory, kLockName, 0);
+}
+
+}  // namespace
+
+DirectoryLock::DirectoryLock(const Layout& place)
+    : of_directory_{Descriptor::open(place.lock, O_RDONLY)},
+      of_log_{Descriptor::open(wal::lock_path(place.wal), O_RDONLY)},
+      is_in_use_{keeps_readers_out(of_directory_) || keeps_readers_out(of_log_)} {}
+
+// The holder deletes the file before it lets go. A process that has opened the file by then gets a
+// lock that excludes nobody, so it looks whether the file still has its name. Releases before 0.4
+// do not look, but WAL/LOCK still keeps their servers out.
+Result<std::unique_ptr<ExclusiveLock>> ExclusiveLock::take(const Layout& place) {
+  constexpr int kAttemptsMax = 10;
+  Descriptor directory = Descriptor::open(place.root, O_PATH | O_DIRECTORY);
+  if (!directory.is_open()) return lock_error("opening", place.lock);
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    const bool is_new = ::faccessat(directory.get(), kLockName, F_OK, 0) != 0;
+    Descriptor file{::openat(directory.get(), kLockName, O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+    if (!file.is_open()) return lock_error("opening", place.lock);
+    if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) return lock_error("locking", place.lock);
+    if (!is_lock_of(directory.get(), file.get())) continue;
+    std::unique_ptr<ExclusiveLock> lock{new ExclusiveLock};
+    lock->directory_ = std::move(directory);
+    lock->file_ = std::move(file);
+    lock->owns_file_ = is_new;
+    if (is_new) lock->adopt_file();
+    return lock;
+  }
+  return Error{Code::unavailable, "locking " + place.lock.string() + ": it keeps being replaced"};
+}
+
+Result<std::unique_ptr<ExclusiveLock>> ExclusiveLock::take_with_log(const Layout& place) {
+  auto lock = take(place);
+  if (!lock) return lock;
+  const std::filesystem::path path = wal::lock_path(place.wal);
+  Descriptor file = Descriptor::open(path, O_RDWR);
+  if (!file.is_open() && errno != ENOENT) return lock_error("opening", path);
+  if (file.is_open() && ::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
+    return lock_error("locking", path);
+  }
+  (*lock)->of_log_ = std::move(file);
+  return lock;
+}
+
+// A start can still be refused after adopt_file(), and does that with an exception.
+ExclusiveLock::~ExclusiveLock() {
+  int own = file_.get();
+  const bool is_adopted = locked_file.compare_exchange_strong(own, -1);
+  if (owns_file_ || (is_adopted && std::uncaught_exceptions() == 0)) {
+    remove_lock_file(directory_.get(), file_.get());
+  }
+}
+
+void ExclusiveLock::adopt_file() {
+  locked_directory = directory_.get();
+  locked_file = file_.get();
+}
+
+void ExclusiveLock::remove_before_exit() noexcept {
+  remove_lock_file(locked_directory, locked_file);
+}
 
 }  // namespace quorate::datadir

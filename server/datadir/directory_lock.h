@@ -1,23 +1,57 @@
-// Keeps a server from starting in a data directory while a command works on its files.
+// Keeps the users of a data directory apart. Every release takes both of these with flock(2):
+//
+//   DIR/LOCK   exists only while a process holds it, or after that process was killed. Scripts for
+//              etcd expect an empty directory once they have moved member/ away.
+//   WAL/LOCK   stays with the log.
 #pragma once
 
-#include <filesystem>
+#include <memory>
 
 #include "common/fs/descriptor.h"
+#include "common/fs/disk.h"
+#include "server/datadir/layout.h"
 
 namespace quorate::datadir {
 
-// Creates no file and needs no write permission. If the directory has no LOCK, no server uses it.
+// For a command that reads the files: keeps a server from starting meanwhile. Creates no file and
+// needs no write permission.
 class DirectoryLock {
  public:
-  explicit DirectoryLock(const std::filesystem::path& lock_file);
+  explicit DirectoryLock(const Layout& place);
 
-  // True if a server uses the directory. Then this object holds no lock.
+  // True if a server uses the directory, or a command changes it.
   [[nodiscard]] bool is_in_use() const { return is_in_use_; }
 
  private:
-  const Descriptor file_;
+  const Descriptor of_directory_;
+  const Descriptor of_log_;
   bool is_in_use_;
+};
+
+// For a process that changes the files. The destructor deletes DIR/LOCK, unless that was there
+// before: a start that is refused leaves the directory as it was.
+class ExclusiveLock final : public DiskLock {
+ public:
+  // Both fail with Code::failed_precondition if another process holds a lock.
+  // For a server, whose open log holds WAL/LOCK.
+  static Result<std::unique_ptr<ExclusiveLock>> take(const Layout& place);
+  // Also takes WAL/LOCK, if it exists.
+  static Result<std::unique_ptr<ExclusiveLock>> take_with_log(const Layout& place);
+  ~ExclusiveLock() override;
+  // Has DIR/LOCK deleted even if an earlier process has left it.
+  void adopt_file();
+
+  // Deletes the file of the newest lock, for a process that ends without its destructors. A signal
+  // handler may call this.
+  static void remove_before_exit() noexcept;
+
+ private:
+  ExclusiveLock() = default;
+
+  bool owns_file_ = false;
+  Descriptor directory_;
+  Descriptor file_;
+  Descriptor of_log_;
 };
 
 }  // namespace quorate::datadir

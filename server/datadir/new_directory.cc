@@ -119,10 +119,7 @@ bool lies_in(const fs::path& path, const fs::path& dir) {
 }
 
 NewDirectory::NewDirectory(const Layout& place)
-    : place_{place},
-      parts_{place},
-      keeps_server_out_{place.lock},
-      owner_{service_owner(place.root)} {
+    : place_{place}, parts_{place}, keeps_server_out_{place}, owner_{service_owner(place.root)} {
   std::error_code ignored;
   const bool is_there = fs::exists(place.root, ignored);
   whole_ = is_there ? place.member : place.root;
@@ -146,7 +143,7 @@ Status NewDirectory::check(const Layout& place) {
   if (!is_free(place.wal, place)) {
     return Error{Code::already_exists, "wal-dir " + go_quoted(place.wal.string()) + " exists"};
   }
-  if (DirectoryLock{place.lock}.is_in_use()) {
+  if (DirectoryLock{place}.is_in_use()) {
     return Error{Code::failed_precondition, "data-dir " + go_quoted(place.root.string()) +
                                                 " is in use by a running server: stop it first"};
   }

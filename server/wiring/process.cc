@@ -12,6 +12,7 @@
 #include "common/stop_process.h"
 #include "common/text/go_text.h"
 #include "server/config/flags/help.h"
+#include "server/datadir/directory_lock.h"
 
 namespace quorate {
 namespace {
@@ -29,12 +30,16 @@ void say_last_in_log(std::string_view message) {
 // stays in place meanwhile, because a failed disk makes several threads abort at once.
 void finish_log(int signal) {
   running->sink->finish();
+  datadir::ExclusiveLock::remove_before_exit();
   std::signal(signal, SIG_DFL);
   ::raise(signal);  // delivered when this handler returns, with the default action
 }
 
-void exit_at_once(int /*signal*/) {
-  ::_exit(0);
+void exit_at_once(int signal) {
+  datadir::ExclusiveLock::remove_before_exit();
+  if (::getpid() == 1) ::_exit(0);
+  std::signal(signal, SIG_DFL);
+  ::raise(signal);
 }
 
 }  // namespace
@@ -87,9 +92,7 @@ std::vector<int> requests_to_end() {
 }
 
 void end_at_once_on_request() {
-  for (const int signal : requests_to_end()) {
-    std::signal(signal, ::getpid() == 1 ? &exit_at_once : SIG_DFL);
-  }
+  for (const int signal : requests_to_end()) std::signal(signal, &exit_at_once);
 }
 
 // The process gets its name from the path, so prefer the one by which it was started. But after an

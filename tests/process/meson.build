@@ -93,6 +93,7 @@ process_tests = {
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restoring' : {'args' : with_ctl, 'timeout' : 180},
+  'backup/runbooks' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : 'release'},
   'backup/steady' : {'args' : with_ctl, 'suite' : 'release'},

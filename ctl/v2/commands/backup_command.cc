@@ -32,7 +32,7 @@ Outcome<> run_backup(const Request& request) {
                                           " has no WAL, and no server starts without it. If "
                                           "the server has a --wal-dir, give that flag here too");
   }
-  const datadir::DirectoryLock lock{source.lock};
+  const datadir::DirectoryLock lock{source};
   const Status copied = lock.is_in_use() ? datadir::copy_running(source, target)
                                          : datadir::copy_stopped(source, target);
   if (!copied) return marked_failure(kExitError, copied.error().message);

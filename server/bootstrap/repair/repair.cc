@@ -20,8 +20,8 @@
 #include "server/bootstrap/probe/wait_log.h"
 #include "server/bootstrap/repair/facts.h"
 #include "server/bootstrap/repair/set_aside.h"
+#include "server/datadir/directory_lock.h"
 #include "server/membership/reach.h"
-#include "server/wal/directory.h"
 
 namespace quorate::repair {
 namespace {
@@ -37,23 +37,11 @@ void pause(bootstrap::WaitLog& reasons, const std::string& reason) {
 }
 
 // The log's directory may be missing, or belong to another process by mistake.
-class Locks {
- public:
-  explicit Locks(const datadir::Layout& place) {
-    PosixDisk disk;
-    for (const auto& file : {place.lock, wal::lock_path(place.wal)}) {
-      auto lock = disk.lock(file);
-      if (lock) {
-        held_.push_back(std::move(*lock));
-      } else if (lock.error().code != Code::not_found) {
-        throw std::runtime_error{lock.error().message};
-      }
-    }
-  }
-
- private:
-  std::vector<std::unique_ptr<DiskLock>> held_;
-};
+std::unique_ptr<datadir::ExclusiveLock> lock_files(const datadir::Layout& place) {
+  auto lock = datadir::ExclusiveLock::take_with_log(place);
+  if (!lock) throw std::runtime_error{lock.error().message};
+  return std::move(*lock);
+}
 
 void add_all(const std::vector<std::string>& urls, std::vector<std::string>& to) {
   to.insert(to.end(), urls.begin(), urls.end());
@@ -222,7 +210,7 @@ Status check_login(const config::Config& config, ClusterId cluster,
 }
 
 void give_up_data(const Context& context, const datadir::CorruptionError& corruption) {
-  const Locks locks{context.place};
+  const auto lock = lock_files(context.place);
   if (!is_confirmed(context, corruption)) {
     context.log.info("the backend is intact; this member keeps its files");
     return std::this_thread::sleep_for(kAskAgainAfter);  // the start may fail in the same way
@@ -264,7 +252,7 @@ bool has_note(const datadir::Layout& place) {
 
 void finish_moving(const config::Config& config, const datadir::Layout& place, const Log& log) {
   if (!has_note(place)) return;
-  const Locks locks{place};
+  const auto lock = lock_files(place);
   const Note note = note_or_throw(place);
   const std::string kept = kept_dir(place, note.number).string();
   if (config.cluster.force_new_cluster) {

@@ -206,7 +206,7 @@ Result<wal::Contents> read_closed_log(const fs::path& dir) {
 
 Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<Status()> go_on,
                      FunctionRef<Status(std::string_view)> sink) try {
-  const DirectoryLock lock{member.lock};
+  const DirectoryLock lock{member};
   if (lock.is_in_use()) return in_use(member);
   if (etcd::is_switching(member)) {
     return Error{Code::failed_precondition,
@@ -222,8 +222,8 @@ Status export_member(const Layout& member, const fs::path& scratch, FunctionRef<
   try {
     auto log = is_etcds ? copy_etcds(member, copy, go_on) : copy_own(member, copy);
     if (!log) return log.error();
-    // A restored directory has no LOCK to hold, so a server may have started meanwhile.
-    if (DirectoryLock{member.lock}.is_in_use()) return in_use(member);
+    // A copied directory may have no lock to hold, so a server may have started meanwhile.
+    if (DirectoryLock{member}.is_in_use()) return in_use(member);
     const Status applied = bring_up_to_date(member, std::move(*log), backend, go_on);
     if (!applied) return applied;
   } catch (const backend::SqliteError& error) {

@@ -20,6 +20,7 @@
 #include "server/backend/snapshot/replace_backend.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
+#include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/database.h"
 #include "server/datadir/etcd/export_member.h"
 #include "server/datadir/etcd/records.h"
@@ -358,7 +359,7 @@ Result<GivenBack> give_back(const Layout& place, Progress progress) {
                      ". Name the server's --data-dir, and run the command as the server's user or "
                      "as root"};
   }
-  const auto lock = PosixDisk{}.lock(place.lock);
+  const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock && lock.error().code == Code::failed_precondition) {
     return Error{Code::failed_precondition,
                  place.root.string() + " is in use by a running server: stop it first"};

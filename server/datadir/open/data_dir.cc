@@ -15,6 +15,7 @@
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/corruption_error.h"
+#include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
 #include "server/datadir/new_directory.h"
@@ -107,8 +108,9 @@ class Opening {
   DataDir open() {
     make_dir(paths_.root, log_);
     out_.disk = std::make_unique<PosixDisk>();
-    auto lock = out_.disk->lock(paths_.lock);
+    auto lock = ExclusiveLock::take(paths_);
     if (!lock) refuse(lock.error().message);
+    lock_ = lock->get();
     out_.lock = std::move(*lock);
     ScratchDirectory::remove_abandoned(paths_.root);  // of a killed restore
     if (const Status moved = move_late_log(paths_); !moved) refuse(moved.error().message);
@@ -126,6 +128,7 @@ class Opening {
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));
     if (!backend_cluster_) note_cluster(paths_.backend, out_.identity.cluster);
     out_.state.size = out_.backend->size();
+    lock_->adopt_file();
     return std::move(out_);
   }
 
@@ -448,6 +451,7 @@ class Opening {
   const Clock& clock_;
   const Log& log_;
   DataDir out_;
+  ExclusiveLock* lock_ = nullptr;  // out_.lock
   bool is_begun_ = false;           // something was ever appended to the log
   bool has_log_dir_alone_ = false;  // the log's directory holds no other files
   std::optional<ClusterId> backend_cluster_;

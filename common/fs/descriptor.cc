@@ -5,6 +5,8 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "common/fs/held_directory.h"
+
 namespace quorate {
 namespace {
 
@@ -19,7 +21,8 @@ bool awaits_next_write(int descriptor, ssize_t result) {
 }  // namespace
 
 Descriptor Descriptor::open(const std::string& path, int flags, mode_t mode) {
-  return Descriptor{::open(path.c_str(), flags | O_CLOEXEC, mode)};
+  const PathAt at{path};
+  return Descriptor{::openat(at.directory(), at.name(), flags | O_CLOEXEC, mode)};
 }
 
 Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
+#include <cstdlib>
+#include <dirent.h>
 #include <fcntl.h>
 #include <fstream>
 #include <sys/file.h>
@@ -13,6 +15,7 @@
 #include <utility>
 
 #include "common/fs/descriptor.h"
+#include "common/fs/held_directory.h"
 
 namespace quorate {
 namespace {
@@ -148,39 +151,49 @@ Result<std::unique_ptr<DiskFile>> PosixDisk::open(const fs::path& path, Access a
 }
 
 Result<std::vector<DirItem>> PosixDisk::list(const fs::path& dir) {
-  std::error_code error;
-  std::vector<DirItem> items;
-  for (fs::directory_iterator it{dir, error}, end; !error && it != end; it.increment(error)) {
-    DirItem item{.name = it->path().filename().string()};
-    struct ::stat status {};
-    if (::lstat(it->path().c_str(), &status) != 0) {
-      if (errno == ENOENT) continue;  // gone since the directory was read
-      return failure("listing", it->path(), errno);
-    }
-    item.is_file = S_ISREG(status.st_mode);
-    item.bytes = item.is_file ? static_cast<std::uint64_t>(status.st_size) : 0;
-    items.push_back(std::move(item));
+  const Descriptor directory = Descriptor::open(dir, O_RDONLY | O_DIRECTORY);
+  ::dirent** entries = nullptr;
+  const int count =
+      directory.is_open() ? ::scandirat(directory.get(), ".", &entries, nullptr, nullptr) : -1;
+  if (count < 0) return failure("listing", dir, errno);
+  std::vector<std::string> names;
+  names.reserve(static_cast<std::size_t>(count));
+  for (::dirent* const entry : std::span{entries, static_cast<std::size_t>(count)}) {
+    names.emplace_back(entry->d_name);
+    std::free(entry);
   }
-  if (error) return failure("listing", dir, error.value());
+  std::free(entries);
+  std::vector<DirItem> items;
+  for (std::string& name : names) {
+    if (name == "." || name == "..") continue;
+    struct ::stat status {};
+    if (::fstatat(directory.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
+      const int error = errno;
+      if (error == ENOENT) continue;  // gone since the directory was read
+      return failure("listing", dir / name, error);
+    }
+    const bool is_file = S_ISREG(status.st_mode);
+    items.push_back(
+        {std::move(name), is_file ? static_cast<std::uint64_t>(status.st_size) : 0, is_file});
+  }
   std::sort(items.begin(), items.end(), [](auto& a, auto& b) { return a.name < b.name; });
   return items;
 }
 
 Status PosixDisk::make_dir(const fs::path& dir) {
-  if (::mkdir(dir.c_str(), S_IRWXU) == 0) return {};
+  if (held::mkdir(dir.c_str(), S_IRWXU) == 0) return {};
   const int error = errno;
-  std::error_code ignored;
-  if (error == EEXIST && fs::is_directory(dir, ignored)) return {};
+  if (error == EEXIST && held::is_directory(dir)) return {};
   return failure("creating directory", dir, error);
 }
 
 Status PosixDisk::rename(const fs::path& from, const fs::path& to) {
-  if (::rename(from.c_str(), to.c_str()) != 0) return failure("renaming", from, errno);
+  if (held::rename(from.c_str(), to.c_str()) != 0) return failure("renaming", from, errno);
   return {};
 }
 
 Status PosixDisk::remove(const fs::path& path) {
-  if (::unlink(path.c_str()) != 0) return failure("removing", path, errno);
+  if (held::unlink(path.c_str()) != 0) return failure("removing", path, errno);
   return {};
 }
 

@@ -1,12 +1,13 @@
 #include "common/fs/temp_file.h"
 
 #include <cerrno>
-#include <cstdlib>
 #include <fcntl.h>
 #include <system_error>
 #include <unistd.h>
 
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
+#include "common/rng.h"
 
 namespace quorate {
 namespace fs = std::filesystem;
@@ -38,10 +39,10 @@ Status TempFile::create_in(const fs::path& directory) {
   file_ = Descriptor::open(directory, O_TMPFILE | O_RDWR);
   if (is_open()) return {};
   // The file system may lack O_TMPFILE. A crash before unlink() leaves an empty file.
-  std::string name = (directory / kScratchPrefix).string() + "XXXXXX";
-  file_ = Descriptor{::mkostemp(name.data(), O_CLOEXEC)};
+  const std::string name = (directory / kScratchPrefix).string() + std::to_string(random_seed());
+  file_ = Descriptor::open(name, O_RDWR | O_CREAT | O_EXCL);
   if (!is_open()) return temp_file_error("creating");
-  ::unlink(name.c_str());
+  held::unlink(name.c_str());
   return {};
 }
 

@@ -20,6 +20,7 @@ backend_lib = static_library(
   'full_disk.cc',
   'snapshot/etcd_snapshot.cc',
   'sqlite/gathered_writes.cc',
+  'sqlite/held_files.cc',
   'sqlite/kept_file.cc',
   'mapped/frozen_file.cc',
   'snapshot/v2_source.cc',

@@ -1,9 +1,9 @@
 #include "server/backend/start_reserve.h"
 
 #include <fcntl.h>
-#include <system_error>
 
 #include "common/fs/descriptor.h"
+#include "common/fs/held_directory.h"
 #include "common/sys/disk_space.h"
 
 namespace quorate::backend {
@@ -23,8 +23,7 @@ StartReserve::StartReserve(const std::filesystem::path& backend)
     : path_{backend.parent_path() / "reserve"} {
   const auto space = disk_space(backend.parent_path());
   if (!space || space->free_bytes >= kBytes) return;
-  std::error_code ignored;  // the file may be missing
-  std::filesystem::remove(path_, ignored);
+  held::unlink(path_.c_str());  // the file may be missing
 }
 
 void StartReserve::keep() {

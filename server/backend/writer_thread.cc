@@ -44,6 +44,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cerrno>
 #include <exception>
 #include <filesystem>
 #include <fstream>
@@ -58,6 +59,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
 #include "common/overload.h"
 #include "common/stop_process.h"
 #include "server/backend/snapshot/replace_backend.h"
@@ -95,7 +97,7 @@ struct LockLine {
 // none is visible to this process. Reads /proc/locks (proc(5)), and never opens `path` itself.
 std::string lock_holders(const std::string& path) {
   struct ::stat file {};
-  if (::stat(path.c_str(), &file) != 0) return {};
+  if (held::stat(path.c_str(), &file) != 0) return {};
   std::ifstream locks{"/proc/locks"};
   std::set<int> processes;
   for (std::string text; std::getline(locks, text);) {
@@ -372,7 +374,7 @@ void WriterThread::pause_before_retry(const SqliteError& error, int failures) {
 // Renaming the file is cheapest. If another connection has the old file open, an sqlite3 shell for
 // example, the content is copied instead. Safe to retry after any failure.
 void WriterThread::replace(const std::string& path) {
-  if (std::filesystem::exists(path)) {
+  if (held::exists(path) || errno != ENOENT) {
     if (!writer_->retire()) return writer_->copy_from(path);
     replace_backend(path, path_);
   }

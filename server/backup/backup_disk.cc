@@ -10,6 +10,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/durable.h"
+#include "common/fs/held_directory.h"
 
 namespace quorate::backup {
 
@@ -24,20 +25,18 @@ Error errno_error(const char* what, const fs::path& path) {
 }
 
 Status make_folder(const fs::path& folder) {
-  std::error_code error;
-  if (fs::is_directory(folder, error)) return {};
-  const fs::path path = fs::absolute(folder, error);
-  if (error) return Error{Code::unavailable, "finding " + folder.string() + ": " + error.message()};
-  if (Status made = make_folder(path.parent_path()); !made) return made;
+  if (held::is_directory(folder)) return {};
+  const fs::path parent = parent_of(folder);
+  if (Status made = parent == folder ? Status{} : make_folder(parent); !made) return made;
   PosixDisk disk;
-  return make_dir_durably(disk, path);
+  return make_dir_durably(disk, folder);
 }
 
 // The open descriptor keeps the file system from giving the inode's number to another file.
 Status check_leads_to(const fs::path& path, const Descriptor& file) {
   struct ::stat named {};
   struct ::stat opened {};
-  if (::stat(path.c_str(), &named) != 0) {
+  if (held::stat(path.c_str(), &named) != 0) {
     if (errno != ENOENT && errno != ENOTDIR) return errno_error("stat", path);
     return Error{Code::aborted, path.string() + " was deleted, renamed or hidden by a mount"};
   }

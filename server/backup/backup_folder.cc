@@ -7,6 +7,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "common/fs/held_directory.h"
 #include "common/sys/disk_space.h"
 #include "server/backup/archive_writer.h"
 #include "server/backup/rotation.h"
@@ -36,8 +37,8 @@ std::string part_ending(const Origin& origin) {
 Status check_space(const fs::path& part, const std::string& backend_path) {
   struct ::stat own {};
   struct ::stat backend {};
-  const bool shares_disk = ::stat(part.c_str(), &own) == 0 &&
-                           ::stat(backend_path.c_str(), &backend) == 0 &&
+  const bool shares_disk = held::stat(part.c_str(), &own) == 0 &&
+                           held::stat(backend_path.c_str(), &backend) == 0 &&
                            own.st_dev == backend.st_dev;
   const auto space = shares_disk ? disk_space(part) : std::nullopt;
   if (!space || space->has(2 * kSyncBytes)) return {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/fs/held_directory.h"
 #include "server/backup/backup_disk.h"
 
 namespace quorate::backup {
@@ -26,8 +27,7 @@ Result<OpenHistory> open_with(const std::shared_ptr<BackupDisk>& disk, Origin or
   });
 
   std::unique_ptr<ArchiveWriter> archive;
-  std::error_code ignored;
-  if (origin.has_archive || std::filesystem::exists(folder.archive(), ignored)) {
+  if (origin.has_archive || held::exists(folder.archive())) {
     auto opened = ArchiveWriter::open(disk, folder.archive());
     if (!opened) return opened.error();
     if (const auto& run = (*opened)->run()) {
@@ -50,8 +50,7 @@ Result<OpenHistory> open_history(const HistorySettings& settings) {
   const auto known = note_start(data_disk, settings.id_file, settings.start());
   if (!known) return known.error();
   if (!known->history.empty()) {
-    std::error_code ignored;
-    const bool is_known_here = std::filesystem::exists(lock_of(**disk, *known), ignored);
+    const bool is_known_here = held::exists(lock_of(**disk, *known));
     auto opened = open_with(*disk, settings.origin, *known);
     if (opened) opened->is_elsewhere = !is_known_here && opened->content.own.empty();
     if (opened || opened.error().code != Code::failed_precondition) return opened;

@@ -89,6 +89,33 @@ Result<std::unique_ptr<ExclusiveLock>> ExclusiveLock::take_with_log(const Layout
   return lock;
 }
 
+// A snapshot from the leader replaces table.db, so that cannot be the marker.
+Status ExclusiveLock::hold_directories(const Layout& place) {
+  const auto hold = [](const std::filesystem::path& path, const char* marker,
+                       std::unique_ptr<HeldDirectory>& into) -> Status {
+    if (into != nullptr || !held::is_directory(path)) return {};
+    auto made = HeldDirectory::hold(path, marker);
+    if (!made) return made.error();
+    into = std::move(*made);
+    return {};
+  };
+  const bool has_log_inside = place.wal == place.member / "wal";
+  const Status has_member = hold(place.member, has_log_inside ? "wal" : "snap", member_);
+  if (!has_member) return has_member;
+  // The log would create its lock too late for a marker. It also reports a failure.
+  (void)Descriptor::open(wal::lock_path(place.wal), O_RDONLY | O_CREAT);
+  return hold(place.wal, kLockName, log_);
+}
+
+void ExclusiveLock::release_directories() {
+  log_.reset();
+  member_.reset();
+}
+
+bool has_moved(const Layout& place) {
+  return held::has_moved(place.member) || held::has_moved(place.wal);
+}
+
 // A start can still be refused after adopt_file(), and does that with an exception.
 ExclusiveLock::~ExclusiveLock() {
   int own = file_.get();

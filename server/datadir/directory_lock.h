@@ -9,6 +9,7 @@
 
 #include "common/fs/descriptor.h"
 #include "common/fs/disk.h"
+#include "common/fs/held_directory.h"
 #include "server/datadir/layout.h"
 
 namespace quorate::datadir {
@@ -41,6 +42,11 @@ class ExclusiveLock final : public DiskLock {
   // Has DIR/LOCK deleted even if an earlier process has left it.
   void adopt_file();
 
+  // From now on, this process finds member/ and the log's directory wherever they are moved. It
+  // stops if their content is deleted or replaced. Skips a directory that is missing.
+  Status hold_directories(const Layout& place);
+  void release_directories();
+
   // Deletes the file of the newest lock, for a process that ends without its destructors. A signal
   // handler may call this.
   static void remove_before_exit() noexcept;
@@ -52,6 +58,11 @@ class ExclusiveLock final : public DiskLock {
   Descriptor directory_;
   Descriptor file_;
   Descriptor of_log_;
+  std::unique_ptr<HeldDirectory> member_;
+  std::unique_ptr<HeldDirectory> log_;
 };
+
+// True if this process holds the directories, and a new one would find others at their paths.
+[[nodiscard]] bool has_moved(const Layout& place);
 
 }  // namespace quorate::datadir

@@ -10,6 +10,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/durable.h"
+#include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
 #include "common/fs/temp_file.h"
 #include "common/text/go_text.h"
@@ -106,8 +107,7 @@ Status write_guard(const fs::path& member) {
 }
 
 Status make_with_parents(const fs::path& dir) {
-  std::error_code ignored;
-  if (fs::is_directory(dir, ignored)) return {};
+  if (held::is_directory(dir)) return {};
   if (const Status made = make_with_parents(parent_of(dir)); !made) return made;
   PosixDisk disk;
   return make_dir_durably(disk, dir);

@@ -15,7 +15,9 @@
 #include "common/version.h"
 #include "server/bootstrap/repair/repair.h"
 #include "server/bootstrap/start.h"
+#include "server/datadir/directory_lock.h"
 #include "server/runtime/listening.h"
+#include "server/runtime/part_settings.h"
 #include "server/runtime/runtime.h"
 #include "server/wiring/auditing.h"
 #include "server/wiring/cluster.h"
@@ -288,6 +290,10 @@ int Server::run() {
     return parts_->stop_signal;
   }
   end_at_once_on_request();  // the loop takes no signal any more, and a repair would outlive it
+  // A repair goes by the paths, and would set aside the files that are there now.
+  if ((why || corruption) && datadir::has_moved(data_layout(parts_->runtime.config.member))) {
+    throw std::runtime_error{why ? *why : corruption->finding()};
+  }
   if (why && parts_->cluster.is_corrupt()) throw datadir::CorruptionError{*why};
   if (why && (corruption || parts_->storage.backend().has_failed_read())) {
     using datadir::CorruptionError;

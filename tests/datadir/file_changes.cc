@@ -71,6 +71,9 @@ using quorate::testing::original;
 int mkdir(const char* path, mode_t mode) noexcept {
   return original<int(const char*, mode_t)>("mkdir")(path, mode);
 }
+int mkdirat(int dir, const char* path, mode_t mode) noexcept {
+  return original<int(int, const char*, mode_t)>("mkdirat")(dir, path, mode);
+}
 #endif
 ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
   return original<ssize_t(int, const void*, size_t, off64_t)>("pwrite64")(file, bytes, size,
@@ -96,5 +99,8 @@ int renameat2(int from_dir, const char* from, int to_dir, const char* to,
 }
 int unlink(const char* path) noexcept {
   return original<int(const char*)>("unlink")(path);
+}
+int unlinkat(int dir, const char* path, int flags) noexcept {
+  return original<int(int, const char*, int)>("unlinkat")(dir, path, flags);
 }
 }

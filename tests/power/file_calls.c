@@ -33,6 +33,15 @@ static int ask_about(const char* call, int descriptor) {
   return ask(call, path, S_ISDIR(status.st_mode) ? "/" : "");
 }
 
+// The server names its files relative to a descriptor of their directory.
+static void ask_at(const char* call, int folder, const char* name) {
+  char link[32], path[PATH_MAX] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", folder);
+  const ssize_t size = name[0] == '/' ? -1 : readlink(link, path, sizeof path - 2);
+  if (size > 0) path[size] = '/';
+  ask(call, path, name);
+}
+
 int fsync(int descriptor) {
   return ask_about("sync", descriptor) ? syscall(SYS_fsync, descriptor) : 0;
 }
@@ -47,7 +56,7 @@ int sync_file_range(int descriptor, off64_t offset, off64_t size, unsigned flags
 }
 
 int renameat2(int from_folder, const char* from, int to_folder, const char* to, unsigned flags) {
-  ask("rename", from, "");
+  ask_at("rename", from_folder, from);
   return syscall(SYS_renameat2, from_folder, from, to_folder, to, flags);
 }
 
@@ -56,7 +65,7 @@ int rename(const char* from, const char* to) {
 }
 
 int unlinkat(int folder, const char* path, int flags) {
-  ask("unlink", path, "");
+  ask_at("unlink", folder, path);
   return syscall(SYS_unlinkat, folder, path, flags);
 }
 

@@ -1,12 +1,11 @@
 #include "server/backend/snapshot/replace_backend.h"
 
 #include <cerrno>
-#include <cstdio>
 #include <filesystem>
 #include <system_error>
-#include <unistd.h>
 
 #include "common/fs/descriptor.h"
+#include "common/fs/held_directory.h"
 #include "server/backend/sqlite/sqlite.h"
 
 namespace quorate::backend {
@@ -27,10 +26,10 @@ void sync_folder_of(const std::string& path) {
 void replace_backend(const std::string& successor, const std::string& path) {
   for (const char* beside : {"-journal", "-wal", "-shm"}) {
     const std::string file = path + beside;
-    insist(::unlink(file.c_str()) == 0 || errno == ENOENT, file);
+    insist(held::unlink(file.c_str()) == 0 || errno == ENOENT, file);
   }
   sync_folder_of(path);
-  insist(::rename(successor.c_str(), path.c_str()) == 0, successor);
+  insist(held::rename(successor.c_str(), path.c_str()) == 0, successor);
   sync_folder_of(path);
   sync_folder_of(successor);
 }

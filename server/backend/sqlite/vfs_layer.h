@@ -5,6 +5,8 @@
 
 #include <sqlite3.h>
 
+#include "server/backend/sqlite/held_files.h"
+
 namespace quorate::backend {
 
 // SQLite keeps a pointer to the VFS, so a layer must be a static variable.
@@ -18,6 +20,7 @@ class VfsLayer {
     vfs_.szOsFile = static_cast<int>(file_bytes);
     vfs_.zName = name;
     vfs_.xOpen = open;
+    vfs_.xFullPathname = full_pathname;
     is_registered_ = sqlite3_vfs_register(&vfs_, 0) == SQLITE_OK;
   }
   VfsLayer(const VfsLayer&) = delete;

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "common/fs/durable.h"
+#include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
 #include "common/sys/disk_space.h"
 #include "proto/raft.pb.h"
@@ -127,20 +128,20 @@ class Salvage {
 
 // The copy is about as large as this member's own backend.
 bool has_space_for_copy(const datadir::Layout& place) {
-  std::error_code error;
-  const std::uintmax_t bytes = std::filesystem::file_size(place.backend, error);
+  struct ::stat status {};
+  const auto bytes = static_cast<std::uint64_t>(
+      held::stat(place.backend.c_str(), &status) == 0 ? status.st_size : 0);
   const auto for_backend = disk_space(place.member);
   const auto for_log = disk_space(place.wal);
-  return (!for_backend || for_backend->has(error ? 0 : bytes)) && (!for_log || for_log->has(0));
+  return (!for_backend || for_backend->has(bytes)) && (!for_log || for_log->has(0));
 }
 
 Facts outer_facts(const config::Config& config, const datadir::Layout& place) {
   PosixDisk disk;
-  std::error_code ignored;
   const Result<bool> is_joining = is_under_way(disk, place);
   Facts facts{.name = config.member.name,
               .peer_urls = url_texts(config.cluster.advertise_peer_urls),
-              .is_restored = std::filesystem::exists(restored_mark(place), ignored),
+              .is_restored = held::exists(restored_mark(place)),
               .is_forced = config.cluster.force_new_cluster,
               .is_to_vote = config.join.is_given() || (is_joining && *is_joining),
               .is_read_replica = config.cluster.is_read_replica,

@@ -39,7 +39,8 @@ void pause(bootstrap::WaitLog& reasons, const std::string& reason) {
 // The log's directory may be missing, or belong to another process by mistake.
 std::unique_ptr<datadir::ExclusiveLock> lock_files(const datadir::Layout& place) {
   auto lock = datadir::ExclusiveLock::take_with_log(place);
-  if (!lock) throw std::runtime_error{lock.error().message};
+  const Status locked = lock ? (*lock)->hold_directories(place) : lock.error();
+  if (!locked) throw std::runtime_error{locked.error().message};
   return std::move(*lock);
 }
 

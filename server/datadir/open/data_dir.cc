@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
 #include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
@@ -143,6 +144,18 @@ class Opening {
     return options;
   }
 
+  void hold_directories() {
+    if (const Status done = lock_->hold_directories(paths_); !done) refuse(done.error().message);
+  }
+
+  // The other members may keep the start waiting for long. A swap in that time is meant for the
+  // next start.
+  void refuse_if_moved() const {
+    if (!has_moved(paths_)) return;
+    refuse("the files of data directory " + paths_.root.string() +
+           " were moved while the server was starting. Start it again");
+  }
+
   void open_backend() {
     backend::Options options;
     options.path = paths_.backend.string();
@@ -162,6 +175,7 @@ class Opening {
   void begin(const FirstCluster& cluster) {
     out_.identity = cluster.identity();
     make_dir(paths_.wal, log_);
+    hold_directories();
     auto wal = wal::Wal::create(surroundings(), wal_options(), out_.identity);
     if (!wal) refuse(wal.error().message);
     out_.wal = std::move(*wal);
@@ -193,8 +207,7 @@ class Opening {
     open_log();
     if (settings_.is_left_alone && !read_forced_mark(*out_.disk, paths_)) prefer_received();
     take_received(out_.raft.start_index, out_.raft.start_term);
-    std::error_code error;
-    if (out_.raft.start_index != Index{} && !fs::exists(paths_.backend, error)) {
+    if (out_.raft.start_index != Index{} && !held::exists(paths_.backend)) {
       refuse_mismatch("the WAL in " + paths_.wal.string() + " begins after entry " +
                       std::to_string(out_.raft.start_index.value()) + ", but " +
                       paths_.backend.string() + " with the earlier data is missing");
@@ -228,6 +241,7 @@ class Opening {
   }
 
   void open_log() {
+    hold_directories();
     auto opened = wal::Wal::open(surroundings(), wal_options());
     const Code code = opened ? Code::ok : opened.error().code;
     if (code == Code::data_loss) refuse_corrupt(opened.error().message);
@@ -258,7 +272,9 @@ class Opening {
     check_v2_content();
     const Roster newest = at_log_end(roster, out_.raft);
     const Stored stored{out_.identity, newest, out_.raft, was_forced(), is_unused(out_.raft)};
-    if (settings_.admit && settings_.admit(stored) == Admission::discard) {
+    const Admission admission = settings_.admit ? settings_.admit(stored) : Admission::start;
+    refuse_if_moved();
+    if (admission == Admission::discard) {
       ENSURE(stored.is_unused);
       remove_empty_files();
       out_.raft = {};
@@ -338,8 +354,7 @@ class Opening {
   // snapshot in the log, but before it replaced the backend.
   void take_received(Index index, Term term) const {
     const fs::path received = received_backend(paths_, index, term);
-    std::error_code error;
-    if (fs::exists(received, error)) backend::replace_backend(received, paths_.backend);
+    if (held::exists(received)) backend::replace_backend(received, paths_.backend);
   }
 
   // The last process ended after it created the log, but before it wrote the first entries.
@@ -432,6 +447,7 @@ class Opening {
 
   void take_id(MemberId id) {
     out_.wal.reset();
+    lock_->release_directories();  // the log's directory is replaced
     const Status changed = has_log_dir_alone_
                                ? change_identity(*out_.disk, clock_, wal_options(),
                                                  {out_.identity.cluster, id}, out_.raft)
@@ -451,7 +467,7 @@ class Opening {
   const Clock& clock_;
   const Log& log_;
   DataDir out_;
-  ExclusiveLock* lock_ = nullptr;  // out_.lock
+  ExclusiveLock* lock_ = nullptr;   // out_.lock
   bool is_begun_ = false;           // something was ever appended to the log
   bool has_log_dir_alone_ = false;  // the log's directory holds no other files
   std::optional<ClusterId> backend_cluster_;

@@ -10,6 +10,7 @@
 
 #include "common/boltfile/trailer.h"
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
 #include "common/text/go_text.h"
 
 namespace quorate::datadir {
@@ -61,7 +62,7 @@ Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashC
 
 std::optional<SnapshotFile::Seen> SnapshotFile::see(const std::filesystem::path& path) {
   struct stat status {};
-  if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  if (held::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   return Seen{status.st_dev, status.st_ino, static_cast<std::uint64_t>(status.st_size),
               status.st_mtim.tv_sec, status.st_mtim.tv_nsec};
 }

@@ -1,16 +1,17 @@
 #include "server/datadir/snapshot/snapshot_receiver.h"
 
 #include <cerrno>
-#include <cstdlib>
 #include <fcntl.h>
 #include <optional>
 #include <unistd.h>
 #include <utility>
-#include <vector>
 
 #include "common/crc32c.h"
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
+#include "common/function_ref.h"
+#include "common/rng.h"
 #include "common/sys/disk_space.h"
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
@@ -44,15 +45,16 @@ std::optional<Index> index_in(const fs::path& file) {
   return index ? std::optional{Index{*index}} : std::nullopt;
 }
 
-template <class IsUseless>
-void remove_if(const fs::path& directory, IsUseless is_useless) {
-  std::error_code error;
-  std::vector<fs::path> useless;
-  for (fs::directory_iterator it{directory, error}, end; !error && it != end; it.increment(error)) {
-    if (is_useless(it->path())) useless.push_back(it->path());
+// Also removes the directory, if it is empty afterwards.
+void remove_if(const fs::path& directory, FunctionRef<bool(const fs::path&)> is_useless) {
+  if (const auto items = PosixDisk{}.list(directory)) {
+    for (const DirItem& item : *items) {
+      const fs::path path = directory / item.name;
+      if (!is_useless(path) || held::unlink(path.c_str()) == 0 || errno != EISDIR) continue;
+      remove_if(path, [](const fs::path&) { return true; });
+    }
   }
-  for (const auto& path : useless) fs::remove_all(path, error);
-  fs::remove(directory, error);  // if it is empty
+  held::rmdir(directory.c_str());
 }
 
 }  // namespace
@@ -68,17 +70,17 @@ SnapshotReceiver::SnapshotReceiver(const Layout& place, raft::SnapshotMeta snaps
 
 SnapshotReceiver::~SnapshotReceiver() {
   file_.close();
-  std::error_code ignored;
   if (directory_.empty()) return;
   ENSURE(directory_.parent_path() == place_.received);
-  fs::remove_all(directory_, ignored);
+  remove_if(directory_, [](const fs::path&) { return true; });
 }
 
 Status SnapshotReceiver::begin() {
   ENSURE(!file_.is_open());
   if (const Status made = make_with_parents(place_.received); !made) return made;
-  std::string name = place_.received / "XXXXXX";
-  if (::mkdtemp(name.data()) == nullptr) return receiving_failed("cannot create directory", name);
+  const fs::path name = place_.received / to_hex(random_seed());
+  if (held::mkdir(name.c_str(), S_IRWXU) != 0)
+    return receiving_failed("cannot create directory", name);
   directory_ = name;
   const fs::path path = incoming_file();
   file_ = Descriptor::open(path, O_WRONLY | O_CREAT | O_EXCL);

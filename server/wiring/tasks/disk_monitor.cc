@@ -7,6 +7,8 @@
 
 #include "common/full_disk.h"
 #include "common/sys/disk_space.h"
+#include "server/datadir/directory_lock.h"
+#include "server/runtime/part_settings.h"
 
 namespace quorate {
 namespace {
@@ -15,9 +17,10 @@ constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::
 
 std::uint64_t least_free_bytes(const config::MemberConfig& member) {
   std::uint64_t free_bytes = kUnknownFreeBytes;
-  // member/ holds the backend, and may be a mount point.
-  for (const auto& directory : {member.data_dir + "/member", member.wal_dir}) {
-    const auto disk = directory.empty() ? std::nullopt : disk_space(directory);
+  // Each may be a mount point. This use also lets an idle server notice that its files are gone.
+  const datadir::Layout place = data_layout(member);
+  for (const auto& directory : {place.member, place.wal}) {
+    const auto disk = disk_space(directory);
     if (disk) free_bytes = std::min(free_bytes, disk->bytes());
   }
   return free_bytes;
@@ -39,8 +42,23 @@ void DiskMonitor::tick() {
   if (std::exchange(is_measuring_, true)) return;
   worker_.post([this] {
     const std::uint64_t free_bytes = least_free_bytes(runtime_.config.member);
-    runtime_.loop.post([this, free_bytes] { measured(free_bytes); });
+    const bool has_moved = datadir::has_moved(data_layout(runtime_.config.member));
+    runtime_.loop.post([this, free_bytes, has_moved] {
+      note_move(has_moved);
+      measured(free_bytes);
+    });
   });
+}
+
+// The server goes on, as etcd does. After an exit, a supervisor could start it between the two
+// moves of a swap, and it would create an empty member/.
+void DiskMonitor::note_move(bool has_moved) {
+  if (std::exchange(has_moved_, has_moved) || !has_moved) return;
+  const config::MemberConfig& member = runtime_.config.member;
+  runtime_.log.warn(
+      "the data directory was moved; writes still go to the moved files, which the next start will "
+      "not use",
+      {{"data-dir", member.data_dir}, {"wal-dir", member.wal_dir}});
 }
 
 void DiskMonitor::measured(std::uint64_t free_bytes) {

@@ -24,6 +24,7 @@ class DiskMonitor {
   void stop() { worker_.stop(); }
 
  private:
+  void note_move(bool has_moved);
   void measured(std::uint64_t free_bytes);
 
   Runtime& runtime_;
@@ -31,6 +32,7 @@ class DiskMonitor {
   replica::Quota& quota_;
   LeaderStepDown& step_down_;
   bool is_full_ = false;
+  bool has_moved_ = false;
   bool is_measuring_ = false;
   WorkerThread worker_{"disks"};
 };

@@ -3,10 +3,118 @@
 
 import fcntl
 import os
+import pathlib
+import shutil
 import subprocess
 
+from cluster_member import await_same_hash, leader_of
+from member import WAIT_SECONDS
 from member_case import main
 from snapshot_case import CTL, SnapshotCase
+from support.waiting import paused
+
+
+MOVED = "the data directory was moved"
+
+
+def state_of(*directories):
+    """A directory's time of change also shows a file that has come and gone."""
+    paths = [path for each in map(pathlib.Path, directories) for path in (each, *each.rglob("*"))]
+    return {path: (path.stat().st_mtime_ns, path.is_file() and path.read_bytes()) for path in paths}
+
+
+class SwapTest(SnapshotCase):
+    def with_restored_copy(self, name, has_log_apart=False, flags=()):
+        """A running member, and the pairs of its directories and those of an earlier state."""
+        pairs = [(self.path(name, "member"), self.path(f"{name}-new", "member"))]
+        logs = []
+        if has_log_apart:
+            logs = [self.path(f"{name}-wal"), self.path(f"{name}-new-wal")]
+            pairs.append(tuple(logs))
+        member = self.single("--wal-segment-bytes=1048576", *flags,
+                             *(f"--wal-dir={each}" for each in logs[:1]), name=name)
+        member.put("colour", "blue")
+        self.save(member)
+        self.restore("s.db", member, f"--data-dir={name}-new",
+                     *(f"--wal-dir={each}" for each in logs[1:]))
+        member.put("colour", "green")
+        return member, pairs
+
+    def test_a_server_goes_on_in_its_moved_directories(self):
+        for name, has_log_apart in (("a", False), ("b", True)):
+            with self.subTest(name):
+                backups = (f"--backup-dir={self.path(f'{name}-backups')}", "--backup-continuous",
+                           "--backup-interval=1s")
+                member, pairs = self.with_restored_copy(name, has_log_apart, backups)
+                for own, restored in pairs:
+                    os.rename(own, own + ".old")
+                    os.rename(restored, own)
+                before = state_of(*(own for own, _ in pairs))
+                member.await_line(MOVED)
+                revision = member.put_megabytes(3)
+                member.ask("kv/compaction", {"revision": revision, "physical": True})
+                member.ask("maintenance/defragment", {})
+                member.ask("maintenance/hashkv", {})
+                self.save(member)
+                self.assertEqual(self.ctl("snapshot", "get", "s.db", "colour"), b"colour\ngreen\n")
+                member.await_line("made a backup", len(member.lines("made a backup")) + 1)
+                member.put("colour", "red")
+                self.assertEqual(member.stop(), -15)
+                self.assertEqual(state_of(*(own for own, _ in pairs)), before)
+                self.assertNotIn('"level":"error"', member.log())
+
+                self.assertEqual(member.start().get("colour"), "blue")
+                member.stop()
+                for own, _ in pairs:
+                    shutil.rmtree(own)
+                    os.rename(own + ".old", own)
+                self.assertEqual(member.start().get("colour"), "red")
+
+    def test_a_snapshot_from_the_leader_goes_into_the_moved_directory(self):
+        members = self.cluster("abc", "--snapshot-catchup-entries=10")
+        leader = leader_of(members)
+        away, other = (each for each in members if each is not leader)
+        away.stop()
+        leader.put_many((f"k{number % 50}", str(number)) for number in range(2500))
+        shutil.copytree(away.directory, self.path("copy"))
+        with paused(leader.process), paused(other.process):
+            away.spawn()
+            away.await_line("serving peer traffic", 2)
+            os.rename(away.directory, self.path("old"))
+            os.rename(self.path("copy"), away.directory)
+            before = state_of(away.directory)
+        away.await_line("applied snapshot")
+        away.await_ready()
+        await_same_hash(members)
+        away.stop()
+        self.assertEqual(state_of(away.directory), before)
+        self.assertEqual(os.listdir(self.path("old")), ["member"])
+        self.assertEqual(self.ctl("snapshot", "get", "old", "k49"), b"k49\n2499\n")
+
+    def test_a_server_exits_if_its_files_are_deleted_or_replaced(self):
+        def delete(own, restored):
+            shutil.rmtree(own)
+            os.rename(restored, own)
+
+        def replace_content(own, restored):
+            os.mkdir(own + ".old")
+            for source, target in ((own, own + ".old"), (restored, own)):
+                for name in os.listdir(source):
+                    os.rename(os.path.join(source, name), os.path.join(target, name))
+
+        for name, swap, has_log_apart in (("a", delete, False), ("b", replace_content, False),
+                                          ("c", replace_content, True)):
+            with self.subTest(name):
+                member, pairs = self.with_restored_copy(name, has_log_apart)
+                with paused(member.process):
+                    for pair in pairs:
+                        swap(*pair)
+                    before = state_of(*(own for own, _ in pairs))
+                self.assertNotEqual(member.process.wait(WAIT_SECONDS), 0)
+                self.assertIn("was deleted or replaced while the server was running", member.log())
+                self.assertEqual(state_of(*(own for own, _ in pairs)), before)
+                self.assertNotIn("LOCK", os.listdir(member.directory))
+                self.assertEqual(member.start().get("colour"), "blue")
 
 
 class LockTest(SnapshotCase):

@@ -1,7 +1,10 @@
 #include "common/sys/disk_space.h"
 
 #include <algorithm>
+#include <fcntl.h>
 #include <sys/statvfs.h>
+
+#include "common/fs/descriptor.h"
 
 namespace quorate {
 namespace {
@@ -19,10 +22,9 @@ std::optional<DiskSpace> space_of(const struct ::statvfs& disk) {
 
 }  // namespace
 
+// Closing a descriptor with O_PATH leaves the record locks of SQLite on that file in place.
 std::optional<DiskSpace> disk_space(const std::filesystem::path& path) {
-  struct ::statvfs disk {};
-  if (::statvfs(path.c_str(), &disk) != 0) return std::nullopt;
-  return space_of(disk);
+  return disk_space(Descriptor::open(path, O_PATH).get());
 }
 
 std::optional<DiskSpace> disk_space(int descriptor) {

@@ -3,6 +3,7 @@
 #include <ostream>
 #include <string>
 
+#include "common/fs/durable.h"
 #include "common/fs/scratch_directory.h"
 #include "common/json/writer.h"
 #include "common/sys/resolved_url.h"
@@ -163,6 +164,11 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   const Status is_free = has_place ? datadir::NewDirectory::check(place()) : Status{};
   if (!is_free) return failed(is_free.error());
   if (has_place) source_.scratch = datadir::nearest_existing(place().root);
+  // A killed restore may have had another TMPDIR, or have run before the directory existed.
+  for (const auto& each :
+       {source_.scratch_directory(), source_.scratch, parent_of(source_.scratch)}) {
+    ScratchDirectory::remove_abandoned(each);
+  }
   const auto is_folder = is_folder_of_backups(args[0]);
   if (!is_folder) return failed(is_folder.error());
   const auto from = !*is_folder                  ? &SnapshotRestore::restore_file
@@ -217,7 +223,10 @@ Outcome<backup::Wanted> SnapshotRestore::wanted() {
   if (wanted.revision) return bad_args("give --revision or --time, not both");
   const auto time = parse_typed_time(time_, std::chrono::system_clock::now());
   if (!time) return bad_args("--time: " + time.error().message);
-  wanted.time = *time;
+  // A time includes the changes of its own second, as it does for `get` and `undo`.
+  wanted.is_whole_second = *time == std::chrono::floor<std::chrono::seconds>(*time);
+  wanted.time =
+      wanted.is_whole_second ? *time + std::chrono::seconds{1} - Clock::Wall::duration{1} : *time;
   return wanted;
 }
 

@@ -10,6 +10,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/durable.h"
+#include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
 #include "common/fs/temp_file.h"
 #include "common/text/go_text.h"
@@ -106,8 +107,7 @@ Status write_guard(const fs::path& member) {
 }
 
 Status make_with_parents(const fs::path& dir) {
-  std::error_code ignored;
-  if (fs::is_directory(dir, ignored)) return {};
+  if (held::is_directory(dir)) return {};
   if (const Status made = make_with_parents(parent_of(dir)); !made) return made;
   PosixDisk disk;
   return make_dir_durably(disk, dir);
@@ -119,10 +119,7 @@ bool lies_in(const fs::path& path, const fs::path& dir) {
 }
 
 NewDirectory::NewDirectory(const Layout& place)
-    : place_{place},
-      parts_{place},
-      keeps_server_out_{place.lock},
-      owner_{service_owner(place.root)} {
+    : place_{place}, parts_{place}, keeps_server_out_{place}, owner_{service_owner(place.root)} {
   std::error_code ignored;
   const bool is_there = fs::exists(place.root, ignored);
   whole_ = is_there ? place.member : place.root;
@@ -146,7 +143,7 @@ Status NewDirectory::check(const Layout& place) {
   if (!is_free(place.wal, place)) {
     return Error{Code::already_exists, "wal-dir " + go_quoted(place.wal.string()) + " exists"};
   }
-  if (DirectoryLock{place.lock}.is_in_use()) {
+  if (DirectoryLock{place}.is_in_use()) {
     return Error{Code::failed_precondition, "data-dir " + go_quoted(place.root.string()) +
                                                 " is in use by a running server: stop it first"};
   }

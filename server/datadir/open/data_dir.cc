@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
+#include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
 #include "server/backend/sqlite/sqlite.h"
@@ -14,9 +16,11 @@
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/corruption_error.h"
+#include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
 #include "server/datadir/new_directory.h"
+#include "server/datadir/open/accepted_backend.h"
 #include "server/datadir/open/forced_files.h"
 #include "server/datadir/open/ignored_flags.h"
 #include "server/datadir/open/lone_member.h"
@@ -105,9 +109,11 @@ class Opening {
   DataDir open() {
     make_dir(paths_.root, log_);
     out_.disk = std::make_unique<PosixDisk>();
-    auto lock = out_.disk->lock(paths_.lock);
+    auto lock = ExclusiveLock::take(paths_);
     if (!lock) refuse(lock.error().message);
+    lock_ = lock->get();
     out_.lock = std::move(*lock);
+    ScratchDirectory::remove_abandoned(paths_.root);  // of a killed restore
     if (const Status moved = move_late_log(paths_); !moved) refuse(moved.error().message);
     make_dir(paths_.member, log_);
     const auto start = settings_.is_left_alone ? etcd::Start::forced : etcd::Start::usual;
@@ -123,6 +129,7 @@ class Opening {
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));
     if (!backend_cluster_) note_cluster(paths_.backend, out_.identity.cluster);
     out_.state.size = out_.backend->size();
+    lock_->adopt_file();
     return std::move(out_);
   }
 
@@ -135,6 +142,18 @@ class Opening {
     options.segment_bytes_max = settings_.wal_segment_bytes;
     options.sync = settings_.syncs ? wal::Sync::on : wal::Sync::off;
     return options;
+  }
+
+  void hold_directories() {
+    if (const Status done = lock_->hold_directories(paths_); !done) refuse(done.error().message);
+  }
+
+  // The other members may keep the start waiting for long. A swap in that time is meant for the
+  // next start.
+  void refuse_if_moved() const {
+    if (!has_moved(paths_)) return;
+    refuse("the files of data directory " + paths_.root.string() +
+           " were moved while the server was starting. Start it again");
   }
 
   void open_backend() {
@@ -156,6 +175,7 @@ class Opening {
   void begin(const FirstCluster& cluster) {
     out_.identity = cluster.identity();
     make_dir(paths_.wal, log_);
+    hold_directories();
     auto wal = wal::Wal::create(surroundings(), wal_options(), out_.identity);
     if (!wal) refuse(wal.error().message);
     out_.wal = std::move(*wal);
@@ -187,8 +207,7 @@ class Opening {
     open_log();
     if (settings_.is_left_alone && !read_forced_mark(*out_.disk, paths_)) prefer_received();
     take_received(out_.raft.start_index, out_.raft.start_term);
-    std::error_code error;
-    if (out_.raft.start_index != Index{} && !fs::exists(paths_.backend, error)) {
+    if (out_.raft.start_index != Index{} && !held::exists(paths_.backend)) {
       refuse_mismatch("the WAL in " + paths_.wal.string() + " begins after entry " +
                       std::to_string(out_.raft.start_index.value()) + ", but " +
                       paths_.backend.string() + " with the earlier data is missing");
@@ -222,6 +241,7 @@ class Opening {
   }
 
   void open_log() {
+    hold_directories();
     auto opened = wal::Wal::open(surroundings(), wal_options());
     const Code code = opened ? Code::ok : opened.error().code;
     if (code == Code::data_loss) refuse_corrupt(opened.error().message);
@@ -252,14 +272,16 @@ class Opening {
     check_v2_content();
     const Roster newest = at_log_end(roster, out_.raft);
     const Stored stored{out_.identity, newest, out_.raft, was_forced(), is_unused(out_.raft)};
-    if (settings_.admit && settings_.admit(stored) == Admission::discard) {
+    const Admission admission = settings_.admit ? settings_.admit(stored) : Admission::start;
+    refuse_if_moved();
+    if (admission == Admission::discard) {
       ENSURE(stored.is_unused);
       remove_empty_files();
       out_.raft = {};
       return begin(settings_.first_cluster());
     }
     const bool is_last_copy = settings_.is_left_alone || is_only_voter(newest);
-    heed_acceptance(is_last_copy);
+    if (is_accepted()) loaded = load_accepted(is_last_copy);
     out_.state =
         restored_of(std::move(loaded), *out_.backend, is_last_copy ? Copies::one : Copies::several);
     if (settings_.is_left_alone) return leave_member_alone(newest);
@@ -267,17 +289,24 @@ class Opening {
     warn_of_ignored_flags(settings_, out_, newest, log_);
   }
 
+  bool is_accepted() const {
+    backend::Database database{paths_.backend.string(), backend::Database::Access::read};
+    return backend::is_accepted(database);
+  }
+
   // Accepted data must not spread from one member of a cluster. The saved index may still have the
   // rows that the backend lacks.
-  void heed_acceptance(bool is_last_copy) const {
-    backend::Database database{paths_.backend.string(), backend::Database::Access::read};
-    if (!backend::is_accepted(database)) return;
+  backend::Loaded load_accepted(bool is_last_copy) {
     if (!is_last_copy) {
       refuse_corrupt("the manifest of " + paths_.backend.string() +
                      " says \"accept\", which only the last copy of the data may use");
     }
     log_.warn("the backend was accepted without verification; check its keys, users and leases");
     remove_saved_index(*out_.disk, paths_);
+    out_.backend.reset();
+    make_consistent(paths_, log_);
+    open_backend();
+    return out_.backend->load();
   }
 
   bool is_only_voter(const Roster& roster) const {
@@ -325,8 +354,7 @@ class Opening {
   // snapshot in the log, but before it replaced the backend.
   void take_received(Index index, Term term) const {
     const fs::path received = received_backend(paths_, index, term);
-    std::error_code error;
-    if (fs::exists(received, error)) backend::replace_backend(received, paths_.backend);
+    if (held::exists(received)) backend::replace_backend(received, paths_.backend);
   }
 
   // The last process ended after it created the log, but before it wrote the first entries.
@@ -419,6 +447,7 @@ class Opening {
 
   void take_id(MemberId id) {
     out_.wal.reset();
+    lock_->release_directories();  // the log's directory is replaced
     const Status changed = has_log_dir_alone_
                                ? change_identity(*out_.disk, clock_, wal_options(),
                                                  {out_.identity.cluster, id}, out_.raft)
@@ -438,6 +467,7 @@ class Opening {
   const Clock& clock_;
   const Log& log_;
   DataDir out_;
+  ExclusiveLock* lock_ = nullptr;   // out_.lock
   bool is_begun_ = false;           // something was ever appended to the log
   bool has_log_dir_alone_ = false;  // the log's directory holds no other files
   std::optional<ClusterId> backend_cluster_;

@@ -8,11 +8,13 @@ import datetime
 import json
 import os
 import shutil
+import subprocess
 import threading
 import time
+import urllib.parse
 import urllib.request
 
-from bucket_case import BucketCase, ctl, hash_of, main, revision_of, run
+from bucket_case import CTL, BucketCase, ctl, hash_of, main, revision_of, run
 from member import wait_for
 from object_store import KEY_ID, SECRET
 from support.cluster import form, leader_of, start_all
@@ -105,6 +107,54 @@ class Uploads(BucketCase):
         if time.monotonic() - began >= 4:
             self.skipTest("the machine is too busy for an upload within the stop's time")
         self.assertEqual(self.restored().get("colour"), "red")
+
+    def test_readers_go_on_if_retention_deletes_what_they_have_listed(self):
+        live = self.single(f"--backup-url={self.url}", "--backup-interval=1s", "--backup-keep=100")
+        for count in range(1, 4):
+            self.await_uploaded(live.put("count", str(count)))
+        live.stop()
+        *older, newest = self.keys("/snapshots/")
+        content = self.read(newest)
+
+        def retention(method, path):
+            """Uploads the newest snapshot, and deletes the one that the reader asks for."""
+            key = urllib.parse.unquote(path).removeprefix(f"/{self.bucket}/")
+            if method == "GET" and key == older[-1]:
+                self.store.ask("PUT", f"/{self.bucket}/{newest}", body=content)
+                self.store.ask("DELETE", f"/{self.bucket}/{key}")
+
+        self.proxy.fault = retention
+        for command in (("status",), ("restore", "--dry-run", "-w=json")):
+            self.store.ask("DELETE", f"/{self.bucket}/{newest}")
+            said = self.succeeds("snapshot", *command, self.url)
+            self.assertNotIn(older.pop(), self.keys())
+        self.assertIn('"revision":4', said)
+
+        # An object that stays in the listing is a fault.
+        self.proxy.fault = lambda _, path: (404, "NoSuchKey") if "/snapshots/" in path else None
+        self.assertIn("no such object", self.fails("snapshot", "status", self.url))
+
+    def test_the_downloads_of_a_killed_restore_go_with_the_next_one(self):
+        live = self.single(*self.flags)
+        self.await_uploaded(live.put("colour", "blue"))
+        live.stop()
+        volume = self.path("volume")
+        os.mkdir(volume)
+        restore = ("snapshot", "restore", self.url, self.identity, f"--data-dir={volume}")
+        stalled, is_asked, is_over = self.another_proxy(), threading.Event(), threading.Event()
+        self.addCleanup(is_over.set)
+        stalled.fault = lambda _, path: "/snapshots/" in path and (is_asked.set() or is_over.wait())
+        with subprocess.Popen([CTL, *restore], env={**os.environ, "TMPDIR": "",
+                                                    "AWS_ENDPOINT_URL": stalled.url}) as first:
+            try:
+                wait_for("the download has begun", is_asked.is_set)
+                (scratch,) = os.listdir(volume)
+                self.succeeds(*restore, "--dry-run", TMPDIR="")
+                self.assertEqual(os.listdir(volume), [scratch])
+            finally:
+                first.kill()
+        self.succeeds(*restore)
+        self.assertEqual(os.listdir(volume), ["member"])
 
     def test_a_restore_stops_at_a_time_or_a_revision(self):
         live = self.single(*self.flags)

@@ -1,7 +1,10 @@
 #include "common/sys/disk_space.h"
 
 #include <algorithm>
+#include <fcntl.h>
 #include <sys/statvfs.h>
+
+#include "common/fs/descriptor.h"
 
 namespace quorate {
 namespace {
@@ -9,17 +12,19 @@ namespace {
 constexpr std::uint64_t kKeptMax = 128'000'000;
 constexpr std::uint64_t kKeptShare = 4;
 
-DiskSpace space_of(const struct ::statvfs& disk) {
+// A file system without a size, such as ramfs, reports zeros (statfs(2)). Its space is unknown.
+std::optional<DiskSpace> space_of(const struct ::statvfs& disk) {
   const std::uint64_t size = std::uint64_t{disk.f_blocks} * disk.f_frsize;
-  return {std::uint64_t{disk.f_bavail} * disk.f_frsize, std::min(kKeptMax, size / kKeptShare)};
+  if (size == 0) return std::nullopt;
+  return DiskSpace{std::uint64_t{disk.f_bavail} * disk.f_frsize,
+                   std::min(kKeptMax, size / kKeptShare)};
 }
 
 }  // namespace
 
+// Closing a descriptor with O_PATH leaves the record locks of SQLite on that file in place.
 std::optional<DiskSpace> disk_space(const std::filesystem::path& path) {
-  struct ::statvfs disk {};
-  if (::statvfs(path.c_str(), &disk) != 0) return std::nullopt;
-  return space_of(disk);
+  return disk_space(Descriptor::open(path, O_PATH).get());
 }
 
 std::optional<DiskSpace> disk_space(int descriptor) {

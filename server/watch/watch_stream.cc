@@ -16,6 +16,8 @@ constexpr std::string_view kEmptyRange = "mvcc: watcher range is empty";
 constexpr std::string_view kTooMany = "etcdserver: too many requests";
 constexpr std::size_t kMessageBytesMax = 0x7fffffff;  // the most that Go's gRPC sends
 constexpr std::size_t kUnparkedAtOnce = 2000;
+// While memory is short, a watcher catches up in steps of this size, because it may have stalled.
+constexpr std::size_t kRationBytes = 48 * 1024;
 
 // As Go prints a gRPC error, which is what etcd puts into cancel_reason.
 std::string grpc_text(const Error& error) {
@@ -133,8 +135,17 @@ void WatchStream::send_events(Watcher& watcher, std::span<Event* const> events, 
   if (has_failed_) return;
   context_.parts.clear();
   const Revision compacted = context_.compacted_for(watcher);
-  for (Event* event : events) context_.parts.push_back(&watcher.bytes_of(*event, compacted));
-  send_parts(watcher, events.size(), header);
+  const bool is_rationed = watcher.state == WatcherState::behind && port_.lacks_memory();
+  std::size_t count = 0;
+  for (std::size_t bytes = 0; count < events.size(); ++count) {
+    const SharedBytes& part = watcher.bytes_of(*events[count], compacted);
+    bytes += part.size();
+    const bool may_stop = count > 0 && events[count]->revision() != events[count - 1]->revision();
+    if (is_rationed && may_stop && bytes > kRationBytes) break;
+    context_.parts.push_back(&part);
+  }
+  send_parts(watcher, count, header);
+  if (count < events.size()) park(watcher, events[count]->revision());
 }
 
 void WatchStream::send_or_hold(Watcher& watcher, Revision revision,

@@ -65,6 +65,21 @@ TEST_CASE("a slow reader keeps a cursor, and gets all of it when it reads again"
   CHECK(slow.told() == Lines{"id=0 rev=6 put(a=6@6 v5)"});
 }
 
+TEST_CASE("while memory is short, a watcher catches up in small steps of whole revisions") {
+  Desk desk;
+  const std::string value(20'000, 'v');
+  for (int i = 0; i < 4; ++i) desk.apply({put("a", value)});
+  desk.apply({put("a", value), put("b", value), put("c", value)});
+  desk.flush();
+  Client client{desk};
+  client.port.is_memory_short = true;
+  client.create({.key = "a", .range_end = "z", .start = Revision{2}});
+  for (int turn = 0; turn < 10; ++turn) desk.flush();
+  std::vector<int> events;
+  for (const auto& response : client.port.take()) events.push_back(response.events_size());
+  CHECK(events == std::vector{0, 2, 2, 3});
+}
+
 TEST_CASE("in one turn a stream is given no more than its bound and one slice") {
   Config config;
   config.stream_bytes_max = 10'000;

@@ -64,14 +64,11 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   [[nodiscard]] bool is_backlogged() const override {
     return place_ != nullptr || rest_.is_armed() || call_->is_backlogged();
   }
-  // Once the account is half full, the watches of a client that is behind keep only their
-  // positions, until the client makes progress.
   [[nodiscard]] bool lacks_memory() const override {
-    return call_->holder().bytes(net::Use::output) > net::kSmallBytes &&
-           services_.budget.free_bytes() < services_.budget.bytes_max() / 2;
+    return services_.budget.free_bytes() < services_.budget.bytes_max() / 2;
   }
   void send(watch::Frames frames) override {
-    if (lacks_memory()) rest(call_->holder().account().now());
+    if (must_rest()) rest(call_->holder().account().now());
     const std::size_t bytes = shared_bytes(frames);
     if (bytes == 0 || services_.budget.take(call_->holder(), bytes))
       return send_copy(std::move(frames));
@@ -113,9 +110,14 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
 
+  // While memory is short, the watches of a client that is behind keep only their positions, until
+  // the client makes progress.
+  [[nodiscard]] bool must_rest() const {
+    return call_->holder().bytes(net::Use::output) > net::kSmallBytes && lacks_memory();
+  }
   void rest(std::chrono::milliseconds since) {
     call_->timers().arm(rest_, kRestTime, [this, since] {
-      if (lacks_memory() && call_->holder().progress_time() <= since) return rest(since);
+      if (must_rest() && call_->holder().progress_time() <= since) return rest(since);
       stream_->on_writable();
     });
   }

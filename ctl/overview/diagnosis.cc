@@ -211,6 +211,7 @@ void Judge::check_quorum() {
 
 // Returns the advice. A commit index would not do: a follower learns of a commit after the client.
 std::string Judge::choose_survivor() {
+  if (!state_.others.empty()) return {};  // it is unknown which cluster is meant
   const auto rank = [](const MemberState& member) {
     return std::tuple{member.responds, !member.is_corrupt, member.position, !member.is_learner};
   };
@@ -242,6 +243,8 @@ std::string Judge::choose_survivor() {
 // A voter that is not active has a finding of its own.
 void Judge::check_links() {
   if (!has_quorum_) return;
+  const char* const warning =
+      can_lose_member(voters_) ? "" : "Stop no other member until this is fixed. ";
   for (const MemberState* to : voters_) {
     std::vector<std::string> names;
     for (const MemberState* from : voters_) {
@@ -251,10 +254,10 @@ void Judge::check_links() {
     add(Health::warning, "peer-link",
         fmt::format("{} cannot dial {} at {}.", listed(names), shown(to->name),
                     shown(fmt::format("{}", fmt::join(to->peer_urls, ", ")))),
-        fmt::format("Stop no other member until this is fixed. If its peer URL has changed, run "
+        fmt::format("{}If its peer URL has changed, run "
                     "`quoratectl member update {:x} --peer-urls=URL`. Otherwise check DNS, "
                     "firewalls and peer certificates; the server logs have the error.",
-                    to->id));
+                    warning, to->id));
   }
 }
 
@@ -268,6 +271,11 @@ void Judge::check_redundancy() {
   }
   if (can_lose || unknown.empty()) diagnosis_.can_lose_member = can_lose;
   if (unknown.empty() || !state_.revision) return;  // check_view() reports a missing login
+  // Releases before 0.4 cannot ask a voter for us. Its finding `not-reached` says so.
+  const auto is_out_of_sight = [](const MemberState* voter) {
+    return !is_active(*voter) && voter->is_connected == true;
+  };
+  if (std::ranges::any_of(voters_, is_out_of_sight)) return;
   add(Health::warning, "partial-view",
       fmt::format("It is unknown whether {} can dial the other voters.", listed(unknown)),
       "The cluster may not survive the loss of a member. Run this command where it reaches the "

@@ -14,6 +14,7 @@
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/visit.h"
 #include "ctl/shell/io/progress_line.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/status_alarms.h"
 #include "ctl/v3/context.h"
 
@@ -69,9 +70,15 @@ bool has_list(const Visit& visit) {
   return visit.list || visit.overview;
 }
 
-// Requires: has_list(visit).
+// 0 if it is not known. A member that has restarted without a quorum has only its metrics.
 std::uint64_t cluster_of(const Visit& visit) {
-  return (visit.list ? visit.list->header() : visit.overview->header()).cluster_id();
+  if (has_list(visit)) {
+    return (visit.list ? visit.list->header() : visit.overview->header()).cluster_id();
+  }
+  for (const Metric& metric : metrics_named(visit.metrics(), "quorate_cluster_id")) {
+    if (const auto id = parse_uint(metric.label("cluster_id"), 16)) return *id;
+  }
+  return 0;
 }
 
 // The first endpoint that lists members decides which cluster is meant. Returns false as long as an
@@ -270,9 +277,10 @@ bool are_two_processes(const Visit& one, const Visit& other) {
 // Says why `visit` is of another cluster than `ours`; empty if nothing shows that. A member that
 // lags or is cut off has old members and an old leader, so these count only if both serve reads.
 std::string difference_of(const Visit& visit, const Visit& ours) {
-  if (has_list(visit) && has_list(ours) && cluster_of(visit) != cluster_of(ours)) {
-    return fmt::format("its cluster has the id {:x}, not {:x}", cluster_of(visit),
-                       cluster_of(ours));
+  const std::uint64_t its_cluster = cluster_of(visit);
+  const std::uint64_t our_cluster = cluster_of(ours);
+  if (its_cluster != 0 && our_cluster != 0 && its_cluster != our_cluster) {
+    return fmt::format("its cluster has the id {:x}, not {:x}", its_cluster, our_cluster);
   }
   if (visit.member_id() != 0 && visit.member_id() == ours.member_id()) {
     if (!are_two_processes(visit, ours)) return {};

@@ -155,8 +155,12 @@ std::string certificates_fact(const ClusterState& state) {
 }
 
 std::string quorum_fact(const ClusterState& state, const Diagnosis& diagnosis) {
-  if (!state.has_member_list || !diagnosis.can_lose_member) return {};
+  const auto is_lost = [](const Finding& each) { return each.kind.ends_with("-quorum"); };
+  if (!state.has_member_list || std::ranges::any_of(diagnosis.findings, is_lost)) return {};
   const auto voters = std::ranges::count(state.members, false, &MemberState::is_learner);
+  if (!diagnosis.can_lose_member) {
+    return counted(voters, "voter") + "; unknown whether one can be stopped";
+  }
   return counted(voters, "voter") +
          (*diagnosis.can_lose_member ? "; any one can be stopped" : "; none to spare");
 }

@@ -123,6 +123,7 @@ Server::Server(Registry& r)
          "etcd_server_id",
          "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
          {"server_id"}},
+      cluster_id{r, "quorate_cluster_id", "1 for the ID of this member's cluster.", {"cluster_id"}},
       cluster_version{r,
                       "etcd_cluster_version",
                       "Which version is running. 1 for 'cluster_version' label with current "

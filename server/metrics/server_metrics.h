@@ -58,6 +58,7 @@ struct Server {
   Family<Gauge> version;          // server_version
   Family<Gauge> go_version;       // server_go_version
   Family<Gauge> id;               // server_id, hexadecimal
+  Family<Gauge> cluster_id;       // quorate_cluster_id: cluster_id, hexadecimal
   Family<Gauge> cluster_version;  // etcd_cluster_version: cluster_version; earlier ones are 0
   Family<Gauge> feature_enabled;  // name, stage
   Family<Gauge> quorate_version;  // quorate_version: version; etcd has none

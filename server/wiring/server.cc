@@ -46,14 +46,16 @@ constexpr int kForRepair = -1;
 // How far the stop has come.
 enum class Stage : std::uint8_t { none, draining, left, ended };
 
-void set_constant_metrics(const config::Config& config, MemberId id, metrics::Server& server) {
+void set_constant_metrics(const config::Config& config, const wal::Identity& identity,
+                          metrics::Server& server) {
   server.quorate_version.with({std::string{project_version()}}).set(1);
   for (const config::FeatureInfo& each : config::all_features()) {
     server.feature_enabled.with({std::string{each.name}, std::string{stage_name(each.stage)}})
         .set(config.features.enabled(each.feature) ? 1 : 0);
   }
   server.go_version.with({std::string{kGoVersion}}).set(1);
-  server.id.with({to_hex(id)}).set(1);
+  server.id.with({to_hex(identity.member)}).set(1);
+  server.cluster_id.with({to_hex(identity.cluster)}).set(1);
   server.quota_backend_bytes.set(static_cast<double>(config.storage.quota_backend_bytes));
 }
 
@@ -107,7 +109,7 @@ Server::Parts::Parts(const config::Config& config, const Clock& clock, Log log,
     : log_sink{sink}, runtime{config, clock, std::move(log)} {
   auditing.start(cluster.replica().node().last_index());
   cluster.replica().proposer().set_listener(auditing.own_changes());
-  set_constant_metrics(config, storage.data().identity.member, runtime.metrics.server);
+  set_constant_metrics(config, storage.data().identity, runtime.metrics.server);
   runtime.loop.at_turn_end([this] { cluster.end_turn(); });
   listeners.flush_at_turn_end();
 }

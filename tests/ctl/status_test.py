@@ -313,6 +313,19 @@ class OfQuorate(OfBothServers, StatusCase):
         wait_for("status names a survivor", has_all)
         return reports[-1]
 
+    def test_restarted_survivors_of_two_clusters_are_not_compared(self):
+        clusters = [self.cluster(names) for names in (["m1", "m2"], ["m3", "m4"])]
+        for members in clusters:
+            for member in members:
+                member.kill()
+            members[0].spawn()
+        survivors = [members[0] for members in clusters]
+        for member in survivors:
+            wait_for("it has its metrics", lambda: member.responds("/metrics"))
+        report = json.loads(self.ctl(endpoints(*survivors), "status", "-w", "json", status=2))
+        self.assertIn("stray-endpoint", [each["kind"] for each in report["findings"]])
+        self.assertIsNone(report["survivor"])
+
     def test_the_survivor_is_named_without_a_login(self):
         members = self.cluster(["m1", "m2", "m3", "m4"], "--bcrypt-cost=4")
         behind, ahead, *lost = members

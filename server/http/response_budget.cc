@@ -95,8 +95,9 @@ bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes,
   const std::size_t others = held_bytes() - held;
   if (others + bytes > bytes_max() + extra) return false;
   // Near the ceiling, responses wait rather than get their own clients closed. They keep an eighth,
-  // because idle connections and held uploads may stay for long.
-  const std::size_t total = account_->total() + shared_ - held + bytes;
+  // because held uploads may stay for long. A crowd of idle connections has to make way for them.
+  const std::size_t standing = std::min(account_->bytes(Use::standing), bytes_max() / 2);
+  const std::size_t total = standing + account_->bytes(Use::input) + others + bytes;
   return others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 4 + extra;
 }
 

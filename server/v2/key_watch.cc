@@ -1,5 +1,6 @@
 #include "server/v2/key_watch.h"
 
+#include <chrono>
 #include <utility>
 
 #include "server/v2/respond.h"
@@ -53,9 +54,25 @@ bool KeyWatch::send(const v2store::Event& event) {
     exchange_->finish({});
     return false;
   }
-  if (exchange_->unsent_bytes() < net::Exchange::kBacklogBytes) return true;
-  await_client();
+  const bool is_backlogged = exchange_->unsent_bytes() >= net::Exchange::kBacklogBytes;
+  if (!is_backlogged && !must_rest()) return true;
+  is_backlogged ? await_client() : rest();
   return false;
+}
+
+// While memory is short, the next events of a client that is behind stay in the history.
+bool KeyWatch::must_rest() const {
+  const http::ResponseBudget& budget = context_.response_budget;
+  return budget.free_bytes() < budget.bytes_max() / 2 && exchange_->unsent_bytes() > 0 &&
+         exchange_->holder().bytes(net::Use::output) > net::kSmallBytes;
+}
+
+void KeyWatch::rest() {
+  constexpr std::chrono::milliseconds kRestTime{30};
+  exchange_->timers().arm(timeout_, kRestTime, [this] {
+    const KeyWatchPtr self{this};
+    must_rest() ? rest() : watch_->resume();
+  });
 }
 
 // A stream that nobody reads would keep its memory for ever.

@@ -23,6 +23,8 @@ class KeyWatch final : public net::Counted<KeyWatch>, v2store::WatchPort, Wait {
   void cut_off() override;
 
   bool send(const v2store::Event& event);
+  [[nodiscard]] bool must_rest() const;
+  void rest();
   void await_client();
   void stop();
 

@@ -135,11 +135,18 @@ TEST_CASE("a stalled client is closed for another client's response, but not for
 
 TEST_CASE("near the ceiling, responses wait instead of getting their clients closed") {
   BudgetWorld world;
-  world.connect().hold(Use::standing, 1200 * kUnit);
+  world.connect().hold(Use::input, 1200 * kUnit).hold(Use::excused, 1200 * kUnit);
   for (int i = 0; i < 3; ++i) world.ask(100);
   CHECK(world.begun == Numbers{0, 1});
   world.shares[0] = {};
   world.wait();
+  CHECK(world.begun == Numbers{0, 1, 2});
+}
+
+TEST_CASE("idle connections near the ceiling keep no response waiting") {
+  BudgetWorld world;
+  world.connect().hold(Use::standing, 1200 * kUnit);
+  for (int i = 0; i < 3; ++i) world.ask(100);
   CHECK(world.begun == Numbers{0, 1, 2});
 }
 

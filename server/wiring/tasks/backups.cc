@@ -4,7 +4,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/fs/durable.h"
 #include "common/sys/thread_priority.h"
+#include "server/backend/sqlite/sqlite.h"
+#include "server/backend/tables/manifest.h"
 #include "server/replica/replica.h"
 #include "server/runtime/part_settings.h"
 
@@ -40,9 +43,16 @@ backup::Machine machine_of(const config::Config& config) {
   return {config::machine_of(config.member, config.cluster), config.member.configured_machine};
 }
 
+// Accepted data may lack what the backups have, so it begins new histories. The manifest says
+// "accept" until the replica's first write.
+bool is_accepted(const std::string& backend_path) {
+  backend::Database database{backend_path, backend::Database::Access::read};
+  return backend::is_accepted(database);
+}
+
 // Also without --backup-url, because a later start with that flag is no longer forced.
-Status note_copy(const config::Config& config, const std::filesystem::path& spool, const Log& log) {
-  const bool is_forced = config.cluster.force_new_cluster;
+Status note_copy(const config::Config& config, const std::filesystem::path& spool, bool is_forced,
+                 const Log& log) {
   if (!is_forced && config.backup.url.empty()) return {};
   const auto history = backup::forget_history_of_copy(
       spool, machine_of(config), is_forced ? backup::Forced::yes : backup::Forced::no);
@@ -52,22 +62,20 @@ Status note_copy(const config::Config& config, const std::filesystem::path& spoo
       "this data directory may be a copy, so it stops writing to its history in the bucket, unless "
       "other members continue that history",
       {{"history", *history},
-       {"reason", is_forced ? "--force-new-cluster" : "the name or the peer URLs have changed"}});
+       {"reason", is_forced ? "--force-new-cluster, or accepted data"
+                            : "the name or the peer URLs have changed"}});
   return {};
 }
 
 backup::UploadSettings upload_settings(const config::Config& config,
                                        const std::filesystem::path& spool,
-                                       const std::string& backend_path, backup::Origin origin) {
+                                       const std::string& backend_path, backup::Origin origin,
+                                       bool is_forced) {
   auto recipients = pack::read_recipients(config.backup.recipients);
   if (!recipients) throw std::runtime_error{"--backup-recipients: " + recipients.error().message};
   origin.has_archive = false;  // no archive lies beside a downloaded snapshot
-  return {spool,
-          backend_path,
-          std::move(origin),
-          std::move(*recipients),
-          machine_of(config),
-          config.cluster.force_new_cluster};
+  return {spool,    backend_path, std::move(origin), std::move(*recipients), machine_of(config),
+          is_forced};
 }
 
 std::optional<backup::Point> settled_state(replica::Replica& replica) {
@@ -94,19 +102,26 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
       log_{std::move(log)} {
   // Also without --backup-dir, and before the log grows (server/backup/lineage.h).
   PosixDisk disk;
+  const bool has_accepted = is_accepted(backend_path_);
+  const bool is_forced = has_accepted || config.cluster.force_new_cluster;
+  if (has_accepted) {
+    const Status removed = remove_durably(disk, history_.id_file);
+    if (!removed) throw std::runtime_error{removed.error().message};
+  }
   if (const auto noted = backup::note_start(disk, history_.id_file, history_.start()); !noted) {
     log_.warn("failed to record this start for the backups", {{"error", noted.error().message}});
   }
   const std::filesystem::path spool = data_layout(config.member).backup_spool;
   const double interval_seconds = std::chrono::duration<double>(config_.interval).count();
-  if (const Status noted = note_copy(config, spool, log_); !noted) {
+  if (const Status noted = note_copy(config, spool, is_forced, log_); !noted) {
     const std::string& error = noted.error().message;
     if (!config_.url.empty()) throw std::runtime_error{"--backup-url cannot be used: " + error};
     log_.warn("failed to record this start for the backups", {{"error", error}});
   }
   if (!config_.url.empty()) {
     if (!config_.is_continuous) metrics_.bucket_interval.set(interval_seconds);
-    uploader_.emplace(config_, upload_settings(config, spool, backend_path_, history_.origin),
+    uploader_.emplace(config_,
+                      upload_settings(config, spool, backend_path_, history_.origin, is_forced),
                       history_.last_index, backend_, peers, metrics_, executor_, clock_, log_);
   } else if (const Status noted = backup::note_spool_start(spool, history_.start()); !noted) {
     log_.warn("failed to record this start for the backups", {{"error", noted.error().message}});

@@ -106,7 +106,12 @@ void Uploader::begin_stop(replica::Replica& replica) {
 }
 
 bool Uploader::continue_stop() {
-  if (!archiver_ || !stop_deadline_ || clock_.now() >= *stop_deadline_) return false;
+  if (!archiver_ || !stop_deadline_ || has_given_up_ || node_->state().has_stopped()) return false;
+  if (clock_.now() >= *stop_deadline_) {
+    has_given_up_ = true;
+    log_.warn("the last upload has timed out; the bucket may lack the newest changes");
+    return false;
+  }
   if (has_last_batch_ && !node_->state().is_stopping) {
     archiver_->tick(std::nullopt);  // syncs the spool
     if (archiver_->is_busy() && archiver_->write_error().empty()) return true;

@@ -102,6 +102,7 @@ class Uploader {
   std::optional<backup::UploadNode> node_;  // set by the constructor
   std::optional<Clock::Steady> stop_deadline_;
   bool has_last_batch_ = false;  // the archiver has it
+  bool has_given_up_ = false;    // the last upload
   std::optional<Round> round_;
   std::uint64_t round_number_ = 0;
   bool has_checked_skew_ = false;  // used by the listing thread

@@ -97,6 +97,20 @@ class Uploads(BucketCase):
         status = json.loads(ctl("status", f"--endpoints={live.url}", "-w", "json").stdout)
         self.assertNotEqual(status["members"][0]["backup"]["bucket"]["age_seconds"], 0)
 
+    def test_accepted_data_begins_new_histories(self):
+        folder = self.path("archive")
+        live = self.single(*self.flags, f"--backup-dir={folder}")
+        for key in "abc":
+            self.await_uploaded(live.put(key, "1"))
+        live.stop()
+        live.sqlite("DELETE FROM revisions WHERE main = 3; "
+                    "UPDATE meta SET value = 'accept' WHERE key = 'quorate_moment'")
+        live.start()
+        live.put("d", "1")
+        wait_for("a second history", lambda: len(self.histories()) == 2)
+        wait_for("a second history in the directory", lambda: len(json.loads(
+            self.succeeds("snapshot", "ls", folder, "-w=json"))["histories"]) == 2)
+
     def test_a_clean_stop_uploads_the_last_write(self):
         live = self.single(*self.flags, f"--backup-dir={self.path('also')}")
         await_safe(live)

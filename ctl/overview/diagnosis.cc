@@ -12,6 +12,7 @@
 #include "common/lag.h"
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
+#include "ctl/overview/survivor.h"
 
 namespace quorate::ctl::overview {
 namespace {
@@ -209,35 +210,11 @@ void Judge::check_quorum() {
                                          choose_survivor()));
 }
 
-// Returns the advice. A commit index would not do: a follower learns of a commit after the client.
+// Returns the advice.
 std::string Judge::choose_survivor() {
-  if (!state_.others.empty()) return {};  // it is unknown which cluster is meant
-  const auto rank = [](const MemberState& member) {
-    return std::tuple{member.responds, !member.is_corrupt, member.position, !member.is_learner};
-  };
-  std::vector<std::string> positions;
-  std::vector<std::string> unknown;
-  for (const MemberState& member : state_.members) {
-    if (!member.responds) continue;
-    if (!member.position) {
-      unknown.push_back(shown(member.name));
-      continue;
-    }
-    positions.push_back(fmt::format("{} at term {}, index {}{}", shown(member.name),
-                                    member.position->term, member.position->index,
-                                    member.is_corrupt ? " (corrupt)" : ""));
-  }
-  if (positions.size() + unknown.size() > 1 && !unknown.empty()) {
-    return fmt::format(
-        " The Raft log of {} is unknown. To choose, stop the survivors, and compare them with "
-        "`quoratectl snapshot status DATA-DIR`.",
-        listed(unknown));
-  }
-  diagnosis_.survivor = std::ranges::max_element(state_.members, {}, rank)->name;
-  const std::string advice =
-      fmt::format(" Of the members that respond, choose {}.", shown(*diagnosis_.survivor));
-  if (positions.empty()) return advice;
-  return fmt::format("{} Last Raft entries: {}.", advice, fmt::join(positions, "; "));
+  Survivor survivor = survivor_of(state_);
+  diagnosis_.survivor = std::move(survivor.name);
+  return std::move(survivor.advice);
 }
 
 // A voter that is not active has a finding of its own.

@@ -12,7 +12,6 @@
 #include "common/lag.h"
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
-#include "ctl/overview/survivor.h"
 
 namespace quorate::ctl::overview {
 namespace {

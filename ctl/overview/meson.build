@@ -14,7 +14,6 @@ ctl_overview_lib = static_library(
   'space.cc',
   'status_command.cc',
   'status_text.cc',
-  'survivor.cc',
   'top_command.cc',
   'top_text.cc',
   'diagnosis.cc',

@@ -1,8 +1,13 @@
 #include "ctl/overview/redundancy.h"
 
 #include <algorithm>
+#include <tuple>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "common/lag.h"
+#include "ctl/overview/screen.h"
 #include "server/membership/health.h"
 
 namespace quorate::ctl::overview {
@@ -70,6 +75,38 @@ bool has_unknown_links(const MemberState& from, const Voters& voters) {
   return may_be_active(from) && std::ranges::any_of(voters, [&](const MemberState* to) {
            return to != &from && may_be_active(*to) && !can_dial(from, *to).has_value();
          });
+}
+
+// A commit index would not do: a follower learns of a commit after the client.
+Survivor survivor_of(const ClusterState& state) {
+  if (!state.others.empty()) return {};  // it is unknown which cluster is meant
+  const auto rank = [](const MemberState& member) {
+    return std::tuple{member.responds, !member.is_corrupt, member.position, !member.is_learner};
+  };
+  std::vector<std::string> positions;
+  std::vector<std::string> unknown;
+  for (const MemberState& member : state.members) {
+    if (!member.responds) continue;
+    if (!member.position) {
+      unknown.push_back(shown(member.name));
+      continue;
+    }
+    positions.push_back(fmt::format("{} at term {}, index {}{}", shown(member.name),
+                                    member.position->term, member.position->index,
+                                    member.is_corrupt ? " (corrupt)" : ""));
+  }
+  if (positions.size() + unknown.size() > 1 && !unknown.empty()) {
+    return {
+        .advice = fmt::format(
+            " The Raft log of {} is unknown. To choose, stop the survivors, and compare them with "
+            "`quoratectl snapshot status DATA-DIR`.",
+            fmt::join(unknown, " and "))};
+  }
+  const std::string& name = std::ranges::max_element(state.members, {}, rank)->name;
+  std::string advice = fmt::format(" Of the members that respond, choose {}.", shown(name));
+  if (!positions.empty())
+    advice += fmt::format(" Last Raft entries: {}.", fmt::join(positions, "; "));
+  return {name, advice};
 }
 
 }  // namespace quorate::ctl::overview

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "ctl/overview/cluster_state.h"
@@ -22,5 +23,14 @@ using Voters = std::vector<const MemberState*>;
 [[nodiscard]] bool can_lose_member(const Voters& voters);
 // Leaves out the links of voters that are known to be out of service.
 [[nodiscard]] bool has_unknown_links(const MemberState& from, const Voters& voters);
+
+struct Survivor {
+  std::optional<std::string> name{};  // nothing: the evidence is not enough
+  std::string advice{};               // empty, or begins with a space
+};
+
+// The member to start with --force-new-cluster after the quorum is lost.
+// Requires: a member responds.
+[[nodiscard]] Survivor survivor_of(const ClusterState& state);
 
 }  // namespace quorate::ctl::overview

@@ -14,7 +14,11 @@ FairQueue::~FairQueue() {
 
 void FairQueue::add(Place& place, const net::Holder& holder, net::Use use, std::size_t bytes) {
   place.leave_queue();
-  if (place.rank_ == 0) place.rank_ = served_bytes_ + (holder.bytes(use) + bytes) * holder.weight();
+  // One that has hardly used its turn goes to the back, or a slow crowd would stay first for ever.
+  const bool is_slow = bytes <= place.bytes_ && bytes > place.bytes_ - place.bytes_ / 8;
+  if (place.rank_ == 0 || is_slow) {
+    place.rank_ = served_bytes_ + (holder.bytes(use) + bytes) * holder.weight();
+  }
   place.bytes_ = bytes;
   place.places_ = &places_;
   places_.insert(place);

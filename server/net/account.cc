@@ -15,7 +15,7 @@ constexpr milliseconds kStep{100};
 // TCP reopens the window of a slow reader in steps of some 400 kB, so it seems to pause for longer.
 constexpr milliseconds kReaderStallTime = 3 * Account::kStallTime;
 // Beyond the ceiling, there is no time to wait for kStallTime.
-constexpr milliseconds kPause{200};
+constexpr milliseconds kPause{500};
 // A client makes progress if it would move all that it owes in this many times kStallTime. So a
 // trickle does not count, and neither does one live stream beside a thousand stalled ones.
 constexpr std::size_t kPartsOfDebt = 64;
@@ -162,7 +162,7 @@ void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
                   return holder.total() > 2 * kSmallBytes && idle_time(holder) > kPause;
                 });
   // Rather than an OOM kill, healthy clients pay too.
-  const std::size_t most = ceiling + limit_ / 4;
+  const std::size_t most = ceiling + limit_ / 8;
   if (all > most) close_largest(all - most + ceiling / 16, std::mem_fn(&Holder::total), any);
 }
 

@@ -176,6 +176,25 @@ TEST_CASE("an authenticated upload overtakes anonymous ones") {
   CHECK_FALSE(upload.is_held());
 }
 
+TEST_CASE("a crowd of slow uploads does not stay ahead of a newcomer") {
+  GateWorld world;
+  world.fill_input();
+  for (int i = 0; i < 20; ++i) world.begin(1000 * kWrite);
+  const auto trickle = [&](int turns) {
+    for (; turns > 0; --turns) {
+      for (std::size_t i = 0; i < 20; ++i) {
+        if (!world.uploads[i].is_held()) world.uploads[i].send(kPart);
+      }
+      world.wait(WriteGate::kTurnTime);
+    }
+  };
+  trickle(1500);
+  const Upload& upload = world.begin(2 * kPart);
+  REQUIRE(upload.is_held());
+  trickle(25);
+  CHECK_FALSE(upload.is_held());
+}
+
 TEST_CASE("a burst of small writes waits, and another connection overtakes it") {
   GateWorld world;
   const test::HoldingClient& burst = world.connect();

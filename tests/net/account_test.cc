@@ -136,7 +136,7 @@ TEST_CASE("beyond the ceiling, a busy client outlasts an idle crowd but a huge o
   CHECK(world.account->closed().connections == 1);
   for (int i = 0; i < 2000; ++i) world.add(Use::standing, 24 * kKiB);
   world.wait(100ms, work);
-  CHECK(world.account->total() <= (128 + 16) * kMiB);
+  CHECK(world.account->total() <= (128 + 8) * kMiB);
   CHECK_FALSE(busy.is_closed);
   CHECK_FALSE(world.clients.back().is_closed);
 }

@@ -139,22 +139,25 @@ void Account::reclaim(Use use, std::size_t bytes) {
 void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
   const auto turn = std::chrono::duration_cast<milliseconds>(time);
   if (turn != last_turn_) now_ = now() + std::min(turn - std::exchange(last_turn_, turn), kStep);
-  if (const std::size_t unfinished = owed(Use::input); unfinished > limit_ / 4) {
-    reclaim(Use::input, unfinished - limit_ / 8);
-  }
-  // Flow control keeps the input far below this, unless clients ignore it.
-  const std::size_t input = bytes(Use::input);
-  const std::size_t input_max = std::max(limit_ + limit_ / 2, kInputBytesMin);
+  const std::size_t unfinished = owed(Use::input);
+  if (unfinished > limit_ / 4) reclaim(Use::input, unfinished - limit_ / 8);
   const std::size_t all = total();
   const std::size_t eased = ceiling - ceiling / 4;
   if (all > eased) reclaim(Use::output, all - eased);
+  // Flow control keeps the input far below these, unless clients ignore it, or send long messages
+  // on streams. An unfinished body may briefly take twice its size when its buffer grows.
+  const std::size_t input = bytes(Use::input);
+  const std::size_t input_max = std::max(limit_ + limit_ / 2, kInputBytesMin);
+  const std::size_t unfinished_max = std::max(limit_, ceiling / 4);
+  const std::size_t excess = std::max(input - std::min(input, input_max),
+                                      unfinished - std::min(unfinished, unfinished_max));
   milliseconds& next = next_search_[static_cast<std::size_t>(Use::standing)];
-  if ((all <= ceiling && input <= input_max) || now() < next) return;
+  if ((all <= ceiling && excess == 0) || now() < next) return;
   next = now() + milliseconds{1};
   const auto any = [](const Holder&) { return true; };
-  if (input > input_max) {
-    const auto input_of = [](const Holder& holder) { return holder.bytes(Use::input); };
-    close_largest(input - input_max, input_of, any);
+  if (excess > 0) {
+    close_largest(
+        excess, [](const Holder& holder) { return holder.bytes(Use::input); }, any);
   }
   if (all <= ceiling) return;
   close_largest(all - ceiling + ceiling / 16, std::mem_fn(&Holder::total),

@@ -107,7 +107,7 @@ void Frontend::fit_account_to_heap() {
   const bool is_overdrawn = account.bytes(net::Use::output) > account.limit() / 4 * 5;
   if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
   // The rest is for the kernel, and for what arrives until the next turn.
-  const std::size_t usable = memory / 16 * 13;
+  const std::size_t usable = memory / 4 * 3;
   const std::size_t others = std::max(resident, held) - held;
   account_ceiling_ = std::max(usable - std::min(others, usable), account.limit());
 }

@@ -123,6 +123,16 @@ TEST_CASE("a client that ignores flow control is closed") {
   CHECK_FALSE(other.is_closed);
 }
 
+TEST_CASE("unfinished requests may not exceed the limit, even while they make progress") {
+  AccountWorld world;
+  for (int i = 0; i < 64; ++i) world.add(Use::input, kMiB);
+  world.wait(100ms);
+  CHECK(world.account->closed().connections == 0);
+  world.add(Use::input, kMiB);
+  world.wait(100ms);
+  CHECK(world.account->closed().connections == 1);
+}
+
 TEST_CASE("beyond the ceiling, a busy client outlasts an idle crowd but a huge one does not") {
   AccountWorld world;
   const HoldingClient& busy = world.add(Use::standing, kMiB);

@@ -89,6 +89,11 @@ Review review(const Progress& expected, Index checked_end, Listing listing) {
   found.is_complete = has_objects(expected, listing);
   if (const auto plan = select_objects(listing, {})) {
     found.newest = last_reached(*plan);
+    // A member that lags may take a snapshot long after the state's time, which its changes have.
+    Point& end = found.newest->end;
+    for (const Stored& each : listing.changes) {
+      if (each.end.index == end.index) end.time = std::min(end.time, each.end.time);
+    }
     found.plan_length = plan->changes.size();
   }
   for (const Stored& each : listing.changes) {

@@ -9,6 +9,6 @@ COMMIT = "a5986546"
 #     ("tests", "ctl_status Status.test_json"): "the field gave a wrong result",
 # An entry that no longer differs fails the check. Reworded texts belong in docs/upgrade.md instead.
 ACCEPTED: dict[tuple[str, str], str] = {
-    ("examples", "docs/backup.md line 223: quoratectl get colour"):
+    ("examples", "docs/backup.md line 223"):
         "`restore --time` wrongly left out its own second, in which this example deletes the key",
 }

@@ -68,6 +68,25 @@ TEST_CASE("every field of a row comes back: tombstones, zero bytes, empty and lo
   for (std::size_t i = 0; i < rows.size(); ++i) CHECK(text_of(*read[i]) == text_of(*rows[i]));
 }
 
+TEST_CASE("in a long batch, no row takes a column from an earlier one") {
+  const TempDir dir;
+  BackendWriter writer{options_for(dir.file("table.db"))};
+  constexpr std::int64_t kRows = 300;
+  std::vector<mvcc::RowPtr> rows;
+  for (std::int64_t number = 1; number <= kRows; ++number) {
+    mvcc::Row::Fields fields = put_row(number, "k", "")->fields();
+    if (number % 5 == 0) fields.revision.sub = number;
+    if (number % 7 == 0) fields.lease = LeaseId{number};
+    if (number % 11 == 0) fields.kind = mvcc::RowKind::tombstone;
+    rows.push_back(mvcc::RowPtr::make(fields, "k", ""));
+  }
+  write(writer, batch_of(rows, 1));
+
+  const auto read = RowReader{dir.file("table.db")}.read(numbers_of(1, kRows));
+  REQUIRE(read.size() == rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) CHECK(text_of(*read[i]) == text_of(*rows[i]));
+}
+
 TEST_CASE("a start sees every row in order, without its value") {
   const TempDir dir;
   const std::vector<mvcc::RowPtr> rows{put_row(1, "a", "1"), tombstone_row(2, "a"),

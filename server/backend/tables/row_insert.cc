@@ -28,17 +28,22 @@ std::string run_sql() {
   return sql;
 }
 
-Statement& bind_content(Statement& insert, int first, const mvcc::StoredRow& row, RowSum& sum) {
+// `bound` is the row whose values these parameters still have, or null. Most rows repeat three.
+Statement& bind_content(Statement& insert, int first, const mvcc::StoredRow& row,
+                        const mvcc::StoredRow* bound, RowSum& sum) {
   const std::int32_t checksum = mvcc::row_checksum(row.fields, row.key, row.value);
   sum.add(checksum);
+  if (bound == nullptr || bound->fields.revision.sub != row.fields.revision.sub ||
+      bound->fields.lease != row.fields.lease || bound->fields.kind != row.fields.kind) {
+    insert.bind(first + 1, row.fields.revision.sub)
+        .bind(first + 6, row.fields.lease.value())
+        .bind(first + 7, row.fields.kind == mvcc::RowKind::tombstone ? 1 : 0);
+  }
   return insert.bind(first, row.fields.revision.main.value())
-      .bind(first + 1, row.fields.revision.sub)
       .bind_blob(first + 2, row.key)
       .bind_blob(first + 3, row.value)
       .bind(first + 4, row.fields.create_revision.value())
       .bind(first + 5, row.fields.version)
-      .bind(first + 6, row.fields.lease.value())
-      .bind(first + 7, row.fields.kind == mvcc::RowKind::tombstone ? 1 : 0)
       .bind(first + 8, checksum);
 }
 
@@ -53,27 +58,33 @@ RowInsert::RowInsert(Database& database)
 RowSum RowInsert::add(std::span<const mvcc::StoredRow> rows) {
   RowSum sum;
   const auto number = [&](std::size_t at) { return rows[at].fields.number.value(); };
-  for (std::size_t at = 0; at < rows.size();) {
+  const auto begins_run = [&](std::size_t at) {
     const std::size_t end = at + kRunRows;
-    if (at > 0 && end <= rows.size() && number(end - 1) == number(at - 1) + kRunRows) {
-      add_run(rows.subspan(at, kRunRows), sum);
+    return at > 0 && end <= rows.size() && number(end - 1) == number(at - 1) + kRunRows;
+  };
+  for (std::size_t at = 0; at < rows.size();) {
+    std::size_t end = at;
+    while (begins_run(end)) end += kRunRows;
+    if (end > at) {
+      add_run(rows.subspan(at, end - at), sum);
       at = end;
     } else {
-      bind_content(one_, 1, rows[at], sum).bind(kContentColumns + 1, number(at)).run();
+      bind_content(one_, 1, rows[at], nullptr, sum).bind(kContentColumns + 1, number(at)).run();
       ++at;
     }
   }
   return sum;
 }
 
+// Executes the statement once for each kRunRows rows.
 void RowInsert::add_run(std::span<const mvcc::StoredRow> rows, RowSum& sum) {
-  ENSURE(rows.size() == kRunRows);
-  int first = 1;
-  for (const auto& row : rows) {
-    bind_content(run_, first, row, sum);
-    first += kContentColumns;
+  ENSURE(rows.size() % kRunRows == 0);
+  for (std::size_t at = 0; at < rows.size(); ++at) {
+    const int slot = static_cast<int>(at % kRunRows);
+    const mvcc::StoredRow* bound = at < kRunRows ? nullptr : &rows[at - kRunRows];
+    bind_content(run_, 1 + slot * kContentColumns, rows[at], bound, sum);
+    if (slot == kRunRows - 1) run_.run();
   }
-  run_.run();
   if (sqlite3_last_insert_rowid(database_.handle()) != rows.back().fields.number.value()) {
     throw SqliteError{database_.path() + " has rows that this server did not write",
                       SqliteError::Cause::corrupt};

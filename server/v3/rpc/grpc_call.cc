@@ -340,10 +340,12 @@ class Ignore final : public net::Responder {
 
 }  // namespace
 
-CallContext grpc_context_of(const net::RequestHead& head) {
+// Flattened: each name is then compared as a constant, without a call.
+[[gnu::flatten]] CallContext grpc_context_of(const net::RequestHead& head) {
   CallContext context;
-  context.token = head.headers->find("token");
-  if (context.token.empty()) context.token = head.headers->find("authorization");
+  std::string_view token = head.headers->find("token");
+  if (token.empty()) token = head.headers->find("authorization");
+  if (!token.empty()) context.token = token;
   context.needs_leader = head.headers->find("hasleader") == "true";
   context.auto_promote = head.headers->find("quorate-auto-promote") == "true";
   context.version = client_version_of(head.headers->find("client-api-version"));

@@ -10,6 +10,7 @@ test(
     'http1_head_test.cc',
     'http1_parser_test.cc',
     'http1_session_test.cc',
+    'http2_head_test.cc',
     'http2_session_test.cc',
     'loop_test.cc',
     'outbox_test.cc',

@@ -35,10 +35,6 @@ bool is_visible(std::string_view text) {
 
 void Http2Head::begin(std::int32_t stream) {
   stream_ = stream;
-  method_.clear();
-  scheme_.clear();
-  target_.clear();
-  authority_.clear();
   headers_.clear();
   bytes_ = 0;
   seen_ = 0;
@@ -72,10 +68,18 @@ void Http2Head::add_pseudo(std::string_view name, std::string_view value) {
   }
 }
 
+// Most requests repeat the values of the previous one. So a field keeps its last valid value, and
+// counts only while has() is true.
 void Http2Head::take(Pseudo which, std::string& field, std::string_view value) {
-  if (has(which) || !is_visible(value)) is_malformed_ = true;
+  if (has(which)) is_malformed_ = true;
+  if (field != value) {
+    if (!is_visible(value)) {
+      is_malformed_ = true;
+      return;
+    }
+    field = value;
+  }
   seen_ |= static_cast<unsigned>(which);
-  field = value;
 }
 
 bool Http2Head::finish() {
@@ -99,7 +103,7 @@ RequestHead Http2Head::request() const {
   const auto question = target.find('?');
   head.path = target.substr(0, question);
   if (question != std::string_view::npos) head.query = target.substr(question + 1);
-  head.authority = authority_;
+  if (has(Pseudo::authority)) head.authority = authority_;
   head.headers = &headers_;
   return head;
 }

@@ -184,7 +184,8 @@ void Http2Stream::submit_trailer() {
   std::array<nghttp2_nv, 8> fields;
   ENSURE(trailers_.size() <= fields.size());
   for (std::size_t i = 0; i < trailers_.size(); ++i) {
-    fields[i] = field(trailers_[i].name, trailers_[i].value);
+    const auto [name, value] = trailers_[i];
+    fields[i] = field(name, value);
   }
   nghttp2_submit_trailer(link_->raw(), id_, fields.data(), trailers_.size());
 }

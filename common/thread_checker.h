@@ -8,8 +8,7 @@
 
 namespace quorate {
 
-// Binds to the first thread that calls check(); from then on any other thread is a broken
-// invariant. move_here() hands the object to the calling thread, for start-up and shutdown.
+// Binds to the first thread that calls check(). A call from another thread aborts.
 class ThreadChecker {
  public:
   void check() {
@@ -17,7 +16,6 @@ class ThreadChecker {
     if (owner_ == std::thread::id{}) owner_ = me;
     ENSURE(owner_ == me);
   }
-  void move_here() { owner_ = std::this_thread::get_id(); }
 
  private:
   std::thread::id owner_{};

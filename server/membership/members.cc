@@ -106,11 +106,6 @@ bool Members::set_attributes(MemberId id, std::string name, std::vector<std::str
   return true;
 }
 
-bool Members::all_know(unsigned level) const {
-  return std::ranges::all_of(
-      members_, [level](const auto& each) { return each.second.command_level >= level; });
-}
-
 std::vector<MemberId> Members::without_level() const {
   std::vector<MemberId> ids;
   for (const auto& [id, member] : members_) {

@@ -16,7 +16,7 @@ namespace quorate::membership {
 
 // Numbers the sets of commands that releases of Quorate can apply. Each member publishes its level.
 // A release that adds a kind of command raises this number, and proposes that kind only while
-// Members::all_know() the new level.
+// every member has published the new level.
 //
 //   0  etcd of the cluster's version, or a release of Quorate that publishes no level
 //   1  the commands of etcd 3.4 to 3.7, and v2's at any cluster version
@@ -60,8 +60,6 @@ class Members {
   [[nodiscard]] const std::set<MemberId>& removed() const { return removed_; }
   [[nodiscard]] std::vector<Member> list() const;  // by id
   [[nodiscard]] std::size_t size() const { return members_.size(); }
-  // True if every member has published at least this command level.
-  [[nodiscard]] bool all_know(unsigned level) const;
   // The members that have started without publishing a command level, by id.
   [[nodiscard]] std::vector<MemberId> without_level() const;
 

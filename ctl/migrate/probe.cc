@@ -35,9 +35,9 @@ json::Value member_of(const Result<std::string>& body, const char* name) {
   return body ? json::Value::parse(*body)[name] : json::Value{};
 }
 
-class Prober {
+class ClusterProber {
  public:
-  Prober(v3::Context& context, v3::ClientConfig config)
+  ClusterProber(v3::Context& context, v3::ClientConfig config)
       : context_{context}, config_{std::move(config)}, progress_{context.err()} {}
 
   Probe run(const pb::MemberListResponse& list);
@@ -65,7 +65,7 @@ class Prober {
   std::int64_t revision_ = std::numeric_limits<std::int64_t>::max();  // that all voters have
 };
 
-Probe Prober::run(const pb::MemberListResponse& list) {
+Probe ClusterProber::run(const pb::MemberListResponse& list) {
   std::vector<Asked> all;
   for (const pb::Member& member : list.members()) all.push_back(meet(member));
   for (Asked& each : all) {
@@ -78,7 +78,7 @@ Probe Prober::run(const pb::MemberListResponse& list) {
   return std::move(probe_);
 }
 
-Prober::Asked Prober::meet(const pb::Member& member) {
+ClusterProber::Asked ClusterProber::meet(const pb::Member& member) {
   Asked out{{.id = member.id(), .name = member.name(), .is_learner = member.islearner()}};
   MemberFacts& facts = out.facts;
   if (facts.name.empty()) facts.name = fmt::format("{:x}", facts.id);
@@ -111,13 +111,13 @@ Prober::Asked Prober::meet(const pb::Member& member) {
   return out;
 }
 
-Result<std::string> Prober::page_of(const MemberFacts& member, const char* target) const {
+Result<std::string> ClusterProber::page_of(const MemberFacts& member, const char* target) const {
   return v3::http_get(context_.loop(), config_, member.endpoint, target,
                       context_.flags().command_timeout);
 }
 
 // These HTTP endpoints need no login.
-Status Prober::read_endpoints(MemberFacts& facts) {
+Status ClusterProber::read_endpoints(MemberFacts& facts) {
   const auto metrics = page_of(facts, "/metrics");
   if (!metrics) return metrics.error();
   facts.kind = kind_in(*metrics);
@@ -129,11 +129,11 @@ Status Prober::read_endpoints(MemberFacts& facts) {
   return {};
 }
 
-Result<pb::StatusResponse> Prober::status_of(v3::Client& client) const {
+Result<pb::StatusResponse> ClusterProber::status_of(v3::Client& client) const {
   return client.call(rpc::kStatus, {}, context_.deadline());
 }
 
-void Prober::take_status(const pb::StatusResponse& status, MemberFacts& facts) {
+void ClusterProber::take_status(const pb::StatusResponse& status, MemberFacts& facts) {
   facts.error.clear();
   facts.is_error_ours = false;
   facts.version = status.version();
@@ -149,7 +149,7 @@ void Prober::take_status(const pb::StatusResponse& status, MemberFacts& facts) {
 }
 
 // Asks for the status again, so that the writes since the first round do not count as lag.
-void Prober::compare(Asked& member) {
+void ClusterProber::compare(Asked& member) {
   MemberFacts& facts = member.facts;
   progress_.show("hashing the history of " + facts.name);
   const auto status = status_of(*member.client);
@@ -172,7 +172,7 @@ void Prober::compare(Asked& member) {
   }
 }
 
-void Prober::check_connections() {
+void ClusterProber::check_connections() {
   progress_.show("checking the connections between the members");
   const auto until = std::chrono::steady_clock::now() + kConnectingTime;
   for (;;) {
@@ -186,7 +186,7 @@ void Prober::check_connections() {
   }
 }
 
-void Prober::add_missing_connections(const MemberFacts& member) {
+void ClusterProber::add_missing_connections(const MemberFacts& member) {
   const auto status = member_of(page_of(member, "/debug/vars"), "raft.status");
   for (const MemberFacts& other : probe_.members) {
     const auto lacks = [&](const char* direction) {
@@ -203,7 +203,7 @@ void Prober::add_missing_connections(const MemberFacts& member) {
 Outcome<Probe> probe_cluster(v3::Context& context) {
   const auto list = context.ask(rpc::kMemberList, {});
   if (!list) return list.error();
-  return Prober{context, *context.client_config()}.run(*list);
+  return ClusterProber{context, *context.client_config()}.run(*list);
 }
 
 }  // namespace quorate::ctl::migrate

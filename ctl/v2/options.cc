@@ -9,17 +9,17 @@ namespace quorate::ctl::v2 {
 namespace {
 
 // Whether the text can be read as a value of that kind.
-bool is_value(Flag::Kind kind, std::string_view text) {
+bool is_value(FlagSpec::Kind kind, std::string_view text) {
   switch (kind) {
-    case Flag::Kind::boolean:
+    case FlagSpec::Kind::boolean:
       return parse_go_bool(text).has_value();
-    case Flag::Kind::number:
-    case Flag::Kind::seconds:
+    case FlagSpec::Kind::number:
+    case FlagSpec::Kind::seconds:
       return parse_go_int(text).has_value();
-    case Flag::Kind::duration:
+    case FlagSpec::Kind::duration:
       return parse_go_duration(text).has_value();
-    case Flag::Kind::text:
-    case Flag::Kind::list:
+    case FlagSpec::Kind::text:
+    case FlagSpec::Kind::list:
       return true;
   }
   return false;
@@ -31,14 +31,14 @@ void Options::declare(cli::Command& command, const Flags& flags) {
   for (const auto& [names, kind, help, default_text] : flags) {
     const auto set = [this, of_kind = kind,
                       name = names.substr(0, names.find(','))](std::string_view typed) -> Status {
-      const bool is_seconds = of_kind == Flag::Kind::seconds;
+      const bool is_seconds = of_kind == FlagSpec::Kind::seconds;
       const std::string text = is_seconds ? as_seconds(typed) : std::string{typed};
       if (!is_value(of_kind, text)) return Error{Code::invalid_argument, "parse error"};
       values_[name].emplace_back(text);
-      return is_seconds || of_kind == Flag::Kind::number ? check_not_octal(text) : Status{};
+      return is_seconds || of_kind == FlagSpec::Kind::number ? check_not_octal(text) : Status{};
     };
     command.add_flag({.name = names,
-                      .type = kind == Flag::Kind::boolean ? "" : "value",
+                      .type = kind == FlagSpec::Kind::boolean ? "" : "value",
                       .help = help,
                       .default_text = default_text,
                       .set = set});

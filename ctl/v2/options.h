@@ -13,7 +13,7 @@
 
 namespace quorate::ctl::v2 {
 
-struct Flag {
+struct FlagSpec {
   enum class Kind : std::uint8_t { boolean, text, number, seconds, duration, list };
 
   std::string names;  // "quorum, q": the first one is the flag's name in Options
@@ -21,7 +21,7 @@ struct Flag {
   std::string help;
   std::string default_text;  // as help shows it; empty = nothing to show
 };
-using Flags = std::vector<Flag>;
+using Flags = std::vector<FlagSpec>;
 
 // The flags that were given, and the words that are left.
 class Options {

@@ -63,7 +63,7 @@ ClusterSettings settings_of(const Request& request) {
 }  // namespace
 
 const Flags& global_flags() {
-  using Kind = Flag::Kind;
+  using Kind = FlagSpec::Kind;
   static const Flags flags{
       {"debug", Kind::boolean, "show each request as a command line for curl", {}},
       {"no-sync",

@@ -6,7 +6,7 @@
 //             LeaderClient        client requests that only the leader can serve
 //             HashClient          requests for its hash and its position
 //             Questions           notes about the uploads to a bucket
-//             Prober              probes of its round-trip time and its clock
+//             RoundTripProber     probes of its round-trip time and its clock
 //   from it   StreamReceiver x 2  this member opens these streams
 #pragma once
 
@@ -19,7 +19,7 @@
 #include "server/peer/base/peer_status.h"
 #include "server/peer/clients/hash_client.h"
 #include "server/peer/clients/leader_client.h"
-#include "server/peer/clients/prober.h"
+#include "server/peer/clients/round_trip_prober.h"
 #include "server/peer/post_sender.h"
 #include "server/peer/snapshot_sender.h"
 #include "server/peer/stream_receiver.h"
@@ -69,7 +69,7 @@ class Peer {
   Questions notes_;
   StreamReceiver append_receiver_;
   StreamReceiver message_receiver_;
-  Prober prober_;
+  RoundTripProber prober_;
 };
 
 }  // namespace quorate::peer

@@ -40,7 +40,7 @@ std::map<std::string, Names> all_spellings() {
   const FlagSet flags{config};
   std::map<std::string, Names> all;
   for (const FeatureInfo& info : all_features()) all[std::string{info.name}].emplace(info.name);
-  for (const Flag& flag : flags.table()) {
+  for (const ServerFlag& flag : flags.table()) {
     if (const auto* gate = std::get_if<Gate>(&flag.target)) {
       all[std::string{feature_name(gate->feature)}].insert("--" + flag.name);
     } else if (flag.name == kOnlyInFile) {

@@ -57,7 +57,7 @@ def defined_in_ctl():
     """Returns all flags of quoratectl. Reading the sources is faster than a hundred help pages."""
     sources = "".join(path.read_text() for path in (ROOT / "ctl").rglob("*.cc"))
     declared = (r'(?:\.add\(|TimeFlag \w+\{flags\(\),)\s*"([\w-]+)[",]'
-                r'|\{\s*"([\w-]+)(?:, \w+)?",\s*(?:Flag::)?Kind::')
+                r'|\{\s*"([\w-]+)(?:, \w+)?",\s*(?:FlagSpec::)?Kind::')
     return {"v2", *(v3 or v2 for v3, v2 in re.findall(declared, sources))}
 
 

@@ -92,7 +92,7 @@ void ask_as_running_member(const std::string& url) {
   hasher.probe(count);
   loop.run_until([&] { return awaited == 0; });
   // The prober reports nothing if the response is malformed, so the wait has a limit.
-  const peer::Prober prober{context, MemberId{2}, addresses};
+  const peer::RoundTripProber prober{context, MemberId{2}, addresses};
   loop.run_until([&] { return prober.round_trip().has_value(); },
                  std::chrono::steady_clock::now() + std::chrono::milliseconds{15});
 }

@@ -208,11 +208,12 @@ Outcome<> run_auth_disable(const Request& request) {
   return switch_all(request, false);
 }
 
-const Flags kRolesFlag{{"roles", Flag::Kind::list, "a role; can be given several times", {}}};
-const Flags kPatternFlags{{"path", Flag::Kind::text, "a key, or a key prefix followed by *", {}},
-                          {"read", Flag::Kind::boolean, "read access", {}},
-                          {"write", Flag::Kind::boolean, "write access", {}},
-                          {"readwrite, rw", Flag::Kind::boolean, "read and write access", {}}};
+const Flags kRolesFlag{{"roles", FlagSpec::Kind::list, "a role; can be given several times", {}}};
+const Flags kPatternFlags{
+    {"path", FlagSpec::Kind::text, "a key, or a key prefix followed by *", {}},
+    {"read", FlagSpec::Kind::boolean, "read access", {}},
+    {"write", FlagSpec::Kind::boolean, "write access", {}},
+    {"readwrite, rw", FlagSpec::Kind::boolean, "read and write access", {}}};
 
 // A command without subcommands.
 Command leaf(const char* name, const char* summary, const char* arguments,

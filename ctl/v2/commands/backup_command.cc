@@ -42,18 +42,20 @@ Outcome<> run_backup(const Request& request) {
 }  // namespace
 
 Command make_backup() {
-  return {
-      "backup",
-      "copy the data directory",
-      " ",
-      {{"data-dir", Flag::Kind::text, "the directory to copy", {}},
-       {"wal-dir", Flag::Kind::text, "the directory of the WAL, if it is separate", {}},
-       {"backup-dir", Flag::Kind::text, "the directory to make", {}},
-       {"backup-wal-dir", Flag::Kind::text, "where to copy the WAL from --wal-dir", {}},
-       {"with-v3", Flag::Kind::boolean, "no effect: the copy always has both v2 and v3 data", {}}},
-      run_backup,
-      {},
-      {}};
+  return {"backup",
+          "copy the data directory",
+          " ",
+          {{"data-dir", FlagSpec::Kind::text, "the directory to copy", {}},
+           {"wal-dir", FlagSpec::Kind::text, "the directory of the WAL, if it is separate", {}},
+           {"backup-dir", FlagSpec::Kind::text, "the directory to make", {}},
+           {"backup-wal-dir", FlagSpec::Kind::text, "where to copy the WAL from --wal-dir", {}},
+           {"with-v3",
+            FlagSpec::Kind::boolean,
+            "no effect: the copy always has both v2 and v3 data",
+            {}}},
+          run_backup,
+          {},
+          {}};
 }
 
 }  // namespace quorate::ctl::v2

@@ -77,7 +77,7 @@ Command make_cluster_health() {
   return {"cluster-health",
           "check the health of each member",
           " ",
-          {{"forever, f", Flag::Kind::boolean, "check again every 10 seconds", {}}},
+          {{"forever, f", FlagSpec::Kind::boolean, "check again every 10 seconds", {}}},
           run_cluster_health,
           {},
           {}};

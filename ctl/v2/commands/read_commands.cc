@@ -7,9 +7,9 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-const Flag kSortFlag{"sort", Flag::Kind::boolean, "sort by key", {}};
-const Flag kQuorumFlag{
-    "quorum, q", Flag::Kind::boolean, "make a linearizable read, confirmed by a quorum", {}};
+const FlagSpec kSortFlag{"sort", FlagSpec::Kind::boolean, "sort by key", {}};
+const FlagSpec kQuorumFlag{
+    "quorum, q", FlagSpec::Kind::boolean, "make a linearizable read, confirmed by a quorum", {}};
 
 std::string truth(bool value) {
   return value ? "true" : "false";
@@ -70,16 +70,17 @@ Command make_get() {
 }
 
 Command make_ls() {
-  return {"ls",
-          "list the keys in a directory",
-          "[key]",
-          {kSortFlag,
-           {"recursive, r", Flag::Kind::boolean, "also list the contents of subdirectories", {}},
-           {"p", Flag::Kind::boolean, "end the names of directories with a slash", {}},
-           kQuorumFlag},
-          run_ls,
-          {},
-          {}};
+  return {
+      "ls",
+      "list the keys in a directory",
+      "[key]",
+      {kSortFlag,
+       {"recursive, r", FlagSpec::Kind::boolean, "also list the contents of subdirectories", {}},
+       {"p", FlagSpec::Kind::boolean, "end the names of directories with a slash", {}},
+       kQuorumFlag},
+      run_ls,
+      {},
+      {}};
 }
 
 }  // namespace quorate::ctl::v2

@@ -11,10 +11,10 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-const Flag kAfterFlag{"after-index", Flag::Kind::number,
-                      "start with the first change after this index", "0"};
-const Flag kRecursiveFlag{
-    "recursive, r", Flag::Kind::boolean, "also watch all keys below <key>", {}};
+const FlagSpec kAfterFlag{"after-index", FlagSpec::Kind::number,
+                          "start with the first change after this index", "0"};
+const FlagSpec kRecursiveFlag{
+    "recursive, r", FlagSpec::Kind::boolean, "also watch all keys below <key>", {}};
 
 // Watches are ended with Ctrl-C, which is not a failure.
 void end_well_when_interrupted() {
@@ -78,7 +78,7 @@ Command make_watch() {
   return {"watch",
           "wait for a change of a key and print it",
           "<key>",
-          {{"forever, f", Flag::Kind::boolean, "keep watching until interrupted", {}},
+          {{"forever, f", FlagSpec::Kind::boolean, "keep watching until interrupted", {}},
            kAfterFlag,
            kRecursiveFlag},
           run_watch,

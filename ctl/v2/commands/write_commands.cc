@@ -6,10 +6,10 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-const Flag kTtlFlag{"ttl", Flag::Kind::seconds, "time until the key expires: seconds, 90s or 1h",
-                    "0"};
-const Flag kWithIndexFlag{"with-index", Flag::Kind::number,
-                          "only if the key was changed last at this index", "0"};
+const FlagSpec kTtlFlag{"ttl", FlagSpec::Kind::seconds,
+                        "time until the key expires: seconds, 90s or 1h", "0"};
+const FlagSpec kWithIndexFlag{"with-index", FlagSpec::Kind::number,
+                              "only if the key was changed last at this index", "0"};
 
 // Opens a session, sends the call and prints the change.
 Outcome<> change(const Request& request, const KeyCall& call,
@@ -125,8 +125,8 @@ Command make_set() {
           "set the value of a key",
           "<key> <value>",
           {kTtlFlag,
-           {"swap-with-value", Flag::Kind::text, "only if the key has this value", {}},
-           {"swap-with-index", Flag::Kind::number, kWithIndexFlag.help, "0"}},
+           {"swap-with-value", FlagSpec::Kind::text, "only if the key has this value", {}},
+           {"swap-with-index", FlagSpec::Kind::number, kWithIndexFlag.help, "0"}},
           run_set,
           {},
           {}};
@@ -136,7 +136,7 @@ Command make_mk() {
   return {"mk",
           "set the value of a key that does not exist yet",
           "<key> <value>",
-          {{"in-order", Flag::Kind::boolean, "make a numbered key in the directory <key>", {}},
+          {{"in-order", FlagSpec::Kind::boolean, "make a numbered key in the directory <key>", {}},
            kTtlFlag},
           run_mk,
           {},
@@ -169,9 +169,9 @@ Command make_rm() {
   return {"rm",
           "remove a key",
           "<key>",
-          {{"dir", Flag::Kind::boolean, "remove the key even if it is an empty directory", {}},
-           {"recursive, r", Flag::Kind::boolean, "remove a directory and everything in it", {}},
-           {"with-value", Flag::Kind::text, "only if the key has this value", {}},
+          {{"dir", FlagSpec::Kind::boolean, "remove the key even if it is an empty directory", {}},
+           {"recursive, r", FlagSpec::Kind::boolean, "remove a directory and everything in it", {}},
+           {"with-value", FlagSpec::Kind::text, "only if the key has this value", {}},
            kWithIndexFlag},
           run_rm,
           {},

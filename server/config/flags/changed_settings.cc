@@ -12,8 +12,8 @@ std::vector<std::string> changed_settings(Config config) {
   Config usual;
   set_default_urls(usual);
   fit_to(config.resources, usual, FlagSet{usual});
-  const std::vector<Flag> usual_flags = flag_table(usual);
-  const std::vector<Flag> flags = flag_table(config);
+  const std::vector<ServerFlag> usual_flags = flag_table(usual);
+  const std::vector<ServerFlag> flags = flag_table(config);
   std::vector<std::string> changed;
   for (std::size_t i = 0; i < flags.size(); ++i) {
     const std::string value = text_of(flags[i].target);

@@ -58,7 +58,7 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
 }
 
 void apply_defaults(FlagSet& flags, const std::vector<std::string>& environment, const Log& log) {
-  for (const Flag& flag : flags.table()) {
+  for (const ServerFlag& flag : flags.table()) {
     if (flag.name == kOnlyInFile || flags.is_set(flag.name) || flags.is_set(flag.old_name))
       continue;
     const std::string variable = variable_name(flag.name);

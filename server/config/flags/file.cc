@@ -220,11 +220,12 @@ struct TextFor {
   }
 };
 
-bool is_list_of_urls(const Flag& flag) {
+bool is_list_of_urls(const ServerFlag& flag) {
   return std::holds_alternative<std::vector<Url>*>(flag.target);
 }
 
-void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const YamlNode& node) {
+void apply_one(FlagSet& flags, const ServerFlag& flag, const std::string& key,
+               const YamlNode& node) {
   const auto text = std::visit(TextFor{node}, flag.target);
   if (!text) refuse_kind(key, node, flag.target);
   // An empty text keeps the default. A Choice is not validated here: check() does that later.
@@ -249,14 +250,14 @@ void apply_one(FlagSet& flags, const Flag& flag, const std::string& key, const Y
 // A setting in the file. Places maps its lower-case path, such as
 // "client-transport-security/cert-file", to it.
 struct Place {
-  const Flag* flag;
+  const ServerFlag* flag;
   std::string key;  // for messages, and to tell an old name from the present one
 };
 using Places = std::map<std::string, Place>;
 
 Places places_of(const FlagSet& flags) {
   Places places;
-  for (const Flag& flag : flags.table()) {
+  for (const ServerFlag& flag : flags.table()) {
     if (flag.file_key == kNotInFile) continue;
     const std::string key = flag.file_key.empty() ? flag.name : flag.file_key;
     places.emplace(key, Place{&flag, key});
@@ -442,7 +443,7 @@ class FileReader {
     ignored.push_back({place.key, reason});
   }
 
-  static bool lacks_unit(const Flag& flag, const YamlNode& value) {
+  static bool lacks_unit(const ServerFlag& flag, const YamlNode& value) {
     constexpr std::int64_t kMillisecond = 1'000'000;
     if (!std::holds_alternative<std::chrono::nanoseconds*>(flag.target)) return false;
     if (!value.is_scalar()) return false;

@@ -74,7 +74,7 @@ inline constexpr std::array<std::string_view, 11> kHeadings{"Member",
                                                             "Tracing",
                                                             "Unsafe: these can lose data"};
 
-struct Flag {
+struct ServerFlag {
   std::string name;
   Target target;
   std::string help;  // empty for an obsolete flag, which the help does not describe
@@ -91,7 +91,7 @@ inline constexpr std::string_view kOnlyInFile = "";
 
 // Builds the flag table for `config`, whose current values are the defaults. Requires: `config`
 // outlives the table.
-[[nodiscard]] std::vector<Flag> flag_table(Config& config);
+[[nodiscard]] std::vector<ServerFlag> flag_table(Config& config);
 
 // True if "-b" alone means "-b=true".
 [[nodiscard]] bool is_boolean(const Target& target);

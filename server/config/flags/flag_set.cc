@@ -26,13 +26,13 @@ FlagSet::FlagSet(Config& config, const std::string& program)
                     Group::member,
                     {},
                     std::string{kNotInFile}});
-  for (const Flag& flag : table_) {
+  for (const ServerFlag& flag : table_) {
     if (flag.name != kOnlyInFile) declare(flag.name, flag);
     if (!flag.old_name.empty()) declare(flag.old_name, flag);
   }
 }
 
-void FlagSet::declare(const std::string& name, const Flag& flag) {
+void FlagSet::declare(const std::string& name, const ServerFlag& flag) {
   names_.emplace(name, &flag);
   const bool is_listed = name == flag.name && !flag.help.empty();
   command_.add_flag(
@@ -84,7 +84,7 @@ Status FlagSet::set(std::string_view name, std::string_view text) {
 }
 
 void FlagSet::check_spellings() const {
-  for (const Flag& flag : table_) {
+  for (const ServerFlag& flag : table_) {
     if (const auto* gate = std::get_if<Gate>(&flag.target)) check_gate(flag, *gate);
     if (!flag.old_name.empty() && is_set(flag.old_name) && is_set(flag.name)) {
       throw ConfigError{kExitRefused,
@@ -95,7 +95,7 @@ void FlagSet::check_spellings() const {
   }
 }
 
-void FlagSet::check_gate(const Flag& flag, const Gate& gate) const {
+void FlagSet::check_gate(const ServerFlag& flag, const Gate& gate) const {
   const auto old = given_.find(flag.name);
   const auto gates = given_.find("feature-gates");
   if (old == given_.end() || gates == given_.end()) return;

@@ -38,24 +38,24 @@ class FlagSet {
   void check_spellings() const;
 
   // Every name that can be given, old spellings included, sorted.
-  [[nodiscard]] const std::map<std::string, const Flag*, std::less<>>& names() const {
+  [[nodiscard]] const std::map<std::string, const ServerFlag*, std::less<>>& names() const {
     return names_;
   }
-  [[nodiscard]] const std::vector<Flag>& table() const { return table_; }
+  [[nodiscard]] const std::vector<ServerFlag>& table() const { return table_; }
   [[nodiscard]] const cli::Command& command() const { return command_; }
 
   [[nodiscard]] const std::string& config_file() const { return config_file_; }
   [[nodiscard]] bool wants_version() const { return wants_version_; }
 
  private:
-  void declare(const std::string& name, const Flag& flag);
-  void check_gate(const Flag& flag, const Gate& gate) const;
+  void declare(const std::string& name, const ServerFlag& flag);
+  void check_gate(const ServerFlag& flag, const Gate& gate) const;
 
   cli::Command command_;
   std::string config_file_;
   bool wants_version_ = false;
-  std::vector<Flag> table_;
-  std::map<std::string, const Flag*, std::less<>> names_;
+  std::vector<ServerFlag> table_;
+  std::map<std::string, const ServerFlag*, std::less<>> names_;
   std::map<std::string, std::string, std::less<>> given_;  // name to its last text
 };
 

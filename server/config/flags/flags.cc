@@ -6,20 +6,20 @@
 namespace quorate::config {
 namespace {
 
-using Flags = std::vector<Flag>;
+using Flags = std::vector<ServerFlag>;
 
 // Gives a flag its own key in the configuration file.
-Flag at(std::string file_key, Flag flag) {
+ServerFlag at(std::string file_key, ServerFlag flag) {
   flag.file_key = std::move(file_key);
   return flag;
 }
 
-Flag not_in_file(Flag flag) {
+ServerFlag not_in_file(ServerFlag flag) {
   return at(std::string{kNotInFile}, std::move(flag));
 }
 
 // Adds the name that a flag had in earlier releases.
-Flag renamed(std::string old_name, Flag flag) {
+ServerFlag renamed(std::string old_name, ServerFlag flag) {
   flag.old_name = std::move(old_name);
   return flag;
 }
@@ -492,7 +492,7 @@ Flags old_flags(Config& c) {
 
 }  // namespace
 
-std::vector<Flag> flag_table(Config& config) {
+std::vector<ServerFlag> flag_table(Config& config) {
   Flags all;
   for (const auto part :
        {member_flags, cluster_flags, join_flags, discovery_flags, limit_flags, storage_flags,

@@ -14,7 +14,7 @@ bool is_given(const FlagSet& flags, const FeatureGates& gates, std::string_view 
       return gates.is_named(info.feature) && !gates.enabled(info.feature);
     }
   }
-  return std::ranges::any_of(flags.table(), [&](const Flag& flag) {
+  return std::ranges::any_of(flags.table(), [&](const ServerFlag& flag) {
     if (flag.name == kOnlyInFile) return flag.file_key == setting && text_of(flag.target) == "true";
     return flag.name == setting && (flags.is_set(flag.name) || flags.is_set(flag.old_name));
   });

@@ -12,7 +12,7 @@
 namespace quorate::config {
 namespace {
 
-bool takes_path(const Flag& flag) {
+bool takes_path(const ServerFlag& flag) {
   return flag.name.ends_with("-dir") || flag.name.ends_with("-file") ||
          flag.name == "join-cacert" || flag.name == "join-cert" || flag.name == "join-key" ||
          flag.name == "audit-log";
@@ -28,7 +28,7 @@ bool is_read_on_demand(std::string_view setting) {
   return setting == "client-cert-file" || setting == "client-key-file";
 }
 
-bool takes_number(const Flag& flag) {
+bool takes_number(const ServerFlag& flag) {
   return std::holds_alternative<std::int64_t*>(flag.target) ||
          std::holds_alternative<std::uint64_t*>(flag.target) ||
          std::holds_alternative<std::uint32_t*>(flag.target) ||
@@ -46,7 +46,7 @@ class Review {
  public:
   Review(const FlagSet& flags, std::string_view home_dir) : flags_{flags}, home_dir_{home_dir} {}
 
-  void look_at(const Flag& flag, const std::string& typed) {
+  void look_at(const ServerFlag& flag, const std::string& typed) {
     if (auto* const* text = std::get_if<std::string*>(&flag.target)) {
       look_for_flag(flag, typed);
       takes_path(flag) ? look_at_path(flag.name, **text) : look_at_text(flag.name, **text);
@@ -108,7 +108,7 @@ class Review {
 
   // `--data-dir $UNSET --name=a` gives the directory "--name=a". Only a path gets a warning for
   // Go's spelling -name, and only an output of our own for a misspelled flag.
-  void look_for_flag(const Flag& flag, const std::string& typed) {
+  void look_for_flag(const ServerFlag& flag, const std::string& typed) {
     const std::string& setting = flag.name;
     const bool is_path = takes_path(flag) || setting == "log-outputs";
     const bool is_long = typed.starts_with("--");
@@ -130,7 +130,7 @@ class Review {
     }
   }
 
-  void look_at_number(const Flag& flag, const std::string& typed) {
+  void look_at_number(const ServerFlag& flag, const std::string& typed) {
     const std::int64_t value = decimal(text_of(flag.target));
     const std::int64_t as_written = decimal(trimmed(typed));
     if (trimmed(typed).starts_with('0') && as_written != 0 && as_written != value) {
@@ -161,7 +161,7 @@ std::vector<ValueWarning> review_values(const FlagSet& flags, Config& config,
   Review review{flags, home_dir};
   const std::string default_dir = config.member.name + ".etcd";
   for (const auto& [name, typed] : flags.given()) {
-    const Flag& flag = *flags.names().at(name);
+    const ServerFlag& flag = *flags.names().at(name);
     if (!is_without_effect(flag.name)) review.look_at(flag, typed);
   }
   // If a line end was just stripped from the name, keep using the data directory of the old name.

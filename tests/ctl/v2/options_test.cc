@@ -9,9 +9,9 @@ namespace {
 using Words = std::vector<std::string>;
 
 const Flags kFlags{
-    {"sort", Flag::Kind::boolean, {}, {}},    {"quorum, q", Flag::Kind::boolean, {}, {}},
-    {"ttl", Flag::Kind::number, {}, {}},      {"timeout", Flag::Kind::duration, {}, {}},
-    {"with-value", Flag::Kind::text, {}, {}}, {"roles", Flag::Kind::list, {}, {}}};
+    {"sort", FlagSpec::Kind::boolean, {}, {}},    {"quorum, q", FlagSpec::Kind::boolean, {}, {}},
+    {"ttl", FlagSpec::Kind::number, {}, {}},      {"timeout", FlagSpec::Kind::duration, {}, {}},
+    {"with-value", FlagSpec::Kind::text, {}, {}}, {"roles", FlagSpec::Kind::list, {}, {}}};
 
 struct Declared {
   Declared() { options.declare(command, kFlags); }

@@ -10,9 +10,9 @@
 namespace quorate::peer {
 
 // Thread: that of its peer.
-class Prober {
+class RoundTripProber {
  public:
-  Prober(const Context& context, MemberId peer, Addresses& addresses);
+  RoundTripProber(const Context& context, MemberId peer, Addresses& addresses);
 
   // Of the last probe; nothing if that probe failed.
   [[nodiscard]] std::optional<std::chrono::nanoseconds> round_trip() const { return round_trip_; }

@@ -1,4 +1,4 @@
-#include "server/peer/clients/prober.h"
+#include "server/peer/clients/round_trip_prober.h"
 
 #include <algorithm>
 
@@ -22,12 +22,12 @@ Result<Clock::Wall> time_of(std::string_view response) {
 
 }  // namespace
 
-Prober::Prober(const Context& context, MemberId peer, Addresses& addresses)
+RoundTripProber::RoundTripProber(const Context& context, MemberId peer, Addresses& addresses)
     : context_{context}, peer_{peer}, addresses_{addresses}, timer_{context.loop} {
   timer_.set(context_.options.probe_interval, [this] { probe(); });
 }
 
-void Prober::probe() {
+void RoundTripProber::probe() {
   timer_.set(context_.options.probe_interval, [this] { probe(); });
   const auto client = addresses_.pick();
   if (client == nullptr) return;
@@ -38,7 +38,7 @@ void Prober::probe() {
       [this, begun](const Result<http::Response>& response) { responded(begun, response); });
 }
 
-void Prober::responded(EventLoop::Instant begun, const Result<http::Response>& response) {
+void RoundTripProber::responded(EventLoop::Instant begun, const Result<http::Response>& response) {
   if (response && response->head.status == 200) {
     round_trip_ = std::chrono::steady_clock::now() - begun;
     context_.metrics.peer_round_trip_time.with({to_hex(peer_)}).observe(*round_trip_);
@@ -53,7 +53,7 @@ void Prober::responded(EventLoop::Instant begun, const Result<http::Response>& r
                     {{"remote-peer-id", to_hex(peer_)}, {"error", why}});
 }
 
-void Prober::compare_clocks(std::string_view response) {
+void RoundTripProber::compare_clocks(std::string_view response) {
   const auto theirs = time_of(response);
   if (!theirs) return;
   const Clock::Wall ours = context_.clock.wall();

@@ -16,6 +16,7 @@
 #include "server/auth/password/bcrypt.h"
 #include "tests/auth/store_world.h"
 #include "tests/auth/test_keys.h"
+#include "tests/common/temp_dir.h"
 #include "tests/common/test_seed.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
@@ -94,7 +95,7 @@ class Etcd {
 
   // The contents of the auth buckets. Requires: authentication is still off.
   [[nodiscard]] std::map<std::pair<Bucket, std::string>, std::string> stored() const {
-    const test::TempDir dir;
+    const TempDir dir;
     const std::string path = dir.path() / "snapshot";
     const auto saved =
         test::run_command({test::peer_program("etcdctl")->string(),
@@ -389,7 +390,7 @@ TEST_CASE("etcd accepts our signed tokens, and we accept etcd's") {
     CAPTURE(name);
     const SigningMethod& method = *find_signing_method(name);
     const TestKey key = make_test_key(method);
-    const test::TempDir dir;
+    const TempDir dir;
     const std::string path = dir.path() / "key";
     std::ofstream{path} << key.private_text;
     Etcd etcd{{std::string{"--auth-token=jwt,sign-method="} + name + ",priv-key=" + path}};

@@ -11,6 +11,7 @@
 #include "common/boltfile/file_writer.h"
 #include "common/boltfile/trailer.h"
 #include "common/fs/mapped_file.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/has_etcd.h"
@@ -21,7 +22,6 @@ using boltfile::File;
 using boltfile::FileWriter;
 using boltfile::PairList;
 using test::EtcdProcess;
-using test::TempDir;
 
 namespace {
 

@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "common/grpc/unary.h"
+#include "tests/common/temp_dir.h"
 #include "tests/grpc/scripted_peer.h"
 #include "tests/peers/etcd_process.h"
 
@@ -88,7 +89,7 @@ TEST_CASE("a unary call works over TCP") {
 
 TEST_CASE("a unary call works over a unix socket") {
   Fixture fixture;
-  const test::TempDir dir;
+  const TempDir dir;
   ScriptedPeer peer{fixture.loop, (dir.path() / "s").string()};
   echo(peer);
   Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};

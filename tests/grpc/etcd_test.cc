@@ -4,6 +4,7 @@
 #include "common/grpc/channel.h"
 #include "common/grpc/stub.h"
 #include "proto/rpc.pb.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/certificates.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/has_etcd.h"
@@ -198,7 +199,7 @@ TEST_CASE("a killed server ends its streams, and is used again when it is back")
 
 TEST_CASE("TLS works with a CA, a client certificate and a server name") {
   if (!test::has_etcd()) return;
-  const test::TempDir dir;
+  const TempDir dir;
   const test::Ca ca{dir.path()};
   const test::Ca stranger{dir.path(), "stranger"};
   const auto server = ca.issue("etcd.test");

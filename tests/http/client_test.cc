@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "server/net/tls/tls_context.h"
+#include "tests/common/temp_dir.h"
 #include "tests/dial/listeners.h"
 #include "tests/http/local_port.h"
 #include "tests/peers/certificates.h"

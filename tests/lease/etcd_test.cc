@@ -10,6 +10,7 @@
 #include "common/boltfile/file.h"
 #include "common/text/hex.h"
 #include "server/lease/lease_table.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/has_etcd.h"
@@ -74,7 +75,7 @@ TEST_CASE("etcd raises and refuses the same TTLs as we do, and stores the same r
   REQUIRE(!refused.has_value());
   CHECK(too_large.err.find(refused.error().message) != std::string::npos);
 
-  const test::TempDir dir;
+  const TempDir dir;
   const std::string path = (dir.path() / "snapshot").string();
   (void)ctl({"snapshot", "save", path});
   const auto file = boltfile::File::open(path);

@@ -10,6 +10,7 @@
 #include "common/sys/worker_thread.h"
 #include "server/http/text_handler.h"
 #include "server/net/tls/tls_context.h"
+#include "tests/common/temp_dir.h"
 #include "tests/dial/listeners.h"
 #include "tests/peer/peer_host.h"
 #include "tests/peers/certificates.h"

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "common/ensure.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/etcd_process.h"
 
 namespace quorate::test {

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "common/ensure.h"
+#include "tests/common/temp_dir.h"
 
 namespace quorate::test {
 
@@ -25,17 +26,6 @@ std::optional<fs::path> peer_program(const std::string& name) {
     if (::access(path.c_str(), X_OK) == 0) return path;
   }
   return std::nullopt;
-}
-
-TempDir::TempDir() {
-  std::string pattern = (fs::temp_directory_path() / "quorate-test-XXXXXX").string();
-  ENSURE(::mkdtemp(pattern.data()) != nullptr);
-  path_ = pattern;
-}
-
-TempDir::~TempDir() {
-  std::error_code ignored;
-  fs::remove_all(path_, ignored);
 }
 
 struct EtcdProcess::State {

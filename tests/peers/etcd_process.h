@@ -16,20 +16,6 @@ namespace quorate::test {
 // The path of one of etcd's programs ("etcd", "etcdctl") under QUORATE_PEERS, if it exists.
 [[nodiscard]] std::optional<std::filesystem::path> peer_program(const std::string& name);
 
-// A new temporary directory. The destructor removes it with its contents.
-class TempDir {
- public:
-  TempDir();
-  ~TempDir();
-  TempDir(const TempDir&) = delete;
-  TempDir& operator=(const TempDir&) = delete;
-
-  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
-
- private:
-  std::filesystem::path path_;
-};
-
 class EtcdProcess {
  public:
   struct Options {

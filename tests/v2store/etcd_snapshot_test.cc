@@ -13,6 +13,7 @@
 #include "common/wire.h"
 #include "proto/raft.pb.h"
 #include "server/v2store/document/document.h"
+#include "tests/common/temp_dir.h"
 #include "tests/common/test_seed.h"
 #include "tests/v2store/etcd_pair.h"
 #include "tests/v2store/random_requests.h"
@@ -77,7 +78,7 @@ TEST_CASE("a snapshot of etcd's is read, and etcd starts from ours") {
   if (!has_etcd()) return;
   const std::uint64_t seed = test_seeds(1).front();
   INFO("again: QUORATE_SEED=", seed, " v2store_etcd_test -tc='a snapshot*'");
-  const test::TempDir dir;
+  const TempDir dir;
   EtcdPair pair{{"--snapshot-count=100", "--data-dir=" + (dir.path() / "data").string()}};
   RandomRequests requests{Rng{seed}, pair.ours()};
   std::map<EventIndex, std::string> nodes;

@@ -10,8 +10,8 @@
 
 #include "common/fs/posix_disk.h"
 #include "common/sys/worker_thread.h"
+#include "tests/common/temp_dir.h"
 #include "tests/common/test_seed.h"
-#include "tests/wal/temp_dir.h"
 #include "tests/wal/workload.h"
 
 using namespace quorate;

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "common/json/base64.h"
+#include "tests/common/temp_dir.h"
 #include "tests/datadir/sample_snapshot.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/has_etcd.h"

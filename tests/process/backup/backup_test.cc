@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include "common/boltfile/file.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/etcd_process.h"
 #include "tests/peers/http_client.h"
 #include "tests/process/backup/ctl.h"

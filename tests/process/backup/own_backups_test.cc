@@ -5,6 +5,7 @@
 #include <set>
 #include <thread>
 
+#include "tests/common/temp_dir.h"
 #include "tests/peers/http_client.h"
 #include "tests/process/backup/ctl.h"
 

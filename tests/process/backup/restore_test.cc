@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tests/common/temp_dir.h"
 #include "tests/process/backup/ctl.h"
 
 using namespace quorate;

@@ -12,6 +12,7 @@
 #include "common/fs/posix_disk.h"
 #include "common/sys/worker_thread.h"
 #include "server/wal/wal.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/certificates.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"

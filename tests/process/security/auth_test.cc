@@ -7,6 +7,7 @@
 
 #include "server/auth/jwt/jwt_tokens.h"
 #include "tests/auth/test_keys.h"
+#include "tests/common/temp_dir.h"
 #include "tests/peers/certificates.h"
 #include "tests/peers/command.h"
 #include "tests/process/security/auth_client.h"

@@ -1,6 +1,7 @@
 // TLS on the client port, seen from curl, etcdctl and quoratectl.
 #include <doctest/doctest.h>
 
+#include "tests/common/temp_dir.h"
 #include "tests/peers/certificates.h"
 #include "tests/peers/command.h"
 #include "tests/peers/etcd_process.h"
@@ -11,7 +12,7 @@ namespace {
 
 // Two CAs; the server has a certificate of the first.
 struct Certificates {
-  TempDir dir;
+  quorate::TempDir dir;
   Ca ours{dir.path(), "ours"};
   Ca other{dir.path(), "other"};
   CertificateFiles server = ours.issue("server");
@@ -191,7 +192,7 @@ TEST_CASE("one address with both schemes takes both") {
 }
 
 TEST_CASE("a certificate renewed in its file is shown from then on, without a restart") {
-  const TempDir dir;
+  const quorate::TempDir dir;
   const Ca first{dir.path(), "first"};
   const Ca second{dir.path(), "second"};
   const auto shown = first.issue("shown");
@@ -206,7 +207,7 @@ TEST_CASE("a certificate renewed in its file is shown from then on, without a re
 }
 
 TEST_CASE("a certificate may be replaced by one with a key of another type") {
-  const TempDir dir;
+  const quorate::TempDir dir;
   const Ca first{dir.path(), "first"};
   const Ca second{dir.path(), "second"};
   const Ca third{dir.path(), "third"};
@@ -223,7 +224,7 @@ TEST_CASE("a certificate may be replaced by one with a key of another type") {
 }
 
 TEST_CASE("the server shows its last good certificate while the files cannot be read") {
-  const TempDir dir;
+  const quorate::TempDir dir;
   const Ca first{dir.path(), "first"};
   const Ca second{dir.path(), "second"};
   const auto shown = second.issue("shown");
@@ -315,7 +316,7 @@ TEST_CASE("the server uses only the configured versions and suites of TLS") {
 }
 
 TEST_CASE("--auto-tls makes a certificate once, and nobody is served in the clear") {
-  const TempDir dir;
+  const quorate::TempDir dir;
   const std::string data = (dir.path() / "data").string();
   EtcdProcess::Options options;
   options.program = QUORATE;
@@ -332,7 +333,7 @@ TEST_CASE("--auto-tls makes a certificate once, and nobody is served in the clea
   REQUIRE_MESSAGE(get({"--insecure-skip-tls-verify"}), process.log());
   CHECK(get({"--cacert=" + cert}));
   CHECK(curl("http://" + process.endpoint()).status != 0);
-  const TempDir copy;
+  const quorate::TempDir copy;
   std::filesystem::copy_file(cert, copy.path() / "cert.pem");
   process.kill();
   process.start();

@@ -1,4 +1,4 @@
-// CRC-32C (Castagnoli, RFC 3720 appendix B.4): the checksum of log records, HashKV and snapshots.
+// CRC-32C (Castagnoli, RFC 3720 appendix B.4): the checksum of WAL records, HashKV and snapshots.
 #pragma once
 
 #include <cstdint>

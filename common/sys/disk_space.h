@@ -9,7 +9,7 @@ namespace quorate {
 
 struct DiskSpace {
   std::uint64_t free_bytes = 0;  // for this user: some file systems keep a part for root
-  // Reserved, so that deletes, compactions and the log itself still succeed: the size of two log
+  // Reserved, so that deletes, compactions and the WAL itself still succeed: the size of two WAL
   // segments, but at most a quarter of the disk.
   std::uint64_t kept_bytes = 0;
 

@@ -1,4 +1,4 @@
-// One thread with a queue, for slow work such as writing the log or accessing the backend.
+// One thread with a queue, for slow work such as writing the WAL or accessing the backend.
 #pragma once
 
 #include <memory>

@@ -53,7 +53,7 @@ datadir::Layout renamed_member(const fs::path& member, const std::string& wal_di
 }
 
 // Finds the data directory. People also name DIR/member, or the backend file, as they did with
-// etcd's database. The backend alone would lack the writes that are only in the log.
+// etcd's database. The backend alone would lack the writes that are only in the WAL.
 datadir::Layout member_at(const std::string& argument, const std::string& wal_dir) {
   std::error_code ignored;
   const fs::path real = fs::canonical(argument, ignored);
@@ -267,7 +267,7 @@ Status SnapshotSource::fill_from_object(const SourceOptions& options) {
                name_ + ": no such object or prefix" + (others.empty() ? "" : ". " + others)};
 }
 
-// Does without the log only if the user names the backend itself. Many scripts always pass
+// Does without the WAL only if the user names the backend itself. Many scripts always pass
 // --skip-hash-check, and a forgotten --source-wal-dir must not cost them writes.
 Status SnapshotSource::fill_from_member(const SourceOptions& options) {
   const datadir::Layout member = member_at(name_, options.wal_dir);

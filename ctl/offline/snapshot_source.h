@@ -57,7 +57,7 @@ class SnapshotSource {
   [[nodiscard]] const std::string& name() const { return name_; }
   // The path of the plain file. Valid as long as this object lives.
   [[nodiscard]] const std::string& path() const { return path_; }
-  // What the source may lack, if it is a backend that was read without its log.
+  // What the source may lack, if it is a backend that was read without its WAL.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
   // Of the Raft log, if the source is a data directory.
   [[nodiscard]] std::optional<v3::LastEntry> last_entry() const { return last_entry_; }

@@ -92,7 +92,7 @@ struct BackendSize {
 // The backend's state after a write.
 struct BackendWritten {
   RowNumber last_row;  // readers see everything up to here
-  Index durable;       // the log up to here is not needed to rebuild the backend
+  Index durable;       // the WAL up to here is not needed to rebuild the backend
   BackendSize size;
   std::chrono::nanoseconds commit_time{};  // of the transaction the batch was part of
 };

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// The log may share the disk. One sync of the whole file would block the log's writes for seconds.
+// The WAL may share the disk. One sync of the whole file would block the WAL's writes for seconds.
 constexpr std::size_t kSyncBytes = 8 * kSnapshotChunkBytes;
 
 // Drops the file from the page cache, so that the next read comes from the disk.

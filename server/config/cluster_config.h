@@ -20,7 +20,7 @@ struct MemberConfig {
 
 enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a C++ keyword
 
-// How the cluster is formed at the first start. A member that already has a log ignores these
+// How the cluster is formed at the first start. A member that already has a WAL ignores these
 // settings, except the advertised client URLs, the limits and --read-replica.
 struct ClusterConfig {
   std::vector<Url> advertise_peer_urls;    // --initial-advertise-peer-urls
@@ -38,7 +38,7 @@ struct ClusterConfig {
 // The name and the advertised peer URLs. The backups tell a copy from its original by them.
 [[nodiscard]] std::string machine_of(const MemberConfig& member, const ClusterConfig& cluster);
 
-// Entering a cluster through its client URLs. A member that already has a log ignores these
+// Entering a cluster through its client URLs. A member that already has a WAL ignores these
 // settings. With --join, ClusterConfig::initial_cluster is empty.
 struct JoinConfig {
   std::vector<std::string> addresses;  // --join, as typed: a scheme and a port may be missing

@@ -1,4 +1,4 @@
-// Checks --initial-cluster against the other flags. Only a member without a log does this.
+// Checks --initial-cluster against the other flags. Only a member without a WAL does this.
 #pragma once
 
 #include "common/result.h"

@@ -1,4 +1,4 @@
-// Checks at start-up that the log and the backend belong together. A person or a disk
+// Checks at start-up that the WAL and the backend belong together. A person or a disk
 // can break each of these rules, so the errors are messages for the operator.
 #pragma once
 
@@ -19,18 +19,18 @@ inline constexpr std::string_view kReplaceAdvice =
     "--join, which names a client URL of another member; for a single member, restore a snapshot, "
     "or as a last resort table.db with --skip-hash-check";
 
-// Nothing if the log does not reach that entry.
+// Nothing if the WAL does not reach that entry.
 [[nodiscard]] std::optional<Term> term_at(const raft::Restored& raft, Index index);
 
-// Checks that Raft could have written the log's terms and its commit index.
+// Checks that Raft could have written the WAL's terms and its commit index.
 [[nodiscard]] Status check_log(const Layout& place, const raft::Restored& raft);
 
-// Checks that the log continues the backend. The backend's last entry has the index `raft.applied`
+// Checks that the WAL continues the backend. The backend's last entry has the index `raft.applied`
 // and the term `backend_term`.
 [[nodiscard]] Status check_continuation(const Layout& place, const raft::Restored& raft,
                                         Term backend_term);
 
-// Checks that the backend knows the members that the log's first entries added.
+// Checks that the backend knows the members that the WAL's first entries added.
 [[nodiscard]] Status check_initial_members(const Layout& place, const raft::Restored& raft,
                                            const Roster& roster);
 

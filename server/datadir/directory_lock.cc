@@ -102,7 +102,7 @@ Status ExclusiveLock::hold_directories(const Layout& place) {
   const bool has_log_inside = place.wal == place.member / "wal";
   const Status has_member = hold(place.member, has_log_inside ? "wal" : "snap", member_);
   if (!has_member) return has_member;
-  // The log would create its lock too late for a marker. It also reports a failure.
+  // The WAL would create its lock too late for a marker. It also reports a failure.
   (void)Descriptor::open(wal::lock_path(place.wal), O_RDONLY | O_CREAT);
   return hold(place.wal, kLockName, log_);
 }

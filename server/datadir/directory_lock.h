@@ -2,7 +2,7 @@
 //
 //   DIR/LOCK   exists only while a process holds it, or after that process was killed. Scripts for
 //              etcd expect an empty directory once they have moved member/ away.
-//   WAL/LOCK   stays with the log.
+//   WAL/LOCK   stays with the WAL.
 #pragma once
 
 #include <memory>
@@ -34,7 +34,7 @@ class DirectoryLock {
 class ExclusiveLock final : public DiskLock {
  public:
   // Both fail with Code::failed_precondition if another process holds a lock.
-  // For a server, whose open log holds WAL/LOCK.
+  // For a server, whose open WAL holds WAL/LOCK.
   static Result<std::unique_ptr<ExclusiveLock>> take(const Layout& place);
   // Also takes WAL/LOCK, if it exists.
   static Result<std::unique_ptr<ExclusiveLock>> take_with_log(const Layout& place);
@@ -42,7 +42,7 @@ class ExclusiveLock final : public DiskLock {
   // Has DIR/LOCK deleted even if an earlier process has left it.
   void adopt_file();
 
-  // From now on, this process finds member/ and the log's directory wherever they are moved. It
+  // From now on, this process finds member/ and the WAL's directory wherever they are moved. It
   // stops if their content is deleted or replaced. Skips a directory that is missing.
   Status hold_directories(const Layout& place);
   void release_directories();

@@ -17,15 +17,15 @@ class FirstCluster {
   // `name` is the local member. Requires: `cluster` contains that name.
   FirstCluster(const membership::InitialCluster& cluster, std::string_view name,
                std::string_view token);
-  // For a member that joins an existing cluster. Its log starts empty, and the leader fills it.
+  // For a member that joins an existing cluster. Its WAL starts empty, and the leader fills it.
   explicit FirstCluster(const wal::Identity& joining, Term term = {})
       : identity_{joining}, joining_term_{term} {}
 
   [[nodiscard]] const wal::Identity& identity() const { return identity_; }
   [[nodiscard]] const std::vector<membership::Member>& members() const { return members_; }
   [[nodiscard]] raft::ConfState conf() const;
-  // The log's first entries, all committed, one for each member. A joining member has no entries,
-  // but gets a hard state: a log counts as begun only after something was written to it.
+  // The WAL's first entries, all committed, one for each member. A joining member has no entries,
+  // but gets a hard state: a WAL counts as begun only after something was written to it.
   [[nodiscard]] raft::Persist log() const;
 
  private:

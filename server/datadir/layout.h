@@ -3,7 +3,7 @@
 //   DIR/LOCK                  held by the process that uses the directory
 //   DIR/member/table.db       the backend: the state up to some log entry
 //   DIR/member/table.db-index the key index of a large backend (open/saved_index.h)
-//   DIR/member/wal/           the log: all entries since then; or in --wal-dir
+//   DIR/member/wal/           the WAL: all entries since then; or in --wal-dir
 //   DIR/member/cluster-name   the --initial-cluster-token of the member's cluster, if it has one
 //   DIR/member/name-taken     the id of a member that ran under the name of this refused joiner
 //   DIR/member/received/      snapshots from the leader (snapshot/snapshot_receiver.h)
@@ -17,7 +17,7 @@
 namespace quorate::datadir {
 
 struct Layout {
-  // An empty `wal_dir` puts the log in the data directory.
+  // An empty `wal_dir` puts the WAL in the data directory.
   Layout(const std::filesystem::path& data_dir, const std::filesystem::path& wal_dir)
       : root{data_dir},
         lock{root / "LOCK"},
@@ -46,7 +46,7 @@ struct Layout {
   std::filesystem::path etcd_backend;  // exists only in an etcd member's directory
 };
 
-// True if the log's directory holds a log.
+// True if the WAL's directory holds a WAL.
 [[nodiscard]] bool has_log(const Layout& layout);
 
 }  // namespace quorate::datadir

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// This name marks the log as belonging to the backend, even after some files have moved out.
+// This name marks the WAL as belonging to the backend, even after some files have moved out.
 constexpr std::string_view kMovingLog = "log.quorate.moving";
 constexpr std::string_view kGuardText =
     "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
@@ -57,7 +57,7 @@ bool is_no_data(const std::string& name) {
          name.ends_with(kUnfinishedEnding) || name.starts_with(kScratchPrefix);
 }
 
-// True if the directory is missing or holds no data. The data directory and the log's directory may
+// True if the directory is missing or holds no data. The data directory and the WAL's directory may
 // lie inside each other.
 bool is_free(const fs::path& dir, const Layout& place) {
   std::error_code error;
@@ -181,7 +181,7 @@ Status NewDirectory::claim() {
 }
 
 Status NewDirectory::claim_log() {
-  ENSURE(lock_.is_open());  // or the unfinished log may be that of another process
+  ENSURE(lock_.is_open());  // or the unfinished WAL may be that of another process
   if (!has_log_apart_) {
     parts_.wal = part_ / real_path(place_.wal).lexically_relative(real_path(whole_));
     return make_with_parents(parent_of(parts_.wal));

@@ -8,8 +8,8 @@
 //     if it exists                  WAL/log.quorate.part
 //
 // Only Quorate uses that suffix, so only such names are ever deleted. The data directory is renamed
-// first, and that rename is the commit point. If a crash prevents the log's rename, the next start
-// of the server moves the log (move_late_log).
+// first, and that rename is the commit point. If a crash prevents the WAL's rename, the next start
+// of the server moves the WAL (move_late_log).
 #pragma once
 
 #include <memory>
@@ -47,7 +47,7 @@ class NewDirectory {
   NewDirectory(const NewDirectory&) = delete;
   NewDirectory& operator=(const NewDirectory&) = delete;
 
-  // Where to write the files before finish(). `member` exists; the log's directory does not.
+  // Where to write the files before finish(). `member` exists; the WAL's directory does not.
   [[nodiscard]] const Layout& parts() const { return parts_; }
   // The user who gets the files, if that is not the user of this process.
   [[nodiscard]] const std::optional<FileOwner>& owner() const { return owner_; }
@@ -70,12 +70,12 @@ class NewDirectory {
   Status ownership_;
   std::filesystem::path part_;   // the temporary name
   std::filesystem::path whole_;  // the final name
-  bool has_log_apart_ = false;   // the log does not move with part_
+  bool has_log_apart_ = false;   // the WAL does not move with part_
   Descriptor lock_;              // on part_
   bool is_finished_ = false;
 };
 
-// Moves the log of a restored directory to its final name, if a crash interrupted finish().
+// Moves the WAL of a restored directory to its final name, if a crash interrupted finish().
 // Requires: the caller holds the directory's lock.
 Status move_late_log(const Layout& place);
 

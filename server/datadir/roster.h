@@ -30,7 +30,7 @@ struct Roster {
 [[nodiscard]] Result<Roster> read_roster(const raft::Restored& raft,
                                          const std::vector<replica::BucketChange>& buckets);
 
-// The roster once the whole log is applied.
+// The roster once the whole WAL is applied.
 [[nodiscard]] Roster at_log_end(Roster roster, const raft::Restored& raft);
 
 }  // namespace quorate::datadir

@@ -42,7 +42,7 @@ Result<Index> copy_backend(const std::filesystem::path& from, const std::filesys
   return copied;
 }
 
-// A snapshot from the leader starts the log anew, before that snapshot replaces the backend.
+// A snapshot from the leader starts the WAL anew, before that snapshot replaces the backend.
 Status check_no_snapshot_came(Disk& disk, const std::filesystem::path& log, Index applied) {
   auto reader = wal::LogReader::open(disk, log);
   if (!reader) return reader.error();
@@ -59,7 +59,7 @@ Status check_no_snapshot_came(Disk& disk, const std::filesystem::path& log, Inde
   }
 }
 
-// Copy the backend first. The log starts before the backend's applied index, so the log's copy has
+// Copy the backend first. The WAL starts before the backend's applied index, so the WAL's copy has
 // every entry that the backend's copy lacks, unless the server drops a segment meanwhile.
 Status copy_once(const Layout& from, const Layout& to) {
   PosixDisk disk;

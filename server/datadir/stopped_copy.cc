@@ -29,7 +29,7 @@ class TreeCopy {
  public:
   TreeCopy(const Layout& source, std::optional<FileOwner> owner) : source_{source}, owner_{owner} {}
 
-  // Skips files that exist in the target. Also skips the source's `member` and log directories,
+  // Skips files that exist in the target. Also skips the source's `member` and WAL directories,
   // which the caller copies separately.
   Status copy(const fs::path& from, const fs::path& to) const {
     std::error_code error;

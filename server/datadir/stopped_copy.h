@@ -6,7 +6,7 @@
 
 namespace quorate::datadir {
 
-// The backend and the log appear together and durable, or not at all. The directory's other files
+// The backend and the WAL appear together and durable, or not at all. The directory's other files
 // are copied afterwards. Requires: the caller holds a DirectoryLock on `from`.
 Status copy_stopped(const Layout& from, const Layout& to);
 

@@ -9,7 +9,7 @@ namespace quorate::metrics {
 struct Disk {
   explicit Disk(Registry& registry);
 
-  // ---- Updated for each write of the log.
+  // ---- Updated for each write of the WAL.
   Histogram wal_fsync_duration;
   Histogram wal_write_duration;
   Gauge wal_write_bytes;  // .._total

@@ -31,7 +31,7 @@ milliseconds limit_of(std::chrono::nanoseconds time) {
   return time.count() == 0 ? kCentury : duration_cast<milliseconds>(time);
 }
 
-// File descriptors reserved for the log, the backend and peers; connections never get them. etcd
+// File descriptors reserved for the WAL, the backend and peers; connections never get them. etcd
 // reserves the same number.
 constexpr std::size_t kDescriptorsKept = 150;
 
@@ -71,7 +71,7 @@ std::size_t client_threads(const config::Config& config) {
 }
 
 // A row of the backend holds at most a billion bytes (https://sqlite.org/limits.html). A larger
-// request could be written to the log, but never applied.
+// request could be written to the WAL, but never applied.
 std::size_t request_bytes_max(const config::ClientLimits& limits) {
   constexpr std::uint64_t kMost = 999'000'000;
   return std::min(limits.max_request_bytes, kMost);

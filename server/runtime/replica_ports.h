@@ -53,7 +53,7 @@ class WalPort final : public replica::LogPort {
   [[nodiscard]] std::uint64_t free_bytes() const override {
     return free_bytes_ - std::min(free_bytes_, spent_bytes_);
   }
-  // The log takes at most half of the space that is left for it.
+  // The WAL takes at most half of the space that is left for it.
   [[nodiscard]] bool has_space_to_keep() const override {
     return free_bytes_ > std::max(wal_.disk_bytes(), kFreeBytesMin);
   }
@@ -81,7 +81,7 @@ class WalPort final : public replica::LogPort {
   static constexpr std::uint64_t kSegmentBytesMin = std::uint64_t{1} << 20;
 
   // Decides whether the main thread may write the batch itself. A client that sends one change at a
-  // time causes two loop events for each: the request and the end of the log's write. If there were
+  // time causes two loop events for each: the request and the end of the WAL's write. If there were
   // no more events, no other client needs the main thread. This is only for a single member: in a
   // cluster, a stalled disk would also stop the heartbeats.
   wal::WrittenBy writer_of(const raft::Persist& batch) {

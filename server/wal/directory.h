@@ -1,13 +1,13 @@
-// The files of a log's directory:
+// The files of a WAL's directory:
 //
-//   0000002a.wal   segment 42; the log is all of them, in order, without gaps
-//   00000029.kept  segment 41, which only followers still need. It is not part of the log any more,
+//   0000002a.wal   segment 42; the WAL is all of them, in order, without gaps
+//   00000029.kept  segment 41, which only followers still need. It is not part of the WAL any more,
 //                  and the next start deletes it
 //   spare-0        a future segment: preallocated, or recycled from an old one. Only the size of
 //   spare-1        such a file matters
-//   LOCK           locked while a log is open
+//   LOCK           locked while a WAL is open
 //
-// The log never touches any other file.
+// The WAL never touches any other file.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Reads old entries of an open log, for followers that catch up.
+// Reads old entries of an open WAL, for followers that catch up.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The bytes of a log segment. All numbers are little-endian.
+// The bytes of a WAL segment. All numbers are little-endian.
 //
 // A segment is a file of 512-byte sectors, written before it is used (with zeros, or as an older
 // segment). The disk changes a sector as a whole or not at all, so each one says what it is:
@@ -25,7 +25,7 @@
 //                | count x (u8 type | u32 bytes | data)
 //   3 state      u64 term | u64 vote | u64 commit
 //   4 snapshot   u64 index | u64 term | u8 auto leave | 4 x (u32 count | count x u64 member):
-//                voters, learners, outgoing voters, next learners. The log starts anew after it.
+//                voters, learners, outgoing voters, next learners. The WAL starts anew after it.
 //
 // The first group of a segment is one sector with one record, the head, whose crc continues from
 // nothing: a segment can be read from there. The head repeats what the segments before said (hard
@@ -46,7 +46,7 @@
 //   - a file that ends inside a group is corrupt: files have their size before they are used;
 //   - a segment whose crc is not the next one's chain is corrupt;
 //   - everything else at the end of the last segment is a torn write, which nobody was told of. It
-//     is overwritten with zeros, durably, before the log goes on in its place.
+//     is overwritten with zeros, durably, before the WAL goes on in its place.
 #pragma once
 
 #include <cstddef>
@@ -80,7 +80,7 @@ void encode_stamp(const Stamp& stamp, char* to);                    // kStampByt
 [[nodiscard]] bool is_blank_stamp(const char* from);                // never written
 [[nodiscard]] std::optional<Stamp> decode_stamp(const char* from);  // nothing if unreadable
 
-// The log's last entry and its hard state. A segment's head repeats them.
+// The WAL's last entry and its hard state. A segment's head repeats them.
 struct LogEnd {
   raft::HardState hard_state;
   Index last_index;

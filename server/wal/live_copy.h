@@ -1,4 +1,4 @@
-// Copies a log while a server writes it.
+// Copies a WAL while a server writes it.
 #pragma once
 
 #include <filesystem>
@@ -14,7 +14,7 @@ namespace quorate::wal {
 // segment still exists afterwards; if not, the copy is invalid, whatever this function returned. A
 // group that is read while it is being written may look corrupt: then try again.
 //
-// Requires: the parent of `to` exists, and `to` holds no log.
+// Requires: the parent of `to` exists, and `to` holds no WAL.
 Status copy_live_log(Disk& disk, const std::filesystem::path& from,
                      const std::filesystem::path& to);
 

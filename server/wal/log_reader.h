@@ -1,4 +1,4 @@
-// Reads a log over all its segments and checks that they belong together.
+// Reads a WAL over all its segments and checks that they belong together.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ class LogReader {
   // Code::not_found: the directory holds no segment.
   static Result<LogReader> open(Disk& disk, const std::filesystem::path& dir);
 
-  // Returns the next group, including segment heads. Nothing at the end of the log.
+  // Returns the next group, including segment heads. Nothing at the end of the WAL.
   Result<std::optional<Group>> next();
 
   // The segment the last group came from.
@@ -26,7 +26,7 @@ class LogReader {
   }
   [[nodiscard]] const Directory& directory() const { return directory_; }
   [[nodiscard]] const SegmentReader& segment_reader() const { return reader_; }
-  // At the end of the log: as SegmentReader::torn_bytes.
+  // At the end of the WAL: as SegmentReader::torn_bytes.
   [[nodiscard]] std::uint64_t torn_bytes() const { return torn_bytes_; }
 
  private:

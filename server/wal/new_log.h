@@ -1,4 +1,4 @@
-// Writes a log synchronously, for a data directory that no server uses yet.
+// Writes a WAL synchronously, for a data directory that no server uses yet.
 #pragma once
 
 #include "common/clock.h"
@@ -9,12 +9,12 @@
 
 namespace quorate::wal {
 
-// Makes the directory and a log in it that holds `batch`. Durable when this returns.
-// Requires: the parent exists, and there is no log yet.
+// Makes the directory and a WAL in it that holds `batch`. Durable when this returns.
+// Requires: the parent exists, and there is no WAL yet.
 Status write_new_log(Disk& disk, const Clock& clock, const Options& options,
                      const Identity& identity, const raft::Persist& batch);
 
-// Adds one batch to a log and returns when it is durable. Requires: nobody has the log open.
+// Adds one batch to a WAL and returns when it is durable. Requires: nobody has the WAL open.
 [[nodiscard]] Status append_to_closed_log(Disk& disk, const Clock& clock, const Options& options,
                                           const raft::Persist& batch);
 

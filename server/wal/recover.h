@@ -1,4 +1,4 @@
-// Reads a log's files, and returns its contents and the state from which a writer continues.
+// Reads a WAL's files, and returns its contents and the state from which a writer continues.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +15,7 @@ struct Recovered {
 };
 
 // Reads and checks all segments, repairs the tail, and makes everything that was read durable.
-// Errors are as in Wal::open. A corrupt log is left unchanged.
+// Errors are as in Wal::open. A corrupt WAL is left unchanged.
 Result<Recovered> recover(Disk& disk, const std::filesystem::path& dir);
 
 }  // namespace quorate::wal

@@ -1,4 +1,4 @@
-// Builds a log's contents from its records, in order. Refuses records that contradict each other.
+// Builds a WAL's contents from its records, in order. Refuses records that contradict each other.
 #pragma once
 
 #include "server/wal/contents.h"
@@ -23,7 +23,7 @@ class Replay {
   Status apply(raft::SnapshotMeta& snapshot);
 
   bool is_begun_ = false;
-  bool starts_at_snapshot_ = false;  // false: the log starts where older segments were dropped
+  bool starts_at_snapshot_ = false;  // false: the WAL starts where older segments were dropped
   Contents contents_;
 };
 

@@ -32,7 +32,7 @@ class SegmentPreallocator {
   // The file's content may still have to be synced.
   Result<Taken> take(std::uint64_t bytes);
 
-  // Call for each write to the log.
+  // Call for each write to the WAL.
   void note_write(std::uint64_t bytes) { write_bytes_ = (15 * write_bytes_ + bytes) / 16; }
 
   [[nodiscard]] bool has(std::uint64_t bytes) const;

@@ -1,4 +1,4 @@
-// A disk that skips all syncs, for --unsafe-no-fsync. The log then survives a crash of the process,
+// A disk that skips all syncs, for --unsafe-no-fsync. The WAL then survives a crash of the process,
 // but not a crash of the machine.
 #pragma once
 

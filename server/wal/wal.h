@@ -1,6 +1,6 @@
-// The write-ahead log: stores Raft's entries and hard state durably, in batches.
+// The write-ahead log (WAL): stores Raft's entries and hard state durably, in batches.
 //
-// Thread: the public methods belong to the main thread. The log's own thread writes and syncs. It
+// Thread: the public methods belong to the main thread. The WAL's own thread writes and syncs. It
 // combines all waiting batches into one write and one fdatasync (group commit).
 //
 //   append -> wal thread: waits while a group is written -> encode, write, sync -> main: durable
@@ -39,7 +39,7 @@ enum class Sync : std::uint8_t { on, off };  // off: --unsafe-no-fsync
 struct Options {
   std::filesystem::path dir;
   std::uint64_t segment_bytes_max = 64'000'000;  // more only for a batch that does not fit
-  // Segments start small, so that a little-used log takes little space. The first segment has this
+  // Segments start small, so that a little-used WAL takes little space. The first segment has this
   // size. They double while they fill quickly, up to the maximum.
   std::uint64_t segment_bytes_first = 256 * 1024;
   Sync sync = Sync::on;
@@ -51,16 +51,16 @@ enum class WrittenBy : std::uint8_t {
   caller,  // before append() returns, if nothing else is under way and the disk has been quick
 };
 
-// The log's dependencies. All of them must outlive the log.
+// The WAL's dependencies. All of them must outlive the WAL.
 struct Surroundings {
   Disk& disk;
   Executor& executor;
   const Clock& clock;  // for WriteStats
   Log log = {};
-  // The executor that writes; null: the log starts its own thread. A simulation sets it, and runs
+  // The executor that writes; null: the WAL starts its own thread. A simulation sets it, and runs
   // the posted work itself or drops it to simulate a crash.
   Executor* worker = nullptr;
-  // Called with a message when a write or sync fails. It returns only in a simulation; the log then
+  // Called with a message when a write or sync fails. It returns only in a simulation; the WAL then
   // does nothing more.
   std::function<void(std::string_view)> stop = stop_process;
 };
@@ -76,42 +76,42 @@ struct WriteStats {
 
 class Wal {
  public:
-  // True if `dir` holds a log, or cannot be read. open() then reports the reason.
+  // True if `dir` holds a WAL, or cannot be read. open() then reports the reason.
   static bool exists(Disk& disk, const std::filesystem::path& dir);
-  // Creates a log, durably. The directory may be missing, but its parent must exist. Other files in
-  // the directory are left alone. Code::already_exists: there is a log.
+  // Creates a WAL, durably. The directory may be missing, but its parent must exist. Other files in
+  // the directory are left alone. Code::already_exists: there is a WAL.
   static Result<std::unique_ptr<Wal>> create(const Surroundings& around, const Options& options,
                                              const Identity& identity);
   struct Opened;
   // Reads everything, cuts a torn tail, refuses corruption with file and offset (Code::data_loss).
-  // Everything it returns is durable. Code::not_found: no log; failed_precondition: it is in use.
+  // Everything it returns is durable. Code::not_found: no WAL; failed_precondition: it is in use.
   static Result<Opened> open(const Surroundings& around, const Options& options);
 
-  // If the log has its own thread, waits until everything appended is durable. The callbacks have
+  // If the WAL has its own thread, waits until everything appended is durable. The callbacks have
   // been posted by then.
   ~Wal();
 
   // Appends the batch atomically: after a crash, all of it is there or none. `durable` runs on the
   // main thread once this batch and all earlier ones are on the disk, in the order of the calls. A
   // failed write or sync stops the process, because the disk's content is then unknown.
-  // Requires: the entries are consecutive, and continue the log or the batch's snapshot. They
+  // Requires: the entries are consecutive, and continue the WAL or the batch's snapshot. They
   // overwrite no released entry.
   void append(raft::Persist batch, Callback<void(const WriteStats&)> durable,
               WrittenBy by = WrittenBy::log);
 
   // Call when the backend durably holds everything up to `index`. Segments without later entries
   // are recycled.
-  // Requires: the log holds `index` durably too (raft hands out nothing else to apply).
+  // Requires: the WAL holds `index` durably too (raft hands out nothing else to apply).
   void release(Index index);
 
-  // Entries after this index stay readable when they are released, until the log is closed.
+  // Entries after this index stay readable when they are released, until the WAL is closed.
   // Nothing: none does.
   void keep_after(std::optional<Index> index);
   // Reads on a thread of its own. `done` runs on the main thread. Requires: the entries are
   // durable.
   void fetch(const raft::Fetch& fetch, Callback<void(Result<std::vector<raft::Entry>>)> done);
 
-  // For a disk with little free space: new segments get at most this size. The log removes much
+  // For a disk with little free space: new segments get at most this size. The WAL removes much
   // larger preallocated files, and ends a much larger segment early so that it can be released.
   void limit_segments(std::uint64_t bytes_max);
 

@@ -1,4 +1,4 @@
-// The writing half of an open log: groups, segments and their recycling.
+// The writing half of an open WAL: groups, segments and their recycling.
 #pragma once
 
 #include <chrono>
@@ -17,18 +17,18 @@
 
 namespace quorate::wal {
 
-// Thread: the wal thread; before the log is open, the thread that opens it. After an error from
+// Thread: the wal thread; before the WAL is open, the thread that opens it. After an error from
 // write() or recycle_oldest(), the disk's content is unknown, and the writer must not be used
 // again.
 class Writer {
  public:
-  // A segment of the log, and the last entry of the segments before it.
+  // A segment of the WAL, and the last entry of the segments before it.
   struct Segment {
     std::uint32_t sequence = 0;
     std::uint64_t bytes = 0;
     Index last_before;
   };
-  // The state found when the log was opened. A new log has no segments.
+  // The state found when the WAL was opened. A new WAL has no segments.
   struct Start {
     Identity identity;
     LogEnd end;
@@ -44,7 +44,7 @@ class Writer {
 
   Writer(Disk& disk, const Clock& clock, const Options& options, Start start);
 
-  // Begins a new segment, durably. A new log needs this call first.
+  // Begins a new segment, durably. A new WAL needs this call first.
   Status begin_segment() { return begin_segment(next_segment_bytes(), next_segment_bytes()); }
   using Batches = std::span<const raft::Persist* const>;
   // True if the newest segment has space for the batches as one group.
@@ -73,7 +73,7 @@ class Writer {
   // True if the newest segment or a preallocated file is much larger than that limit. Call shrink()
   // then.
   [[nodiscard]] bool exceeds_limit() const;
-  // True if the log takes much more space than a quiet log needs.
+  // True if the WAL takes much more space than a quiet WAL needs.
   [[nodiscard]] bool has_space_to_give() const;
   // Begins a small segment and removes large preallocated files, durably. The earlier large
   // segments are removed once they are released.

@@ -69,7 +69,7 @@ void Cluster::restore_state() {
   if (storage_.data().is_index_saved) index_saver_.note_saved();
   storage_.backend().on_checkpoint(
       [this](const replica::BackendWritten& written) { replica_.backend_advanced(written); });
-  // Return the memory that was used to read the log and the rows.
+  // Return the memory that was used to read the WAL and the rows.
   release_free_heap();
   runtime_.log.info("kvstore restored", {{"current-rev", replica_.store().revision().value()}});
   if (config.storage.bootstrap_defrag_threshold_megabytes > 0) {

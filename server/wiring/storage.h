@@ -1,4 +1,4 @@
-// A running member's files: the log, the backend, and the snapshots that come and go.
+// A running member's files: the WAL, the backend, and the snapshots that come and go.
 #pragma once
 
 #include <filesystem>

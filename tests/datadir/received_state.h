@@ -34,7 +34,7 @@ class Directory {
     return open_data_dir(settings, loop, clock_, Log{});
   }
   void append(DataDir& data, raft::Persist batch);
-  // Appends the snapshot's record to the log. From then on, a start must restore the snapshot.
+  // Appends the snapshot's record to the WAL. From then on, a start must restore the snapshot.
   void begin_behind_state(DataDir& data);
   Status receive(std::string_view image, replica::SnapshotFormat form,
                  const std::string& document = {});

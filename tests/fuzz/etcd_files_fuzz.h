@@ -1,4 +1,4 @@
-// Reading etcd's log and .snap files must give a valid result or an error, whatever they hold.
+// Reading etcd's WAL and .snap files must give a valid result or an error, whatever they hold.
 #pragma once
 
 #include <string_view>

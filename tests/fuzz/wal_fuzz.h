@@ -1,4 +1,4 @@
-// Opening a log must yield contents or an error, whatever bytes its files hold.
+// Opening a WAL must yield contents or an error, whatever bytes its files hold.
 #pragma once
 
 #include <string>
@@ -14,8 +14,8 @@ enum class FuzzInput : unsigned char { raw = 0, crafted = 1 };
 // Each chunk is a file if `kind` is raw, or the records of one group if it is crafted.
 std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 
-// Aborts if a property does not hold. A log that opens must open again with the same contents, can
-// be dumped, and keeps what is appended. A log that is refused cannot be dumped either.
+// Aborts if a property does not hold. A WAL that opens must open again with the same contents, can
+// be dumped, and keeps what is appended. A WAL that is refused cannot be dumped either.
 void check_fuzz_input(std::string_view input);
 
 }  // namespace quorate::wal

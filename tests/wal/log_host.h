@@ -1,4 +1,4 @@
-// The dependencies of a log under test: a fake disk, executors that the test runs by hand, and a
+// The dependencies of a WAL under test: a fake disk, executors that the test runs by hand, and a
 // stop function that records its message instead of ending the process.
 #pragma once
 
@@ -73,7 +73,7 @@ struct LogHost {
     return std::move(directory->segments);
   }
 
-  // image() copies the log's files; load() replaces them with such a copy.
+  // image() copies the WAL's files; load() replaces them with such a copy.
   Image image() {
     Image files;
     const auto items = disk.list(kDir);
@@ -143,7 +143,7 @@ inline std::vector<std::uint64_t> indexes(const Contents& contents) {
   return all;
 }
 
-// Compares two logs, ignoring what open() reports on the side, such as torn bytes.
+// Compares two WALs, ignoring what open() reports on the side, such as torn bytes.
 inline bool same_log(const Contents& a, const Contents& b) {
   return a.identity == b.identity && a.hard_state == b.hard_state && a.snapshot == b.snapshot &&
          a.start_index == b.start_index && a.start_term == b.start_term && a.entries == b.entries;

@@ -1,4 +1,4 @@
-// Random operations on a log, and a model of what the log must contain afterwards.
+// Random operations on a WAL, and a model of what the WAL must contain afterwards.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace quorate::wal {
 
-// The log that results from all batches so far, computed without any code of the real log.
+// The WAL that results from all batches so far, computed without any code of the real WAL.
 class ModelLog {
  public:
   void append(const raft::Persist& batch);
@@ -22,7 +22,7 @@ class ModelLog {
   [[nodiscard]] Index last_index() const { return Index{base_.value() + log_.size()}; }
   [[nodiscard]] Index released() const { return released_; }
 
-  // Describes how `contents` differs from this log; empty if they match. `contents` may omit
+  // Describes how `contents` differs from this WAL; empty if they match. `contents` may omit
   // released entries.
   [[nodiscard]] std::string difference(const Contents& contents) const;
 

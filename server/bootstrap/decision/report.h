@@ -52,7 +52,7 @@ struct Promise {
   enum class Stage : std::uint8_t {
     given,
     given_up,  // the machine will not be the first to start the cluster
-    kept,      // the machine is a member, and creates its log
+    kept,      // the machine is a member, and creates its WAL
   };
   InitialMembers initial_members;
   Stage stage = Stage::given;

@@ -3,7 +3,7 @@
 // A registration looks the same whether its member was interrupted while it waited, or has voted
 // and then lost its disk. The first must go on, and the second must not. So the order is:
 //
-//   write the ticket -> register -> wait -> create the log -> remove the ticket -> vote
+//   write the ticket -> register -> wait -> create the WAL -> remove the ticket -> vote
 //
 // A lost disk takes the ticket with it.
 #pragma once

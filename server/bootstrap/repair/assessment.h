@@ -26,8 +26,8 @@ struct Facts {
   std::optional<MemberId> member{};       // likewise
   std::vector<std::string> other_urls{};  // the peer URLs of the others, by the files
   bool is_running = false;                // it only asks whether it may stop
-  bool is_alone = false;                  // the backend and the log list no other member
-  bool has_mixed_files = false;           // the log and the backend name different clusters
+  bool is_alone = false;                  // the backend and the WAL list no other member
+  bool has_mixed_files = false;           // the WAL and the backend name different clusters
   bool is_restored = false;               // from a snapshot, and it has not served since
   bool is_forced = false;                 // --force-new-cluster
   bool is_to_vote = false;                // if it is a learner, then only on its way to a voter

@@ -53,7 +53,7 @@ class Salvage {
     try {
       query();
     } catch (const backend::SqliteError&) {
-      // The log or the flags may tell the same.
+      // The WAL or the flags may tell the same.
     }
   }
 

@@ -9,10 +9,10 @@ namespace quorate::repair {
 
 [[nodiscard]] bool has_space_for_copy(const datadir::Layout& place);
 
-// What the flags, the disk and the names of the files tell. Opens neither the log nor the backend.
+// What the flags, the disk and the names of the files tell. Opens neither the WAL nor the backend.
 [[nodiscard]] Facts outer_facts(const config::Config& config, const datadir::Layout& place);
 
-// Adds the identity and the other members, from the parts of the log and the backend that are still
+// Adds the identity and the other members, from the parts of the WAL and the backend that are still
 // readable. Requires: the member has stopped.
 void add_salvaged(const datadir::Layout& place, Facts& facts);
 
@@ -21,7 +21,7 @@ void add_salvaged(const datadir::Layout& place, Facts& facts);
 [[nodiscard]] Status mark_restored(const datadir::Layout& place);
 void unmark_restored(const datadir::Layout& place);
 
-// True unless the log lies in the plain directory member/wal.
+// True unless the WAL lies in the plain directory member/wal.
 [[nodiscard]] bool has_log_apart(const datadir::Layout& place);
 
 }  // namespace quorate::repair

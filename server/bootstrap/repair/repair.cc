@@ -36,7 +36,7 @@ void pause(bootstrap::WaitLog& reasons, const std::string& reason) {
   std::this_thread::sleep_for(kAskAgainAfter);
 }
 
-// The log's directory may be missing, or belong to another process by mistake.
+// The WAL's directory may be missing, or belong to another process by mistake.
 std::unique_ptr<datadir::ExclusiveLock> lock_files(const datadir::Layout& place) {
   auto lock = datadir::ExclusiveLock::take_with_log(place);
   const Status locked = lock ? (*lock)->hold_directories(place) : lock.error();

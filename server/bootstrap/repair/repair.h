@@ -47,7 +47,7 @@ struct Context {
 // stopped.
 void give_up_data(const Context& context, const datadir::CorruptionError& corruption);
 
-// True if the directory belongs to a repair, even if it has no log and no backend.
+// True if the directory belongs to a repair, even if it has no WAL and no backend.
 [[nodiscard]] bool has_note(const datadir::Layout& place);
 
 // Call at every start, with or without the flag, before the data directory is opened.

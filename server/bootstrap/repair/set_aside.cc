@@ -98,7 +98,7 @@ Status move_files(Disk& disk, const fs::path& from, const fs::path& to,
   return arrived ? disk.sync_dir(from) : arrived;
 }
 
-// The directory of step 1 proves that this is the log's disk. Otherwise the old log would stay
+// The directory of step 1 proves that this is the WAL's disk. Otherwise the old WAL would stay
 // where it is, and come back with its mount.
 Status check_log_place(Disk& disk, const Layout& place, const Note& note) {
   const auto items = disk.list(note.has_log_apart ? kept_log_dir(place, note) : place.wal);

@@ -1,5 +1,5 @@
-// Moves a member's corrupt files aside. No file of the log or the backend is changed or deleted.
-// KEPT is member/kept-damaged-N. KEPT_LOG is KEPT/wal or, if the log lies elsewhere,
+// Moves a member's corrupt files aside. No file of the WAL or the backend is changed or deleted.
+// KEPT is member/kept-damaged-N. KEPT_LOG is KEPT/wal or, if the WAL lies elsewhere,
 // WAL/kept-damaged-N. So no rename leaves member/ or WAL/, and each may be a mount point.
 //
 //   step                                           after a crash
@@ -7,13 +7,13 @@
 //   2 write the note under a temporary name        | decides again.
 //   3 rename the note to member/repair-moving =====================================================
 //   4 copy the note to KEPT/report.json            | The next start goes on at step 4, whatever
-//   5 move the log, then the backend               | its flags say.
+//   5 move the WAL, then the backend               | its flags say.
 //   6 rename the note to member/repair-joining ====================================================
 //   7 join under a new identity                    | Files are the new identity's. Without any,
 //   8 serve, and delete the note                   | the member joins, whatever its flags say.
 //
 // Each step is durable before the next begins. All functions require that the caller holds
-// DIR/LOCK; those that move files also require that nobody has the log open.
+// DIR/LOCK; those that move files also require that nobody has the WAL open.
 #pragma once
 
 #include <cstddef>
@@ -34,13 +34,13 @@ struct Note {
   MemberId member{};                     // the identity that was given up
   std::vector<std::string> peer_urls{};  // of the others
   std::string finding{};                 // for the operator
-  bool has_log_apart = false;            // no rename leads from the log's directory to member/
+  bool has_log_apart = false;            // no rename leads from the WAL's directory to member/
   unsigned number = 0;                   // N; begin_repair() chooses it
 };
 
 // Steps 1 to 6.
 [[nodiscard]] Status begin_repair(Disk& disk, const datadir::Layout& place, Note note);
-// Call at every start, before anything reads the log or the backend. Does what is left of steps 4
+// Call at every start, before anything reads the WAL or the backend. Does what is left of steps 4
 // to 6, and returns the note of the repair that is under way, if any.
 [[nodiscard]] Result<std::optional<Note>> resume_repair(Disk& disk, const datadir::Layout& place);
 // Step 8. Does nothing if no repair is under way.

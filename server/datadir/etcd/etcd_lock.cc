@@ -21,7 +21,7 @@ Result<EtcdLock> EtcdLock::take(const Layout& place) {
   return lock;
 }
 
-// Takes both kinds of lock: on an old kernel, etcd uses flock(2) for its log too.
+// Takes both kinds of lock: on an old kernel, etcd uses flock(2) for its WAL too.
 Status EtcdLock::add(const Layout& place, const std::filesystem::path& path) {
   const int file = files_.emplace_back(Descriptor::open(path, O_RDONLY)).get();
   if (file < 0 && (errno == ENOENT || errno == ENOTDIR)) return {};

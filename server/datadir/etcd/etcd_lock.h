@@ -9,7 +9,7 @@
 
 namespace quorate::datadir::etcd {
 
-// etcd locks its database with flock(2), and the files of its log with fcntl(2). It replaces each
+// etcd locks its database with flock(2), and the files of its WAL with fcntl(2). It replaces each
 // of these files at times, but never both at once. Creates no file and needs no write permission.
 class EtcdLock {
  public:

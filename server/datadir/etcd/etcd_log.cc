@@ -14,7 +14,7 @@ namespace {
 // Raft counts on from these numbers without checking for an overflow.
 constexpr std::uint64_t kCounterMax = std::uint64_t{1} << 62;
 
-// Fields 1 to 3 of a message as numbers, and field 4 as bytes. All of the log's messages fit this.
+// Fields 1 to 3 of a message as numbers, and field 4 as bytes. All of the WAL's messages fit this.
 struct Fields {
   std::array<std::uint64_t, 3> numbers{};
   std::string_view bytes;
@@ -193,7 +193,7 @@ std::optional<Term> EtcdLog::term_at(Index index) const {
   return run == nullptr ? std::nullopt : std::optional{run->term};
 }
 
-// Requires: the log has that entry.
+// Requires: the WAL has that entry.
 std::size_t EtcdLog::file_of(Index index) const {
   const std::uint64_t position = run_of(index)->position_of(index);
   const auto after = std::ranges::upper_bound(files_, position, {}, &File::position);

@@ -1,4 +1,4 @@
-// Reads etcd's write-ahead log as a Raft log, and changes nothing. records.h describes the files.
+// Reads etcd's WAL as a Raft log, and changes nothing. records.h describes the files.
 //
 // The files also hold entries that a later leader has overwritten. So a first pass notes which
 // records still count, and read_entries() fetches them in a second pass. Memory grows with the
@@ -18,13 +18,13 @@
 
 namespace quorate::datadir::etcd {
 
-// The files of etcd's log in `dir`, oldest first. Empty if the directory is missing.
+// The files of etcd's WAL in `dir`, oldest first. Empty if the directory is missing.
 [[nodiscard]] Result<std::vector<RecordReader::File>> log_files(Disk& disk,
                                                                 const std::filesystem::path& dir);
 
 class EtcdLog {
  public:
-  // The log's record of a snapshot. A new log has one with the index 0.
+  // The WAL's record of a snapshot. A new WAL has one with the index 0.
   struct Snapshot {
     Index index;
     Term term;
@@ -48,7 +48,7 @@ class EtcdLog {
   // reach the commit index. Call once, before the functions below.
   Status start_after(const Snapshot& snapshot);
   [[nodiscard]] Index last_index() const;
-  // Nothing if the log does not reach that entry.
+  // Nothing if the WAL does not reach that entry.
   [[nodiscard]] std::optional<Term> term_at(Index index) const;
   // An upper bound for the size of the entries after `index`.
   [[nodiscard]] std::uint64_t bytes_after(Index index) const;

@@ -69,7 +69,7 @@ Status copy_closed_backend(const fs::path& backend, const fs::path& copy) {
   return copy_for_sqlite(write_ahead, copy.string() + "-wal");
 }
 
-// These two write `copy.backend`, and return the log that continues it.
+// These two write `copy.backend`, and return the WAL that continues it.
 Result<wal::Contents> copy_own(const Layout& member, const Layout& copy) {
   auto log = read_whole_log(member);
   if (!log) return log;
@@ -80,7 +80,7 @@ Result<wal::Contents> copy_own(const Layout& member, const Layout& copy) {
   if (!copied) return copied.error();
   if (is_of_one_moment(copy.backend)) return log;
   // The write-ahead file may be from after a checkpoint that the copy of the backend has missed.
-  // The log has its writes too.
+  // The WAL has its writes too.
   for (const char* ending : {"", "-wal", "-shm"})
     fs::remove(copy.backend.string() + ending, ignored);
   if (const Status alone = copy_for_sqlite(backend, copy.backend); !alone) return alone.error();

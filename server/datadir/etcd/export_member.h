@@ -13,7 +13,7 @@
 
 namespace quorate::datadir {
 
-// Reads a log and leaves its files as they are. Wal::open would cut off a torn write.
+// Reads a WAL and leaves its files as they are. Wal::open would cut off a torn write.
 [[nodiscard]] Result<wal::Contents> read_closed_log(const std::filesystem::path& dir);
 
 // The last entry of a Raft log.
@@ -26,7 +26,7 @@ struct LogEnd {
 // `sink` stops the work. The member's files are only read. During the call, a copy of the backend
 // lies in a directory below `scratch`. Refuses a directory that a server uses.
 //
-// The snapshot has the effect of every entry of the log, as with --force-new-cluster: the member
+// The snapshot has the effect of every entry of the WAL, as with --force-new-cluster: the member
 // may have died before it noted that the last acknowledged writes were committed.
 Result<LogEnd> export_member(const Layout& member, const std::filesystem::path& scratch,
                              FunctionRef<Status()> go_on,
@@ -37,7 +37,7 @@ struct LoneBackend {
   bool is_of_one_moment = true;  // false: its leases and users may not fit its keys
 };
 
-// The same for a backend without its log, and with BACKEND-wal if that file exists. Refuses a
+// The same for a backend without its WAL, and with BACKEND-wal if that file exists. Refuses a
 // backend that is corrupt or has applied nothing.
 [[nodiscard]] Result<LoneBackend> export_backend(const std::filesystem::path& backend,
                                                  const std::filesystem::path& scratch,

@@ -161,7 +161,7 @@ Status FromEtcd::read_log(Progress progress) {
   return {};
 }
 
-// etcd records a snapshot from the leader in its log, and only then renames INDEX.snap.db to db.
+// etcd records a snapshot from the leader in its WAL, and only then renames INDEX.snap.db to db.
 Status FromEtcd::open_database() {
   const Index needed = log_->snapshots().front().index;
   const fs::path received = snap_dir() / (name_part(needed.value()) + ".snap.db");
@@ -183,7 +183,7 @@ Status FromEtcd::open_database() {
   return {};
 }
 
-// Like etcd, falls back on an older .snap file if the newest is corrupt. The log must then reach
+// Like etcd, falls back on an older .snap file if the newest is corrupt. The WAL must then reach
 // back to the older one.
 Status FromEtcd::load_snapshot() {
   const auto& snapshots = log_->snapshots();
@@ -225,7 +225,7 @@ Status FromEtcd::read_snap_file(const EtcdLog::Snapshot& snapshot,
   return Error{Code::data_loss, path.string() + " is corrupt: " + loaded.error().message};
 }
 
-// `etcdctl backup` of 3.4 and 3.5 leaves all conf changes out of the log, and gives the log or the
+// `etcdctl backup` of 3.4 and 3.5 leaves all conf changes out of the WAL, and gives the WAL or the
 // snapshot another member id. A member that has any data finds itself in its snapshot, or else has
 // the conf changes that founded its cluster.
 bool FromEtcd::is_backup() const {
@@ -239,8 +239,8 @@ bool FromEtcd::is_backup() const {
 }
 
 // etcd writes its commit index lazily, so the database can be ahead of it. Some versions apply an
-// entry before they write it, so after a crash the database can even be ahead of the log. That
-// looks the same as an old copy of the log, which would lack votes and acknowledged entries.
+// entry before they write it, so after a crash the database can even be ahead of the WAL. That
+// looks the same as an old copy of the WAL, which would lack votes and acknowledged entries.
 Status FromEtcd::find_applied() {
   const bool is_backup = this->is_backup();
   const Index last = log_->last_index();
@@ -309,7 +309,7 @@ Status FromEtcd::take_members_of_database() {
 }
 
 // A database that came from etcd before 3.5.26 can list members that were removed long ago. etcd
-// 3.6 works all the same, because it takes Raft's configuration from its snapshot and its log.
+// 3.6 works all the same, because it takes Raft's configuration from its snapshot and its WAL.
 // Whether etcd refused an addition depends on its flags. So every addition counts here: a refused
 // member is not in the database anyway.
 Status FromEtcd::check_no_former_members() {
@@ -409,7 +409,7 @@ Status FromEtcd::write_log(FunctionRef<Status()> go_on) {
 Status FromEtcd::write_backend(FunctionRef<Status(std::uint64_t bytes)> progress) {
   {
     backend::RowLoader rows{to_.backend.string()};
-    // etcd creates its buckets only after its log.
+    // etcd creates its buckets only after its WAL.
     const auto last = database_->has_keys ? copy_rows(database_->file, {}, rows, progress)
                                           : Result<mvcc::Row::Fields>{mvcc::Row::Fields{}};
     if (!last && last.error().code == Code::data_loss) return corrupt_database(last.error());

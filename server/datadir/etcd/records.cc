@@ -188,7 +188,7 @@ Status RecordReader::check_end(const Frame& frame) {
 // A crash can keep any sectors of the last write, so records may follow a torn one. But a write is
 // some entries and then at most one hard state, and etcd syncs a write with entries before it
 // begins the next. So if an entry, a hard state and a further record follow, then the hole lies in
-// data that was durable once. etcd itself would cut the log there, and lose acknowledged writes.
+// data that was durable once. etcd itself would cut the WAL there, and lose acknowledged writes.
 Result<bool> RecordReader::was_synced_later() {
   int matched = 0;  // of these three records
   std::uint32_t checksum = 0;

@@ -1,4 +1,4 @@
-// The records in the files of etcd's write-ahead log, as etcd 3.4 to 3.7 write them.
+// The records in the files of etcd's WAL, as etcd 3.4 to 3.7 write them.
 //
 //   SEQUENCE-INDEX.wal = FRAME... zeros       both numbers have 16 hexadecimal digits
 //   FRAME  = | length: 8 bytes, little-endian | record | up to 7 zeros, to a multiple of 8 |
@@ -33,7 +33,7 @@ struct Record {
 // 16 hexadecimal digits, as in the names of all of etcd's files.
 [[nodiscard]] std::string name_part(std::uint64_t number);
 [[nodiscard]] std::string log_file_name(std::uint64_t sequence, Index first);
-// Nothing unless this is the name of a file of etcd's log.
+// Nothing unless this is the name of a file of etcd's WAL.
 [[nodiscard]] std::optional<std::uint64_t> log_file_sequence(std::string_view name);
 
 // Appends one frame to `out`, and updates `checksum`.

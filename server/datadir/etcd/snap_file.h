@@ -22,7 +22,7 @@ struct SnapFile {
 // The result points into `bytes`. The error says what is corrupt, but does not name the file.
 [[nodiscard]] Result<SnapFile> parse_snap_file(std::string_view bytes);
 [[nodiscard]] std::string encode_snap_file(const SnapFile& file);
-// The data of the log's record that refers to the file.
+// The data of the WAL's record that refers to the file.
 [[nodiscard]] std::string encode_snapshot_record(const raft::SnapshotMeta& meta);
 
 }  // namespace quorate::datadir::etcd

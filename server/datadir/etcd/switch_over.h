@@ -2,14 +2,14 @@
 // This is a takeover; WAL is the --wal-dir, or member/wal:
 //
 //   step                                                  after a crash
-//   1 lock      DIR/LOCK, etcd's database and its log     |
+//   1 lock      DIR/LOCK, etcd's database and its WAL     |
 //   2 build     member/member.quorate.part/               | The old directory is whole. The next
 //               WAL/wal.quorate.part/                     | run deletes the parts.
 //               both durable                              |
 //   3 switch    rename DIR/proxy.quorate.part to DIR/proxy ======================================
 //   4 move in   the parts' files, to member/ and WAL/     |
 //   5 move out  member/snap, to member/kept-etcd-N/snap   | The new files are whole. etcd refuses
-//               etcd's log, to member/kept-etcd-N/wal     | to start. The next run of the server
+//               etcd's WAL, to member/kept-etcd-N/wal     | to start. The next run of the server
 //                 or, on another disk, to WAL/kept-etcd-N | or of `migrate to-etcd` goes on here.
 //   6 guard     member/snap becomes a regular file        |
 //   7 end       delete DIR/proxy, then the empty parts    |
@@ -50,7 +50,7 @@ enum class Program : std::uint8_t { etcd, quorate };
 // ended before it. Requires: the caller holds DIR/LOCK.
 Status finish_switch(const Layout& place);
 
-// The files of Quorate in the directory and in its log's directory, without the guard.
+// The files of Quorate in the directory and in its WAL's directory, without the guard.
 [[nodiscard]] Result<std::vector<std::filesystem::path>> own_files(const Layout& place);
 
 // Moves the directory member/snap to a new kept directory, and returns that.

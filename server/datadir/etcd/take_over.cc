@@ -80,7 +80,7 @@ Status convert_in_place(const Layout& place, const Clock& clock, const Log& log,
   return {};
 }
 
-// Without the guard, etcd creates an empty database before it fails on Quorate's log.
+// Without the guard, etcd creates an empty database before it fails on Quorate's WAL.
 Status clear_failed_start(const Layout& place, const Log& log) {
   const auto lock = EtcdLock::take(place);
   if (!lock) return lock.error();

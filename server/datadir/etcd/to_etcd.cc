@@ -222,8 +222,8 @@ Status ToEtcd::read_document(backend::BackendWriter& backend,
   return {};
 }
 
-// etcd reads the database of an older version, so write the older one if the log raises the cluster
-// version. If the log lowers it, the older etcd would refuse the database before it reads the log.
+// etcd reads the database of an older version, so write the older one if the WAL raises the cluster
+// version. If the WAL lowers it, the older etcd would refuse the database before it reads the WAL.
 Status ToEtcd::check_for_version() {
   const Minor applied_minor = minor_of(out_.cluster_version);
   for (const raft::Entry& entry : log_.entries) {

@@ -4,8 +4,8 @@
 //   Quorate                                    etcd
 //   the backend, at entry A                    the database, with the consistent index A
 //   its v2 store and members                   a .snap file at entry A
-//   the entries after A, committed or not      the log
-//   term, vote, commit index, both ids         the log
+//   the entries after A, committed or not      the WAL
+//   term, vote, commit index, both ids         the WAL
 #pragma once
 
 #include <cstdint>

@@ -135,7 +135,7 @@ void V2Replay::add_absent_voter(MemberId self) {
   apply_change(std::move(change));
 }
 
-// The log does not say whether etcd took a second learner. Up to 3.5 it never does. etcd 3.6 asks
+// The WAL does not say whether etcd took a second learner. Up to 3.5 it never does. etcd 3.6 asks
 // its --max-learners, also in a cluster of version 3.5. But the database records whom it took.
 void V2Replay::apply_change(raftpb::ConfChange change) {
   if (change.type() == raftpb::ConfChangeAddLearnerNode) {

@@ -1,7 +1,7 @@
 // Up to version 3.5, etcd keeps the v2 store, the members and the cluster version in memory. It
 // saves them only with a snapshot, which can be 100,000 entries older than its database:
 //
-//   log       ... | v2 and members: replayed here | all kinds: the server applies them | ...
+//   WAL       ... | v2 and members: replayed here | all kinds: the server applies them | ...
 //                 ^                               ^
 //             .snap file                 the database's consistent index
 //

@@ -170,7 +170,7 @@ class Opening {
 
   // ---- A new member
 
-  // Create the log before the backend. A backend without a log is refused, so in the other order a
+  // Create the WAL before the backend. A backend without a WAL is refused, so in the other order a
   // crash between the two steps would leave a directory that cannot start.
   void begin(const FirstCluster& cluster) {
     out_.identity = cluster.identity();
@@ -233,7 +233,7 @@ class Opening {
     }
   }
 
-  // If the log lies elsewhere, a wrong --wal-dir or a missing mount explains this without
+  // If the WAL lies elsewhere, a wrong --wal-dir or a missing mount explains this without
   // corruption.
   [[noreturn]] void refuse_mismatch(const std::string& message) const {
     if (!lies_in(paths_.wal, paths_.member)) refuse_files(message);
@@ -351,13 +351,13 @@ class Opening {
   }
 
   // Finishes installing a received snapshot. The process may have ended after it recorded the
-  // snapshot in the log, but before it replaced the backend.
+  // snapshot in the WAL, but before it replaced the backend.
   void take_received(Index index, Term term) const {
     const fs::path received = received_backend(paths_, index, term);
     if (held::exists(received)) backend::replace_backend(received, paths_.backend);
   }
 
-  // The last process ended after it created the log, but before it wrote the first entries.
+  // The last process ended after it created the WAL, but before it wrote the first entries.
   void begin_again() {
     const FirstCluster cluster = settings_.first_cluster();
     if (cluster.identity() == out_.identity) return write_bootstrap(cluster);
@@ -447,7 +447,7 @@ class Opening {
 
   void take_id(MemberId id) {
     out_.wal.reset();
-    lock_->release_directories();  // the log's directory is replaced
+    lock_->release_directories();  // the WAL's directory is replaced
     const Status changed = has_log_dir_alone_
                                ? change_identity(*out_.disk, clock_, wal_options(),
                                                  {out_.identity.cluster, id}, out_.raft)
@@ -468,8 +468,8 @@ class Opening {
   const Log& log_;
   DataDir out_;
   ExclusiveLock* lock_ = nullptr;   // out_.lock
-  bool is_begun_ = false;           // something was ever appended to the log
-  bool has_log_dir_alone_ = false;  // the log's directory holds no other files
+  bool is_begun_ = false;           // something was ever appended to the WAL
+  bool has_log_dir_alone_ = false;  // the WAL's directory holds no other files
   std::optional<ClusterId> backend_cluster_;
 };
 

@@ -25,13 +25,13 @@ namespace quorate::datadir {
 // What the files of a member say, before anything in them is changed for this start.
 struct Stored {
   wal::Identity identity;
-  const Roster& roster;  // at the end of the log
+  const Roster& roster;  // at the end of the WAL
   const raft::Restored& raft;
   bool was_forced = false;  // the last start had --force-new-cluster
-  bool is_unused = false;   // the log is whole, and no client has ever written to it
+  bool is_unused = false;   // the WAL is whole, and no client has ever written to it
 };
 
-// `discard` deletes an unused member's log and backend, and begins with Settings::first_cluster.
+// `discard` deletes an unused member's WAL and backend, and begins with Settings::first_cluster.
 enum class Admission : std::uint8_t { start, discard };
 
 struct Settings {
@@ -65,7 +65,7 @@ struct DataDir {
   raft::Restored raft;
   bool is_index_saved = false;  // table.db-index holds exactly the rows of `state`
   replica::Restored state;      // its rows are read from `backend`, only once
-  // The first entries of a new member's log, or the entries that --force-new-cluster adds. The
+  // The first entries of a new member's WAL, or the entries that --force-new-cluster adds. The
   // caller must append them, and wait until they are durable before it does anything else.
   std::optional<raft::Persist> bootstrap;
 };

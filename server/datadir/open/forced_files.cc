@@ -81,7 +81,7 @@ std::optional<raft::Persist> record_of_received(Disk& disk, const Layout& place,
 
 Status change_identity(Disk& disk, const Clock& clock, wal::Options options,
                        const wal::Identity& identity, const raft::Restored& raft) {
-  // The new log must have no gap after its start.
+  // The new WAL must have no gap after its start.
   ENSURE(raft.entries.empty() ||
          raft.entries.front().index.value() == raft.start_index.value() + 1);
   raft::Persist all;
@@ -97,7 +97,7 @@ Status change_identity(Disk& disk, const Clock& clock, wal::Options options,
   Status done = wal::write_new_log(disk, clock, options, identity, all);
   if (done) done = exchange_directories(options.dir, present);
   if (done) {
-    // The old log must stay until the exchange is durable.
+    // The old WAL must stay until the exchange is durable.
     if (const Status synced = disk.sync_dir(present.parent_path()); !synced) return synced;
   }
   fs::remove_all(options.dir, ignored);

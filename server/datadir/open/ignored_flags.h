@@ -8,7 +8,7 @@
 namespace quorate::datadir {
 
 // Logs a warning for each flag that describes a different cluster than the data does. `roster` is
-// the roster at the end of the log.
+// the roster at the end of the WAL.
 void warn_of_ignored_flags(const Settings& settings, const DataDir& data, const Roster& roster,
                            const Log& log);
 

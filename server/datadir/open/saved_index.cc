@@ -176,7 +176,7 @@ IndexWriter::~IndexWriter() {
   (void)disk_.remove(part_);
 }
 
-// The writes begin at once, so that the last sync does not hold up the log's disk for long.
+// The writes begin at once, so that the last sync does not hold up the WAL's disk for long.
 Status IndexWriter::append(std::string_view slice) {
   if (!status_) return status_;
   checksum_ = crc32c(checksum_, slice);

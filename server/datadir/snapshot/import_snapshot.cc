@@ -65,7 +65,7 @@ class Import {
     return import_.name.empty() ? import_.snapshot.string() : import_.name;
   }
   [[nodiscard]] Revision compacted() const;
-  // Every member's log starts after the entries that would have added the members.
+  // Every member's WAL starts after the entries that would have added the members.
   [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
   static constexpr Term kTerm{1};
 

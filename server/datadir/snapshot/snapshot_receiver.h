@@ -4,8 +4,8 @@
 //   member/received/ANY/                 during the transfer
 //   member/received/TERM-INDEX.db        complete and durable
 //
-// After a crash, the log decides what the next start does with TERM-INDEX.db:
-//   the log starts right after that entry  the file replaces the member's backend
+// After a crash, the WAL decides what the next start does with TERM-INDEX.db:
+//   the WAL starts right after that entry  the file replaces the member's backend
 //   otherwise                              the file is removed
 #pragma once
 

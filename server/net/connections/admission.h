@@ -1,5 +1,5 @@
 // Decides which connections are accepted. All ports share one Admission, because they share the
-// process's descriptors with the log and the backend. Members come before monitors, and monitors
+// process's descriptors with the WAL and the backend. Members come before monitors, and monitors
 // before clients:
 //
 //   0 ------------- anybody -------------|-- monitors, members --|-- members --| connections_max

@@ -1,4 +1,4 @@
-// The replica's ports to the log, the backend and the event loop. Edges and simulations implement
+// The replica's ports to the WAL, the backend and the event loop. Edges and simulations implement
 // them. All calls and all callbacks happen on the main thread.
 #pragma once
 
@@ -17,15 +17,15 @@
 
 namespace quorate::replica {
 
-// Each change is written three times: to the log, to SQLite's write-ahead file, and to the backend.
+// Each change is written three times: to the WAL, to SQLite's write-ahead file, and to the backend.
 inline constexpr std::uint64_t kCopiesOnDisk = 3;
 
-// The log. Writes complete in order.
+// The WAL. Writes complete in order.
 class LogPort {
  public:
   virtual ~LogPort() = default;
   virtual void append(raft::Persist batch, Callback<void()> durable) = 0;
-  // Nothing up to `index` will be needed from the log any more.
+  // Nothing up to `index` will be needed from the WAL any more.
   virtual void release(Index index) = 0;
 
   // The free space of the data directory, without the reserve for deletes and compactions. The

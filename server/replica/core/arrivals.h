@@ -3,7 +3,7 @@
 //
 // An entry gets no time if it may be old:
 //
-//   it was in the log at the start         the member replays it
+//   it was in the WAL at the start         the member replays it
 //   it is committed, or of an earlier term the member catches up
 //   it comes after the leader's silence    it may have waited in a socket, while this process was
 //                                          frozen or the network was cut

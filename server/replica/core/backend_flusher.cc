@@ -74,10 +74,10 @@ std::size_t BackendFlusher::step_bytes() const {
   return std::max<std::size_t>(core_.config.unflushed_bytes_max / 256, 1);
 }
 
-// A transaction costs as much as a hundred rows, and the log already makes the rows durable. So
+// A transaction costs as much as a hundred rows, and the WAL already makes the rows durable. So
 // rows wait for the next tick, or until there are many. The archive gets the batch then, and the
 // backend may gather more. Entries that changed nothing, such as repeated attempts to take a lock,
-// wait longer. But they too need a write, because the log is kept until the backend records them
+// wait longer. But they too need a write, because the WAL is kept until the backend records them
 // as applied.
 void BackendFlusher::end_turn() {
   const StateMachine& state = core_.state;
@@ -169,10 +169,10 @@ bool BackendFlusher::is_short_of_space() const {
   return wal_.free_bytes() < kAmpleBytes + (kCopiesOnDisk - 1) * backlog_bytes();
 }
 
-// ---- The log
+// ---- The WAL
 
 void BackendFlusher::advanced(const BackendWritten& written) {
-  // The log is released up to here, so a larger index would lose entries.
+  // The WAL is released up to here, so a larger index would lose entries.
   ENSURE(written.durable <= core_.state.batch().applied);
   core_.state.store().flushed(written.last_row);
   size_ = written.size;

@@ -1,4 +1,4 @@
-// Writes the applied changes to the backend in batches, and runs compactions. Releases the log
+// Writes the applied changes to the backend in batches, and runs compactions. Releases the WAL
 // entries that the backend has made unnecessary.
 //
 // The WAL frees an entry's space only after the backend has taken space for the same change. So

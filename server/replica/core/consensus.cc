@@ -16,7 +16,7 @@
 namespace quorate::replica {
 namespace {
 
-// Leaders begin with term 2, so a log of term 1 holds only what its member wrote at its first
+// Leaders begin with term 2, so a WAL of term 1 holds only what its member wrote at its first
 // start.
 raft::Restored with_founding(raft::Restored log) {
   log.is_founding =
@@ -26,7 +26,7 @@ raft::Restored with_founding(raft::Restored log) {
 
 // True if another leader writes to a member that is the only voter of its cluster. That happens
 // when an initial member has lost its disk and bootstrapped again: ids derive from the flags, so it
-// has its old ids. Its new log may match the leader's in index and term, and Raft would merge two
+// has its old ids. Its new WAL may match the leader's in index and term, and Raft would merge two
 // histories.
 bool is_from_other_cluster(const raft::Message& message, const raft::Node& node) {
   using raft::MessageType;
@@ -36,7 +36,7 @@ bool is_from_other_cluster(const raft::Message& message, const raft::Node& node)
   const bool is_from_leader = message.type == MessageType::append ||
                               message.type == MessageType::heartbeat ||
                               message.type == MessageType::snapshot;
-  // After a restart, the log may hold changes of the members that are not applied yet.
+  // After a restart, the WAL may hold changes of the members that are not applied yet.
   const bool knows_members =
       node.role() == raft::Role::leader || node.applied_index() == node.last_index();
   return is_from_leader && knows_members;

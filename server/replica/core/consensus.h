@@ -1,5 +1,5 @@
 // Owns the Raft node, and carries out what the node asks for, like etcd's Ready loop: entries go to
-// the log, messages to the peers, and committed entries to the apply loop.
+// the WAL, messages to the peers, and committed entries to the apply loop.
 #pragma once
 
 #include <vector>

@@ -99,7 +99,7 @@ class Proposer {
   // Removes and returns the command of a committed entry, if its caller waits here.
   [[nodiscard]] std::optional<PendingCommands::Entry> take_pending(const SharedBytes& data);
 
-  void write_began() { batching_.write_began(); }  // of the log
+  void write_began() { batching_.write_began(); }  // of the WAL
   void write_ended();
   void tick();
   // Call when Raft takes a snapshot, whose last entry has this term, in the place of entries.

@@ -1,7 +1,7 @@
 // Replaces this member's state with a snapshot from the leader. Meanwhile the member goes on taking
 // part in Raft.
 //
-//   1. The log begins behind the snapshot. From here on, a restart would install it too.
+//   1. The WAL begins behind the snapshot. From here on, a restart would install it too.
 //   2. The command and the compaction under way end, and the backend writes what was applied.
 //   3. The gate closes. The snapshot replaces the backend's file, and its keys are indexed.
 //   4. The gate opens, the replica restores the state, and the later entries are applied.
@@ -35,7 +35,7 @@ class SnapshotInstaller {
         flusher_{flusher},
         restore_{std::move(restore_state)} {}
 
-  // Call once the log on the disk begins after this snapshot.
+  // Call once the WAL on the disk begins after this snapshot.
   void add(const raft::SnapshotMeta& snapshot) { next_ = snapshot; }
   // Call at the end of each turn in which no command waits for rows.
   void end_turn();

@@ -61,7 +61,7 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
   // A learner has no vote, so it cannot cost the quorum.
   if (member.is_learner) {
     const std::size_t limit = learner_limit(core_.state, core_.config.learners_max);
-    // Clients compare the text of a refusal with etcd's, so only the log can say more.
+    // Clients compare the text of a refusal with etcd's, so only the server log can say more.
     if (limit < core_.config.learners_max) {
       core_.log.warn(
           "etcd before 3.6 would refuse a second learner; migrate all members, and first run "
@@ -198,7 +198,7 @@ void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change
   roll_call_.begin(all, std::move(is_safe), std::move(decide));
 }
 
-// Clients compare the error's text with etcd's, so only the log can say more.
+// Clients compare the error's text with etcd's, so only the server log can say more.
 void MemberChanges::refuse_unhealthy(const RollCall::Present& present, Done done) const {
   std::vector<std::string> absent;
   for (const auto& member : members().list()) {

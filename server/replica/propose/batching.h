@@ -1,4 +1,4 @@
-// Decides when the waiting commands are written to the log.
+// Decides when the waiting commands are written to the WAL.
 //
 // Usually that is at the end of the turn. But a sync costs as much CPU time as several
 // commands. So if many clients write and wait for their responses, they are served in two halves:

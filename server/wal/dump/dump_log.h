@@ -1,4 +1,4 @@
-// Prints a log for people and grep.
+// Prints a WAL for people and grep.
 #pragma once
 
 #include <filesystem>
@@ -16,7 +16,7 @@ enum class Payload : std::uint8_t { hint, hex };  // hex: print every byte after
 //
 // The number is the offset of the record's group. For a hard state, `index` is the commit index;
 // for a head, it is the last entry before the segment. Ids are hexadecimal, as etcdctl prints them.
-// The log is only read, so it may be in use; a write in progress may then look like corruption. On
+// The WAL is only read, so it may be in use; a write in progress may then look like corruption. On
 // corruption, prints everything before it and returns Code::data_loss.
 Status dump_log(Disk& disk, const std::filesystem::path& dir, Payload payload, std::ostream& out);
 

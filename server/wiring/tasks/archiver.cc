@@ -8,7 +8,7 @@ namespace {
 
 using Blocks = std::vector<std::shared_ptr<const backup::EncodedBlock>>;
 
-// The log may share the disk, and a long sync would hold up its writes.
+// The WAL may share the disk, and a long sync would hold up its writes.
 constexpr std::size_t kBytesPerSync = std::size_t{8} << 20;
 constexpr std::chrono::seconds kBackendTimeout{1};
 // An idle member writes an empty block this often, to show how long its last state lasted.

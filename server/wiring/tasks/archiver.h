@@ -2,7 +2,7 @@
 //
 // The archiver stands between the replica and the backend, and passes a batch on only after the
 // archive's file has it. So the backend of a killed member is never ahead of its archive. The
-// member applies the rest of the log again, and leaves no gap. Clients wait for neither the archive
+// member applies the rest of the WAL again, and leaves no gap. Clients wait for neither the archive
 // nor the backend.
 //
 // If the archive's disk fails or stalls, the backend goes ahead. The changes then wait in memory up

@@ -100,7 +100,7 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
       executor_{executor},
       clock_{clock},
       log_{std::move(log)} {
-  // Also without --backup-dir, and before the log grows (server/backup/lineage.h).
+  // Also without --backup-dir, and before the WAL grows (server/backup/lineage.h).
   PosixDisk disk;
   const bool has_accepted = is_accepted(backend_path_);
   const bool is_forced = has_accepted || config.cluster.force_new_cluster;

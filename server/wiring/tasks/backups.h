@@ -26,7 +26,7 @@ class Replica;
 class Backups {
  public:
   // The backend of `data` and the other referenced arguments must outlive this object.
-  // Requires: `data` still has its log.
+  // Requires: `data` still has its WAL.
   Backups(const config::Config& config, const datadir::DataDir& data, peer::Transport& peers,
           metrics::Backup& metrics, Executor& executor, const Clock& clock, Log log);
   ~Backups();  // gives up a snapshot that is under way

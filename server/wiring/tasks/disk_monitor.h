@@ -1,4 +1,4 @@
-// Watches the disks of the data directory. The quota and the log learn of their free space, and a
+// Watches the disks of the data directory. The quota and the WAL learn of their free space, and a
 // leader with a full or stalled disk transfers its leadership.
 #pragma once
 

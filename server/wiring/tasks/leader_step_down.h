@@ -32,7 +32,7 @@ class LeaderStepDown {
   // false while a leadership transfer is under way, for at most one election timeout, and for a
   // moment after it.
   [[nodiscard]] bool before_stop();
-  // Call from time to time. `log_waits` is how long the log's disk has had pending writes without
+  // Call from time to time. `log_waits` is how long the WAL's disk has had pending writes without
   // finishing one. A full disk refuses puts: see docs/limits.md.
   void look_at_disk(std::chrono::nanoseconds log_waits, bool is_full);
   // Call from time to time while the backend is corrupt: this member can send no snapshot.

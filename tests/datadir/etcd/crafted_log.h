@@ -1,4 +1,4 @@
-// Writes etcd's log record by record, for the states that a real etcd reaches only by accident.
+// Writes etcd's WAL record by record, for the states that a real etcd reaches only by accident.
 #pragma once
 
 #include <string>

@@ -27,7 +27,7 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
   [[nodiscard]] const Image& image() const { return storage_->image(); }
   [[nodiscard]] Storage& storage() { return *storage_; }
 
-  // The process starts. Its log begins after this entry.
+  // The process starts. Its WAL begins after this entry.
   void begin_process(Index log_start, Term its_term);
   // The process ends. Pending callbacks are never called.
   void end_process();

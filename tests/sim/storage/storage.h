@@ -27,7 +27,7 @@ class Storage {
  public:
   virtual ~Storage() = default;
 
-  // ---- The process. `log_start`: the log on the disk begins after this entry.
+  // ---- The process. `log_start`: the WAL on the disk begins after this entry.
   virtual void open(Index log_start, Term its_term) = 0;
   virtual void close() = 0;
   // Makes everything durable that was written so far.

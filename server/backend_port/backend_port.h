@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/callback.h"
+#include "common/clock.h"
 #include "common/id.h"
 #include "common/result.h"
 #include "server/mvcc/row.h"
@@ -66,8 +67,10 @@ struct BackendBatch {
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch
   std::vector<EntryMark> marks{};
-  // When the oldest command reached this member's log. 0: unknown (arrivals.h). Nothing: the batch
-  // has no command.
+  // The latest time in the entries (entry_time.h), but not beyond this member's clock. 0: none.
+  Clock::Wall time{};
+  // When the oldest command without a time reached this member's log. 0: unknown (arrivals.h).
+  // Nothing: the batch has no such command.
   std::optional<mvcc::Second> arrived{};
 
   [[nodiscard]] bool is_empty() const {

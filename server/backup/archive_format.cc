@@ -17,7 +17,13 @@ using replica::Bucket;
 
 constexpr std::string_view kMagic = "QUORARCH";
 
-enum PayloadField : std::uint32_t { kRowField = 1, kEntryField, kStartField, kLateField };
+enum PayloadField : std::uint32_t {
+  kRowField = 1,
+  kEntryField,
+  kStartField,
+  kLateField,
+  kExactField
+};
 enum RowField : std::uint32_t { kRowKey = 1, kRowValue };
 enum EntryField : std::uint32_t {
   kEntryIndex = 1,
@@ -214,13 +220,14 @@ EncodedBlock encode_block(const replica::BackendBatch& batch, Clock::Wall time, 
                           Timing timing) {
   ENSURE(batch.after <= batch.applied);
   EncodedBlock block{{batch.after, {batch.applied, batch.revision, time}}, {}};
-  std::size_t expected =
-      kBlockHeadBytes + wire::number_size(kStartField, start.value()) + batch.v2_store.bytes;
+  std::size_t expected = kBlockHeadBytes + wire::number_size(kStartField, start.value()) +
+                         wire::number_size(kExactField, 1) + batch.v2_store.bytes;
   for (const mvcc::Row* row : batch.rows) expected += row->footprint();
   block.bytes.reserve(expected);
   block.bytes.resize(kBlockHeadBytes);
   wire::append_number(kStartField, start.value(), block.bytes);
   wire::append_number(kLateField, std::uint64_t{timing == Timing::late}, block.bytes);
+  wire::append_number(kExactField, std::uint64_t{timing == Timing::exact}, block.bytes);
   for (const mvcc::Row* row : batch.rows) append_row(*row, block.bytes);
   append_entries(batch, block.bytes);
 
@@ -269,6 +276,7 @@ Timing timing_of(std::string_view payload) {
   wire::Reader reader{payload};
   while (const auto field = reader.next()) {
     if (field->number == kLateField) return Timing::late;
+    if (field->number == kExactField) return Timing::exact;
   }
   return Timing::prompt;
 }
@@ -276,7 +284,7 @@ Timing timing_of(std::string_view payload) {
 bool has_changes(std::string_view payload) {
   wire::Reader reader{payload};
   while (const auto field = reader.next()) {
-    if (field->number != kStartField && field->number != kLateField) return true;
+    if (field->number == kRowField || field->number == kEntryField) return true;
   }
   return false;
 }

@@ -20,6 +20,7 @@
 //       6 path of a deleted v2 node, repeated; fields 5 and 6 apply in their order
 //   3 id of the server's start that wrote the block; earlier releases neither wrote nor read it
 //   4 1 if the block is late, and otherwise missing; releases up to 0.3 skip it
+//   5 1 if the block's time is exact; likewise
 #pragma once
 
 #include <cstdint>
@@ -49,12 +50,10 @@ struct Point {
   Clock::Wall time;
 };
 
-// A late block has entries that may be much older than its time, because the member caught up.
-enum class Timing : std::uint8_t { prompt, late };
-
-struct LateBlock {
-  Index end;
-  Clock::Steady added;
+enum class Timing : std::uint8_t {
+  prompt,  // the time at which the member applied the entries; all blocks of earlier releases
+  late,    // likewise, but the member caught up, so the entries may be much older
+  exact,   // the time at which the entries were made (block_times.h)
 };
 
 struct BlockHead {

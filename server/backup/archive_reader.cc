@@ -240,6 +240,7 @@ Result<SegmentEnd> read_segment(Disk& disk, const Segment& segment) {
       reader.blocks([&](const BlockHead& head, std::string_view payload) -> Result<bool> {
         end.last = head.end.index;
         end.start = parse_start(payload);
+        if (timing_of(payload) == Timing::exact) end.exact_time = head.end.time;
         return true;
       });
   if (read) return end;

@@ -33,6 +33,7 @@ struct Segment {
 struct SegmentEnd {
   std::optional<Index> last;  // the end of the last intact block; nothing if there is none
   StartId start;              // that wrote this block
+  Clock::Wall exact_time;     // of the last block that has one
   std::string corruption;     // why the rest cannot be read; empty if a crash explains the rest
 };
 

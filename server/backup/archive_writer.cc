@@ -30,6 +30,7 @@ Status ArchiveWriter::find_end() {
     if (!end->last) continue;
     synced_run_ = run_ = ArchiveRun{last->whole_since, *end->last};
     found_start_ = end->start;
+    found_time_ = end->exact_time;
     return disk_->sync_dir(archive_);
   }
   return {};

@@ -32,6 +32,8 @@ class ArchiveWriter {
   [[nodiscard]] const std::optional<ArchiveRun>& run() const { return run_; }
   // The start that wrote the last block that open() found.
   [[nodiscard]] StartId found_start() const { return found_start_; }
+  // The last exact time that open() found. 0: none.
+  [[nodiscard]] Clock::Wall found_time() const { return found_time_; }
 
   // A block that the archive has already is skipped. After a failure of either call, the caller
   // must append all blocks since the last successful sync() again. After Code::aborted
@@ -62,6 +64,7 @@ class ArchiveWriter {
   std::optional<ArchiveRun> run_;
   std::optional<ArchiveRun> synced_run_;
   StartId found_start_;
+  Clock::Wall found_time_;
 };
 
 // Removes the segments that hold no entry after `index`. The newest segment stays.

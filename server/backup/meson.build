@@ -8,6 +8,7 @@ backup_lib = static_library(
   'archived_changes.cc',
   'backup_disk.cc',
   'backup_folder.cc',
+  'block_times.cc',
   'bucket/bucket_folder.cc',
   'bucket/decisions.cc',
   'bucket/invariants.cc',

@@ -175,10 +175,10 @@ std::optional<std::string> loss_behind(const Catalog& catalog, const Reach& chos
   const auto is_behind = [&](const std::optional<Gap>& gap) {
     return gap && gap->beyond > chosen.end.reached.index;
   };
-  // Raft entries carry no time, so any part of a late block may be older than the wanted time.
-  if (catalog.is_from_bucket && chosen.end.refused && chosen.next_timing == Timing::late) {
-    return "the times of the next changes are unknown, because they come from a member that had "
-           "caught up by " +
+  // Any part of a late block may be older than the wanted time.
+  if (chosen.end.refused && chosen.next_timing == Timing::late) {
+    return "the times of the next changes are unknown: etcd or an earlier release wrote them, and "
+           "they come from a member that had caught up by " +
            local_time(*chosen.end.refused) + ". Use --revision to reach them";
   }
   if (chosen.is_wanted && !wanted.is_newest()) return std::nullopt;
@@ -227,7 +227,7 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     plan.warnings.push_back(text);
   }
   if (wanted.time && chosen.end.refused && !catalog.is_from_bucket &&
-      *wanted.time - plan.end.time > kLongSilence) {
+      chosen.next_timing == Timing::prompt && *wanted.time - plan.end.time > kLongSilence) {
     plan.warnings.push_back("this member archived nothing from " + local_time(plan.end.time) +
                             " to " + local_time(*chosen.end.refused) +
                             ". Changes that other members made in that time are left out");

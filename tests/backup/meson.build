@@ -5,6 +5,7 @@ test(
     'archive_test.cc',
     'backup_disk_test.cc',
     'backup_folder_test.cc',
+    'block_times_test.cc',
     'restore_point_test.cc',
     'review_test.cc',
     'spool_test.cc',

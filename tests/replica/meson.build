@@ -24,6 +24,7 @@ test(
     'corrupt/corruption_checker_test.cc',
     'apply/conf_state_json_test.cc',
     'election_log_test.cc',
+    'entry_time_test.cc',
     'hand_member.cc',
     'hand_ports.cc',
     'corrupt/history_check_test.cc',

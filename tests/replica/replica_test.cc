@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include "server/replica/apply/entry_time.h"
 #include "tests/replica/hand_member.h"
 #include "tests/replica/three_members.h"
 
@@ -208,7 +209,7 @@ TEST_CASE("the size limit of a request applies to its entry") {
     }
     largest = size;
   }
-  CHECK(member.log.disk.entries.back().data.size() == 1000);
+  CHECK(member.log.disk.entries.back().data.size() == 1000 + kEntryTimeBytes);
   CHECK(largest > 900);
   CHECK(largest < 999);
 }

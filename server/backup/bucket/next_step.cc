@@ -101,8 +101,7 @@ bool may_skip_gap(const UploadState& state, const Check& check) {
 }
 
 bool are_changes_due(const UploadState& state) {
-  return state.spool.state.has_changes && !has_gap(state) && !state.is_late() &&
-         state.changes.is_ready(state.seen.now);
+  return state.spool.state.has_changes && !has_gap(state) && state.changes.is_ready(state.seen.now);
 }
 
 // A gap needs a snapshot behind it, so wait a moment for the gap. But a spool that stays unusable

@@ -55,8 +55,8 @@ std::optional<Evidence> evidence_of(const UploadState& state) {
 }
 
 // The last time at which the cluster had nothing beyond `index`. The timeline begins at the start
-// of this member, and the name of an object is no substitute. For example, a member catches up at
-// 12:00 and uploads the changes of 11:00 to 11:30: the name says 12:00, but the bucket lacks 11:31.
+// of this member, and the name of an object is no substitute. For example, an earlier release
+// catches up at 12:00 and uploads the changes of 11:00 to 11:30 under the name 12:00.
 // So the age of an earlier state is unknown until the next upload of changes, a few seconds later.
 //
 // With snapshots alone, the next upload may be a day away. Then the newest snapshot's time counts.

@@ -8,8 +8,6 @@ namespace {
 // With the interval of the changes and one round, a stand-in uploads a change within 10 seconds.
 constexpr std::chrono::milliseconds kStallSlack{2500};
 constexpr std::chrono::seconds kApplyLagMax{3};
-// After an outage, each member tries the bucket again within this time.
-constexpr std::chrono::seconds kLateWait{10};
 
 bool is_stalled(const Job& job, Clock::Steady now) {
   return job.began && now - *job.began > kStallSlack + 2 * job.usual_time;
@@ -26,8 +24,8 @@ bool is_failing(const UploadState& state) {
   const bool is_snapshot_failing = !state.snapshots.error.empty() && !state.snapshots.began &&
                                    seen.now < state.snapshots.next_at + std::chrono::seconds{2};
   return is_stalled(state.listing, seen.now) || is_stalled(state.changes, seen.now) ||
-         are_changes_failing || is_snapshot_failing || is_lagging || state.is_late() ||
-         seen.is_corrupt || !seen.spool_error.empty() || !state.spool.error.empty();
+         are_changes_failing || is_snapshot_failing || is_lagging || seen.is_corrupt ||
+         !seen.spool_error.empty() || !state.spool.error.empty();
 }
 
 }  // namespace
@@ -42,14 +40,6 @@ bool UploadState::lacks_objects() const {
 
 bool UploadState::is_inconsistent() const {
   return lacks_objects() || bucket.phase == Phase::diverged;
-}
-
-bool UploadState::is_late() const {
-  return seen.late.end > progress.clean &&
-         std::max(listing.works_since, std::optional{seen.late.added}) > seen.now - kLateWait &&
-         std::ranges::any_of(peers.notes, [this](const Note& peer) {
-           return can_continue(peer.spool_since, progress);
-         });
 }
 
 Index UploadState::peers_applied() const {

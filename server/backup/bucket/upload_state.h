@@ -45,7 +45,6 @@ struct Observation {
   bool is_leader = false;
   bool is_corrupt = false;
   std::string spool_error{};  // why the changes do not reach the spool
-  LateBlock late{};           // the newest one in the spool
 };
 
 // A kind of request to the bucket. One of each kind runs at a time.
@@ -133,8 +132,6 @@ struct UploadState {
   [[nodiscard]] bool lacks_recipients() const;
   [[nodiscard]] bool lacks_objects() const;    // incomplete or lost
   [[nodiscard]] bool is_inconsistent() const;  // that, or diverged
-  // True for a while if this member has caught up, and a peer may upload the true times.
-  [[nodiscard]] bool is_late() const;
   [[nodiscard]] Index peers_applied() const;
   // True if the wall clock was set since the last event, as after a suspend or a revert.
   [[nodiscard]] bool has_clock_jumped(const Observation& later) const;

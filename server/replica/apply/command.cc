@@ -11,6 +11,7 @@
 #include "proto/raft.pb.h"
 #include "server/auth/go_message.h"
 #include "server/replica/apply/cluster_keys.h"
+#include "server/replica/apply/entry_time.h"
 
 namespace quorate::replica {
 namespace {
@@ -155,10 +156,12 @@ std::size_t encoded_size(const CommandHeader& header, const Request& request,
          wire::bytes_size(kHeaderField, header_size(header));
 }
 
-Command make_command(CommandHeader header, Request request, std::string_view wire) {
+Command make_command(CommandHeader header, Request request, std::string_view wire,
+                     std::optional<Clock::Wall> time) {
   Command command{std::move(header), std::move(request), {}};
   const std::uint32_t field = kFields[command.request.index()];
-  const std::size_t size = encoded_size(command.header, command.request, wire.size());
+  const std::size_t size =
+      encoded_size(command.header, command.request, wire.size()) + (time ? kEntryTimeBytes : 0);
   const char* copy = nullptr;  // of the request's bytes
   command.data = SharedBytes::make(size, [&](char* at) {
     const char* end = at + size;
@@ -167,6 +170,7 @@ Command make_command(CommandHeader header, Request request, std::string_view wir
     at = wire::put_bytes(field, wire, at);
     copy = at - wire.size();
     if (field < kHeaderField) at = put_header(command.header, at);
+    if (time) at = put_entry_time(*time, at);
     ENSURE(at == end);
   });
   if (auto* put = std::get_if<PutView>(&command.request)) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -69,13 +70,15 @@ struct Command {
 };
 
 // Builds a command and its entry's data (etcdserverpb.InternalRaftRequest) from the request's own
-// bytes. The fields are in ascending order, as other members write them.
+// bytes. The fields are in ascending order, as other members write them. Then comes the time, if
+// any (entry_time.h).
 // Requires: `wire` is what `request` was parsed from.
-[[nodiscard]] Command make_command(CommandHeader header, Request request, std::string_view wire);
+[[nodiscard]] Command make_command(CommandHeader header, Request request, std::string_view wire,
+                                   std::optional<Clock::Wall> time = {});
 // The same for a v2 request. A write of the cluster's own nodes gets a form that every etcd
 // from 3.4 to 3.7 applies.
 [[nodiscard]] Command make_command(v2store::Command request);
-// The size of the data that make_command() would build.
+// The size of the data that make_command() would build, without the time.
 [[nodiscard]] std::size_t encoded_size(const CommandHeader& header, const Request& request,
                                        std::size_t wire_size);
 

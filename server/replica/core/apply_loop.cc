@@ -8,6 +8,7 @@
 #include "proto/raft.pb.h"
 #include "server/raft/entry_log.h"
 #include "server/replica/apply/conf_state_json.h"
+#include "server/replica/apply/entry_time.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/consensus.h"
@@ -29,11 +30,11 @@ void mark_newest_revision(const Core& core) {
 }
 
 void note_new_revision(const Core& core, const Command& command,
-                       std::optional<mvcc::Second> arrived) {
+                       std::optional<mvcc::Second> second) {
   const Revision revision = core.state.store().revision();
   core.state.authors().add(revision, author_of(command));
-  if (!arrived) return mark_newest_revision(core);
-  core.state.times().add(revision, *arrived);
+  if (!second) return mark_newest_revision(core);
+  core.state.times().add(revision, *second);
 }
 
 }  // namespace
@@ -89,6 +90,13 @@ bool ApplyLoop::apply(const raft::Entry& entry) {
     halt_at(entry, "it is a conf change that this version does not support");
     return false;
   }
+  std::optional<Clock::Wall> time;
+  if (is_command) {
+    const Clock::Wall now = core_.clock.wall();
+    time = entry_time(entry.data.view());
+    if (time > now) time = now;  // the leader's clock is ahead
+    parts_.flusher.before_command(time.value_or(now));
+  }
   // Record the applied index before the entry's effects. A callback below may write the batch. If
   // the backend held the effects without the index, a restart would apply the entry again.
   BackendBatch& batch = core_.state.batch();
@@ -96,7 +104,7 @@ bool ApplyLoop::apply(const raft::Entry& entry) {
   batch.log_bytes += raft::cost_bytes(entry);
   batch.term = entry.term;
   if (is_command) {
-    finish_command();
+    finish_command(time);
   } else if (change) {
     apply_conf_change(entry.index, *change);
   } else {
@@ -165,7 +173,7 @@ void ApplyLoop::end_turn() {
   tasks_.later([] {});  // starts another turn
 }
 
-void ApplyLoop::finish_command() {
+void ApplyLoop::finish_command(std::optional<Clock::Wall> time) {
   mvcc::Store& store = core_.state.store();
   const std::size_t rows_before = core_.state.batch().rows.size();
   const Revision before = store.revision();
@@ -173,10 +181,16 @@ void ApplyLoop::finish_command() {
   ENSURE(!store.is_writing());
   // A command makes at most one revision, and a command that fails makes none.
   ENSURE(store.revision() == before || (result && store.revision() == before.next()));
-  const auto arrived = core_.consensus.arrivals().take(in_progress_->work.index);
-  std::optional<mvcc::Second>& oldest = core_.state.batch().arrived;
-  oldest = std::min(oldest.value_or(mvcc::Second::max()), arrived.value_or(mvcc::Second{}));
-  if (store.revision() != before) note_new_revision(core_, in_progress_->work.command, arrived);
+  auto second = core_.consensus.arrivals().take(in_progress_->work.index);
+  BackendBatch& batch = core_.state.batch();
+  if (time) {
+    batch.time = std::max(batch.time, *time);
+    if (!second) second = std::chrono::floor<std::chrono::seconds>(*time);
+  } else {
+    batch.arrived =
+        std::min(batch.arrived.value_or(mvcc::Second::max()), second.value_or(mvcc::Second{}));
+  }
+  if (store.revision() != before) note_new_revision(core_, in_progress_->work.command, second);
   parts_.watches.applied(rows_before);
   PendingCommands::Entry done = std::move(in_progress_->pending);
   in_progress_.reset();

@@ -66,7 +66,7 @@ class ApplyLoop {
   [[nodiscard]] bool prepare_command();
   void fetch_wanted_rows();
   void pause();
-  void finish_command();
+  void finish_command(std::optional<Clock::Wall> time);
   void apply_conf_change(Index index, const raftpb::ConfChange& change);
   void halt_at(const raft::Entry& entry, const std::string& why);
 

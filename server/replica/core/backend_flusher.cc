@@ -21,6 +21,8 @@ constexpr std::uint64_t kTicksPerQuietWrite = 50;
 // is written less often.
 constexpr std::size_t kBusyTreeBytes = std::size_t{64} << 10;
 constexpr std::uint64_t kTicksPerBusyTreeWrite = 10;
+// A restore by time takes a batch as a whole, or not at all.
+constexpr std::chrono::milliseconds kBatchSpanMax{100};
 // The free space may lag a second behind the disk. The WAL can add two segments in that time.
 constexpr std::uint64_t kAmpleBytes = 128'000'000;
 // A compaction may wait for a slow reader, or for a later batch if it saves the index first. So
@@ -52,6 +54,18 @@ void BackendFlusher::restored(Index applied, BackendSize size) {
 }
 
 // ---- Batches
+
+// No batch spans two seconds, so the end of each second can be restored exactly. A member that
+// catches up makes about the same batches as those that were there.
+void BackendFlusher::before_command(Clock::Wall time) {
+  if (!core_.config.marks_entries) return;
+  if (!core_.state.has_changes()) first_change_.reset();
+  const bool is_apart =
+      first_change_ && (std::chrono::floor<std::chrono::seconds>(time) > *first_change_ ||
+                        (time > *first_change_ + kBatchSpanMax && !is_only_busy_tree()));
+  if (is_apart) write_unawaited();
+  if (!first_change_) first_change_ = time;
+}
 
 // A start applies the whole WAL in one turn, and a batch cannot be split later.
 void BackendFlusher::entry_applied() {
@@ -89,14 +103,20 @@ void BackendFlusher::end_turn() {
   const bool is_long = batch.log_bytes >= kBytesPerWrite ||
                        (batch.log_bytes > 0 && now - written_tick_ >= kTicksPerQuietWrite);
   if (!state.has_changes() && !is_long) return;
-  const bool is_only_busy_tree =
-      batch.is_empty() && state.v2_store().changed_bytes() >= kBusyTreeBytes;
-  const std::uint64_t pause = is_only_busy_tree ? kTicksPerBusyTreeWrite : 1;
+  const std::uint64_t pause = is_only_busy_tree() ? kTicksPerBusyTreeWrite : 1;
   const bool is_due = is_long || now - written_tick_ >= pause ||
                       batch.rows.size() >= kRowsPerWrite ||
                       core_.state.store().cache().unflushed_bytes() >= kBytesPerWrite;
-  if (!is_due) return;
-  core_.state.batch().may_wait = !is_only_busy_tree && !is_short_of_space();
+  if (is_due) write_unawaited();
+}
+
+bool BackendFlusher::is_only_busy_tree() const {
+  const StateMachine& state = core_.state;
+  return core_.state.batch().is_empty() && state.v2_store().changed_bytes() >= kBusyTreeBytes;
+}
+
+void BackendFlusher::write_unawaited() {
+  core_.state.batch().may_wait = !is_only_busy_tree() && !is_short_of_space();
   write([] {});
 }
 
@@ -104,6 +124,7 @@ void BackendFlusher::write(Callback<void()> written) {
   written_tick_ = core_.ticks.now();
   const std::size_t bytes = batch_bytes();
   counted_rows_ = counted_bytes_ = 0;
+  first_change_.reset();
   BackendBatch batch = core_.state.take_batch();
   ENSURE(batch.after <= batch.applied);
   v2_store_bytes_unwritten_ += batch.v2_store.bytes;

@@ -28,6 +28,8 @@ class BackendFlusher {
   BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins, CompactionHashes& hashes,
                  Watches& watches);
 
+  // Call before each command, with its time. Ends the batch if the archive must tell them apart.
+  void before_command(Clock::Wall time);
   // Call after each entry. Ends the batch if it is large, or holds a compaction.
   void entry_applied();
   // Writes the accumulated changes, if a write is due.
@@ -81,6 +83,8 @@ class BackendFlusher {
 
   [[nodiscard]] std::size_t batch_bytes();
   [[nodiscard]] std::size_t step_bytes() const;
+  [[nodiscard]] bool is_only_busy_tree() const;
+  void write_unawaited();
   void write(Callback<void()> written);
   void pass_on_held();
   [[nodiscard]] bool must_hold() const;
@@ -106,10 +110,11 @@ class BackendFlusher {
   std::optional<DueCompaction> due_compaction_;  // in the current batch
   std::deque<HeldBatch> held_;
   std::size_t held_compactions_ = 0;
-  std::uint64_t compaction_tick_ = 0;  // when the last compaction was started
-  std::size_t counted_rows_ = 0;       // of the current batch
-  std::size_t counted_bytes_ = 0;      // of those rows
-  std::size_t bytes_under_way_ = 0;    // of the batches that the backend is writing
+  std::uint64_t compaction_tick_ = 0;        // when the last compaction was started
+  std::size_t counted_rows_ = 0;             // of the current batch
+  std::size_t counted_bytes_ = 0;            // of those rows
+  std::size_t bytes_under_way_ = 0;          // of the batches that the backend is writing
+  std::optional<Clock::Wall> first_change_;  // in the current batch
   BackendSize size_;
   Index durable_;
   std::uint64_t released_tick_ = 0;

@@ -6,6 +6,7 @@
 #include "common/ensure.h"
 #include "common/text/hex.h"
 #include "proto/raft.pb.h"
+#include "server/replica/apply/entry_time.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/apply_loop.h"
@@ -37,6 +38,21 @@ void correct_member_updates(std::vector<Proposal>& proposals, const raft::Node& 
     if (each.type != raft::EntryType::conf_change) continue;
     each.data = with_learner_flag(std::move(each.data), node.conf_state());
   }
+}
+
+// So the times in the log come from one clock in each term, whichever member a client has asked.
+void replace_times(std::vector<raft::Entry>& forwarded, Clock::Wall now) {
+  for (raft::Entry& each : forwarded) {
+    if (each.type != raft::EntryType::normal) continue;
+    const std::string_view command = without_entry_time(each.data.view());
+    if (command.size() < each.data.size()) each.data = with_entry_time(command, now);
+  }
+}
+
+// Requires: it is a v2 command, which does not point into its data.
+Command with_time(Command command, Clock::Wall now) {
+  command.data = with_entry_time(command.data.view(), now);
+  return command;
 }
 
 std::vector<raft::Proposal> for_raft(const std::vector<OwnProposal>& own, const raft::Node& node) {
@@ -102,7 +118,8 @@ void Proposer::admit(CommandHeader header, Request request, std::string_view wir
   if (admitted) admitted = has_capacity();
   if (admitted && quota.is_held_back(request)) admitted = no_space();
   if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
-  enqueue(make_command(std::move(header), std::move(request), wire), std::move(done), repeat);
+  enqueue(make_command(std::move(header), std::move(request), wire, core_.clock.wall()),
+          std::move(done), repeat);
   propose_if_full();
 }
 
@@ -115,7 +132,8 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   if (!admitted) return done(admitted.error());
   if (request.operation != v2store::Operation::expire) request.time = core_.clock.wall();
   enqueue(
-      make_v2_command(core_.state, core_.config.id, std::move(request)),
+      with_time(make_v2_command(core_.state, core_.config.id, std::move(request)),
+                core_.clock.wall()),
       [done = std::move(done)](const Command& /*command*/, Result<Applied> result) mutable {
         if (!result) return done(result.error());
         done(std::get<V2Outcome>(std::move(result->outcome)));
@@ -159,7 +177,7 @@ Status Proposer::has_capacity() const {
 
 void Proposer::publish(v2store::Command node, CommandDone done, Repeat repeat) {
   node.id = core_.ids.next();
-  enqueue(make_command(std::move(node)), std::move(done), repeat);
+  enqueue(with_time(make_command(std::move(node)), core_.clock.wall()), std::move(done), repeat);
 }
 
 void Proposer::enqueue(Command command, CommandDone done, Repeat repeat) {
@@ -346,7 +364,10 @@ void Proposer::propose_held() {
 
 void Proposer::propose_forwarded(raft::Message message) {
   const raft::Node& node = core_.consensus.node();
-  if (node.role() == raft::Role::leader) correct_member_updates(message.entries, node);
+  if (node.role() == raft::Role::leader) {
+    correct_member_updates(message.entries, node);
+    replace_times(message.entries, core_.clock.wall());
+  }
   const std::optional<Pin> pin = pin_of(message);
   if (!pin) return core_.consensus.step(raft::Received{std::move(message)});
   if (message.to != core_.config.id || !is_leader_of(pin->term, node)) return;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "server/replica/apply/entry_time.h"
+
 namespace quorate::replica {
 namespace {
 
@@ -29,7 +31,8 @@ std::optional<PendingCommands::Entry> LateCommands::take(const SharedBytes& data
   if (commands_.empty()) return {};
   const auto found = commands_.find(command_id(data.view()));
   // Another member's entry may have the same id.
-  if (found == commands_.end() || found->second.entry.command.data != data) return {};
+  if (found == commands_.end() || !is_same_command(found->second.entry.command.data, data))
+    return {};
   bytes_ -= late_bytes(found->second.entry.command);
   return std::move(commands_.extract(found).mapped().entry);
 }

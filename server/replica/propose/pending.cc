@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "server/replica/apply/entry_time.h"
 
 namespace quorate::replica {
 
@@ -26,7 +27,7 @@ std::optional<PendingCommands::Entry> PendingCommands::take(const SharedBytes& d
   }
   // Another member's entry may have the same id.
   Waiting* const found = find(command_id(data.view()));
-  if (found == nullptr || found->entry->command.data != data) return {};
+  if (found == nullptr || !is_same_command(found->entry->command.data, data)) return {};
   return take(*found);
 }
 

@@ -11,13 +11,9 @@ using Blocks = std::vector<std::shared_ptr<const backup::EncodedBlock>>;
 // The log may share the disk, and a long sync would hold up its writes.
 constexpr std::size_t kBytesPerSync = std::size_t{8} << 20;
 constexpr std::chrono::seconds kBackendTimeout{1};
-// An idle member writes an empty block this often, to show how long its last state lasted.
-constexpr std::chrono::seconds kIdleInterval{5};
 // A change that waits this long means that the disk stalls. The docs name the same age for
 // alerts.
 constexpr std::chrono::seconds kStalledAfter{30};
-// Arrivals have whole seconds.
-constexpr std::chrono::seconds kLateAfter{3};
 
 Status write_blocks(backup::ArchiveWriter& writer, const Blocks& blocks, bool syncs) {
   for (const auto& block : blocks) {
@@ -38,7 +34,6 @@ Archiver::Archiver(replica::BackendPort& backend, backup::StartId start,
       executor_{executor},
       clock_{clock},
       log_{std::move(log)},
-      last_added_{clock.now()},
       restorable_at_{clock.now()} {}
 
 Archiver::~Archiver() {
@@ -58,6 +53,7 @@ void Archiver::begin(std::unique_ptr<backup::ArchiveWriter> writer) {
   ENSURE(!writer_);
   writer_ = std::move(writer);
   run_ = writer_->run();
+  times_.continue_from(writer_->found_time());
   send();
 }
 
@@ -73,7 +69,6 @@ void Archiver::close(const Error& error) {
   run_.reset();
   restorable_at_.reset();
   restorable_revision_ = {};
-  last_added_ = clock_.now() - kIdleInterval;  // the next writer gets a block at once
   show_age();
   release();
 }
@@ -114,10 +109,12 @@ void Archiver::tick(const std::optional<backup::Point>& settled) {
       restorable_at_ = now;
       restorable_revision_ = settled->revision;
     }
-    if (!is_archived || now - last_added_ >= kIdleInterval) {
+    // After close(), only a block shows that the next writer works.
+    if (!is_archived || is_failing_ || settled->time != Clock::Wall{}) {
       replica::BackendBatch nothing;
       nothing.after = nothing.applied = settled->index;
       nothing.revision = settled->revision;
+      nothing.time = settled->time;
       add(nothing);
     }
   }
@@ -158,28 +155,17 @@ void Archiver::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
   backend_.locate(main, std::move(done));
 }
 
-// A busy follower gets some entries only after their commit, and so without a time. Those are new
-// if they follow a new batch closely.
-backup::Timing Archiver::timing_of(const replica::BackendBatch& batch) {
-  if (!batch.arrived) return backup::Timing::prompt;
-  const Clock::Steady now = clock_.now();
-  if (clock_.wall() - *batch.arrived <= kLateAfter) last_prompt_ = now;
-  if (now - last_prompt_ <= kLateAfter) return backup::Timing::prompt;
-  late_block_ = {batch.applied, now};
-  return backup::Timing::late;
-}
-
 void Archiver::add(const replica::BackendBatch& batch) {
   if (unsynced_bytes_ >= unsynced_bytes_max_ && !std::exchange(is_dropping_, true)) {
     log_.error("the archive is too far behind, and drops changes until it has caught up",
                {{"first-lost-index", batch.after.next().value()}});
   }
   if (is_dropping_) return;
-  auto block = std::make_shared<backup::EncodedBlock>(
-      backup::encode_block(batch, clock_.wall(), start_, timing_of(batch)));
+  const auto [time, timing] = times_.next(batch, clock_.wall());
+  auto block =
+      std::make_shared<backup::EncodedBlock>(backup::encode_block(batch, time, start_, timing));
   unsynced_bytes_ += block->bytes.capacity();
-  last_added_ = clock_.now();
-  unsynced_.push_back({std::move(block), last_added_});
+  unsynced_.push_back({std::move(block), clock_.now()});
   ++added_;
 }
 

@@ -17,6 +17,7 @@
 #include "common/log/log.h"
 #include "common/sys/worker_thread.h"
 #include "server/backup/archive_writer.h"
+#include "server/backup/block_times.h"
 #include "server/metrics/storage_metrics.h"
 
 namespace quorate {
@@ -51,10 +52,10 @@ class Archiver final : public replica::BackendPort {
   [[nodiscard]] std::string failure() const;
   // Empty unless the last write has failed.
   [[nodiscard]] std::string write_error() const { return is_failing_ ? failure_ : ""; }
-  [[nodiscard]] backup::LateBlock last_late_block() const { return late_block_; }
 
   // Call about every second. `settled` is the member's state, if the member has a leader and has
-  // passed everything that is committed to write().
+  // passed everything that is committed to write(). Its time is 0, or one at which the cluster had
+  // nothing newer. An empty block records such a time, to show how long the last state lasted.
   void tick(const std::optional<backup::Point>& settled);
 
   void write(replica::BackendBatch batch,
@@ -84,7 +85,6 @@ class Archiver final : public replica::BackendPort {
     Callback<void()> call;
   };
 
-  [[nodiscard]] backup::Timing timing_of(const replica::BackendBatch& batch);
   void add(const replica::BackendBatch& batch);
   void hold(Callback<void()> call);
   void release();
@@ -118,9 +118,7 @@ class Archiver final : public replica::BackendPort {
 
   std::optional<backup::ArchiveRun> run_;  // as of the last sync
   std::optional<Index> snapshot_;          // the newest one
-  Clock::Steady last_added_;
-  Clock::Steady last_prompt_;  // the last batch that is known to be new
-  backup::LateBlock late_block_{};
+  backup::BlockTimes times_;
   // The state of this moment can be restored. Nothing after a loss of files.
   std::optional<Clock::Steady> restorable_at_;
   Revision restorable_revision_;

@@ -20,6 +20,7 @@ constexpr std::chrono::minutes kRetryAfter{1};
 constexpr std::chrono::seconds kReopenAfter{5};
 
 constexpr std::chrono::seconds kCheckInterval{10};
+constexpr std::chrono::seconds kIdleBlockInterval{5};
 
 double seconds_of(Clock::Wall time) {
   return std::chrono::duration<double>(time.time_since_epoch()).count();
@@ -193,8 +194,24 @@ void Backups::opened(Result<backup::OpenHistory> history) {
   archiver_->begin(std::move(history->archive));
 }
 
+// A follower may lag without knowing it: after a pause, or while it waits for a snapshot. Only a
+// linearizable read shows that its state is the cluster's.
+void Backups::archive_idle_time(replica::Replica& replica) {
+  if (clock_.now() < idle_block_at_ || !settled_state(replica)) return;
+  idle_block_at_ = clock_.now() + kIdleBlockInterval;
+  replica.reads().confirm([this, &replica, asked = clock_.wall()](const Status& confirmed) {
+    auto settled = confirmed ? settled_state(replica) : std::nullopt;
+    if (!settled) return;
+    settled->time = asked;
+    archiver_->tick(settled);
+  });
+}
+
 void Backups::tick(replica::Replica& replica) {
-  if (archiver_) archiver_->tick(settled_state(replica));
+  if (archiver_) {
+    archiver_->tick(settled_state(replica));
+    archive_idle_time(replica);
+  }
   if (uploader_) uploader_->tick(replica, settled_state(replica));
   if (const auto failure = std::exchange(failure_, {})) replica.snapshot_failed(*failure);
   if (!thread_ || is_busy_) return;

@@ -59,6 +59,7 @@ class Backups {
   [[nodiscard]] replica::BackendPort& behind_archiver() {
     return uploader_ ? uploader_->backend() : backend_;
   }
+  void archive_idle_time(replica::Replica& replica);
   void open();
   void opened(Result<backup::OpenHistory> history);
   void check();
@@ -83,7 +84,8 @@ class Backups {
   Clock::Steady due_;       // of the next scheduled snapshot
   Clock::Steady retry_at_;  // after a failure, the earliest time for the next attempt
   Clock::Steady opened_at_;
-  Clock::Steady check_at_;  // of the directory and the archive's files
+  Clock::Steady check_at_;       // of the directory and the archive's files
+  Clock::Steady idle_block_at_;  // the earliest time for the next one
   std::optional<backup::SnapshotInfo> newest_;
   std::string error_;  // of the newest attempt
   bool was_closed_ = false;

@@ -89,9 +89,7 @@ Uploader::~Uploader() {
 void Uploader::tick(replica::Replica& replica, const std::optional<backup::Point>& settled) {
   replica_ = &replica;
   if (archiver_) {
-    // An idle member writes nothing into its spool.
-    const bool is_spooled = settled && archiver_->run() && archiver_->run()->end == settled->index;
-    archiver_->tick(is_spooled ? std::nullopt : settled);
+    archiver_->tick(settled);
     if (!archiver_->is_open() && !archiver_->is_busy()) reopen_spool();
   }
   if (round_ && clock_.now() >= round_->deadline) end_round();
@@ -135,10 +133,7 @@ void Uploader::show_age() const {
 backup::Observation Uploader::observe() const {
   backup::Observation seen{
       .now = clock_.now(), .wall = clock_.wall(), .is_corrupt = is_backend_corrupt_};
-  if (archiver_) {
-    seen.spool_error = archiver_->write_error();
-    seen.late = archiver_->last_late_block();
-  }
+  if (archiver_) seen.spool_error = archiver_->write_error();
   if (replica_ == nullptr) return seen;
   const MemberId leader = replica_->raft_status().leader;
   seen.applied = replica_->applied();

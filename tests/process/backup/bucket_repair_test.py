@@ -4,13 +4,14 @@
     bucket_repair_test.py --server PROGRAM --ctl PROGRAM
 """
 
-import datetime
 import pathlib
 import shutil
 import threading
+import time
 
 from bucket_case import BucketCase, ctl, hash_of, main
-from member import wait_for
+from member import text, wait_for
+from plain_client import request
 from slow_disk import delayed_syncs, is_strace_allowed
 from support.cluster import form, leader_of, start_all
 
@@ -23,9 +24,17 @@ def await_safe(*members):
         wait_for(f"{member.name} reports the age 0", lambda: member.metric(AGE) == 0)
 
 
+def end_second():
+    """Waits until the present second is over, and returns it."""
+    second = int(time.time())
+    wait_for("the next second begins", lambda: time.time() >= second + 1, pause=0.002)
+    return second
+
+
 class RepairTest(BucketCase):
-    def cluster_with_own_proxies(self):
-        members = form([self.member(name, *self.flags) for name in "abc"])
+    def cluster_with_own_proxies(self, *flags):
+        members = form([self.member(name, *self.flags, *(each.format(name) for each in flags))
+                        for name in "abc"])
         proxies = {member: self.another_proxy() for member in members}
         for member in members:
             member.environment = {"AWS_ENDPOINT_URL": proxies[member].url}
@@ -97,23 +106,39 @@ class RepairTest(BucketCase):
         self.await_uploaded(first.put("after", "the restart"))
         self.assertEqual(len(self.histories()), 1)
 
-    def test_a_restore_does_not_trust_the_times_of_a_member_that_caught_up(self):
-        members, proxies = self.cluster_with_own_proxies()
-        late = next(member for member in members if member is not leader_of(members))
+    def test_the_backups_of_a_member_that_caught_up_restore_each_moment(self):
+        members, proxies = self.cluster_with_own_proxies("--backup-dir=" + self.path("saved-{}"))
+        leader = leader_of(members)
+        late, follower = (member for member in members if member is not leader)
+        late.await_line("made a backup")
         late.stop()
-        others = [member for member in members if member is not late]
-        for member in others:
+        for member in (leader, follower):
             proxies[member].fault = lambda *_: (403, "AccessDenied")
-        last = others[0].put("colour", "green")
-        moment = datetime.datetime.now(datetime.timezone.utc).isoformat()
+
+        def state_of(member):
+            return (member.get("colour"), member.get("leased"),
+                    request(member, "GET", "/v2/keys/old").status)
+
+        leader.ask("lease/grant", {"ID": 7, "TTL": 3600})
+        leader.ask("kv/put", {"key": text("leased"), "value": text("yes"), "lease": 7})
+        states = {}
+        for write in (lambda: follower.put("colour", "green"),
+                      lambda: request(follower, "PUT", "/v2/keys/old?value=1"),
+                      lambda: leader.ask("lease/revoke", {"ID": 7})):
+            write()
+            state = state_of(leader)
+            states[end_second()] = state
+        self.assertEqual(len(set(states.values())), 3)
+        last = leader.put("colour", "red")
+        end_second()
         late.start()
         self.await_uploaded(last)
-        trial = ("snapshot", "restore", self.url, self.identity, "--dry-run")
-        for flags, status in (((), 1), (("--ignore-gap",), 0)):
-            done = ctl(*trial, f"--time={moment}", *flags)
-            self.assertEqual(done.returncode, status, done.stderr)
-            self.assertIn("a member that had caught up", " ".join(done.stderr.split()))
-        self.assertEqual(ctl(*trial, f"--revision={last}").returncode, 0)
+        late.stop()
+        for source in (self.url, self.path(f"saved-{late.name}")):
+            for second, state in states.items():
+                then = self.restored(f"--time=@{second}", source=source)
+                self.assertEqual(state_of(then), state, source)
+                then.stop()
 
     def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
         await_safe(self.single(*self.flags))

@@ -86,22 +86,19 @@ class OneMemberTest(TimesCase):
         stop(member)
         self.assertEqual(member.sqlite("SELECT first FROM revision_times").split(), ["3", "5"])
 
-    def test_a_replayed_revision_never_gets_the_time_of_the_restart(self):
+    def test_a_replayed_revision_has_the_time_of_its_entry(self):
         member = self.single()
         stop(member)
         with open(member.backend, "rb") as file:
             empty = file.read()
         member.start()
-        revision = self.put(member, "key")
+        self.put(member, "key")
         stop(member)
         with open(member.backend, "wb") as file:  # as if a power cut had lost the backend's write
             file.write(empty)
+        await_second(now() + 1)
         member.start()
-        self.assertEqual(times_at(member, [revision]), [0])
-        reply = request(member, "GET", "/kv/key")
-        self.assertEqual((reply.body, reply.headers["last-modified"]), (b"value", None))
-        later = self.put(member, "key")
-        self.check(later, times_at(member, [later])[0])
+        self.check_all_known(member)
 
     def test_the_time_before_the_first_change_has_a_revision_although_the_old_ones_have_none(self):
         member = self.single()
@@ -110,6 +107,9 @@ class OneMemberTest(TimesCase):
         member.edit("DROP TABLE revision_times")  # as after an earlier release, or a restore
         member.start()
         started = now()
+        self.assertEqual(times_at(member, [old]), [0])
+        reply = request(member, "GET", "/kv/key")
+        self.assertEqual((reply.body, reply.headers["last-modified"]), (b"value", None))
         await_second(started + 1)
         self.put(member, "key")
         for _ in range(2):

@@ -88,8 +88,6 @@ Bucket::Restored Bucket::restore(const std::string& history, const backup::Wante
       const Record& next = records[at + 1];
       if (records[at].content != state.content) return restored;  // of another copy
       const bool is_later = wanted.time && next.time > *wanted.time;
-      restored.is_late = restored.is_late || (is_later && next.is_late);
-      if (next.content == state.content) continue;
       is_over = is_later || state.revision == wanted.revision;
       if (!is_over) state = next;
     }

@@ -20,7 +20,6 @@ struct Record {
   std::uint64_t content = 0;  // stands for all keys and values
   Revision revision;
   Clock::Wall time;
-  bool is_late = false;
 };
 
 class Bucket {
@@ -39,7 +38,6 @@ class Bucket {
   struct Restored {
     std::optional<std::uint64_t> content;  // nothing: the restore fails
     std::set<std::uint32_t> keys{};        // the recipients of all that it downloads
-    bool is_late = false;                  // the restore needs --ignore-gap
   };
 
   explicit Bucket(const Scheduler& scheduler) : scheduler_{scheduler} {}

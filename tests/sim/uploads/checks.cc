@@ -99,11 +99,10 @@ void World::check_moment(const backup::UploadState& state, Time latest) {
     throw Failure{fmt::format("at {} ms, the state of {} ms does not restore by {}",
                               scheduler.now() / 1ms, moment / 1ms, how)};
   };
-  Index oldest = last_change_before(moment - 3s);  // a prompt block may be that much younger
-  Index newest = last_change_before(moment + 1us);
+  Index last = last_change_before(moment + 1us);
   if (policy.is_continuous) {
     // A snapshot's own revision is restored from the snapshot before it, which may be archived.
-    const Entry& wanted = entry(newest);
+    const Entry& wanted = entry(last);
     const bool is_of_snapshot = std::any_of(first, objects.end(), [&](const auto& each) {
       return !each.second.stored.after && each.second.stored.end.revision == wanted.revision;
     });
@@ -117,17 +116,12 @@ void World::check_moment(const backup::UploadState& state, Time latest) {
         "its revision");
   } else {
     for (const auto& [index, object] : objects) {
-      if (object.made <= moment) oldest = newest = index;
+      if (object.made <= moment) last = index;
     }
   }
   if (skew_max_ > 0s) return;
   const auto restored = bucket.restore(progress.history, {.time = Clock::Wall{1'000h + moment}});
-  bool is_exact = false;
-  for (Index index = oldest; index <= newest; index = index.next()) {
-    is_exact = is_exact || restored.content == entry(index).content;
-  }
-  counts_.late_moments += restored.is_late ? 1 : 0;
-  require(restored.is_late ? !needs_true_times_ : is_exact, "its time");
+  require(restored.content == entry(last).content, "its time");
 }
 
 // The window has the last --backup-keep snapshots, and the moments within --backup-max-age. S3 has

@@ -34,7 +34,7 @@ void Host::start() {
 
 void Host::kill() {
   image_.node.reset();
-  image_.late = {};
+  image_.times = {};
   image_.packed.reset();
   ++life_;
 }
@@ -62,9 +62,9 @@ void Host::apply_up_to(Index index) {
   std::optional<Index>& since = image_.spool_since;
   if (!since) since = applied();
   while (applied() < index) {
-    const bool is_late = now - world_.entry(applied().next()).committed > 3s;
-    image_.applied.push_back({now, wall(), is_late});
-    if (is_late) image_.late = {applied(), observe().now};
+    replica::BackendBatch batch;
+    batch.time = std::min(world_.entry(applied().next()).time, wall());
+    image_.applied.push_back({now, image_.times.next(batch, wall()).time});
   }
   // A full spool drops its oldest changes.
   if (index.value() > world_.spool_entries_max) {
@@ -102,8 +102,7 @@ backup::Observation Host::observe() const {
           .revision = world_.entry(applied()).revision,
           .is_serving = true,
           .has_leader = is_connected() && world_.leader != nullptr,
-          .is_leader = world_.leader == this,
-          .late = image_.late};
+          .is_leader = world_.leader == this};
 }
 
 void Host::step(backup::UploadEvent event) {
@@ -226,7 +225,7 @@ void Host::upload_changes(const Progress& progress) {
     const World::Entry& entry = world_.entry(index);
     // As in pack_changes(), the entries that changed nothing get the time of the next change.
     const Applied& own = image_.applied[std::max(index, progress.clean.next()).value() - 1];
-    object.records.push_back({entry.content, entry.revision, own.stamp, own.is_late});
+    object.records.push_back({entry.content, entry.revision, own.stamp});
   }
   after({}, [this, name = object.stored] { step(backup::UploadBegan{name}); });
   request(

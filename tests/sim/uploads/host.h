@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "server/backup/block_times.h"
 #include "server/backup/bucket/report.h"
 #include "server/backup/bucket/upload_node.h"
 #include "tests/sim/uploads/bucket.h"
@@ -18,7 +19,6 @@ class Host {
   struct Applied {
     Time at;
     Clock::Wall stamp;
-    bool is_late = false;
   };
   // All that a snapshot of the virtual machine holds.
   struct Image {
@@ -27,7 +27,7 @@ class Host {
     std::string saved_note;
     std::vector<backup::Start> starts;
     std::optional<backup::UploadNode> node;  // nothing: the process does not run
-    backup::LateBlock late{};
+    backup::BlockTimes times{};
     std::optional<std::pair<std::string, Bucket::Object>> packed{};  // a snapshot, and its history
   };
 
@@ -44,6 +44,7 @@ class Host {
 
   [[nodiscard]] MemberId id() const { return id_; }
   [[nodiscard]] const Image& image() const { return image_; }
+  [[nodiscard]] Clock::Wall wall() const;
   [[nodiscard]] Index applied() const { return Index{image_.applied.size()}; }
   [[nodiscard]] bool runs() const { return image_.node.has_value(); }
   [[nodiscard]] bool serves() const { return runs() && !state().is_stopping; }
@@ -61,7 +62,6 @@ class Host {
   Time lagged_at{};             // the last time that it was behind
 
  private:
-  [[nodiscard]] Clock::Wall wall() const;
   [[nodiscard]] backup::Observation observe() const;
   void step(backup::UploadEvent event);
   void tick();

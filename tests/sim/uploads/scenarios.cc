@@ -92,11 +92,11 @@ void World::run_key_rotation() {
   await_catch_up();
 }
 
-// All members reach the bucket again at the same time, so one with the true times can upload.
+// A member catches up during an outage, and then leads.
 void World::run_late_member() {
   run_for(30s);
   Host& late = any_host();
-  bucket.is_down = needs_true_times_ = true;
+  bucket.is_down = true;
   calm_since_ = Time::max();
   late.kill();
   run_for(up_to(20s));
@@ -108,10 +108,8 @@ void World::run_late_member() {
   run_half_uploaded_catch_up(late);
 }
 
-// Only the late member reaches the bucket, which takes just its first object. That has old changes
-// under a new time. The others restart, and must not take their age from it.
+// Only the late member reaches the bucket, which takes just its first object. The others restart.
 void World::run_half_uploaded_catch_up(Host& late) {
-  needs_true_times_ = false;
   late.kill();
   for (const auto& host : hosts) host->is_firewalled = host.get() != &late;
   run_for(2min);

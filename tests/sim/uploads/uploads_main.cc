@@ -12,8 +12,7 @@ int main(int argc, char** argv) {
   const int status = quorate::sim::run_seeds(argc, argv, 300, [&](std::uint64_t seed, bool traces) {
     uploads::World{seed, traces, counts}.run();
   });
-  fmt::print("checked {} ages and {} moments, {} of them late\n", counts.checked_ages,
-             counts.checked_moments, counts.late_moments);
+  fmt::print("checked {} ages and {} moments\n", counts.checked_ages, counts.checked_moments);
   fmt::print("{} requests, {} losses, {} gaps, {} further histories\n", counts.requests,
              counts.losses, counts.gaps, counts.histories);
   return status;

@@ -82,7 +82,7 @@ Log World::log_of(MemberId member) {
 void World::commit(bool is_change) {
   const Entry last = entries_.back();
   entries_.push_back({scheduler.now(), is_change ? last.revision.next() : last.revision,
-                      is_change ? rng.next() : last.content});
+                      is_change ? rng.next() : last.content, leader->wall()});
 }
 
 void World::replicate() {

@@ -19,7 +19,6 @@ struct Counts {
   std::uint64_t requests = 0;
   std::uint64_t checked_ages = 0;
   std::uint64_t checked_moments = 0;
-  std::uint64_t late_moments = 0;  // refused by time
 };
 
 class World {
@@ -28,6 +27,7 @@ class World {
     Time committed;
     Revision revision;
     std::uint64_t content = 0;  // of the store
+    Clock::Wall time{};         // by the leader's clock
   };
 
   World(std::uint64_t seed, bool traces, Counts& counts);
@@ -111,7 +111,6 @@ class World {
   Time window_begin_{};  // of retention
   Index lost_index_;     // the last index when objects were last lost
   Time has_one_key_since_{};
-  bool needs_true_times_ = false;
   std::optional<std::string> abandoned_history_;  // by a revert
 };
 

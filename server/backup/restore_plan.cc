@@ -188,7 +188,14 @@ std::optional<std::string> loss_behind(const Catalog& catalog, const Reach& chos
   }
   if (chosen.is_wanted) return std::nullopt;
   if (wanted.index && chosen.end.refused) return "no backup ends at its Raft log entry";
-  if (catalog.is_from_bucket) return "the bucket has no later change";
+  if (catalog.is_from_bucket) {
+    const bool goes_on = std::ranges::any_of(catalog.ends, [&](const HistoryEnd& each) {
+      return each.origin.history == chosen.history->origin.history &&
+             each.point.index > chosen.end.reached.index;
+    });
+    return goes_on ? "the bucket has later states, but not the changes that lead to them"
+                   : "the bucket has no later change";
+  }
   if (auto missing = missing_archive(catalog, *chosen.history)) return missing;
   if (chosen.history->segments.empty()) return "the directory has only snapshots, and no archive";
   return "the backups do not reach it";

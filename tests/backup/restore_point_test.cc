@@ -52,6 +52,36 @@ TEST_CASE("a malformed restore point is refused") {
   CHECK(parse_point(testing::kHistory + "-5-r2").value().revision == Revision{2});
 }
 
+TEST_CASE("a time before a block restores according to that block's timing") {
+  testing::SampleBackups backups;
+  REQUIRE(backups.add(10, testing::day(1)).has_value());
+  std::filesystem::create_directories(backups.folder.archive());
+  const auto plan_before = [&](Timing timing) {
+    std::ofstream{segment_path(backups.folder.archive(), 1), std::ios::binary}
+        << encode_segment_header(Index{})
+        << encode_empty_block(Index{10}, {Index{12}, Revision{1}, testing::day(3)}, timing);
+    return plan_restore(read_catalog(backups.path).value(), {.time = testing::day(2)});
+  };
+  const auto exact = plan_before(Timing::exact).value().warnings;
+  const auto prompt = plan_before(Timing::prompt).value().warnings;
+  CHECK(prompt.size() == exact.size() + 1);
+  CHECK(prompt.at(0).starts_with("this member archived nothing"));
+  CHECK(plan_before(Timing::late).error().message.find("are unknown") != std::string::npos);
+}
+
+TEST_CASE("a time in a bucket's gap does not pass for one after its last change") {
+  testing::SampleBackups backups;
+  REQUIRE(backups.add(10, testing::day(1)).has_value());
+  Catalog catalog = read_catalog(backups.path).value();
+  catalog.is_from_bucket = true;
+  const auto reason = [&](std::uint64_t end) {
+    catalog.ends = {{testing::origin_of(testing::kHistory), {Index{end}, {}, {}}}};
+    return plan_restore(catalog, {.time = testing::day(2)}).error().message;
+  };
+  CHECK(reason(10).find("has no later change") != std::string::npos);
+  CHECK(reason(20).find("has later states") != std::string::npos);
+}
+
 TEST_CASE("a restore point stays valid when other segments divide the same entries differently") {
   testing::SampleBackups backups;
   REQUIRE(backups.add(10, testing::day(1)).has_value());

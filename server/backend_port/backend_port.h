@@ -67,10 +67,8 @@ struct BackendBatch {
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch
   std::vector<EntryMark> marks{};
-  // The latest time in the entries (entry_time.h), but not beyond this member's clock. 0: none.
-  Clock::Wall time{};
-  // When the oldest command without a time reached this member's log. 0: unknown (arrivals.h).
-  // Nothing: the batch has no such command.
+  Clock::Wall time{};  // the latest in the entries (entry_time.h), at most the present; 0: none
+  // The oldest arrival (arrivals.h) of a command without a time, if there is one. 0: unknown.
   std::optional<mvcc::Second> arrived{};
 
   [[nodiscard]] bool is_empty() const {

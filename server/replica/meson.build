@@ -9,7 +9,7 @@ replica_lib = static_library(
   'propose/batching.cc',
   'apply/cluster_keys.cc',
   'apply/command.cc',
-  'apply/entry_time.cc',
+  'base/entry_time.cc',
   'storage/compaction.cc',
   'storage/compaction_hashes.cc',
   'corrupt/corruption_checker.cc',

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 #include "tests/replica/hand_member.h"
 #include "tests/replica/three_members.h"
 

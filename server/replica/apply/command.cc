@@ -11,7 +11,7 @@
 #include "proto/raft.pb.h"
 #include "server/auth/go_message.h"
 #include "server/replica/apply/cluster_keys.h"
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 
 namespace quorate::replica {
 namespace {

@@ -8,7 +8,7 @@
 #include "proto/raft.pb.h"
 #include "server/raft/entry_log.h"
 #include "server/replica/apply/conf_state_json.h"
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/consensus.h"

@@ -1,7 +1,7 @@
 // Notes the second in which each new entry has reached this member's log. That is the time of the
 // entry's revision. The time of applying would be wrong after a restart, or on a member that lags.
 //
-// An entry that may be old has only the time that it carries, if any (apply/entry_time.h):
+// An entry that may be old has only the time that it carries, if any (base/entry_time.h):
 //
 //   it was in the log at the start         the member replays it
 //   it is committed, or of an earlier term the member catches up

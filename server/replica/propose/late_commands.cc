@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 
 namespace quorate::replica {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/ensure.h"
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 
 namespace quorate::replica {
 

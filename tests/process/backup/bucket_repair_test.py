@@ -9,7 +9,7 @@ import shutil
 import threading
 import time
 
-from bucket_case import BucketCase, ctl, hash_of, main
+from bucket_case import BucketCase, hash_of, main
 from member import text, wait_for
 from plain_client import request
 from slow_disk import delayed_syncs, is_strace_allowed

@@ -1,6 +1,6 @@
 // Chooses the time of each block of an archive. Pure.
 //
-// A block has the time of its newest Raft entry (replica/apply/entry_time.h), and so the same time
+// A block has the time of its newest Raft entry (replica/base/entry_time.h), and so the same time
 // on every member. Only entries from etcd or an earlier release need this member's clock.
 #pragma once
 

@@ -1,4 +1,4 @@
-#include "server/replica/apply/entry_time.h"
+#include "server/replica/base/entry_time.h"
 
 #include <algorithm>
 

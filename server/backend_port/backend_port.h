@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/callback.h"
+#include "common/clock.h"
 #include "common/id.h"
 #include "common/result.h"
 #include "server/mvcc/row.h"
@@ -66,8 +67,8 @@ struct BackendBatch {
   Index after{};        // the batch holds the entries behind this one
   Revision revision{};  // at the end of the batch
   std::vector<EntryMark> marks{};
-  // When the oldest command reached this member's log. 0: unknown (arrivals.h). Nothing: the batch
-  // has no command.
+  Clock::Wall time{};  // the latest in the entries (entry_time.h), at most the present; 0: none
+  // The oldest arrival (arrivals.h) of a command without a time, if there is one. 0: unknown.
   std::optional<mvcc::Second> arrived{};
 
   [[nodiscard]] bool is_empty() const {

@@ -37,7 +37,7 @@ EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 20 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
-  scripts/bench --costs                         CPU time, disk writes and zones: eight minutes
+  scripts/bench --costs                         CPU time, disk writes and zones: eleven minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts

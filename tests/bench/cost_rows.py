@@ -1,9 +1,10 @@
-"""What Kubernetes' load costs at a fixed rate: CPU time, and bytes at the block device."""
+"""What Kubernetes' load costs at a fixed rate: CPU time, bytes at the block device, and latency."""
 
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from kv_steps import p99_sample
 from pod_rows import FIXED_RATE, USUAL
 from results import OVERLOADED, Sample
 from scenario import Bench, Outcome, Scenario, Step
@@ -48,11 +49,11 @@ class Load:
     def disk_row(self) -> str:
         return f"{self.name}: disk writes a minute"
 
-    def run(self, bench: Bench) -> Outcome:
+    def run(self, bench: Bench, *flags: str) -> Outcome:
         """Begins with a compaction, unless the load has none."""
         return USUAL.load(bench, "update-pods", f"--nodes={self.nodes}",
                           f"--rate={self.updates_per_second}", bench.seconds(self.seconds),
-                          f"--compact-seconds={self.compact_seconds * bench.effort.time}")
+                          f"--compact-seconds={self.compact_seconds * bench.effort.time}", *flags)
 
     def measure(self, bench: Bench) -> Iterator[Sample]:
         before = settled_device_bytes(bench.cluster)
@@ -66,9 +67,19 @@ class Load:
         got = self.run(bench)
         yield from self.samples(bench, got, bench.cluster.device_bytes() - before)
 
+    def measure_latency(self, bench: Bench) -> Iterator[Sample]:
+        got = self.run(bench, "--watch-clock")
+        p99 = p99_sample(f"{self.name}: pod update, p99", got, "pod_")
+        overloaded = OVERLOADED if p99.note == OVERLOADED else self.note_of(got)
+        yield Sample(f"{self.name}: pod update, p50", got["pod_p50"] * 1e3, "ms", overloaded)
+        yield Sample(p99.name, p99.value, p99.unit, overloaded or p99.note)
+
+    def note_of(self, got: Outcome) -> str:
+        return OVERLOADED if got["per_second"] < 0.9 * self.updates_per_second else ""
+
     def samples(self, bench: Bench, got: Outcome, written: int) -> Iterator[Sample]:
         minutes = self.seconds * bench.effort.time / 60
-        note = OVERLOADED if got["per_second"] < 0.9 * self.updates_per_second else ""
+        note = self.note_of(got)
         yield Sample(self.cpu_row, got.cpu_seconds / minutes, "s", note)
         yield Sample(self.disk_row, written / 1e6 / minutes, "MB", note)
 
@@ -76,6 +87,9 @@ class Load:
 QUIET = Load("quiet cluster", nodes=200, updates_per_second=2, compact_seconds=0, seconds=40)
 STEADY = Load("steady load", nodes=5000, updates_per_second=FIXED_RATE, compact_seconds=10,
               seconds=20)
+# On two cores, the steady load can saturate etcd. Its latency would then measure only its queue.
+HALF_STEADY = Load("half the steady load", nodes=STEADY.nodes // 2,
+                   updates_per_second=FIXED_RATE // 2, compact_seconds=10, seconds=20)
 CADENCE = Load("five-minute cycle", nodes=800, updates_per_second=50, compact_seconds=300,
                seconds=299)
 
@@ -102,6 +116,8 @@ SCENARIOS = [
     # The median of two runs is their mean, so it includes rare work such as a checkpoint.
     Scenario(SECTION, 3, [Step(load.name, load.measure) for load in (QUIET, STEADY)], age,
              repetitions=2, has_tls=True, budget_seconds=330),
+    Scenario(SECTION, 3, [Step(f"{HALF_STEADY.name}: pod update", HALF_STEADY.measure_latency)],
+             age, repetitions=3, has_tls=True, budget_seconds=170),
     # The first step that runs creates the pods.
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
              repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),

@@ -10,7 +10,7 @@ import cost_rows
 import pod_rows
 import zone_rows
 from chart import chart_of
-from results import OVERLOADED, SATURATED, Results, Row, median_with_spread, comparison_of
+from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
 
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
@@ -22,10 +22,11 @@ HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
 POD_HEADLINES = ("updates of 15 kB pods",)
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 
-MARKS = {SATURATED: "†", OVERLOADED: "‡"}
+MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
     "†": "The load generator was saturated, so the server may be faster than this.",
     "‡": "The server did not keep up with the fixed rate, so the row has no ratio.",
+    "§": "In at least one run, the machine itself stalled for half of that run's figure or longer.",
 }
 
 

@@ -16,9 +16,11 @@ import zone_rows
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
 from figures_pages import (HEADLINES, POD_HEADLINES, cost_headlines, headlines, report_of,
                            summary_of)
+from kv_steps import p99_sample
 from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
                      comparison_of)
+from scenario import Outcome
 from size_rows import LISTS, READS
 
 SVG = "{http://www.w3.org/2000/svg}"
@@ -99,6 +101,15 @@ class Reports(unittest.TestCase):
             self.assertIn("| 1.00 † | 2.00 |", text)
             self.assertIn("† The load generator was saturated", text)
         self.assertIn("† The load generator was saturated", chart_of(results))
+
+    def test_one_stall_of_the_machine_marks_a_row_if_it_explains_the_p99(self):
+        def report(p99, stall):
+            got = Outcome(f"p50=0.001 p99=9 pod_p50=0.001 pod_p99={p99} stall={stall}", 0, 0, "")
+            note = p99_sample("row", got, "pod_").note
+            return report_of(add(empty(), "row", "ms", [190, 2, 2], [1, 1, 1], [note]))
+        self.assertIn("| 2.00 (2.00–190) § | 1.00 (1.00–1.00) | 2.0× better |", report(0.19, 0.1))
+        self.assertIn("§ In at least one run, the machine itself stalled", report(0.19, 0.1))
+        self.assertNotIn("§", report(0.19, 0.02) + report(0.002, 0.002))
 
     def test_headlines_come_from_the_first_table(self):
         results = add(empty(), HEADLINES[0], "/s", [111], [222])
@@ -230,7 +241,7 @@ class Sizes(unittest.TestCase):
 
 class LongRun(unittest.TestCase):
     def failures(self, memory=(9, 9, 9, 9), files=(9, 9, 9, 9), p99=0.01, disk_p99=0.002, **others):
-        periods = [Period({"a": 500, "b": used}, {"a": size}, p99, disk_p99)
+        periods = [Period({"a": 500, "b": used}, {"a": size}, p99, disk_p99, stall=0)
                    for used, size in zip(memory, files)]
         record = Record(300, periods, compactions=[20], lease_renewals=9, missed_events=0)
         return [words.split(":")[0] for holds, words in

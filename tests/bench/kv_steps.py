@@ -3,14 +3,16 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from results import OVERLOADED, Sample
-from scenario import Bench, Step
+from results import OVERLOADED, STALLED, Sample
+from scenario import Bench, Outcome, Step
 
 LIST_KEYS = 500
 # Latencies are measured at this many requests a second, far below either server's limit.
 FIXED_RATE = 500
 # A median latency above this means that requests queue up: the server does not keep up.
 OVERLOADED_SECONDS = 0.05
+# A shorter stall of the machine cannot be told from the usual delay of a timer.
+STALL_SECONDS_MIN = 0.005
 
 
 @dataclass(frozen=True)
@@ -48,12 +50,19 @@ def rate(name: str, store: Store, kind: str, clients: int, seconds: float,
     return Step(name, measure, is_chief, writes_freely=kind in ("put", "txn"))
 
 
+def p99_sample(name: str, got: Outcome, prefix: str = "") -> Sample:
+    """`prefix` chooses among the latencies that the load generator printed."""
+    p99 = got[f"{prefix}p99"]
+    note = (OVERLOADED if got[f"{prefix}p50"] > OVERLOADED_SECONDS
+            else STALLED if got["stall"] >= max(STALL_SECONDS_MIN, p99 / 2) else got.note)
+    return Sample(name, p99 * 1e3, "ms", note)
+
+
 def latency(name: str, store: Store, command: list[str], seconds: float) -> Step:
     def measure(bench: Bench) -> Iterator[Sample]:
         got = bench.load(*command, *store.flags(bench), bench.seconds(seconds),
                          f"--rate={FIXED_RATE}", "--connections=30", "--streams=10")
-        note = OVERLOADED if got["p50"] > OVERLOADED_SECONDS else got.note
-        yield Sample(name, got["p99"] * 1e3, "ms", note)
+        yield p99_sample(name, got)
     return Step(name, measure)
 
 

@@ -14,6 +14,7 @@ class Period:
     files: dict[str, int]
     p99: float       # of the node leases, in seconds
     disk_p99: float  # of a write and sync beside the members
+    stall: float     # the longest of the machine itself
 
 
 @dataclass
@@ -50,7 +51,8 @@ def stays_responsive(periods: list[Period]) -> Check:
     late = [each for each in periods if each.p99 - each.disk_p99 >= DELAY_SECONDS_MAX]
     worst = max(periods, key=lambda each: each.p99 - each.disk_p99)
     return not late, (f"{claim}: {len(late)} of {len(periods)} lines exceed that; the worst has "
-                      f"{worst.p99 * 1e3:.0f} ms beside {worst.disk_p99 * 1e3:.0f} ms")
+                      f"{worst.p99 * 1e3:.0f} ms beside {worst.disk_p99 * 1e3:.0f} ms, and the "
+                      f"machine's longest stall in it took {worst.stall * 1e3:.0f} ms")
 
 
 def checks_of(record: Record) -> list[Check]:

@@ -30,7 +30,8 @@ from servers import PROBE, TIMEOUT, Cluster, Contender, Failure, Member, wait_fo
 LEASE_SECONDS = 5
 SYNC_SECONDS = 0.02  # between two probes of the disk
 SLOW_PODS = 2000     # the slow client asks for these in one response, and reads 1 MB a second
-HEAD = "minute  updates/s  p99 ms  max ms  disk p99 ms  memory MB  files MB  ended meanwhile"
+HEAD = ("minute  updates/s  p99 ms  max ms  disk p99 ms  machine stall ms  memory MB  files MB  "
+        "ended meanwhile")
 
 
 def parse_options() -> argparse.Namespace:
@@ -82,7 +83,8 @@ class LongRun:
         try:
             self.follow(self.spawn(self.pods_command(
                 "update-pods", self.serving, f"--rate={rate}", f"--seconds={self.seconds}",
-                "--compact-seconds=0", f"--report-seconds={min(60, self.seconds / 12)}")))
+                "--compact-seconds=0", "--watch-clock",
+                f"--report-seconds={min(60, self.seconds / 12)}")))
             self.is_over.set()
             for thread in threads:
                 thread.join(max(60, self.record.compact_seconds))
@@ -149,15 +151,16 @@ class LongRun:
     def print_period(self, minute: float, rate: float, got: Outcome) -> None:
         with self.lock:
             syncs, news = sorted(self.syncs) or [0], self.news
-            period = Period(self.memory, self.files, got["p99"], syncs[len(syncs) * 99 // 100])
+            period = Period(self.memory, self.files, got["p99"], syncs[len(syncs) * 99 // 100],
+                            got["stall"])
             self.syncs, self.news, self.memory, self.files = [], [], {}, {}
         self.record.periods.append(period)
         memory, files = (max(each.values(), default=0) / 1e6
                          for each in (period.memory, period.files))
         news += [f"{got[name]:.0f} {name} so far" for name in ("failed", "missed") if got[name]]
         print(f"{minute:6.1f}  {rate:9.0f}  {period.p99 * 1e3:6.1f}  {got['max'] * 1e3:6.0f}  "
-              f"{period.disk_p99 * 1e3:11.1f}  {memory:9,.0f}  {files:8,.0f}  {', '.join(news)}",
-              flush=True)
+              f"{period.disk_p99 * 1e3:11.1f}  {period.stall * 1e3:16.0f}  {memory:9,.0f}  "
+              f"{files:8,.0f}  {', '.join(news)}", flush=True)
 
     # ---- Jobs
 

@@ -10,6 +10,8 @@ from pathlib import Path
 # Notes on a sample. One applies to a row if at least half of a server's samples have it.
 SATURATED = "load generator saturated"
 OVERLOADED = "overloaded"
+# This note applies if any sample has it, because it explains the row's highest figure.
+STALLED = "the machine stalled"
 
 # Other programs may use this share of the CPUs before a machine counts as loaded.
 QUIET_SHARE = 0.1
@@ -41,7 +43,7 @@ class Row:
 
     def has_note(self, contender: str, note: str) -> bool:
         notes = self.notes.get(contender, [])
-        return note in notes and 2 * notes.count(note) >= len(notes)
+        return note in notes and (note == STALLED or 2 * notes.count(note) >= len(notes))
 
 
 @dataclass

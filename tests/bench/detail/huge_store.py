@@ -126,6 +126,7 @@ def with_puts(name: str, work: Callable[[Bench], object]) -> Step:
         yield Sample(name, took, "s")
         yield Sample(f"{name}, p99 of puts", got["p99"] * 1e3, "ms")
         yield Sample(f"{name}, slowest put", got["max"] * 1e3, "ms")
+        yield Sample(f"{name}, longest stall of the machine", got["stall"] * 1e3, "ms")
         for leftover in bench.cluster.directory.glob("copy*"):
             shutil.rmtree(leftover) if leftover.is_dir() else leftover.unlink()
     return Step(name, measure)

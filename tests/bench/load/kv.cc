@@ -19,6 +19,7 @@
 #include "tests/bench/load/calls.h"
 #include "tests/bench/load/loads.h"
 #include "tests/bench/load/requests.h"
+#include "tests/bench/load/stall_watch.h"
 #include "tests/bench/load/watches.h"
 
 namespace quorate::bench {
@@ -119,6 +120,7 @@ class Pace {
 
   void run(Loop& loop, Calls& calls) {
     loop.run_for(std::chrono::milliseconds{50});  // let the connections open
+    StallWatch stalls;
     begin_ = Steady::now();
     for (std::uint64_t next = 0; next < count_;) {
       loop.run_until([] { return false; }, due(next));
@@ -127,8 +129,8 @@ class Pace {
     }
     loop.run_until([&] { return arrived_ == count_ && calls.is_idle(); });
     std::sort(latencies_.begin(), latencies_.end());
-    std::printf("p50=%.6f p99=%.6f max=%.6f\n", quantile(latencies_, 0.5),
-                quantile(latencies_, 0.99), latencies_.back());
+    std::printf("p50=%.6f p99=%.6f max=%.6f stall=%.6f\n", quantile(latencies_, 0.5),
+                quantile(latencies_, 0.99), latencies_.back(), stalls.take_longest());
   }
 
  private:

@@ -15,11 +15,12 @@ executable(
   'reads.cc',
   'requests.cc',
   'socket.cc',
+  'stall_watch.cc',
   'updates.cc',
   'watch.cc',
   'watcher.cc',
   'watches.cc',
-  dependencies : [cli11_dep, grpc_client_dep, openssl_dep, proto_dep],
+  dependencies : [cli11_dep, grpc_client_dep, openssl_dep, proto_dep, threads_dep],
   include_directories : root_inc,
   build_by_default : false,
   override_options : 'unity=off',  # a file is a program: each has its Options

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cinttypes>
+#include <cmath>
 #include <cstdio>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -18,6 +20,7 @@
 #include "tests/bench/load/calls.h"
 #include "tests/bench/load/loads.h"
 #include "tests/bench/load/requests.h"
+#include "tests/bench/load/stall_watch.h"
 #include "tests/bench/load/updates.h"
 #include "tests/bench/load/watcher.h"
 
@@ -36,6 +39,7 @@ struct Options {
   double rate = 0;
   double compact_seconds = 10;
   double report_seconds = 0;
+  bool watches_clock = false;
   std::uint64_t limit = 500;
   double pause_seconds = 0;
 
@@ -65,6 +69,15 @@ void create_pods(const std::string& endpoint, const Options& options) {
   std::printf("per_second=%.1f\n", static_cast<double>(options.pods) / seconds_since(begin));
 }
 
+// Prints the quantiles as name=value pairs, and clears `latencies`.
+void print_latencies(const char* prefix, std::vector<double>& latencies) {
+  if (latencies.empty()) latencies.push_back(0);
+  std::sort(latencies.begin(), latencies.end());
+  std::printf(" %sp50=%.6f %sp99=%.6f %smax=%.6f", prefix, quantile(latencies, 0.5), prefix,
+              quantile(latencies, 0.99), prefix, latencies.back());
+  latencies.clear();
+}
+
 class UpdateLoad {
  public:
   UpdateLoad(const std::string& endpoint, const Options& options)
@@ -82,10 +95,17 @@ class UpdateLoad {
     for (std::size_t i = 0; i < kWatchers; ++i) {
       watchers_.emplace_back(loop_, endpoint, pods_, revision);
     }
-    // The time counts from when a renewal was due.
+    // The time counts from when a request was due.
     renewals_.on_done([this](std::uint64_t number) {
-      latencies_.push_back(seconds_since(begin_) - static_cast<double>(number) / lease_rate());
+      lease_latencies_.push_back(seconds_since(begin_) -
+                                 static_cast<double>(number) / lease_rate());
     });
+    if (options.rate > 0) {
+      updates_.on_done([this](std::uint64_t number) {
+        pod_latencies_.push_back(seconds_since(begin_) - update_due(number));
+      });
+    }
+    if (options.watches_clock) stalls_.emplace();
   }
 
   void run() {
@@ -112,12 +132,17 @@ class UpdateLoad {
   }
   [[nodiscard]] double tick_seconds() const { return 0.5 / lease_rate(); }
 
+  // Updates are due at odd ticks and renewals at even ones, or they would share their syncs.
+  [[nodiscard]] double update_due(std::uint64_t number) const {
+    const double ticks = static_cast<double>(number) / options_.rate / tick_seconds();
+    return (2 * std::floor(ticks / 2) + 1) * tick_seconds();
+  }
+
   void begin_due() {
     const double now = seconds_since(begin_);
     const auto due = [now](double rate) { return static_cast<std::uint64_t>(now * rate) + 1; };
-    // Updates are one tick out of step with the renewals, or each would share a renewal's sync.
-    const auto updates = static_cast<std::uint64_t>((now + tick_seconds()) * options_.rate);
-    updates_.begin_until(options_.rate > 0 ? updates : slowest().events() + kEventsAheadMax);
+    while (options_.rate > 0 && update_due(updates_due_) <= now) ++updates_due_;
+    updates_.begin_until(options_.rate > 0 ? updates_due_ : slowest().events() + kEventsAheadMax);
     renewals_.begin_until(due(lease_rate()));
     if (options_.compact_seconds > 0 && slowest().revision() > compacted_) {
       // One at a time: a second compaction at the same revision would be refused.
@@ -142,17 +167,18 @@ class UpdateLoad {
     return out;
   }
 
-  // The counts are totals. The latencies are those of the node leases since the last report.
+  // The counts are totals. The latencies, first of the node leases, are those since the last
+  // report.
   void report(std::uint64_t missed) {
     for (const Watcher& watcher : watchers_) missed += watcher.wrong_events();
-    if (latencies_.empty()) latencies_.push_back(0);
-    std::sort(latencies_.begin(), latencies_.end());
-    std::printf("all=%" PRIu64 " renewals=%" PRIu64 " failed=%" PRIu64 " missed=%" PRIu64
-                " p50=%.6f p99=%.6f max=%.6f\n",
+    std::printf("all=%" PRIu64 " renewals=%" PRIu64 " failed=%" PRIu64 " missed=%" PRIu64,
                 updates_.succeeded(), renewals_.succeeded(), updates_.failed() + renewals_.failed(),
-                missed, quantile(latencies_, 0.5), quantile(latencies_, 0.99), latencies_.back());
+                missed);
+    print_latencies("", lease_latencies_);
+    if (options_.rate > 0) print_latencies("pod_", pod_latencies_);
+    if (stalls_) std::printf(" stall=%.6f", stalls_->take_longest());
+    std::printf("\n");
     std::fflush(stdout);
-    latencies_.clear();
   }
 
   const Options& options_;
@@ -164,7 +190,10 @@ class UpdateLoad {
   Calls compactions_;
   std::deque<Watcher> watchers_;
   Steady::time_point begin_;
-  std::vector<double> latencies_;
+  std::vector<double> lease_latencies_;
+  std::vector<double> pod_latencies_;
+  std::optional<StallWatch> stalls_;
+  std::uint64_t updates_due_ = 0;
   std::uint64_t compacted_ = 0;
   int reports_ = 0;
 };
@@ -275,6 +304,7 @@ void add_pods(CLI::App& app, Run& run) {
   update->add_option("--rate", options->rate, "updates a second; 0: as many as possible");
   update->add_option("--compact-seconds", options->compact_seconds, "0: no compactions");
   update->add_option("--report-seconds", options->report_seconds, "0: one report at the end");
+  update->add_flag("--watch-clock", options->watches_clock, "report the machine's own stalls");
   auto* list = add("list-pods", "list all pods in pages", list_pods);
   list->add_option("--seconds", options->seconds, "0: one list");
   list->add_option("--limit", options->limit, "pods of a page");

@@ -108,9 +108,16 @@ class FailingReads {
  public:
   explicit FailingReads(int count) {
     left() = count;
-    set(reinterpret_cast<sqlite3_syscall_ptr>(&read));
+    for (const char* name : {"pread", "pread64"}) {
+      const sqlite3_syscall_ptr call = files_->xGetSystemCall(files_, name);
+      if (call == nullptr) continue;
+      replaced_.emplace_back(name, call);
+      files_->xSetSystemCall(files_, name, reinterpret_cast<sqlite3_syscall_ptr>(&read));
+    }
   }
-  ~FailingReads() { set(nullptr); }
+  ~FailingReads() {
+    for (const auto& [name, call] : replaced_) files_->xSetSystemCall(files_, name, call);
+  }
   FailingReads(const FailingReads&) = delete;
   FailingReads& operator=(const FailingReads&) = delete;
 
@@ -120,18 +127,15 @@ class FailingReads {
   }
 
  private:
-  static void set(sqlite3_syscall_ptr call) {
-    sqlite3_vfs* const files = sqlite3_vfs_find("unix");
-    for (const char* name : {"pread", "pread64"}) {
-      if (files->xGetSystemCall(files, name) != nullptr) files->xSetSystemCall(files, name, call);
-    }
-  }
   static ssize_t read(int file, void* into, std::size_t bytes, off_t at) {
     if (left() == 0) return ::pread(file, into, bytes, at);
     --left();
     errno = EIO;
     return -1;
   }
+
+  sqlite3_vfs* files_ = sqlite3_vfs_find("unix");
+  std::vector<std::pair<const char*, sqlite3_syscall_ptr>> replaced_;
 };
 
 }  // namespace

@@ -16,6 +16,7 @@ backend_test = executable(
   'row_sums_test.cc',
   'sample_rows.cc',
   'scan_files_test.cc',
+  'short_read_ahead_test.cc',
   'backend_test.cc',
   'sqlite_snapshot_test.cc',
   'backend_writer_test.cc',

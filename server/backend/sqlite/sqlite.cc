@@ -10,6 +10,7 @@
 #include "server/backend/sqlite/held_files.h"
 #include "server/backend/sqlite/retrying_files.h"
 #include "server/backend/sqlite/scan_files.h"
+#include "server/backend/sqlite/short_read_ahead.h"
 #include "server/backend/sqlite/virtual_file.h"
 
 namespace quorate::backend {
@@ -47,8 +48,8 @@ SqliteError::Cause cause_of(int code) {
 void set_up_sqlite() {
   static const bool is_configured = configure();
   if (!is_configured) throw SqliteError{"SQLite was built without threads"};
-  static const bool is_held = use_held_directories();
-  if (!is_held) throw SqliteError{"the system calls of this SQLite cannot be replaced"};
+  static const bool is_hooked = use_held_directories() && use_short_read_ahead();
+  if (!is_hooked) throw SqliteError{"the system calls of this SQLite cannot be replaced"};
 }
 
 Database::Database(const std::string& path, VirtualFile& file) : path_{path} {

@@ -14,6 +14,7 @@ test(
     'loop_test.cc',
     'outbox_test.cc',
     'relay_test.cc',
+    'socket_transport_test.cc',
     'timer_wheel_test.cc',
     'tls_wire_test.cc',
     'websocket_test.cc',

@@ -1,9 +1,12 @@
 #include "server/net/connections/socket_transport.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <linux/sock_diag.h>
 #include <linux/sockios.h>
+#include <optional>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <utility>
@@ -69,6 +72,38 @@ class BufferGauge {
   Timer next_look_;
 };
 
+// Limits what a connection sends at a stretch. A socket takes megabytes, and each step of every
+// other request would wait while they are encrypted and copied.
+//
+// A busy loop makes much output in each turn, such as entries for a follower. So after giving way,
+// a connection may send for about half as long as it has waited.
+class SendingSlice {
+ public:
+  [[nodiscard]] std::size_t left(std::uint64_t event) {
+    if (std::exchange(event_, event) != event) left_ = std::exchange(next_, kBytesMin);
+    return left_;
+  }
+  void sent(std::size_t bytes) { left_ -= bytes; }
+  void give_way() { gave_way_ = std::chrono::steady_clock::now(); }
+  void resume() {
+    if (!gave_way_) return;
+    const auto waited = std::min(std::chrono::steady_clock::now() - *gave_way_, kWaitMax);
+    gave_way_.reset();
+    next_ = std::max(kBytesMin, static_cast<std::size_t>(waited / (2 * kTimePerByte)));
+  }
+
+ private:
+  using Duration = std::chrono::steady_clock::duration;
+  static constexpr std::size_t kBytesMin = std::size_t{256} << 10;
+  static constexpr Duration kTimePerByte = std::chrono::nanoseconds{1};  // with TLS (measured)
+  static constexpr Duration kWaitMax = std::chrono::seconds{1};
+
+  std::uint64_t event_ = 0;  // of the loop
+  std::size_t left_ = kBytesMin;
+  std::size_t next_ = kBytesMin;
+  std::optional<std::chrono::steady_clock::time_point> gave_way_;
+};
+
 // The state that the transport shares with its handlers, which may run after the transport is gone.
 class SocketLine final : public std::enable_shared_from_this<SocketLine> {
  public:
@@ -94,8 +129,13 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
 
   std::size_t write(std::string_view bytes) {
     if (is_output_blocked_ || is_closing_ || !socket_.is_open()) return 0;
-    const Wire::Outcome done = wire_->write(bytes);
+    const Wire::Outcome done = wire_->write(bytes.substr(0, slice_.left(loop_.events())));
+    slice_.sent(done.bytes);
     buffers_.moved(done.bytes);
+    if (done.stop == Stop::nothing && done.bytes < bytes.size()) {
+      slice_.give_way();
+      await_capacity(Stop::no_capacity);
+    }
     if (is_temporary(done.stop)) await_capacity(done.stop);
     if (done.stop == Stop::failure) fail_later(done.error);
     return done.bytes;
@@ -210,6 +250,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
   }
   void on_capacity() {
     is_output_blocked_ = false;
+    slice_.resume();
     if (is_closing_) return end_output();
     const Wire::Outcome done = wire_->write({});
     if (is_temporary(done.stop)) return await_capacity(done.stop);
@@ -248,6 +289,7 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
   Loop& loop_;
   Executor* worker_;
   BufferGauge buffers_;
+  SendingSlice slice_;
   std::unique_ptr<BlockingCall<void>> slow_step_;
   TransportUser* user_ = nullptr;   // null while nothing may be reported
   bool is_reading_ = false;         // read() will be called

@@ -1,10 +1,16 @@
 // The order in which requests wait for memory: weighted fair queueing. A short request overtakes
 // long ones, a connection that holds little overtakes one that holds much, and an authenticated
 // client overtakes anonymous ones. Every request is first in the end.
+//
+// Behind a crowd of slow clients, that end is minutes away. So a request may pass the queue if its
+// connection has kept pace before. A new connection gets a trial, the newest first. If it is slow,
+// those that came before it probably are too, and they stay in the queue.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 #include <boost/intrusive/set.hpp>
 
@@ -35,6 +41,7 @@ class FairQueue {
     virtual void on_turn() = 0;
 
     boost::intrusive::multiset<Place>* places_ = nullptr;
+    const net::Holder* holder_ = nullptr;
     std::uint64_t rank_ = 0;
     std::uint64_t first_rank_ = 0;
     std::size_t bytes_ = 0;
@@ -53,9 +60,25 @@ class FairQueue {
   // Asks `choose` about each place in order; it must not change the queue. Then removes the taken
   // places and calls their on_turn(), which may do anything.
   void serve(FunctionRef<Choice(Place&)> choose);
+  // The same for the places that may pass, if slow clients hold much of this use. The caller has
+  // memory for them beyond its usual limit.
+  void serve_passing(net::Use use, FunctionRef<Choice(Place&)> choose);
 
  private:
-  boost::intrusive::multiset<Place> places_;
+  using Places = boost::intrusive::multiset<Place>;
+  struct Trial {
+    boost::intrusive_ptr<const net::Holder> holder;
+    std::chrono::milliseconds request_time;
+    std::chrono::milliseconds begin;
+  };
+  // Returns how many new trials may begin.
+  [[nodiscard]] std::size_t end_trials();
+  static void move_to(Places& taken, Place& place);
+  static void begin_turns(Places& taken);
+
+  Places places_;
+  std::vector<Trial> trials_;
+  std::chrono::milliseconds failed_request_time_{-1};  // of the newest trial that was slow
   std::uint64_t served_bytes_ = 0;  // for each waiting place, if all had got the same
 };
 

@@ -1,6 +1,8 @@
 #include "server/http/response_budget.h"
 
 #include <algorithm>
+#include <string>
+#include <string_view>
 
 #include "common/ensure.h"
 
@@ -21,7 +23,6 @@ bool has_begun_enough(std::size_t begun_bytes, const net::Account& account, std:
   return begun_bytes >= std::clamp(bytes, net::kOwnBytes, std::size_t{16} << 20);
 }
 
-constexpr std::chrono::milliseconds kStandstill{100};
 // Most clients have given up by then.
 constexpr std::chrono::seconds kStarvedAfter{5};
 
@@ -56,7 +57,8 @@ ResponseBudget::Share::~Share() {
 bool ResponseBudget::Share::grow_to(std::size_t bytes) {
   ENSURE(holder_ != nullptr);
   if (bytes <= bytes_) return true;
-  const bool may_grow = has_turn_ ? budget_->has_space(*holder_, bytes, bytes_)
+  const std::size_t slow = is_passing_ ? budget_->account_->slow_bytes(Use::output) : 0;
+  const bool may_grow = has_turn_ ? budget_->has_space(*holder_, bytes, bytes_, slow)
                                   : budget_->may_begin(*holder_, bytes, bytes_);
   if (may_grow) budget_->shared_ += bytes - std::exchange(bytes_, bytes);
   if (may_grow && bytes > kSmallBytes) budget_->last_grant_ = budget_->timers_.now();
@@ -89,9 +91,9 @@ std::size_t ResponseBudget::free_bytes() const {
   return std::min(bytes_max() - std::min(held_bytes(), bytes_max()), headroom(*account_, ceiling_));
 }
 
-// `held`: the part of `bytes` that the response has already.
-bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes,
-                               std::size_t held) const {
+// `held`: the part of `bytes` that the response has already. `slow`: the output that it may ignore.
+bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes, std::size_t held,
+                               std::size_t slow) const {
   if (always_has_space(holder, bytes)) return true;
   // One connection leaves the other half to the rest.
   if (bytes > kSmallBytes && holder.bytes(Use::output) > bytes_max() / 2) return false;
@@ -99,15 +101,15 @@ bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes,
   // budget leaves space for responses that are shorter than its own.
   const std::size_t extra = is_short(bytes) ? bytes_max() / 8 - 2 * bytes + overdraft_ : 0;
   const std::size_t others = held_bytes() - held;
-  if (others + bytes > bytes_max() + extra) return false;
+  const std::size_t quick = others - std::min({slow, others, bytes_max()});
+  if (quick + bytes > bytes_max() + extra) return false;
   // Near the ceiling, responses wait rather than get their own clients closed. They keep an eighth,
   // because held uploads may stay for long. A crowd of idle connections has to make way for them.
   const std::size_t standing = std::min(account_->bytes(Use::standing), bytes_max() / 2);
   const std::size_t total =
       standing + account_->bytes(Use::socket) + account_->bytes(Use::input) + others + bytes;
   if (others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 4 + extra) return true;
-  // Slow clients may hold that eighth for ever. So the queue moves anyway, and they pay for it.
-  return is_short(bytes) && timers_.now() - last_grant_ >= kStandstill;
+  return slow > 0 && (total <= ceiling_ || (is_short(bytes) && quick <= bytes_max() / 8));
 }
 
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
@@ -155,8 +157,15 @@ void ResponseBudget::look_again() {
   if (next_look_.is_armed()) return;
   timers_.arm(next_look_, net::TimerWheel::kTick, [this] {
     serve();
+    serve_passing();
     if (!queue_.is_empty()) look_again();
   });
+}
+
+void ResponseBudget::grant(Place& place) {
+  const std::size_t bytes = place.wanted_bytes_;
+  place.share_ = share_out(*place.holder_, bytes);
+  begun_bytes_ += kSmallBytes - std::min(bytes, kSmallBytes);  // its length may be unknown
 }
 
 // The response to a client that is behind holds up nobody, and nobody is closed for it.
@@ -167,23 +176,43 @@ void ResponseBudget::serve() {
   blocked_bytes_.reset();
   is_starved_ = false;
   std::size_t wanted_bytes = 0;
+  // Clients of one host share a link. If they wait only for each other, the link is the limit.
+  std::optional<std::string> only_host;
   queue_.serve([&](FairQueue::Place& each) {
     auto& place = static_cast<Place&>(each);
     const std::size_t bytes = place.wanted_bytes_;
     place.holder_->waits();
     if (has_begun_enough(begun_bytes_, *account_, ceiling_)) return Choice::stop;
     if (may_begin(*place.holder_, bytes)) {
-      place.share_ = share_out(*place.holder_, bytes);
-      begun_bytes_ += kSmallBytes - std::min(bytes, kSmallBytes);  // its length may be unknown
+      grant(place);
       return Choice::take;
     }
     if (!keeps_up(*place.holder_) || is_paused(*place.holder_)) return Choice::skip;
     blocked_bytes_ = std::min(bytes, blocked_bytes_.value_or(bytes));
     is_starved_ |= is_short(bytes) && now - std::max(place.since_, last_grant_) >= kStarvedAfter;
     wanted_bytes += bytes;
+    if (now - place.since_ < net::Account::kStallTime / 4) return Choice::skip;  // it may pass
+    const std::string_view host = place.holder_->remote_host();
+    if (only_host != host) only_host = only_host ? std::string_view{} : host;
     return Choice::skip;
   });
   if (wanted_bytes > 0) account_->reclaim(Use::output, wanted_bytes);
+  if (only_host) account_->close_slow_readers(wanted_bytes, *only_host);
+}
+
+void ResponseBudget::serve_passing() {
+  using Choice = FairQueue::Choice;
+  const std::size_t begun_before = std::exchange(begun_bytes_, 0);
+  queue_.serve_passing(Use::output, [&](FairQueue::Place& each) {
+    auto& place = static_cast<Place&>(each);
+    if (has_begun_enough(begun_bytes_, *account_, ceiling_)) return Choice::stop;
+    const std::size_t slow = account_->slow_bytes(Use::output);
+    if (!has_space(*place.holder_, place.wanted_bytes_, 0, slow)) return Choice::skip;
+    grant(place);
+    place.share_.is_passing_ = place.share_.has_turn_ = true;
+    return Choice::take;
+  });
+  begun_bytes_ += begun_before;
 }
 
 }  // namespace quorate::http

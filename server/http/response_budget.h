@@ -4,6 +4,9 @@
 // share, which grows while memory is free. A response that cannot grow gives its whole share back
 // and waits for twice as much. No response keeps memory while it waits, so two long responses
 // cannot block each other for ever. Meanwhile the account closes stalled clients to make space.
+//
+// For a response that passes the queue, the output of slow clients does not count. So all may take
+// twice the budget, within the account's ceiling, where the slow clients pay.
 #pragma once
 
 #include <chrono>
@@ -74,11 +77,13 @@ class ResponseBudget {
       std::swap(holder_, other.holder_);
       std::swap(bytes_, other.bytes_);
       std::swap(has_turn_, other.has_turn_);
+      std::swap(is_passing_, other.is_passing_);
     }
     ResponseBudget* budget_ = nullptr;
     const net::Holder* holder_ = nullptr;
     std::size_t bytes_ = 0;
     bool has_turn_ = false;
+    bool is_passing_ = false;
   };
 
   using Begin = Callback<void(Share)>;
@@ -108,13 +113,15 @@ class ResponseBudget {
  private:
   [[nodiscard]] bool is_short(std::size_t bytes) const { return bytes <= bytes_max() / 16; }
   [[nodiscard]] std::size_t held_bytes() const;
-  [[nodiscard]] bool has_space(const net::Holder& holder, std::size_t bytes,
-                               std::size_t held) const;
+  [[nodiscard]] bool has_space(const net::Holder& holder, std::size_t bytes, std::size_t held,
+                               std::size_t slow = 0) const;
   [[nodiscard]] bool may_begin(const net::Holder& holder, std::size_t bytes,
                                std::size_t held = 0) const;
   [[nodiscard]] Share share_out(const net::Holder& holder, std::size_t bytes);
   void look_again();
+  void grant(Place& place);
   void serve();
+  void serve_passing();
 
   std::shared_ptr<net::Account> account_;  // shared with the connections
   std::chrono::nanoseconds timeout_;

@@ -90,8 +90,11 @@ class WriteGate::Write final : public net::Responder, public FairQueue::Place {
   }
   // Takes a part of the gate, for a turn or for the commit. False if too little is left.
   [[nodiscard]] bool reserve() {
-    std::size_t& used = is_complete_ ? gate_.proposed_bytes_ : gate_.turn_bytes_;
-    if (used > 0 && used + wanted_bytes() > gate_.limits_.admitted_bytes) return false;
+    return reserve(is_complete_ ? gate_.proposed_bytes_ : gate_.turn_bytes_,
+                   gate_.limits_.admitted_bytes);
+  }
+  [[nodiscard]] bool reserve(std::size_t& used, std::size_t limit) {
+    if (used > 0 && used + wanted_bytes() > limit) return false;
     reserved_in_ = &used;
     used += reserved_bytes_ = wanted_bytes();
     return true;
@@ -192,6 +195,7 @@ class WriteGate::Write final : public net::Responder, public FairQueue::Place {
     if (state_ == State::held) exchange_->hold_body(false);
     enter(State::passed);
     is_complete_ = true;
+    if (!is_small()) exchange_->holder().finished();
     excuse();
     if (is_small() || (gate_.ready_count_ == 0 && reserve())) return true;
     undo_demotion();  // or later uploads would pass it, and complete writes would pile up
@@ -240,21 +244,37 @@ net::ResponderPtr WriteGate::pace(const net::RequestHead& head, Framing framing,
   return new Write{*this, framing, length, std::move(exchange), std::move(responder)};
 }
 
-// No upload overtakes a complete write that has to wait, so complete writes do not pile up.
 void WriteGate::serve_soon() {
   if (next_look_.is_armed() || queue_.is_empty()) return;
   timers_.arm(next_look_, net::TimerWheel::kTick, [this] {
-    using Choice = FairQueue::Choice;
-    bool has_turns = true;
-    queue_.serve([&](FairQueue::Place& place) {
-      auto& write = static_cast<Write&>(place);
-      if (write.is_ready()) return write.reserve() ? Choice::take : Choice::stop;
-      if (has_turns && write.must_finish_others()) return Choice::skip;
-      has_turns = has_turns && write.reserve();
-      if (has_turns) return Choice::take;
-      return ready_count_ > 0 ? Choice::skip : Choice::stop;
-    });
+    serve();
+    serve_passing();
     serve_soon();
+  });
+}
+
+// No upload overtakes a complete write that has to wait, so complete writes do not pile up.
+void WriteGate::serve() {
+  using Choice = FairQueue::Choice;
+  bool has_turns = true;
+  queue_.serve([&](FairQueue::Place& place) {
+    auto& write = static_cast<Write&>(place);
+    if (write.is_ready()) return write.reserve() ? Choice::take : Choice::stop;
+    if (has_turns && write.must_finish_others()) return Choice::skip;
+    has_turns = has_turns && write.reserve();
+    if (has_turns) return Choice::take;
+    return ready_count_ > 0 ? Choice::skip : Choice::stop;
+  });
+}
+
+// Slow uploads use up their turns, so those that pass them have turns of their own.
+void WriteGate::serve_passing() {
+  using Choice = FairQueue::Choice;
+  if (ready_count_ > 0) return;
+  queue_.serve_passing(Use::input, [&](FairQueue::Place& place) {
+    auto& write = static_cast<Write&>(place);
+    if (write.must_finish_others()) return Choice::skip;
+    return write.reserve(passing_bytes_, limits_.admitted_bytes / 2) ? Choice::take : Choice::stop;
   });
 }
 

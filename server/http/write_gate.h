@@ -37,10 +37,13 @@ class WriteGate {
  private:
   class Write;
   void serve_soon();
+  void serve();
+  void serve_passing();
 
   Limits limits_;
   net::TimerWheel& timers_;
   std::size_t turn_bytes_ = 0;      // that the uploads with a turn may still send
+  std::size_t passing_bytes_ = 0;   // the same for those that have passed the queue
   std::size_t proposed_bytes_ = 0;  // of the writes that wait for their responses
   std::size_t ready_count_ = 0;     // complete writes in the queue
   FairQueue queue_;

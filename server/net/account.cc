@@ -17,6 +17,7 @@ constexpr milliseconds kReaderStallTime = 3 * Account::kStallTime;
 // Beyond the ceiling, there is no time to wait for kStallTime.
 constexpr milliseconds kPause{500};
 constexpr milliseconds kLongPause{3000};
+constexpr milliseconds kSlowLag{250};
 // A client makes progress if it would move all that it owes in this many times kStallTime. So a
 // trickle does not count, and neither does one live stream beside a thousand stalled ones.
 constexpr std::size_t kPartsOfDebt = 64;
@@ -90,6 +91,7 @@ void Charge::change(Holder& holder, std::size_t bytes) {
   ENSURE(holder_ == &holder);
   // The time of a stall begins when the client begins to owe something.
   if (use_ != Use::standing && use_ != Use::socket) holder.waits();
+  if (use_ == Use::output && bytes_ > kSmallBytes && bytes <= kSmallBytes) holder.finished();
   holder.change(use_, bytes_, bytes);
   holder.account().change(use_, std::exchange(bytes_, bytes), bytes);
 }
@@ -117,6 +119,7 @@ void Holder::closed() {
 }
 
 void Holder::moved(std::size_t bytes) {
+  if (this->bytes(Use::output) > kSmallBytes && is_slow()) account_->slowly_read_ += bytes;
   const std::chrono::microseconds now = account_->now();
   pace_time_.store(std::min(now, pace_time_.load() + time_to_move(bytes)),
                    std::memory_order_relaxed);
@@ -133,9 +136,28 @@ void Holder::waits() {
 }
 
 milliseconds Holder::overdue_time() const {
-  const milliseconds now = account_->now();
-  if (debt() <= kSmallBytes) return now - progress_time();
-  return std::chrono::floor<milliseconds>(now - pace_time_.load() - time_to_move(debt()));
+  if (debt() <= kSmallBytes) return account_->now() - progress_time();
+  return lag() - std::chrono::ceil<milliseconds>(time_to_move(debt()));
+}
+
+milliseconds Holder::lag() const {
+  if (debt() <= kSmallBytes) return {};
+  return std::chrono::floor<milliseconds>(account_->now() - pace_time_.load());
+}
+
+bool Holder::is_slow() const {
+  return lag() >= kSlowLag;
+}
+
+void Holder::note_request() {
+  request_time_ = account_->now();
+}
+
+std::string_view Holder::remote_host() const {
+  const std::size_t colon = address_.rfind(':');
+  const bool is_loopback = address_.starts_with("127.") || address_.starts_with("[::1]");
+  return std::string_view{address_}.substr(0,
+                                           colon == std::string::npos || is_loopback ? 0 : colon);
 }
 
 bool Holder::must_await_turn() const {
@@ -144,6 +166,20 @@ bool Holder::must_await_turn() const {
 
 void Holder::note_progress() {
   progress_time_.store(account_->now(), std::memory_order_relaxed);
+}
+
+std::size_t Account::slow_bytes(Use use) {
+  if (now() >= next_count_) {
+    next_count_ = now() + kStep / 2;
+    slow_input_ = slow_output_ = 0;
+    const std::scoped_lock lock{mutex_};
+    for (const Holder& holder : holders_) {
+      if (!holder.is_slow()) continue;
+      slow_input_ += holder.owed(Use::input);
+      slow_output_ += holder.owed(Use::output);
+    }
+  }
+  return std::min(use == Use::input ? slow_input_ : slow_output_, owed(use));
 }
 
 // ---- Closing
@@ -180,6 +216,28 @@ void Account::reclaim(Use use, std::size_t bytes) {
         if (use == Use::input && is_held_back(holder)) return false;
         const milliseconds stall = use == Use::input ? kStallTime : kReaderStallTime;
         return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= stall;
+      });
+}
+
+// One busy client that reads a hundred responses at once is slow on each connection, but not on all
+// together. Once a crowd has shown itself, each further wave of it gets only kPause.
+void Account::close_slow_readers(std::size_t bytes, std::string_view remote_host) {
+  const std::size_t slow = slow_bytes(Use::output);
+  const std::size_t output = owed(Use::output);
+  if (slow <= output / 2 || now() < slow_end_ + kStep) return;
+  const bool has_moved =
+      time_to_move(slowly_read_) > 2 * std::max(now() - slow_begin_, kReaderStallTime);
+  if (now() - std::exchange(slow_end_, now()) >= kStallTime || has_moved) {
+    slow_begin_ = now() - kSlowLag;
+    slowly_read_ = 0;
+  }
+  if (now() - slow_begin_ < kReaderStallTime) return;
+  close_largest(
+      std::min(bytes, slow - output / 4),
+      [](const Holder& holder) { return holder.owed(Use::output); },
+      [remote_host](const Holder& holder) {
+        return holder.owed(Use::output) > kSmallBytes && holder.lag() >= kPause &&
+               (remote_host.empty() || holder.remote_host() != remote_host);
       });
 }
 

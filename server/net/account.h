@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <mutex>
 #include <string>
+#include <string_view>
 
 #include <boost/intrusive/list.hpp>
 
@@ -40,6 +41,11 @@ class Account final : public Balance {
   void end_turn(std::chrono::nanoseconds time, std::size_t ceiling);
   // Closes stalled connections until `bytes` of this use will be free, or none is left.
   void reclaim(Use use, std::size_t bytes);
+  // The input or output that waits for slow clients, as of a moment ago.
+  [[nodiscard]] std::size_t slow_bytes(Use use);
+  // Call in every tick while responses wait for `bytes`. Closes slow readers if they have held most
+  // of the output for seconds, and hardly move even together. Spares those of `remote_host`.
+  void close_slow_readers(std::size_t bytes, std::string_view remote_host);
 
   struct Closed {
     std::uint64_t connections = 0;
@@ -57,6 +63,13 @@ class Account final : public Balance {
   std::atomic<std::chrono::milliseconds> now_{};
   std::chrono::milliseconds last_turn_{};
   std::array<std::chrono::milliseconds, 3> next_search_{};  // by use; standing is for the total
+  std::size_t slow_input_ = 0;
+  std::size_t slow_output_ = 0;
+  std::chrono::milliseconds next_count_{};  // of those two
+  // The period in which slow readers have kept responses waiting, and what they have read in it.
+  std::chrono::milliseconds slow_begin_{};
+  std::chrono::milliseconds slow_end_ = -kStallTime;
+  std::atomic<std::size_t> slowly_read_ = 0;
   Closed closed_;
   std::mutex mutex_;  // connections begin and end on several threads
   boost::intrusive::list<Holder> holders_;

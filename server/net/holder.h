@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include <boost/intrusive/list.hpp>
 #include <boost/smart_ptr/intrusive_ptr.hpp>
@@ -74,6 +75,16 @@ class Holder final : public Balance,
   // How far the client is behind one that moves 2 MB a second, once it should have finished.
   [[nodiscard]] std::chrono::milliseconds overdue_time() const;
   [[nodiscard]] std::chrono::milliseconds start_time() const { return start_time_; }
+  // True if the client is a quarter of a second behind one that moves 2 MB a second.
+  [[nodiscard]] bool is_slow() const;
+  // An upload or a download is complete.
+  void finished() { has_kept_pace_.store(!is_slow(), std::memory_order_relaxed); }
+  [[nodiscard]] bool has_kept_pace() const { return has_kept_pace_; }  // in its last transfer
+  // The newest request. Thread: main.
+  void note_request();
+  [[nodiscard]] std::chrono::milliseconds request_time() const { return request_time_; }
+  // The client's IP address. Empty for loopback and for a unix socket.
+  [[nodiscard]] std::string_view remote_host() const;
 
   void set_authenticated() { is_authenticated_ = true; }
   [[nodiscard]] bool is_authenticated() const { return is_authenticated_; }
@@ -84,14 +95,17 @@ class Holder final : public Balance,
   friend class Account;
   friend class Charge;
   [[nodiscard]] std::size_t debt() const { return owed(Use::input) + owed(Use::output); }
+  [[nodiscard]] std::chrono::milliseconds lag() const;
 
   std::shared_ptr<Account> account_;  // a request may outlive the application
   std::string address_;
   std::function<void()> close_;  // empty once it is closing; guarded by the account's mutex
   std::size_t moved_bytes_ = 0;  // since progress_time_
   std::chrono::milliseconds start_time_;
+  std::chrono::milliseconds request_time_{};
   std::atomic<std::chrono::milliseconds> progress_time_;
   std::atomic<std::chrono::microseconds> pace_time_;  // when that client had moved as much
+  std::atomic<bool> has_kept_pace_ = false;
   std::atomic<bool> is_authenticated_ = false;
 };
 using HolderPtr = boost::intrusive_ptr<Holder>;

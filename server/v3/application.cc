@@ -112,6 +112,7 @@ bool Application::must_wait(const net::RequestHead& head) const {
 }
 
 net::ResponderPtr Application::open_now(const net::RequestHead& head, net::ExchangePtr exchange) {
+  exchange->holder().note_request();
   note_credentials(context_.services, head, exchange->holder());
   if (!is_write(head)) return route(head, std::move(exchange));
   using Framing = http::WriteGate::Framing;

@@ -99,7 +99,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
 // Clients get the memory that the rest of the member leaves, and at least their budget.
 void Frontend::fit_account_to_heap() {
   if (heap_rest_.is_armed()) return;
-  const net::Account& account = *response_budget_.account();
+  net::Account& account = *response_budget_.account();
   const std::size_t memory = runtime_.config.resources.memory_bytes;
   const std::size_t held = account.total();
   account_ceiling_ = std::max(memory / 2, 2 * account.limit());
@@ -108,7 +108,9 @@ void Frontend::fit_account_to_heap() {
   const std::size_t resident = resident_anonymous_bytes() + account.bytes(net::Use::socket) +
                                listeners_.clients.connections() * kKernelBytesPerSocket;
   set_memory_short(resident + held > memory / 4 * 3);  // a buffer that grows leaves its old copy
-  const bool is_overdrawn = account.bytes(net::Use::output) > account.limit() / 4 * 5;
+  const std::size_t output = account.bytes(net::Use::output);
+  const bool is_overdrawn = output > account.limit() &&
+                            output > account.slow_bytes(net::Use::output) + account.limit() / 4 * 5;
   if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
   // The rest is for the program's code, the page cache, and what arrives until the next turn.
   const std::size_t usable = memory / 4 * 3;

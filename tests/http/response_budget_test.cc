@@ -25,7 +25,9 @@ constexpr std::size_t kUnit = 128 * 1024;
 struct BudgetWorld {
   explicit BudgetWorld(std::size_t units = 800) : budget{units * kUnit, 60s, timers} {}
 
-  HoldingClient& connect() { return clients.emplace_back(budget.account()); }
+  HoldingClient& connect(const char* address = "127.0.0.1:1") {
+    return clients.emplace_back(budget.account(), address);
+  }
   // A response begins in the next tick at the latest, if there is space.
   void ask(std::size_t units) {
     ask(connect(), units * kUnit);
@@ -33,6 +35,7 @@ struct BudgetWorld {
   }
   void ask(const HoldingClient& client, std::size_t bytes) {
     const std::size_t number = shares.size();
+    client.holder->note_request();
     shares.emplace_back();
     places.emplace_back();
     const auto begin = [this, number](Share share) {
@@ -59,6 +62,47 @@ struct BudgetWorld {
   std::vector<std::unique_ptr<ResponseBudget::Place>> places;
   std::vector<std::size_t> begun;
   std::vector<std::size_t> given_up;
+};
+
+// Each client lists 20 units. A response stays in its client's output until the test removes it.
+struct CrowdWorld : BudgetWorld {
+  static constexpr std::size_t kBytes = 20 * kUnit;
+
+  std::size_t list(HoldingClient& client) {
+    listers.push_back(&client);
+    ask(client, kBytes);
+    return listers.size() - 1;
+  }
+  // Returns after the budget has filled. Each client reads this much in a second.
+  void gather(int count, std::size_t bytes, const char* address = "127.0.0.1:1") {
+    crowd_size = static_cast<std::size_t>(count);
+    crowd_rate = bytes;
+    while (count-- > 0) list(connect(address));
+    run(400ms);
+  }
+  // Those who came after the crowd read at once.
+  void run(std::chrono::milliseconds time) {
+    for (auto ticks = time / net::TimerWheel::kTick; ticks > 0; --ticks) {
+      wait(net::TimerWheel::kTick);
+      for (; sent < begun.size(); ++sent) {
+        shares[begun[sent]] = {};
+        listers[begun[sent]]->hold(Use::output, kBytes);
+        if (begun[sent] >= crowd_size) listers[begun[sent]]->charges.clear();
+      }
+      for (std::size_t each = 0; each < crowd_size; ++each) {
+        if (!listers[each]->charges.empty()) listers[each]->holder->moved(crowd_rate / 100);
+      }
+    }
+  }
+  [[nodiscard]] bool has_begun(std::size_t number) const {
+    return std::ranges::count(begun, number) == 1;
+  }
+  [[nodiscard]] std::uint64_t closed() const { return budget.account()->closed().connections; }
+
+  std::vector<HoldingClient*> listers;  // by response
+  std::size_t crowd_size = 0;
+  std::size_t crowd_rate = 0;
+  std::size_t sent = 0;
 };
 
 using Numbers = std::vector<std::size_t>;
@@ -146,12 +190,83 @@ TEST_CASE("near the ceiling, responses wait instead of getting their clients clo
 TEST_CASE("near the ceiling, slow readers do not keep a short response waiting for ever") {
   BudgetWorld world;
   world.connect().hold(Use::input, 1000 * kUnit).hold(Use::excused, 1000 * kUnit);
-  HoldingClient& slow = world.connect().hold(Use::output, 350 * kUnit);
+  world.connect().hold(Use::output, 350 * kUnit);
   world.wait();
   world.ask(10);
   CHECK(world.begun.empty());
-  world.wait(200ms, &slow);
+  world.wait(300ms);
   CHECK(world.begun == Numbers{0});
+}
+
+TEST_CASE("a burst on new connections passes a crowd of slow readers, and nobody is closed") {
+  CrowdWorld world;
+  world.gather(200, 300'000);
+  world.run(5s);
+  const std::size_t before = world.begun.size();
+  CHECK(before < 50);
+  for (int i = 0; i < 100; ++i) world.list(world.connect());
+  world.run(600ms);
+  for (std::size_t each = 200; each < 300; ++each) CHECK(world.has_begun(each));
+  CHECK(world.begun.size() == before + 100);
+  CHECK(world.closed() == 0);
+}
+
+TEST_CASE("a client that has read quickly before passes a crowd that asks at the same time") {
+  CrowdWorld world;
+  HoldingClient& known = world.connect();
+  known.hold(Use::output, CrowdWorld::kBytes).charges.clear();
+  world.crowd_size = 201;
+  for (int i = 0; i < 100; ++i) world.list(world.connect());
+  const std::size_t number = world.list(known);
+  for (int i = 0; i < 100; ++i) world.list(world.connect());
+  world.run(400ms);
+  CHECK(world.has_begun(number));
+}
+
+TEST_CASE("slow readers that pass the queue take at most the budget again") {
+  CrowdWorld world;
+  world.crowd_size = 200;
+  world.crowd_rate = 300'000;
+  for (int i = 0; i < 200; ++i) world.connect();
+  for (HoldingClient& each : world.clients) world.listers.push_back(&each);
+  for (HoldingClient& each : world.clients) {
+    world.ask(each, CrowdWorld::kBytes);
+    world.run(300ms);
+    CHECK(world.budget.account()->total() <= 2 * world.budget.bytes_max());
+  }
+  CHECK(world.begun.size() > 70);
+}
+
+TEST_CASE("slow readers are closed for waiting responses if they hardly move even together") {
+  CrowdWorld world;
+  SUBCASE("a crowd") {
+    world.gather(200, 50'000);
+    world.run(2s);
+    CHECK(world.closed() == 0);
+    world.run(6s);
+    CHECK(world.begun.size() == 200);
+  }
+  SUBCASE("one busy client") {
+    world.gather(200, 200'000);
+    world.run(20s);
+    CHECK(world.closed() == 0);
+  }
+  SUBCASE("one host on a narrow link") {
+    world.gather(200, 50'000, "10.0.0.7:1");
+    world.run(20s);
+    const std::size_t passing = world.list(world.connect("10.0.0.8:1"));
+    world.run(1s);
+    CHECK(world.has_begun(passing));
+    CHECK(world.closed() == 0);
+  }
+  SUBCASE("two hosts") {
+    for (int i = 0; i < 100; ++i) world.list(world.connect("10.0.0.7:1"));
+    for (int i = 0; i < 100; ++i) world.list(world.connect("10.0.0.8:1"));
+    world.crowd_size = 200;
+    world.crowd_rate = 50'000;
+    world.run(4s);
+    CHECK(world.closed() > 0);
+  }
 }
 
 TEST_CASE("idle connections near the ceiling keep no response waiting") {

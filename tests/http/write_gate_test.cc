@@ -124,6 +124,27 @@ TEST_CASE("a waiting write of gRPC lacks its last chunk, wherever its prefix was
   CHECK(upload.seen->bytes == 5 + 65'536);
 }
 
+TEST_CASE("a new upload passes a crowd whose uploads stall in their turns") {
+  GateWorld world;
+  const auto run = [&](int ticks) {
+    while (ticks-- > 0) {
+      world.wait(net::TimerWheel::kTick);
+      world.account->end_turn(world.timers.now(), net::Account::kNoLimit);
+    }
+  };
+  world.fill_input();
+  for (int i = 0; i < 100; ++i) world.begin();
+  run(60);
+  const test::HoldingClient& client = world.connect();
+  client.holder->note_request();
+  const Upload& upload = world.open(kWrite, client);
+  upload.send(kPart);
+  CHECK(upload.is_held());
+  run(2);
+  CHECK_FALSE(upload.is_held());
+  CHECK(world.uploads[50].is_held());
+}
+
 TEST_CASE("announced lengths hold up nobody") {
   GateWorld world;
   for (int i = 0; i < 30; ++i) CHECK_FALSE(world.begin(1000 * kWrite).is_held());

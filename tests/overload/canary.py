@@ -21,6 +21,7 @@ RENEWAL_PAUSE_SECONDS = 0.2
 VALUE_BYTES = (100, 4_000, 30_000)  # in turn
 LISTED_KEYS, LISTED_VALUE = 20, "v" * 50_000
 CANARY_LISTS = 4  # of those keys
+FULL_LIST_ROUNDS = 10  # every tenth round lists them all, as the crowd does
 
 
 class Caller:
@@ -135,10 +136,11 @@ class Canary:
         put = call("KV/Put", key=key, value=value.encode(), lease=self._lease)
         self.written.append(put["header"]["revision"])
         expect("the value", call("KV/Range", key=key)["kvs"][0]["value"], value.encode())
-        listed = call("KV/Range", key=wire.LISTED.encode(), limit=CANARY_LISTS,
+        count = CANARY_LISTS if self.rounds % FULL_LIST_ROUNDS else LISTED_KEYS
+        listed = call("KV/Range", key=wire.LISTED.encode(), limit=count,
                       range_end=wire.end_of(wire.LISTED).encode())
         expect("the listed values", [len(each["value"]) for each in listed["kvs"]],
-               [len(LISTED_VALUE)] * CANARY_LISTS)
+               [len(LISTED_VALUE)] * count)
         lock = call("Lock/Lock", name=f"locks/{self.name}".encode(), lease=self._lease)
         call("Lock/Unlock", key=lock["key"])
 

@@ -84,7 +84,8 @@ def run_seeds(options: argparse.Namespace, make_members: MakeMembers) -> int:
         report = run_plan(plan, make_members, options.ctl)
         seconds += report.seconds
         print(f"  {time.monotonic() - begun:.1f} s, at most {report.peak_bytes // MIB} MiB, "
-              f"p99 {p99_ms(report.seconds):.0f} ms")
+              f"p99 {p99_ms(report.seconds):.0f} ms, "
+              f"worst {1000 * max(report.seconds, default=0):.0f} ms")
         if report.failures:
             failed.append(seed)
             print("  to repeat:", shlex.join([

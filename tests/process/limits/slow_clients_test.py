@@ -130,11 +130,10 @@ class OnTheMainThread(MemberCase):
 
     def test_stalled_readers_are_closed_for_a_client_that_reads(self):
         self.fill("big", 5, MEGABYTE)
-        for _ in range(3):
+        for _ in range(7):  # more than twice the budget
             client = self.connect_http2(window=0)
             client.sendall(frames.call(1, frames.range_all()))
             frames.Reader(client).until(lambda kind, *_: kind == frames.HEADERS)
-        self.assertEqual(self.server.metric(SHED), 0)
         self.assertEqual(self.count("big"), 5)
         self.assertGreater(self.server.metric(SHED), 0)
         self.server.await_line("closed client connections to free memory")

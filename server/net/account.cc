@@ -102,6 +102,7 @@ Holder::Holder(std::shared_ptr<Account> account, std::string address, std::funct
       close_{std::move(close)},
       start_time_{account_->now()},
       progress_time_{start_time_},
+      debt_time_{start_time_},
       pace_time_{start_time_} {
   const std::scoped_lock lock{account_->mutex_};
   account_->holders_.push_back(*this);
@@ -119,7 +120,7 @@ void Holder::closed() {
 }
 
 void Holder::moved(std::size_t bytes) {
-  if (this->bytes(Use::output) > kSmallBytes && is_slow()) account_->slowly_read_ += bytes;
+  if (this->bytes(Use::output) > kSmallBytes && keeps_memory()) account_->slowly_read_ += bytes;
   const std::chrono::microseconds now = account_->now();
   pace_time_.store(std::min(now, pace_time_.load() + time_to_move(bytes)),
                    std::memory_order_relaxed);
@@ -132,6 +133,7 @@ void Holder::moved(std::size_t bytes) {
 void Holder::waits() {
   if (debt() > kSmallBytes) return;
   note_progress();
+  debt_time_.store(account_->now(), std::memory_order_relaxed);
   pace_time_.store(account_->now(), std::memory_order_relaxed);
 }
 
@@ -147,6 +149,12 @@ milliseconds Holder::lag() const {
 
 bool Holder::is_slow() const {
   return lag() >= kSlowLag;
+}
+
+// A response of 100 MB blocks others for long even at a good pace.
+bool Holder::keeps_memory() const {
+  return is_slow() ||
+         (debt() > kSmallBytes && account_->now() - debt_time_.load() >= Account::kStallTime);
 }
 
 void Holder::note_request() {
@@ -174,7 +182,7 @@ std::size_t Account::slow_bytes(Use use) {
     slow_input_ = slow_output_ = 0;
     const std::scoped_lock lock{mutex_};
     for (const Holder& holder : holders_) {
-      if (!holder.is_slow()) continue;
+      if (!holder.keeps_memory()) continue;
       slow_input_ += holder.owed(Use::input);
       slow_output_ += holder.owed(Use::output);
     }

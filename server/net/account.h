@@ -41,7 +41,7 @@ class Account final : public Balance {
   void end_turn(std::chrono::nanoseconds time, std::size_t ceiling);
   // Closes stalled connections until `bytes` of this use will be free, or none is left.
   void reclaim(Use use, std::size_t bytes);
-  // The input or output that waits for slow clients, as of a moment ago.
+  // The input or output of slow clients and of long transfers, as of a moment ago.
   [[nodiscard]] std::size_t slow_bytes(Use use);
   // Call in every tick while responses wait for `bytes`. Closes slow readers if they have held most
   // of the output for seconds, and hardly move even together. Spares those of `remote_host`.

@@ -96,6 +96,7 @@ class Holder final : public Balance,
   friend class Charge;
   [[nodiscard]] std::size_t debt() const { return owed(Use::input) + owed(Use::output); }
   [[nodiscard]] std::chrono::milliseconds lag() const;
+  [[nodiscard]] bool keeps_memory() const;
 
   std::shared_ptr<Account> account_;  // a request may outlive the application
   std::string address_;
@@ -104,6 +105,7 @@ class Holder final : public Balance,
   std::chrono::milliseconds start_time_;
   std::chrono::milliseconds request_time_{};
   std::atomic<std::chrono::milliseconds> progress_time_;
+  std::atomic<std::chrono::milliseconds> debt_time_;  // when it began to owe something
   std::atomic<std::chrono::microseconds> pace_time_;  // when that client had moved as much
   std::atomic<bool> has_kept_pace_ = false;
   std::atomic<bool> is_authenticated_ = false;

@@ -7,6 +7,7 @@ stalled client is closed for the others.
 
 import base64
 import concurrent.futures
+import contextlib
 import http.client
 import json
 import socket
@@ -67,8 +68,12 @@ def check_crowd(server):
 
 
 def check_slow_client(server):
-    """A stalled client holds more than half of the budget, until another needs it."""
-    with begin_to_read(server) as stalled:
+    """A stalled client holds more than half of the budget. Others pass it, up to twice the
+    budget."""
+    with begin_to_read(server) as stalled, contextlib.ExitStack() as others:
+        read_all(server)
+        for _ in range(4):
+            others.enter_context(begin_to_read(server))
         read_all(server)
         try:
             while stalled.recv(1 << 20):  # times out unless the server has closed the connection

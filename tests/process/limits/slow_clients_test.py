@@ -11,6 +11,7 @@ import socket
 import struct
 import subprocess
 import threading
+import time
 
 from hostile import frames
 from hostile.frames import bytes_field, frame
@@ -84,7 +85,7 @@ class OnTheMainThread(MemberCase):
     def setUp(self):
         super().setUp()
         self.server = self.single(f"--client-memory-bytes={MEMORY}",
-                                  f"--client-threads={self.threads}")
+                                  f"--client-threads={self.threads}", "--enable-v2")
         self.crowd = contextlib.ExitStack()
         self.addCleanup(self.crowd.close)
 
@@ -164,22 +165,38 @@ class OnTheMainThread(MemberCase):
             self.assertEqual(Burst(self.connect_http2(), count, value_bytes).run(), ["0"] * count)
         self.assertEqual(self.server.metric(SHED), 0)
 
-    def test_a_slow_download_stays_and_the_member_says_why_reads_wait(self):
-        self.fill("big", 15, 1_000_000)  # more than the account as JSON
-        self.fill("medium", 2, 100_000)
-        slow = begin(self.server, "POST", "/v3/kv/range", json.dumps(prefix("big")))
-        response, hurry = self.crowd.enter_context(slow.getresponse()), threading.Event()
-        self.crowd.callback(slow.close)
+    @contextlib.contextmanager
+    def downloading(self, rate, *request):
+        """Reads `rate` bytes a second. The future has the JSON once the block has ended."""
+        client = begin(self.server, *request)
+        response, hurry = self.crowd.enter_context(client.getresponse()), threading.Event()
+        self.crowd.callback(client.close)
 
         def download():
-            chunks = []
+            body, begun = bytearray(), time.monotonic()
             while not hurry.wait(0.1):
-                chunks.append(response.read(100_000))
-            return json.loads(b"".join(chunks) + response.read())
+                body += response.read(int((time.monotonic() - begun) * rate) - len(body))
+            return json.loads(body + response.read())
 
         with concurrent.futures.ThreadPoolExecutor(1) as pool, contextlib.ExitStack() as stack:
             stack.callback(hurry.set)
-            downloading = pool.submit(download)
+            yield pool.submit(download)
+
+    def test_reads_pass_a_slow_download_and_it_stays(self):
+        self.fill("big", 15, 1_000_000)  # more than the account as JSON
+        self.fill("medium", 2, 1_000_000)
+        with self.downloading(500_000, "POST", "/v3/kv/range", json.dumps(prefix("big"))) as slow:
+            self.assertEqual(self.count("medium"), 2)
+            self.assertGreater(self.server.metric(HELD), MEMORY)
+        self.assertEqual(len(slow.result()["kvs"]), 15)
+
+    def test_the_member_says_why_reads_wait(self):
+        self.fill("medium", 2, 100_000)
+        for number in range(40):  # JSON takes six bytes for each, so all are seven times the budget
+            path, form = f"/v2/keys/big/{number}?noValueOnSuccess=true", "value=" + "%01" * 500_000
+            with contextlib.closing(begin(self.server, "PUT", path, form)) as put:
+                self.assertEqual(put.getresponse().status, 201)
+        with self.downloading(6_000_000, "GET", "/v2/keys/big") as long:
             waiting = begin(self.server, "POST", "/v3/kv/range", json.dumps(prefix("medium")))
             self.crowd.callback(waiting.close)
             wait_for("the member is not ready", lambda: not self.server.responds("/readyz"))
@@ -190,7 +207,7 @@ class OnTheMainThread(MemberCase):
                                      "--command-timeout=20s"], capture_output=True, check=False)
             self.assertIn("client-memory",
                           [each["kind"] for each in json.loads(status.stdout)["findings"]])
-        self.assertEqual(len(downloading.result()["kvs"]), 15)
+        self.assertEqual(len(long.result()["node"]["nodes"]), 40)
         self.assertEqual(waiting.getresponse().status, 200)
         wait_for("the member is ready", lambda: self.server.responds("/readyz"))
 

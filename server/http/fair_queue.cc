@@ -74,8 +74,9 @@ void FairQueue::serve_passing(net::Use use, FunctionRef<Choice(Place&)> choose) 
       unknown.push_back(&place);
     }
   }
-  std::ranges::stable_sort(unknown, std::greater{},
-                           [](const Place* place) { return place->holder_->request_time(); });
+  const auto request_time = [](const Place* place) { return place->holder_->request_time(); };
+  std::ranges::stable_sort(unknown, std::greater{}, request_time);
+  std::ranges::stable_sort(known, std::greater{}, request_time);
   Places taken;
   for (Place* place : unknown) {
     const Choice choice = free_trials == 0 ? Choice::stop : choose(*place);

@@ -2,9 +2,9 @@
 // long ones, a connection that holds little overtakes one that holds much, and an authenticated
 // client overtakes anonymous ones. Every request is first in the end.
 //
-// Behind a crowd of slow clients, that end is minutes away. So a request may pass the queue if its
-// connection has kept pace before. A new connection gets a trial, the newest first. If it is slow,
-// those that came before it probably are too, and they stay in the queue.
+// Behind a crowd of slow clients, that end is minutes away. So requests may pass the queue, the
+// newest first, if their connections have kept pace before. A new connection gets a trial. If it is
+// slow, those that came before it probably are too, and they stay in the queue.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,6 @@
 #include "server/http/response_budget.h"
 
 #include <algorithm>
-#include <string>
-#include <string_view>
 
 #include "common/ensure.h"
 
@@ -109,7 +107,9 @@ bool ResponseBudget::has_space(const net::Holder& holder, std::size_t bytes, std
   const std::size_t total =
       standing + account_->bytes(Use::socket) + account_->bytes(Use::input) + others + bytes;
   if (others <= bytes_max() / 8 + extra || total <= ceiling_ - ceiling_ / 4 + extra) return true;
-  return slow > 0 && (total <= ceiling_ || (is_short(bytes) && quick <= bytes_max() / 8));
+  // While it becomes JSON, a response takes nearly three times its size.
+  return slow > 0 &&
+         (total + 2 * bytes <= ceiling_ || (is_short(bytes) && quick <= bytes_max() / 8));
 }
 
 bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
@@ -176,8 +176,7 @@ void ResponseBudget::serve() {
   blocked_bytes_.reset();
   is_starved_ = false;
   std::size_t wanted_bytes = 0;
-  // Clients of one host share a link. If they wait only for each other, the link is the limit.
-  std::optional<std::string> only_host;
+  bool has_waited = false;  // for longer than it takes to pass
   queue_.serve([&](FairQueue::Place& each) {
     auto& place = static_cast<Place&>(each);
     const std::size_t bytes = place.wanted_bytes_;
@@ -191,23 +190,28 @@ void ResponseBudget::serve() {
     blocked_bytes_ = std::min(bytes, blocked_bytes_.value_or(bytes));
     is_starved_ |= is_short(bytes) && now - std::max(place.since_, last_grant_) >= kStarvedAfter;
     wanted_bytes += bytes;
-    if (now - place.since_ < net::Account::kStallTime / 4) return Choice::skip;  // it may pass
-    const std::string_view host = place.holder_->remote_host();
-    if (only_host != host) only_host = only_host ? std::string_view{} : host;
+    has_waited |= now - place.since_ >= net::Account::kStallTime / 4;
     return Choice::skip;
   });
   if (wanted_bytes > 0) account_->reclaim(Use::output, wanted_bytes);
-  if (only_host) account_->close_slow_readers(wanted_bytes, *only_host);
+  if (has_waited) account_->close_slow_readers(wanted_bytes);
 }
 
+// A stream of responses that pass must not keep a longer one waiting for ever.
 void ResponseBudget::serve_passing() {
   using Choice = FairQueue::Choice;
+  const bool was_overdue = std::exchange(is_passing_overdue_, false);
   const std::size_t begun_before = std::exchange(begun_bytes_, 0);
   queue_.serve_passing(Use::output, [&](FairQueue::Place& each) {
     auto& place = static_cast<Place&>(each);
     if (has_begun_enough(begun_bytes_, *account_, ceiling_)) return Choice::stop;
     const std::size_t slow = account_->slow_bytes(Use::output);
-    if (!has_space(*place.holder_, place.wanted_bytes_, 0, slow)) return Choice::skip;
+    const bool is_overdue = timers_.now() - place.since_ >= net::Account::kStallTime;
+    if (was_overdue && !is_overdue && !is_short(place.wanted_bytes_)) return Choice::skip;
+    if (!has_space(*place.holder_, place.wanted_bytes_, 0, slow)) {
+      is_passing_overdue_ |= is_overdue && keeps_up(*place.holder_);
+      return Choice::skip;
+    }
     grant(place);
     place.share_.is_passing_ = place.share_.has_turn_ = true;
     return Choice::take;

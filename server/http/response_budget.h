@@ -47,6 +47,7 @@ class ResponseBudget {
   [[nodiscard]] std::chrono::nanoseconds timeout() const { return timeout_; }
   [[nodiscard]] std::size_t bytes_max() const { return account_->limit(); }
   [[nodiscard]] std::size_t free_bytes() const;
+  [[nodiscard]] std::size_t shared_bytes() const { return shared_; }  // of responses being built
   // A wait for more than this might never end, because some bytes are always being sent.
   [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max() - bytes_max() / 8; }
   // True if an ordinary read has waited for seconds, and no other has got memory meanwhile.
@@ -134,6 +135,7 @@ class ResponseBudget {
   FairQueue queue_;
   std::optional<std::size_t> blocked_bytes_;  // the shortest response that waits for space
   bool is_starved_ = false;
+  bool is_passing_overdue_ = false;        // a response that may pass has lacked space for a second
   std::chrono::nanoseconds last_grant_{};  // of more than kSmallBytes
   net::Timer next_look_;                   // armed while anybody waits, or begun_bytes_ is not 0
 };

@@ -161,13 +161,6 @@ void Holder::note_request() {
   request_time_ = account_->now();
 }
 
-std::string_view Holder::remote_host() const {
-  const std::size_t colon = address_.rfind(':');
-  const bool is_loopback = address_.starts_with("127.") || address_.starts_with("[::1]");
-  return std::string_view{address_}.substr(0,
-                                           colon == std::string::npos || is_loopback ? 0 : colon);
-}
-
 bool Holder::must_await_turn() const {
   return account_->is_input_full() && owed(Use::input) == 0;
 }
@@ -179,12 +172,13 @@ void Holder::note_progress() {
 std::size_t Account::slow_bytes(Use use) {
   if (now() >= next_count_) {
     next_count_ = now() + kStep / 2;
-    slow_input_ = slow_output_ = 0;
+    slow_input_ = slow_output_ = slow_readers_ = 0;
     const std::scoped_lock lock{mutex_};
     for (const Holder& holder : holders_) {
       if (!holder.keeps_memory()) continue;
       slow_input_ += holder.owed(Use::input);
       slow_output_ += holder.owed(Use::output);
+      if (holder.owed(Use::output) > kSmallBytes) ++slow_readers_;
     }
   }
   return std::min(use == Use::input ? slow_input_ : slow_output_, owed(use));
@@ -193,7 +187,8 @@ std::size_t Account::slow_bytes(Use use) {
 // ---- Closing
 
 template <class Held, class MayClose>
-void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
+void Account::close_largest(std::string_view reason, std::size_t bytes, Held held,
+                            MayClose may_close) {
   const std::scoped_lock lock{mutex_};
   std::vector<std::pair<std::size_t, Holder*>> candidates;
   std::size_t freed = 0;
@@ -206,10 +201,16 @@ void Account::close_largest(std::size_t bytes, Held held, MayClose may_close) {
   }
   std::ranges::reverse(candidates);  // among equals, the newest pays
   std::ranges::stable_sort(candidates, std::greater{}, [](const auto& each) { return each.first; });
+  std::size_t count = 0;
+  while (count < candidates.size() && freed < bytes) freed += held(*candidates[count++].second);
+  candidates.resize(count);
   for (const auto& [score, holder] : candidates) {
-    if (freed >= bytes) return;
-    freed += held(*holder);
-    closed_ = {closed_.connections + 1, closed_.bytes + holder->total(), holder->address_};
+    // If a large connection has to go anyway, the small ones before it need not.
+    if (const std::size_t own = held(*holder); own <= kSmallBytes && freed >= bytes + own) {
+      freed -= own;
+      continue;
+    }
+    closed_ = {closed_.connections + 1, closed_.bytes + holder->total(), holder->address_, reason};
     std::exchange(holder->close_, nullptr)();
   }
 }
@@ -219,7 +220,7 @@ void Account::reclaim(Use use, std::size_t bytes) {
   if (now() < next) return;
   next = now() + kStep;
   close_largest(
-      bytes, [use](const Holder& holder) { return holder.owed(use); },
+      "stalled", bytes, [use](const Holder& holder) { return holder.owed(use); },
       [this, use](const Holder& holder) {
         if (use == Use::input && is_held_back(holder)) return false;
         const milliseconds stall = use == Use::input ? kStallTime : kReaderStallTime;
@@ -229,23 +230,24 @@ void Account::reclaim(Use use, std::size_t bytes) {
 
 // One busy client that reads a hundred responses at once is slow on each connection, but not on all
 // together. Once a crowd has shown itself, each further wave of it gets only kPause.
-void Account::close_slow_readers(std::size_t bytes, std::string_view remote_host) {
+void Account::close_slow_readers(std::size_t bytes) {
   const std::size_t slow = slow_bytes(Use::output);
   const std::size_t output = owed(Use::output);
   if (slow <= output / 2 || now() < slow_end_ + kStep) return;
-  const bool has_moved =
-      time_to_move(slowly_read_) > 2 * std::max(now() - slow_begin_, kReaderStallTime);
+  const auto period = std::max(now() - slow_begin_, kReaderStallTime);
+  const std::size_t enough_per_ms = std::min<std::size_t>(500 * slow_readers_, 4000);
+  const bool has_moved = slowly_read_ > enough_per_ms * static_cast<std::size_t>(period.count());
   if (now() - std::exchange(slow_end_, now()) >= kStallTime || has_moved) {
     slow_begin_ = now() - kSlowLag;
     slowly_read_ = 0;
   }
   if (now() - slow_begin_ < kReaderStallTime) return;
   close_largest(
-      std::min(bytes, slow - output / 4),
+      "slow", std::min(bytes, slow - output / 4),
       [](const Holder& holder) { return holder.owed(Use::output); },
-      [remote_host](const Holder& holder) {
+      [](const Holder& holder) {
         return holder.owed(Use::output) > kSmallBytes && holder.lag() >= kPause &&
-               (remote_host.empty() || holder.remote_host() != remote_host);
+               !holder.is_link_full_;
       });
 }
 
@@ -270,17 +272,19 @@ void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
   const auto any = [](const Holder&) { return true; };
   if (excess > 0) {
     close_largest(
-        excess, [](const Holder& holder) { return holder.bytes(Use::input); }, any);
+        "too much input", excess, [](const Holder& holder) { return holder.bytes(Use::input); },
+        any);
   }
   if (all <= ceiling) return;
-  close_largest(all - ceiling + ceiling / 16, std::mem_fn(&Holder::total),
+  close_largest("idle", all - ceiling + ceiling / 16, std::mem_fn(&Holder::total),
                 [](const Holder& holder) {
                   return holder.total() > 2 * kSmallBytes && idle_time(holder) > kPause &&
                          !is_ordinary_at_work(holder);
                 });
   // Rather than an OOM kill, healthy clients pay too.
   const std::size_t most = ceiling + limit_ / 4;
-  if (all > most) close_largest(all - most + ceiling / 16, std::mem_fn(&Holder::total), any);
+  if (all <= most) return;
+  close_largest("out of memory", all - most + ceiling / 16, std::mem_fn(&Holder::total), any);
 }
 
 }  // namespace quorate::net

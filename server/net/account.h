@@ -44,20 +44,21 @@ class Account final : public Balance {
   // The input or output of slow clients and of long transfers, as of a moment ago.
   [[nodiscard]] std::size_t slow_bytes(Use use);
   // Call in every tick while responses wait for `bytes`. Closes slow readers if they have held most
-  // of the output for seconds, and hardly move even together. Spares those of `remote_host`.
-  void close_slow_readers(std::size_t bytes, std::string_view remote_host);
+  // of the output for seconds, and hardly move even together. Spares clients on a full link.
+  void close_slow_readers(std::size_t bytes);
 
   struct Closed {
     std::uint64_t connections = 0;
     std::uint64_t bytes = 0;
     std::string last_address{};
+    std::string_view last_reason{};
   };
   [[nodiscard]] const Closed& closed() const { return closed_; }  // since the start
 
  private:
   friend class Holder;
   template <class Held, class MayClose>
-  void close_largest(std::size_t bytes, Held held, MayClose may_close);
+  void close_largest(std::string_view reason, std::size_t bytes, Held held, MayClose may_close);
 
   std::size_t limit_;
   std::atomic<std::chrono::milliseconds> now_{};
@@ -65,7 +66,8 @@ class Account final : public Balance {
   std::array<std::chrono::milliseconds, 3> next_search_{};  // by use; standing is for the total
   std::size_t slow_input_ = 0;
   std::size_t slow_output_ = 0;
-  std::chrono::milliseconds next_count_{};  // of those two
+  std::size_t slow_readers_ = 0;
+  std::chrono::milliseconds next_count_{};  // of those three
   // The period in which slow readers have kept responses waiting, and what they have read in it.
   std::chrono::milliseconds slow_begin_{};
   std::chrono::milliseconds slow_end_ = -kStallTime;

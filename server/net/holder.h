@@ -9,7 +9,6 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
 
 #include <boost/intrusive/list.hpp>
 #include <boost/smart_ptr/intrusive_ptr.hpp>
@@ -83,8 +82,8 @@ class Holder final : public Balance,
   // The newest request. Thread: main.
   void note_request();
   [[nodiscard]] std::chrono::milliseconds request_time() const { return request_time_; }
-  // The client's IP address. Empty for loopback and for a unix socket.
-  [[nodiscard]] std::string_view remote_host() const;
+  // True if the client reads all that arrives, and the network is the limit.
+  void set_link_full(bool is_full) { is_link_full_.store(is_full, std::memory_order_relaxed); }
 
   void set_authenticated() { is_authenticated_ = true; }
   [[nodiscard]] bool is_authenticated() const { return is_authenticated_; }
@@ -108,6 +107,7 @@ class Holder final : public Balance,
   std::atomic<std::chrono::milliseconds> debt_time_;  // when it began to owe something
   std::atomic<std::chrono::microseconds> pace_time_;  // when that client had moved as much
   std::atomic<bool> has_kept_pace_ = false;
+  std::atomic<bool> is_link_full_ = false;
   std::atomic<bool> is_authenticated_ = false;
 };
 using HolderPtr = boost::intrusive_ptr<Holder>;

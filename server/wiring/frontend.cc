@@ -103,11 +103,13 @@ void Frontend::fit_account_to_heap() {
   const std::size_t memory = runtime_.config.resources.memory_bytes;
   const std::size_t held = account.total();
   account_ceiling_ = std::max(memory / 2, 2 * account.limit());
-  if (held <= memory / 16) return set_memory_short(false);
+  // A buffer that grows leaves its old copy, and the way from rows to JSON leaves several.
+  const std::size_t garbage = held + 4 * response_budget_.shared_bytes();
+  if (garbage <= memory / 16) return set_memory_short(false);
   runtime_.timers.arm(heap_rest_, net::TimerWheel::kTick, [] {});
   const std::size_t resident = resident_anonymous_bytes() + account.bytes(net::Use::socket) +
                                listeners_.clients.connections() * kKernelBytesPerSocket;
-  set_memory_short(resident + held > memory / 4 * 3);  // a buffer that grows leaves its old copy
+  set_memory_short(resident + garbage > memory / 4 * 3);
   const std::size_t output = account.bytes(net::Use::output);
   const bool is_overdrawn = output > account.limit() &&
                             output > account.slow_bytes(net::Use::output) + account.limit() / 4 * 5;
@@ -128,6 +130,7 @@ void Frontend::log_closed_connections() {
                     {{"connections", closed.connections - logged_closed_.connections},
                      {"held-bytes", closed.bytes - logged_closed_.bytes},
                      {"last-remote-addr", closed.last_address},
+                     {"last-reason", closed.last_reason},
                      {"client-memory-bytes", account.limit()}});
   logged_closed_ = closed;
   runtime_.timers.arm(log_silence_, std::chrono::seconds{1}, [] {});

@@ -25,9 +25,7 @@ constexpr std::size_t kUnit = 128 * 1024;
 struct BudgetWorld {
   explicit BudgetWorld(std::size_t units = 800) : budget{units * kUnit, 60s, timers} {}
 
-  HoldingClient& connect(const char* address = "127.0.0.1:1") {
-    return clients.emplace_back(budget.account(), address);
-  }
+  HoldingClient& connect() { return clients.emplace_back(budget.account()); }
   // A response begins in the next tick at the latest, if there is space.
   void ask(std::size_t units) {
     ask(connect(), units * kUnit);
@@ -74,10 +72,10 @@ struct CrowdWorld : BudgetWorld {
     return listers.size() - 1;
   }
   // Returns after the budget has filled. Each client reads this much in a second.
-  void gather(int count, std::size_t bytes, const char* address = "127.0.0.1:1") {
+  void gather(int count, std::size_t bytes) {
     crowd_size = static_cast<std::size_t>(count);
     crowd_rate = bytes;
-    while (count-- > 0) list(connect(address));
+    while (count-- > 0) list(connect());
     run(400ms);
   }
   // Those who came after the crowd read at once.
@@ -223,6 +221,35 @@ TEST_CASE("a client that has read quickly before passes a crowd that asks at the
   CHECK(world.has_begun(number));
 }
 
+TEST_CASE("a known client passes a crowd that has read quickly before, and now stalls") {
+  CrowdWorld world;
+  const auto known = [&]() -> HoldingClient& {
+    HoldingClient& client = world.connect();
+    client.hold(Use::output, CrowdWorld::kBytes).charges.clear();
+    return client;
+  };
+  world.crowd_size = 200;
+  for (int i = 0; i < 200; ++i) world.list(known());
+  world.run(100ms);
+  const std::size_t number = world.list(known());
+  world.run(400ms);
+  CHECK(world.has_begun(number));
+}
+
+TEST_CASE("responses that pass slow readers leave space for a longer one that is overdue") {
+  BudgetWorld world;
+  world.connect().hold(Use::output, 100 * kUnit);
+  world.ask(400);
+  world.ask(500);
+  world.wait(1100ms);
+  world.ask(100);
+  world.wait(300ms);
+  CHECK(world.begun == Numbers{0});
+  world.shares[0] = {};
+  world.wait();
+  CHECK(std::ranges::count(world.begun, 1) == 1);
+}
+
 TEST_CASE("slow readers that pass the queue take at most the budget again") {
   CrowdWorld world;
   world.crowd_size = 200;
@@ -245,27 +272,32 @@ TEST_CASE("slow readers are closed for waiting responses if they hardly move eve
     CHECK(world.closed() == 0);
     world.run(6s);
     CHECK(world.begun.size() == 200);
+    CHECK(world.budget.account()->closed().last_reason == "slow");
   }
   SUBCASE("one busy client") {
     world.gather(200, 200'000);
     world.run(20s);
     CHECK(world.closed() == 0);
   }
-  SUBCASE("one host on a narrow link") {
-    world.gather(200, 50'000, "10.0.0.7:1");
+  SUBCASE("a few long downloads") {
+    for (int i = 0; i < 3; ++i)
+      world.listers.push_back(&world.connect().hold(Use::output, 500 * kUnit));
+    world.crowd_size = world.sent = 3;
+    world.crowd_rate = 1'000'000;
+    world.begun = {0, 1, 2};
+    world.ask(world.connect(), 700 * kUnit);
     world.run(20s);
-    const std::size_t passing = world.list(world.connect("10.0.0.8:1"));
+    CHECK(world.begun.size() == 3);
+    CHECK(world.closed() == 0);
+  }
+  SUBCASE("a narrow link") {
+    world.gather(200, 50'000);
+    for (HoldingClient& each : world.clients) each.holder->set_link_full(true);
+    world.run(20s);
+    const std::size_t passing = world.list(world.connect());
     world.run(1s);
     CHECK(world.has_begun(passing));
     CHECK(world.closed() == 0);
-  }
-  SUBCASE("two hosts") {
-    for (int i = 0; i < 100; ++i) world.list(world.connect("10.0.0.7:1"));
-    for (int i = 0; i < 100; ++i) world.list(world.connect("10.0.0.8:1"));
-    world.crowd_size = 200;
-    world.crowd_rate = 50'000;
-    world.run(4s);
-    CHECK(world.closed() > 0);
   }
 }
 
@@ -278,7 +310,7 @@ TEST_CASE("idle connections near the ceiling keep no response waiting") {
 
 TEST_CASE("the budget is starved while live clients keep short responses waiting for seconds") {
   BudgetWorld world;
-  HoldingClient& slow = world.connect().hold(Use::output, 900 * kUnit);
+  HoldingClient& slow = world.connect().hold(Use::output, 1700 * kUnit);
   world.ask(700);
   world.wait(6s, &slow);
   CHECK_FALSE(world.budget.is_starved());

@@ -63,6 +63,7 @@ TEST_CASE("the largest stalled connections pay, and no more of them than needed"
   CHECK_FALSE(tiny.is_closed);
   CHECK(world.account->closed().connections == 2);
   CHECK(world.account->closed().bytes == 9 * kMiB);
+  CHECK(world.account->closed().last_reason == "stalled");
 }
 
 TEST_CASE("memory that a closing connection will free is not reclaimed twice") {
@@ -175,6 +176,16 @@ TEST_CASE("far beyond the ceiling, slow readers pay before a larger and quicker 
   world.wait(100ms, read);
   CHECK(world.account->closed().connections > 1);
   CHECK_FALSE(quick.is_closed);
+}
+
+TEST_CASE("far beyond the ceiling, small connections stay if a large one has to go anyway") {
+  AccountWorld world;
+  const HoldingClient& idle = world.add(Use::standing, 4 * kKiB);
+  world.wait(5s);
+  const HoldingClient& large = world.add(Use::output, 200 * kMiB);
+  world.wait(100ms);
+  CHECK(large.is_closed);
+  CHECK_FALSE(idle.is_closed);
 }
 
 TEST_CASE("beyond the ceiling, a short stall weighs more than a burst that waits for us") {

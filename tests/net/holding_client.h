@@ -10,9 +10,8 @@ namespace quorate::test {
 
 struct HoldingClient {
   explicit HoldingClient(
-      const std::shared_ptr<net::Account>& account = std::make_shared<net::Account>(),
-      const char* address = "client")
-      : holder{new net::Holder{account, address, [this] { close(); }}} {}
+      const std::shared_ptr<net::Account>& account = std::make_shared<net::Account>())
+      : holder{new net::Holder{account, "client", [this] { close(); }}} {}
   HoldingClient(const HoldingClient&) = delete;
   HoldingClient& operator=(const HoldingClient&) = delete;
   ~HoldingClient() { holder->closed(); }

@@ -41,12 +41,8 @@ class UnaryCall final : public GatewayCall {
     if (!is_open()) return;
     const std::size_t bytes = reply.size();
     if (stats != nullptr) stats->response_bytes = bytes;
-    auto build = [&method = route().method,
-                  reply = std::move(reply)]() mutable -> Result<std::string> {
-      std::string body;
-      const Status appended = append_response(method, reply.take_message(), body);
-      if (!appended) return appended.error();
-      return body;
+    auto build = [&method = route().method, reply = std::move(reply)]() mutable {
+      return to_json(method, std::move(reply));
     };
     convert(bytes, std::move(build), [this](std::string body) {
       route().counters.msg_sent->add();

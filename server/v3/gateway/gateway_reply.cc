@@ -15,6 +15,16 @@
 #include "server/metrics/grpc_metrics.h"
 
 namespace quorate::v3 {
+namespace {
+
+Result<std::unique_ptr<google::protobuf::Message>> parse_response(const Method& method,
+                                                                  std::string_view encoded) {
+  std::unique_ptr<google::protobuf::Message> message{method.response().New()};
+  if (parse_message(encoded, *message)) return message;
+  return Error{Code::internal, "the response cannot be encoded"};
+}
+
+}  // namespace
 
 // A header "Grpc-Metadata-NAME" becomes the metadata "name". "Authorization" is passed on as it is.
 CallContext gateway_context(const net::RequestHead& head) {
@@ -34,11 +44,20 @@ CallContext gateway_context(const net::RequestHead& head) {
 }
 
 Status append_response(const Method& method, std::string_view encoded, std::string& out) {
-  const std::unique_ptr<google::protobuf::Message> message{method.response().New()};
-  if (!parse_message(encoded, *message))
-    return Error{Code::internal, "the response cannot be encoded"};
-  append_json(*message, out);
+  const auto message = parse_response(method, encoded);
+  if (!message) return message.error();
+  append_json(**message, out);
   return {};
+}
+
+Result<std::string> to_json(const Method& method, Reply reply) {
+  const std::size_t bytes = reply.size();
+  const auto message = parse_response(method, reply.take_message());
+  if (!message) return message.error();
+  std::string json;
+  json.reserve(bytes + bytes / 2);  // base64 takes four thirds
+  append_json(**message, json);
+  return json;
 }
 
 void for_each_message(const std::vector<std::string>& frames,

@@ -27,6 +27,9 @@ inline constexpr std::size_t kGatewayTimeoutDigitsMax = 19;  // gRPC has 8
 [[nodiscard]] Status append_response(const Method& method, std::string_view encoded,
                                      std::string& out);
 
+// The same for a unary response. It may be long, so at most two copies exist at a time.
+[[nodiscard]] Result<std::string> to_json(const Method& method, Reply reply);
+
 // Calls `take` for each message of these gRPC frames, until it returns false. Thread: any.
 void for_each_message(const std::vector<std::string>& frames,
                       FunctionRef<bool(std::string_view)> take);

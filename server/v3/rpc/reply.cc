@@ -31,9 +31,11 @@ std::vector<std::string> Reply::take_framed() {
 }
 
 std::string Reply::take_message() {
+  const std::size_t bytes = size();
   std::string message = std::move(chunks_.front());
   message.erase(0, kPrefixBytes);
-  for (std::size_t i = 1; i < chunks_.size(); ++i) message += chunks_[i];
+  message.reserve(bytes);
+  for (std::size_t i = 1; i < chunks_.size(); ++i) message += std::string{std::move(chunks_[i])};
   chunks_.clear();
   return message;
 }

@@ -199,9 +199,15 @@ Result<std::vector<Span>> spans_of(const History& history) {
       spans.back().last.time = std::max(spans.back().last.time, snapshot.point.time);
       continue;
     }
-    auto end = walk_archive(disk, history.segments, snapshot.point,
-                            [](auto&&...) -> Result<bool> { return true; });
+    Clock::Wall latest = snapshot.point.time;  // only this time restores the last state
+    auto end =
+        walk_archive(disk, history.segments, snapshot.point,
+                     [&](const Point&, const BlockHead& head, std::string_view) -> Result<bool> {
+                       latest = std::max(latest, head.end.time);
+                       return true;
+                     });
     if (!end) return end.error();
+    end->reached.time = latest;
     spans.push_back({snapshot.point, end->reached, std::move(end->gap)});
   }
   return spans;

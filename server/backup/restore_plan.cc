@@ -46,9 +46,11 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
   PosixDisk disk;
   bool drops_entries = false;
   Timing next_timing = Timing::prompt;
+  Clock::Wall latest = base.point.time;  // a later block may come from a clock that is behind
   auto end = walk_archive(
       disk, history.segments, base.point,
       [&](const Point& before, const BlockHead& head, std::string_view payload) -> Result<bool> {
+        latest = std::max(latest, head.end.time);
         if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
         if (wanted.time && head.end.time > *wanted.time) next_timing = timing_of(payload);
         if (!wanted.revision) return !wanted.time || head.end.time <= *wanted.time;
@@ -64,8 +66,7 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
   if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
   if (wanted.time) {
     const Clock::Wall second = std::chrono::floor<std::chrono::seconds>(*wanted.time);
-    is_wanted =
-        end->refused || end->reached.time >= (wanted.is_whole_second ? second : *wanted.time);
+    is_wanted = end->refused || latest >= (wanted.is_whole_second ? second : *wanted.time);
   }
   if (wanted.index) is_wanted = end->reached.index == *wanted.index;
   return Reach{&history, &base, std::move(*end), is_wanted, drops_entries, next_timing};
@@ -175,12 +176,6 @@ std::optional<std::string> loss_behind(const Catalog& catalog, const Reach& chos
   const auto is_behind = [&](const std::optional<Gap>& gap) {
     return gap && gap->beyond > chosen.end.reached.index;
   };
-  // Any part of a late block may be older than the wanted time.
-  if (chosen.end.refused && chosen.next_timing == Timing::late) {
-    return "the times of the next changes are unknown: etcd or an earlier release wrote them, and "
-           "they come from a member that had caught up by " +
-           local_time(*chosen.end.refused) + ". Use --revision to reach them";
-  }
   if (chosen.is_wanted && !wanted.is_newest()) return std::nullopt;
   if (bad_snapshot && is_behind(bad_snapshot)) return bad_snapshot->why;
   for (const Reach& each : reaches) {
@@ -233,8 +228,12 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     if (!wanted.ignores_gap) return Error{Code::out_of_range, text + "; --ignore-gap restores it"};
     plan.warnings.push_back(text);
   }
-  if (wanted.time && chosen.end.refused && !catalog.is_from_bucket &&
-      chosen.next_timing == Timing::prompt && *wanted.time - plan.end.time > kLongSilence) {
+  if (!wanted.time || !chosen.end.refused) return plan;
+  // Any part of a late block may be older than the wanted time, or none. Earlier releases did not
+  // mark such blocks, but an idle member's directory has no long silence.
+  const bool is_silent = chosen.next_timing == Timing::prompt && !catalog.is_from_bucket &&
+                         *wanted.time - plan.end.time > kLongSilence;
+  if (chosen.next_timing == Timing::late || is_silent) {
     plan.warnings.push_back("this member archived nothing from " + local_time(plan.end.time) +
                             " to " + local_time(*chosen.end.refused) +
                             ". Changes that other members made in that time are left out");

@@ -56,17 +56,42 @@ TEST_CASE("a time before a block restores according to that block's timing") {
   testing::SampleBackups backups;
   REQUIRE(backups.add(10, testing::day(1)).has_value());
   std::filesystem::create_directories(backups.folder.archive());
+  bool is_from_bucket = false;
   const auto plan_before = [&](Timing timing) {
     std::ofstream{segment_path(backups.folder.archive(), 1), std::ios::binary}
         << encode_segment_header(Index{})
         << encode_empty_block(Index{10}, {Index{12}, Revision{1}, testing::day(3)}, timing);
-    return plan_restore(read_catalog(backups.path).value(), {.time = testing::day(2)});
+    Catalog catalog = read_catalog(backups.path).value();
+    catalog.is_from_bucket = is_from_bucket;
+    return plan_restore(catalog, {.time = testing::day(2)});
   };
   const auto exact = plan_before(Timing::exact).value().warnings;
   const auto prompt = plan_before(Timing::prompt).value().warnings;
   CHECK(prompt.size() == exact.size() + 1);
   CHECK(prompt.at(0).starts_with("this member archived nothing"));
-  CHECK(plan_before(Timing::late).error().message.find("are unknown") != std::string::npos);
+  CHECK(plan_before(Timing::late).value().warnings == prompt);
+  is_from_bucket = true;
+  CHECK(plan_before(Timing::prompt).value().warnings.empty());
+  CHECK(plan_before(Timing::late).value().warnings.at(0) == prompt.at(0));
+}
+
+TEST_CASE("the listed end time restores the last state, although a clock was behind") {
+  testing::SampleBackups backups;
+  REQUIRE(backups.add(10, testing::day(2)).has_value());
+  std::filesystem::create_directories(backups.folder.archive());
+  const Point ahead{Index{11}, Revision{1}, testing::day(3)};
+  const Point behind{Index{12}, Revision{1}, testing::day(1)};
+  std::ofstream{segment_path(backups.folder.archive(), 1), std::ios::binary}
+      << encode_segment_header(Index{}) << encode_empty_block(Index{10}, ahead, Timing::exact)
+      << encode_empty_block(ahead.index, behind, Timing::exact);
+  const Catalog catalog = read_catalog(backups.path).value();
+  CHECK(spans_of(catalog.histories.at(0)).value().at(0).last.time == ahead.time);
+  CHECK(plan_restore(catalog, {.time = ahead.time}).value().end.index == behind.index);
+
+  const Listing listing{
+      {{.end = {Index{10}, Revision{1}, testing::day(2)}}},
+      {{.end = ahead, .after = Index{10}}, {.end = behind, .after = ahead.index}}};
+  CHECK(spans_of(listing).at(0).last.time == ahead.time);
 }
 
 TEST_CASE("a time in a bucket's gap does not pass for one after its last change") {

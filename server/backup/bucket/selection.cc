@@ -88,6 +88,12 @@ std::vector<Span> spans_of(const Listing& listing) {
       continue;
     }
     Chain chain = chain_from(snapshot, listing.changes, {});
+    // The clocks of the writers may differ. Only the latest time restores the last state.
+    Clock::Wall& latest = chain.reached.time;
+    latest = std::max(latest, snapshot.end.time);
+    for (const Stored& each : chain.selection.changes) {
+      if (each.end.index <= chain.reached.index) latest = std::max(latest, each.end.time);
+    }
     spans.push_back({snapshot.end, chain.reached, std::move(chain.gap)});
   }
   return spans;

@@ -54,6 +54,30 @@ TEST_CASE("a follower recognises its proposal under the leader's time") {
   CHECK(put->error() == "ok");
 }
 
+TEST_CASE("a member that sees an entry arrive does not trust a leader's clock that is behind") {
+  HandMember::Options options = one_of_three();
+  options.config.marks_entries = true;
+  HandMember member{options};
+  follow(member);
+  member.tick();
+  member.run();
+  const Clock::Wall arrived = member.clock.wall();
+  raft::Message append = from_leader(raft::MessageType::append);
+  append.commit = append.index = member.replica->node().last_index();
+  append.log_term = Term{2};
+  append.entries.push_back({Term{2}, append.index.next(), raft::EntryType::normal,
+                            put_made_at(arrived - std::chrono::minutes{2})});
+  member.replica->receive(append);
+  member.run();
+  member.clock.advance(std::chrono::seconds{5});
+  send_entries(member, {});  // commits it
+  member.tick();
+  member.run_without_backend();
+  REQUIRE(member.backend.writes.size() == 1);
+  CHECK(std::chrono::floor<std::chrono::seconds>(member.backend.writes.front().batch.time) ==
+        std::chrono::floor<std::chrono::seconds>(arrived));
+}
+
 TEST_CASE("a member that catches up divides its batches by the times of the entries") {
   HandMember::Options options = one_of_three();
   options.config.marks_entries = true;

@@ -1,7 +1,7 @@
 // Chooses the time of each block of an archive. Pure.
 //
-// A block has the time of its newest Raft entry (replica/base/entry_time.h), and so the same time
-// on every member. Only entries from etcd or an earlier release need this member's clock.
+// A block has the time of its newest Raft entry (replica/base/entry_time.h), however late this
+// member applies it. Only entries from etcd or an earlier release get the present time.
 #pragma once
 
 #include <algorithm>

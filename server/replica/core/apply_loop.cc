@@ -37,6 +37,18 @@ void note_new_revision(const Core& core, const Command& command,
   core.state.times().add(revision, *second);
 }
 
+// The time in an entry may come from a leader with a wrong clock, or from before an election. So a
+// member that has seen the entry arrive keeps the time within that second of its own clock.
+std::optional<Clock::Wall> time_of(const raft::Entry& entry, std::optional<mvcc::Second> arrived,
+                                   Clock::Wall now) {
+  std::optional<Clock::Wall> time = entry_time(entry.data.view());
+  if (!time) return std::nullopt;
+  if (arrived && std::chrono::floor<std::chrono::seconds>(*time) != *arrived) {
+    time = *arrived + std::chrono::milliseconds{999};
+  }
+  return std::min(*time, now);
+}
+
 }  // namespace
 
 ApplyLoop::CommandInProgress::CommandInProgress(PendingCommands::Entry entry, Index index)
@@ -93,8 +105,7 @@ bool ApplyLoop::apply(const raft::Entry& entry) {
   std::optional<Clock::Wall> time;
   if (is_command) {
     const Clock::Wall now = core_.clock.wall();
-    time = entry_time(entry.data.view());
-    if (time > now) time = now;  // the leader's clock is ahead
+    time = time_of(entry, core_.consensus.arrivals().take(entry.index), now);
     parts_.flusher.before_command(time.value_or(now));
   }
   // Record the applied index before the entry's effects. A callback below may write the batch. If

@@ -43,6 +43,11 @@ TEST_CASE_FIXTURE(SampleSpool, "an intact spool continues the changes") {
   CHECK(!trim(30).state.has_changes);
 }
 
+TEST_CASE_FIXTURE(SampleSpool, "a spool keeps the changes of a gap that it has yet to fill") {
+  CHECK(trim_spool(path, Index{30}, Index{30}, 1 << 30, Index{5}).value().state.since == Index{});
+  CHECK(trim(30).state.since == Index{10});
+}
+
 TEST_CASE_FIXTURE(SampleSpool, "a spool without a middle segment begins behind the hole") {
   remove(2);
   const TrimmedSpool spool = trim(10);

@@ -41,6 +41,23 @@ bool may_upload(const UploadState& state) {
          has_fresh_listing(state) && state.spool.has_epoch;
 }
 
+// Only the uploader may change the recipients, because it also replaces the newest snapshot.
+bool has_usual_recipients(const UploadState& state) {
+  const std::optional<Stored>& snapshot = state.progress.snapshot;
+  return !state.lacks_recipients() &&
+         (!snapshot || snapshot->recipients == state.policy.recipients);
+}
+
+bool should_fill_gap(const UploadState& state) {
+  return can_fill_gap(state) && has_usual_recipients(state);
+}
+
+// A peer's listing does not tell this member whether retention has passed the gap.
+bool has_own_fresh_listing(const UploadState& state) {
+  const std::optional<Check>& check = state.bucket.check;
+  return check && check->ended >= state.seen.now - kUploadWithoutListingMax;
+}
+
 bool has_uploads(const UploadState& state) {
   return !state.lacks_recipients() &&
          (state.spool.state.has_changes ||
@@ -67,6 +84,7 @@ bool is_listing_due(const UploadState& state, bool is_responsible) {
       !check->review.progress.has_same_snapshot(state.progress)) {
     return true;
   }
+  if (should_fill_gap(state) && !has_own_fresh_listing(state)) return true;
   if (!is_responsible) return false;
   if (has_uploads(state) && !has_fresh_listing(state)) return true;
   if (!is_consistent) return false;
@@ -117,13 +135,9 @@ bool may_list(const UploadState& state) {
   return state.listing.is_ready(state.seen.now) && !state.bucket.next;
 }
 
-// The peers may be stopping too. Changes for other recipients would spoil the newest snapshot.
+// The peers may be stopping too.
 Step last_step(const UploadState& state) {
-  const std::optional<Stored>& snapshot = state.progress.snapshot;
-  if (!are_changes_due(state) || state.lacks_recipients() ||
-      (snapshot && snapshot->recipients != state.policy.recipients)) {
-    return Step::wait;
-  }
+  if (!are_changes_due(state) || !has_usual_recipients(state)) return Step::wait;
   if (!has_fresh_listing(state)) return may_list(state) ? Step::list : Step::wait;
   return may_upload(state) ? Step::upload_changes : Step::wait;
 }
@@ -137,6 +151,10 @@ Step next_step(const UploadState& state) {
   // Release 0.2 overlooks most losses, but it repairs one that a peer declares.
   const bool is_responsible = is_chosen || !uploader.verifies;
   if (may_list(state) && is_listing_due(state, is_responsible)) return Step::list;
+  if (should_fill_gap(state) && may_upload(state) && has_own_fresh_listing(state) &&
+      state.changes.is_ready(state.seen.now)) {
+    return Step::fill_gap;
+  }
   if (!is_responsible || state.lacks_recipients() || !state.bucket.check) return Step::wait;
   const Check& check = *state.bucket.check;
   const Phase phase = state.bucket.phase;
@@ -156,7 +174,7 @@ bool needs_round(const UploadState& state) {
   const bool is_behind = !state.peers.is_informed || state.peers_applied() > state.seen.applied;
   return (state.seen.has_leader && is_behind) || state.bucket.next || state.is_inconsistent() ||
          state.spool.state.has_changes || has_gap(state) || snapshot_needed(state) ||
-         is_listing_due(state, true);
+         should_fill_gap(state) || is_listing_due(state, true);
 }
 
 bool is_uploader(const UploadState& state) {
@@ -165,6 +183,15 @@ bool is_uploader(const UploadState& state) {
 
 bool has_gap(const UploadState& state) {
   return state.policy.is_continuous && !can_continue(state.spool.state.since, state.progress);
+}
+
+bool can_fill_gap(const UploadState& state) {
+  const Index gap_end = state.progress.since;
+  const std::optional<Check>& check = state.bucket.check;
+  const bool has_expired = check && !check->review.snapshots.empty() &&
+                           check->review.snapshots.front().end.index >= gap_end;
+  return state.policy.is_continuous && state.spool.before_gap.end < gap_end && !has_expired &&
+         can_continue(state.spool.state.since, state.spool.before_gap);
 }
 
 std::optional<Trigger> snapshot_needed(const UploadState& state) {

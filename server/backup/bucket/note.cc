@@ -60,6 +60,10 @@ void visit_fields(T& value, Visit visit) {
     visit(29, value.progress.ends_by_recipients);
     visit(30, value.tells_uploads);
     visit(31, value.uploads.ends);
+    visit(32, value.before_gap.since);
+    visit(33, value.before_gap.end);
+    visit(34, value.before_gap.revision);
+    visit(35, value.before_gap.clean);
   }
 }
 

@@ -101,6 +101,7 @@ struct Note {
   std::uint32_t recipients = 0;
   bool tells_uploads = false;
   Uploads uploads{};
+  Progress before_gap{};  // only in the spool, and only its indexes and revision (upload_state.h)
 };
 
 // A protobuf message. Later releases may add fields.

@@ -136,10 +136,12 @@ bool may_keep(const std::filesystem::path& spool, std::uint64_t bytes) {
 }
 
 Result<TrimmedSpool> trim_spool(const std::filesystem::path& spool, Index clean,
-                                std::optional<Index> written, std::uint64_t bytes_max) {
+                                std::optional<Index> written, std::uint64_t bytes_max,
+                                Index before_gap) {
   PosixDisk disk;
   if (const Status freed = free_packed_snapshots(disk, spool); !freed) return freed.error();
-  if (const Status removed = trim_archive(disk, spool, clean); !removed) return removed.error();
+  const Index uploaded = before_gap == Index{} ? clean : std::min(clean, before_gap);
+  if (const Status removed = trim_archive(disk, spool, uploaded); !removed) return removed.error();
   auto segments = list_segments(disk, spool);
   if (!segments) return segments.error();
   TrimmedSpool trimmed{{.clean = clean}};

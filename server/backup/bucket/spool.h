@@ -67,10 +67,11 @@ struct TrimmedSpool {
 
 // Removes the segments up to `clean`. Then removes the oldest ones while the spool has more than
 // `bytes_max`, or the disk is short of space. Empties a packed snapshot that may not stay.
-// `written` is the last index that the writer has synced. Requires: a note with `clean` is saved.
+// `written` is the last index that the writer has synced. Unless `before_gap` is 0, the segments
+// behind it stay while there is space. Requires: a note with `clean` and `before_gap` is saved.
 [[nodiscard]] Result<TrimmedSpool> trim_spool(const std::filesystem::path& spool, Index clean,
-                                              std::optional<Index> written,
-                                              std::uint64_t bytes_max);
+                                              std::optional<Index> written, std::uint64_t bytes_max,
+                                              Index before_gap = {});
 
 struct PackedChanges {
   Stored object;  // without its writer

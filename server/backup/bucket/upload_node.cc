@@ -38,6 +38,7 @@ UploadNode::UploadNode(UploadPolicy policy, const Note& saved, const Observation
   meet(state_.starts,
        {state_.policy.start, KnownStart::kNoEnd, state_.policy.start, state_.policy.recipients});
   learn(saved.progress);
+  state_.spool.before_gap = saved.before_gap;
 }
 
 UploadActions UploadNode::step(const Observation& seen, UploadEvent event) {
@@ -133,6 +134,10 @@ void UploadNode::on(const SpoolChecked& event) {
   Progress saved = *std::exchange(spool.saving, std::nullopt);
   spool.error = event.spool ? "" : "the spool cannot be used: " + event.spool.error().message;
   if (event.spool) spool.state = *event.spool;
+  if (event.spool && !can_fill_gap(state_)) {
+    spool.before_gap = {};
+    if (!spool.state.has_changes) state_.changes.error.clear();  // no retry will follow
+  }
   if (!saved.has_same_epoch(state_.progress)) {
     spool.wants_check = true;
     return;
@@ -161,7 +166,11 @@ void UploadNode::on(const UploadBegan& event) {
 }
 
 void UploadNode::on(const ChangesUploaded& event) {
-  if (!finish(state_.changes, event.object)) return;
+  if (!finish(state_.changes, event.object)) {
+    // A corrupt segment within a gap must not hold up the newer changes.
+    if (event.object.error().code == Code::data_loss) state_.spool.before_gap = {};
+    return;
+  }
   if (*event.object) add(state_.changes, **event.object);
   if (event.has_more) state_.changes.next_at = {};
 }
@@ -241,6 +250,9 @@ void UploadNode::learn(const Progress& progress) {
     forget_listings();
     state_.bucket.checked_end = known.end;
     state_.spool.has_epoch = false;
+    state_.spool.before_gap = {};
+  } else if (known.since > before.end && state_.spool.before_gap.end == Index{}) {
+    state_.spool.before_gap = before;
   }
   // Another member has done the work that failed here.
   if (known.end != before.end) {
@@ -254,6 +266,12 @@ void UploadNode::learn(const Progress& progress) {
 
 void UploadNode::add(const Job& upload, const Stored& object) {
   if (upload.history != state_.progress.history) return;
+  if (object.after && can_fill_gap(state_) && *object.after == state_.spool.before_gap.end) {
+    state_.spool.before_gap.add(object);
+    if (!can_fill_gap(state_)) {
+      log_.info("filled the gap in the archive", {{"backup-url", state_.policy.url}});
+    }
+  }
   Progress progress = state_.progress;
   progress.add(object);
   learn(progress);
@@ -317,10 +335,12 @@ bool UploadNode::take(Step step) {
           snapshots.back().end.index};
       return true;
     }
+    case Step::fill_gap:
     case Step::upload_changes:
       begin_job(state_.changes, state_);
       state_.changes.next_at = now + kChangesInterval;
-      actions_.upload_changes = state_.progress;
+      actions_.upload_changes = step == Step::fill_gap ? state_.spool.before_gap : state_.progress;
+      actions_.upload_changes->history = state_.progress.history;
       return true;
     case Step::upload_snapshot:
       begin_job(state_.snapshots, state_);

@@ -89,7 +89,11 @@ std::vector<Note> UploadState::all_notes() const {
 }
 
 Note UploadState::note_to_save() const {
-  return {.place = policy.place, .progress = progress, .starts = starts, .machine = policy.machine};
+  return {.place = policy.place,
+          .progress = progress,
+          .starts = starts,
+          .machine = policy.machine,
+          .before_gap = spool.before_gap};
 }
 
 }  // namespace quorate::backup

@@ -112,6 +112,9 @@ struct UploadState {
     bool has_leftovers = true;  // of snapshots, perhaps
     // Since when this member is the uploader, although its spool does not continue the changes.
     std::optional<Clock::Steady> gap_since{};
+    // Where the bucket's changes ended when another member skipped a gap. The spool keeps the
+    // changes from there, until this member has filled the gap. An `end` of 0: there is none.
+    Progress before_gap{};
   } spool{};
 
   struct Peers {

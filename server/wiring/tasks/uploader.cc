@@ -228,7 +228,7 @@ void Uploader::check_spool(const Note& saved) {
     const Status noted = must_save ? backup::save_note(settings_.spool, start_, saved) : Status{};
     // A full disk refuses the note, and needs the trimming most.
     auto trimmed = backup::trim_spool(settings_.spool, noted ? saved.progress.clean : Index{},
-                                      written, config_.spool_bytes);
+                                      written, config_.spool_bytes, saved.before_gap.clean);
     if (!noted) trimmed = noted.error();
     executor_.post([checked, trimmed = std::move(trimmed)] { checked(trimmed); });
   });

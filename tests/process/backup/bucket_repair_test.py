@@ -140,6 +140,36 @@ class RepairTest(BucketCase):
                 self.assertEqual(state_of(then), state, source)
                 then.stop()
 
+    def test_a_member_fills_a_gap_once_it_reaches_the_bucket_again(self):
+        members, proxies = self.cluster_with_own_proxies()
+        leader = leader_of(members)
+        late, holder = (member for member in members if member is not leader)
+        self.await_uploaded(leader.put("colour", "blue"))
+        await_safe(*members)
+        late.stop()
+        for member in (leader, holder):
+            proxies[member].fault = lambda *_: (403, "AccessDenied")
+        leader.put("colour", "green")
+        second = end_second()
+        leader.put("colour", "red")
+        # The late member's spool begins after these writes, as if it had received a snapshot.
+        flags, late.flags = late.flags, [each for each in late.flags if "--backup" not in each]
+        late.start()
+        self.assertEqual(late.get("colour"), "red")
+        late.ask("maintenance/defragment", {})  # flushes them, so the next start replays none
+        late.stop()
+        late.flags = flags
+        late.start()
+        wait_for("the gap is skipped", lambda: "the archive has a gap" in late.log(), 120)
+        self.await_uploaded(leader.put("after", "the gap"))
+        await_safe(holder)
+        for _ in range(3):  # each start begins a segment, and the spool keeps two anyway
+            holder.stop()
+            holder.start()
+        proxies[holder].fault = lambda *_: None
+        holder.await_line("filled the gap")
+        self.assertEqual(self.restored(f"--time=@{second}").get("colour"), "green")
+
     def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
         await_safe(self.single(*self.flags))
         self.single(f"--backup-url={self.url}", name="b").await_line("the new ones will not be")

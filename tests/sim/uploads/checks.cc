@@ -79,14 +79,29 @@ bool World::needs_only_todays_key(const std::string& history) const {
                              [&](std::uint32_t key) { return key == policy.recipients; });
 }
 
-// The window begins anew with the first snapshot after a reported gap, or after a loss.
+// A gap may stay only if no member had its changes, or while a member has yet to upload them.
+Index World::end_of_lost_changes(const backup::Progress& progress) const {
+  Index end = progress.since;
+  for (const auto& host : hosts) {
+    if (host->runs() && host->state().progress.since == progress.since &&
+        host->state().spool.before_gap.end == Index{}) {
+      end = std::min(end, host->whole_since);
+    }
+  }
+  for (const auto& [from, to] : gaps) {
+    if (from < end) end = std::max(end, to);
+  }
+  return std::min(end, progress.since);
+}
+
+// The window begins anew with the first snapshot after lost changes or lost objects.
 void World::check_moment(const backup::UploadState& state, Time latest) {
   const backup::Progress& progress = state.progress;
   if (state.lacks_objects() || (policy.is_continuous && progress.end == Index{})) return;
   const Bucket::Objects& objects = bucket.objects(progress.history);
   const auto first =
-      std::find_if(objects.lower_bound(std::max(progress.since, lost_index_)), objects.end(),
-                   [&](const auto& each) {
+      std::find_if(objects.lower_bound(std::max(end_of_lost_changes(progress), lost_index_)),
+                   objects.end(), [&](const auto& each) {
                      return !each.second.stored.after && each.second.made > bucket.lost_at;
                    });
   if (first == objects.end()) return;
@@ -140,6 +155,11 @@ void World::retain(const backup::UploadActions::Remove& remove, const backup::Re
       if (!older->second.stored.after) window_begin_ = std::max(window_begin_, older->second.made);
     }
   }
+  // An older snapshot may arrive later, from a member that was cut off. It widens no window.
+  const auto oldest = std::ranges::find_if(objects, [&](const auto& each) {
+    return !each.second.stored.after && each.second.listed_from <= listed;
+  });
+  if (oldest != objects.end()) window_begin_ = std::max(window_begin_, oldest->second.made);
   const Index before = bucket.newest_index(remove.history);
   bucket.remove(remove.history, remove.old);
   claim(bucket.newest_index(remove.history) >= before || bucket.lost_at >= listed,
@@ -155,7 +175,7 @@ bool World::has_caught_up() const {
   const bool is_current = std::ranges::all_of(hosts, [&](const auto& host) {
     const auto report = host->restorable();
     return report && report->age == 0s && backup::error_of(host->state()).empty() &&
-           host->state().progress.history == history();
+           host->state().progress.history == history() && !backup::can_fill_gap(host->state());
   });
   return is_current && restores_last_write(history()) && needs_only_todays_key(history());
 }

@@ -55,6 +55,12 @@ void Host::exit() {
 void Host::wipe() {
   image_ = {};
   image_.applied.assign(world_.last_index().value(), {world_.scheduler.now(), wall()});
+  empty_spool();
+}
+
+void Host::empty_spool() {
+  image_.spool_since.reset();
+  whole_since = world_.last_index().next();
 }
 
 void Host::apply_up_to(Index index) {
@@ -67,8 +73,9 @@ void Host::apply_up_to(Index index) {
     image_.applied.push_back({now, image_.times.next(batch, wall()).time});
   }
   // A full spool drops its oldest changes.
-  if (index.value() > world_.spool_entries_max) {
-    since = std::max(*since, Index{index.value() - world_.spool_entries_max});
+  if (index.value() > since->value() + world_.spool_entries_max) {
+    since = Index{index.value() - world_.spool_entries_max};
+    whole_since = world_.last_index().next();
   }
 }
 
@@ -110,6 +117,11 @@ void Host::step(backup::UploadEvent event) {
   const UploadActions actions = image_.node->step(observe(), std::move(event));
   if (const char* broken = backup::broken_invariant(before, state(), actions)) {
     throw Failure{std::string{"a broken invariant: "} + broken};
+  }
+  if (actions.gap_count > 0) world_.gaps.emplace_back(before.end, state().progress.since);
+  if (!before.has_same_epoch(state().progress) ||
+      !backup::can_continue(image_.spool_since, before)) {
+    whole_since = world_.last_index().next();
   }
   if (actions.check_spool) check_spool(*actions.check_spool);
   if (actions.list) list(*actions.list);
@@ -164,7 +176,8 @@ void Host::check_spool(const Note& saved) {
     backup::SpoolState spool{.clean = saved.progress.clean};
     std::optional<Index>& since = image_.spool_since;
     if (world_.policy.is_continuous && since) {
-      since = spool.since = std::max(*since, std::min(applied(), spool.clean));
+      const Index kept = saved.before_gap.end == Index{} ? spool.clean : saved.before_gap.clean;
+      since = spool.since = std::max(*since, std::min({applied(), spool.clean, kept}));
     }
     if (spool.since && spool.clean != Index{}) {
       while (spool.since <= spool.clean && spool.clean < applied() &&

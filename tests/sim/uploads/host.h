@@ -38,7 +38,7 @@ class Host {
   void stop();  // takes up to five seconds
   void wipe();  // requires: it does not run
   void apply_up_to(Index index);
-  void empty_spool() { image_.spool_since.reset(); }
+  void empty_spool();
   // Requires: the image was taken `ago`, while the host was idle.
   void revert(const Image& image, Time ago);
 
@@ -60,6 +60,7 @@ class Host {
   bool is_lagging = false;      // applies nothing, and does not know of later commits
   bool is_firewalled = false;   // its requests to the bucket time out
   Time lagged_at{};             // the last time that it was behind
+  Index whole_since;            // it has had all later changes, and has known where they belong
 
  private:
   [[nodiscard]] backup::Observation observe() const;

@@ -127,6 +127,31 @@ void World::run_half_uploaded_catch_up(Host& late) {
   run_for(20s);
 }
 
+// The only member that reaches the bucket has caught up by a snapshot. The others reach it later,
+// perhaps after a restart.
+void World::run_skipped_gap() {
+  run_for(1min);
+  Host& late = any_host();
+  calm_since_ = Time::max();
+  for (const auto& host : hosts) host->is_firewalled = true;
+  run_for(10s + up_to(1min));
+  late.empty_spool();
+  late.is_firewalled = false;
+  await(3min, "the changes do not resume after a gap", [&] { return !gaps.empty(); });
+  run_for(up_to(1min));
+  is_writing_ = rng.chance(1, 2);
+  run_for(up_to(3min));
+  for (const auto& host : hosts) {
+    if (rng.chance(1, 2)) host->kill(), host->start();
+    host->is_firewalled = false;
+    run_for(up_to(5s));
+  }
+  await_catch_up();
+  const Index reached = backup::spans_of(bucket.list(history(), {})).front().last.index;
+  claim(reached >= last_change_up_to(last_index()), "a gap stays in the bucket");
+  run_for(30s);
+}
+
 // All machines go back to a snapshot of their disks and their memory. Unless their clocks are set
 // afterwards, only the next listing reveals that.
 void World::run_revert() {

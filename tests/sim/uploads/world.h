@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/sim/uploads/bucket.h"
@@ -51,6 +52,7 @@ class World {
   backup::UploadPolicy policy;  // a host takes it at its start
   std::vector<std::unique_ptr<Host>> hosts;
   Host* leader = nullptr;
+  std::vector<std::pair<Index, Index>> gaps;  // all that were skipped, from and to
   std::uint64_t spool_entries_max = 0;
   Time disk_time_max{};
   Time request_time_max{};
@@ -84,11 +86,13 @@ class World {
   void run_key_rotation();
   void run_late_member();
   void run_half_uploaded_catch_up(Host& late);
+  void run_skipped_gap();
   void run_revert();
 
   // checks.cc
   void check_age(const Host& host);
   void check_moment(const backup::UploadState& state, Time latest);
+  [[nodiscard]] Index end_of_lost_changes(const backup::Progress& progress) const;
   void check_histories() const;
   [[nodiscard]] bool has_caught_up() const;
   [[nodiscard]] bool restores_last_write(const std::string& history) const;

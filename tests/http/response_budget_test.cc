@@ -238,7 +238,7 @@ TEST_CASE("a known client passes a crowd that has read quickly before, and now s
 
 TEST_CASE("responses that pass slow readers leave space for a longer one that is overdue") {
   BudgetWorld world;
-  world.connect().hold(Use::output, 100 * kUnit);
+  world.connect().hold(Use::output, 350 * kUnit);
   world.ask(400);
   world.ask(500);
   world.wait(1100ms);

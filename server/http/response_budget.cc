@@ -180,8 +180,8 @@ void ResponseBudget::serve() {
   queue_.serve([&](FairQueue::Place& each) {
     auto& place = static_cast<Place&>(each);
     const std::size_t bytes = place.wanted_bytes_;
-    place.holder_->waits();
-    if (has_begun_enough(begun_bytes_, *account_, ceiling_)) return Choice::stop;
+    place.holder_->waits();  // so none of them may be left out
+    if (has_begun_enough(begun_bytes_, *account_, ceiling_)) return Choice::skip;
     if (may_begin(*place.holder_, bytes)) {
       grant(place);
       return Choice::take;

@@ -51,7 +51,7 @@ bool is_ordinary_at_work(const Holder& holder) {
 
 // Its memory will soon be free anyway.
 bool is_downloading_quickly(const Holder& holder) {
-  return holder.bytes(Use::output) > holder.total() / 2 && idle_time(holder) < kSlowLag &&
+  return holder.bytes(Use::output) > holder.total() / 2 && idle_time(holder) <= kPause &&
          holder.overdue_time() <= milliseconds{};
 }
 

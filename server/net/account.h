@@ -44,7 +44,7 @@ class Account final : public Balance {
   // The input or output of slow clients and of long transfers, as of a moment ago.
   [[nodiscard]] std::size_t slow_bytes(Use use);
   // Call in every tick while responses wait for `bytes`. Closes slow readers if they have held most
-  // of the output for seconds, and hardly move even together. Spares clients on a full link.
+  // of the output for seconds, and hardly move even together. A full link is an excuse.
   void close_slow_readers(std::size_t bytes);
 
   struct Closed {

@@ -250,6 +250,17 @@ TEST_CASE("responses that pass slow readers leave space for a longer one that is
   CHECK(std::ranges::count(world.begun, 1) == 1);
 }
 
+TEST_CASE("a client at the end of a queue that moves does not count as idle") {
+  BudgetWorld world;
+  for (int i = 0; i < 200; ++i) world.ask(world.connect(), 200 * kUnit);
+  for (int tick = 0; tick < 100; ++tick) {
+    for (const std::size_t number : world.begun) world.shares[number] = {};
+    world.wait(net::TimerWheel::kTick);
+  }
+  REQUIRE(world.begun.size() < 200);
+  CHECK(world.clients.back().holder->progress_time() >= 900ms);
+}
+
 TEST_CASE("slow readers that pass the queue take at most the budget again") {
   CrowdWorld world;
   world.crowd_size = 200;

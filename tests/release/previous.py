@@ -11,6 +11,9 @@ COMMIT = "a5986546"
 ACCEPTED: dict[tuple[str, str], str] = {
     ("examples", "docs/backup.md line 223"):
         "`restore --time` wrongly left out its own second, in which this example deletes the key",
+    ("examples", "docs/commands.md line 111"): "the example prints the release's version",
+    ("tests", "times OneMemberTest.test_a_replayed_revision_never_gets_the_time_of_the_restart"):
+        "a replayed revision now has the time of its write, which was unknown",
     ("tests", "ctl_compare_lease"):
         "`lease keep-alive` exited with 0 after it had lost the lease, as etcdctl does",
 }

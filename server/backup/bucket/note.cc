@@ -64,6 +64,7 @@ void visit_fields(T& value, Visit visit) {
     visit(33, value.before_gap.end);
     visit(34, value.before_gap.revision);
     visit(35, value.before_gap.clean);
+    visit(36, value.progress.lost_snapshot);
   }
 }
 
@@ -193,6 +194,7 @@ void Progress::merge(const Progress& other) {
   clean = std::max(clean, other.clean);
   keep_newer(snapshot, other.snapshot);
   keep_newer(scheduled, other.scheduled);
+  lost_snapshot = std::max(lost_snapshot, other.lost_snapshot);
   is_encrypted = is_encrypted || other.is_encrypted;
   for (const auto& [recipients, last] : other.ends_by_recipients) {
     ends_by_recipients[recipients] = std::max(ends_by_recipients[recipients], last);

@@ -31,6 +31,7 @@ struct Progress {
   Index clean{};                      // the entries behind `end` up to here changed nothing
   std::optional<Stored> snapshot{};   // the newest one
   std::optional<Stored> scheduled{};  // the newest scheduled one
+  Index lost_snapshot{};              // the newest one before a loss; it may be archived
   bool is_encrypted = false;          // a member with recipients has known this history
   std::map<std::uint32_t, Index> ends_by_recipients{};  // of the encrypted changes
 

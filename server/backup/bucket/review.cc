@@ -11,6 +11,11 @@ Index snapshot_index_of(const Progress& progress) {
   return progress.snapshot ? progress.snapshot->end.index : Index{};
 }
 
+// Up to here, a member has checked the writers of the snapshots. They may be forgotten by now.
+Index checked_snapshot_of(const Progress& progress) {
+  return std::max(snapshot_index_of(progress), progress.lost_snapshot);
+}
+
 // A plan may end with an object behind a gap, which a restore cannot reach.
 Stored last_reached(const Selection& plan) {
   const Stored* last = &plan.snapshot;
@@ -81,7 +86,7 @@ Review review(const Progress& expected, Index checked_end, Listing listing) {
   for (std::vector<Stored>* objects : {&listing.snapshots, &listing.changes}) {
     std::erase_if(*objects, [](const Stored& each) { return each.bytes == 0; });
     for (const Stored& each : *objects) {
-      const Index checked = each.after ? checked_end : snapshot_index_of(expected);
+      const Index checked = each.after ? checked_end : checked_snapshot_of(expected);
       if (each.end.index > checked) found.unchecked.push_back(each);
     }
     if (objects == &listing.snapshots) found.snapshots = *objects;
@@ -106,7 +111,7 @@ Review review(const Progress& expected, Index checked_end, Listing listing) {
 bool has_diverged(const Review& review, const Progress& progress, Index checked_end,
                   const std::vector<Note>& notes) {
   return std::ranges::any_of(review.unchecked, [&](const Stored& each) {
-    return each.end.index > (each.after ? checked_end : snapshot_index_of(progress)) &&
+    return each.end.index > (each.after ? checked_end : checked_snapshot_of(progress)) &&
            !is_own(each, notes);
   });
 }
@@ -123,6 +128,7 @@ Progress with_recipients(const Review& review, const std::vector<Note>& notes) {
 Progress after_loss(Progress progress, const Review& review) {
   ++progress.epoch;
   progress.since = progress.end;
+  progress.lost_snapshot = checked_snapshot_of(progress);
   progress.snapshot = progress.scheduled = std::nullopt;
   std::vector<Stored> snapshots = review.snapshots;
   drop_up_to_archived(snapshots);

@@ -152,6 +152,19 @@ void World::run_skipped_gap() {
   run_for(30s);
 }
 
+// No member knows the writer of the first snapshot any more when a lifecycle rule archives it.
+void World::run_replaced_members() {
+  run_for(1min);
+  calm_since_ = Time::max();
+  for (const auto& host : hosts) {
+    host->kill(), host->wipe(), host->start();
+    run_for(1min);
+  }
+  lose_objects();
+  run_for(2min);
+  await_catch_up();
+}
+
 // All machines go back to a snapshot of their disks and their memory. Unless their clocks are set
 // afterwards, only the next listing reveals that.
 void World::run_revert() {

@@ -241,6 +241,7 @@ void World::run() {
       {4, Needs::changes_and_peers, &World::run_key_rotation},
       {2, Needs::changes_and_peers, &World::run_late_member},
       {2, Needs::changes_and_peers, &World::run_skipped_gap},
+      {2, Needs::changes_and_peers, &World::run_replaced_members},
   };
   auto story = &World::run_faults;
   std::uint64_t drawn = rng.below(60);

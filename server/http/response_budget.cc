@@ -41,7 +41,7 @@ bool always_has_space(const net::Holder& holder, std::size_t bytes) {
 
 // ---- Share
 
-ResponseBudget::Share::Share(ResponseBudget& budget, const net::Holder* holder, std::size_t bytes)
+ResponseBudget::Share::Share(ResponseBudget& budget, net::Holder* holder, std::size_t bytes)
     : budget_{&budget}, holder_{holder}, bytes_{bytes}, has_turn_{bytes > kSmallBytes} {
   budget.shared_ += bytes;
 }
@@ -54,6 +54,7 @@ ResponseBudget::Share::~Share() {
 
 bool ResponseBudget::Share::grow_to(std::size_t bytes) {
   ENSURE(holder_ != nullptr);
+  holder_->waits();
   if (bytes <= bytes_) return true;
   const std::size_t slow = is_passing_ ? budget_->account_->slow_bytes(Use::output) : 0;
   const bool may_grow = has_turn_ ? budget_->has_space(*holder_, bytes, bytes_, slow)
@@ -118,7 +119,7 @@ bool ResponseBudget::may_begin(const net::Holder& holder, std::size_t bytes,
   return always_has_space(holder, bytes) || (has_turn && has_space(holder, bytes, held));
 }
 
-ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::size_t bytes) {
+ResponseBudget::Share ResponseBudget::share_out(net::Holder& holder, std::size_t bytes) {
   if (overdraft_ > 0 && held_bytes() <= awaited_bytes_max()) overdraft_ = 0;
   begun_bytes_ += bytes;
   if (bytes > kSmallBytes) last_grant_ = timers_.now();
@@ -126,8 +127,7 @@ ResponseBudget::Share ResponseBudget::share_out(const net::Holder& holder, std::
   return {*this, &holder, bytes};
 }
 
-std::optional<ResponseBudget::Share> ResponseBudget::take(const net::Holder& holder,
-                                                          std::size_t bytes) {
+std::optional<ResponseBudget::Share> ResponseBudget::take(net::Holder& holder, std::size_t bytes) {
   bytes = std::min(bytes, awaited_bytes_max());
   if (!may_begin(holder, bytes) ||
       (bytes > 0 && has_begun_enough(begun_bytes_, *account_, ceiling_)))

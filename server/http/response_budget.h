@@ -65,14 +65,15 @@ class ResponseBudget {
     ~Share();
 
     // Grows the share to `bytes` in all. False if the budget has too little free memory. A share
-    // that began small does not overtake waiting responses either.
+    // that began small does not overtake waiting responses either. Call it in each slice of the
+    // work, so that the client does not count as idle.
     [[nodiscard]] bool grow_to(std::size_t bytes);
     // The same, but a share that is nearly alone may overdraw. The bytes must be allocated already.
     [[nodiscard]] bool overdraw_to(std::size_t bytes);
 
    private:
     friend class ResponseBudget;
-    Share(ResponseBudget& budget, const net::Holder* holder, std::size_t bytes);
+    Share(ResponseBudget& budget, net::Holder* holder, std::size_t bytes);
     void swap(Share& other) noexcept {
       std::swap(budget_, other.budget_);
       std::swap(holder_, other.holder_);
@@ -81,7 +82,7 @@ class ResponseBudget {
       std::swap(is_passing_, other.is_passing_);
     }
     ResponseBudget* budget_ = nullptr;
-    const net::Holder* holder_ = nullptr;
+    net::Holder* holder_ = nullptr;
     std::size_t bytes_ = 0;
     bool has_turn_ = false;
     bool is_passing_ = false;
@@ -103,7 +104,7 @@ class ResponseBudget {
   };
 
   // Grants a share at once, if the memory is free and no response of that size waits for memory.
-  [[nodiscard]] std::optional<Share> take(const net::Holder& holder, std::size_t bytes);
+  [[nodiscard]] std::optional<Share> take(net::Holder& holder, std::size_t bytes);
   // Counts bytes that are in memory already, even if they exceed the budget. It cannot grow.
   [[nodiscard]] Share charge(std::size_t bytes) { return {*this, nullptr, bytes}; }
   // Calls `begin` with the share in a later turn, or `give_up` after the timeout. Both may destroy
@@ -118,7 +119,7 @@ class ResponseBudget {
                                std::size_t slow = 0) const;
   [[nodiscard]] bool may_begin(const net::Holder& holder, std::size_t bytes,
                                std::size_t held = 0) const;
-  [[nodiscard]] Share share_out(const net::Holder& holder, std::size_t bytes);
+  [[nodiscard]] Share share_out(net::Holder& holder, std::size_t bytes);
   void look_again();
   void grant(Place& place);
   void serve();

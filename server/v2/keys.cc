@@ -195,14 +195,20 @@ class KeyCall final : public BodyCall {
 
   // ---- A large directory is measured in slices, waits for the budget, and is written in slices.
 
+  void later(Callback<void()> slice) {
+    context().replica.later([self = Ptr{this}, slice = std::move(slice)]() mutable {
+      if (!self->exchange().is_open()) return;
+      self->exchange().holder().waits();
+      slice();
+    });
+  }
+
   void measure(std::string key, std::unique_ptr<v2store::ListingSize> size) {
-    context().replica.later(
-        [self = Ptr{this}, key = std::move(key), size = std::move(size)]() mutable {
-          if (!self->exchange().is_open()) return;
-          if (!size->advance(kNodesPerSlice)) return self->measure(std::move(key), std::move(size));
-          const std::size_t bytes = size->bytes();
-          self->await_capacity(bytes, [call = self.get(), key, bytes] { call->list(key, bytes); });
-        });
+    later([this, key = std::move(key), size = std::move(size)]() mutable {
+      if (!size->advance(kNodesPerSlice)) return measure(std::move(key), std::move(size));
+      const std::size_t bytes = size->bytes();
+      await_capacity(bytes, [this, key, bytes] { list(key, bytes); });
+    });
   }
 
   void list(const std::string& key, std::size_t bytes) {
@@ -217,12 +223,10 @@ class KeyCall final : public BodyCall {
 
   void write(std::unique_ptr<v2store::LongListing> text, v2store::EventIndex index,
              http::ResponseBudget::Share share) {
-    context().replica.later(
-        [self = Ptr{this}, text = std::move(text), index, share = std::move(share)]() mutable {
-          if (!self->exchange().is_open()) return;
-          if (text->advance(kNodesPerSlice)) return self->send(200, index, text->take_text());
-          self->write(std::move(text), index, std::move(share));
-        });
+    later([this, text = std::move(text), index, share = std::move(share)]() mutable {
+      if (text->advance(kNodesPerSlice)) return send(200, index, text->take_text());
+      write(std::move(text), index, std::move(share));
+    });
   }
 
   [[nodiscard]] const v2store::Tree& tree() const { return context().v2_store().tree(); }

@@ -261,6 +261,14 @@ TEST_CASE("a client at the end of a queue that moves does not count as idle") {
   CHECK(world.clients.back().holder->progress_time() >= 900ms);
 }
 
+TEST_CASE("a client does not count as idle while its response is being built") {
+  BudgetWorld world;
+  world.ask(1);
+  world.wait(1s);
+  REQUIRE(world.shares[0].grow_to(kUnit));
+  CHECK(world.clients[0].holder->progress_time() >= 1s);
+}
+
 TEST_CASE("slow readers that pass the queue take at most the budget again") {
   CrowdWorld world;
   world.crowd_size = 200;
@@ -400,7 +408,7 @@ TEST_CASE("a response that is alone may exceed the budget while the process has 
   CHECK_FALSE(world.shares[0].overdraw_to(900 * kUnit));
   world.shares[1] = {};
   CHECK(world.shares[0].overdraw_to(2000 * kUnit));
-  const net::Holder& other = *world.connect().holder;
+  net::Holder& other = *world.connect().holder;
   world.wait();
   CHECK_FALSE(world.budget.take(other, 100 * kUnit).has_value());
   CHECK(world.budget.take(other, 50 * kUnit).has_value());

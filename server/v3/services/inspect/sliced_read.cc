@@ -61,6 +61,7 @@ void SlicedRead::pin() {
 }
 
 bool SlicedRead::goes_on() {
+  call_->holder().waits();
   if (!has_ended_ && !call_->is_open()) end();
   if (!has_ended_ && pin_.is_void()) fail(replica::state_replaced());
   return !has_ended_;

@@ -31,7 +31,8 @@ bool is_held_back(const Holder& holder) {
 }
 
 bool waits_for_us(const Holder& holder) {
-  return is_held_back(holder) && holder.bytes(Use::output) <= kSmallBytes;
+  return (is_held_back(holder) || holder.bytes(Use::relayed) > 0) &&
+         holder.owed(Use::output) <= kSmallBytes;
 }
 
 milliseconds idle_time(const Holder& holder) {
@@ -52,7 +53,7 @@ bool is_ordinary_at_work(const Holder& holder) {
 // Its memory will soon be free anyway.
 bool is_downloading_quickly(const Holder& holder) {
   return holder.bytes(Use::output) > holder.total() / 2 && idle_time(holder) <= kPause &&
-         holder.overdue_time() <= milliseconds{};
+         (waits_for_us(holder) || holder.overdue_time() <= milliseconds{});
 }
 
 // Bytes weigh up to 1,024 times as much the longer their client is slow or idle. So a busy client
@@ -77,13 +78,14 @@ std::chrono::microseconds time_to_move(std::size_t bytes) {
 
 std::size_t Balance::owed(Use use) const {
   const std::size_t held = bytes(use);
-  return use == Use::input ? held - std::min(held, bytes(Use::excused)) : held;
+  return held - std::min(held, bytes(use == Use::input ? Use::excused : Use::relayed));
 }
 
 void Balance::change(Use use, std::size_t from, std::size_t to) {
   const std::size_t before =
       bytes_[static_cast<std::size_t>(use)].fetch_add(to - from, std::memory_order_relaxed);
   ENSURE(before >= from);
+  if (use == Use::relayed) change(Use::output, from, to);
 }
 
 void Charge::change(Holder& holder, std::size_t bytes) {

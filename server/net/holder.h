@@ -22,6 +22,7 @@ enum class Use : std::uint8_t {
   output,    // responses and events that the socket has not taken
   socket,    // the kernel's buffers, which cgroup v2 charges to the server
   excused,   // not further memory: the part of the input that waits for the server
+  relayed,   // the part of the output that has yet to reach the connection's thread
 };
 
 // A connection that holds no more than this is never closed to make space for a request.
@@ -44,7 +45,7 @@ class Balance {
  private:
   friend class Charge;
   void change(Use use, std::size_t from, std::size_t to);
-  std::array<std::atomic<std::size_t>, 5> bytes_{};
+  std::array<std::atomic<std::size_t>, 6> bytes_{};
 };
 
 class Account;

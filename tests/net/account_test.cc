@@ -45,6 +45,20 @@ TEST_CASE("a charge counts for its connection and for the account, until it is g
   CHECK(world.account->total() == 0);
 }
 
+TEST_CASE("a response on its way to the connection's thread tells nothing about the client") {
+  AccountWorld world;
+  HoldingClient& waiting = world.add(Use::relayed, 100 * kMiB);
+  CHECK(world.account->bytes(Use::output) == 100 * kMiB);
+  world.wait(5s);
+  const HoldingClient& stalled = world.add(Use::output, 30 * kMiB);
+  world.wait(1s);
+  CHECK(stalled.is_closed);
+  CHECK_FALSE(waiting.is_closed);
+  waiting.charges.clear();
+  CHECK_FALSE(waiting.holder->has_kept_pace());
+  CHECK_FALSE(waiting.hold(Use::output, 100 * kMiB).holder->is_slow());
+}
+
 TEST_CASE("the largest stalled connections pay, and no more of them than needed") {
   AccountWorld world;
   const HoldingClient& small = world.add(Use::output, kMiB);

@@ -1,4 +1,4 @@
-// What the log costs: a group of 1 to 1000 small entries, against a bare pwrite and fdatasync of as
+// What the WAL costs: a group of 1 to 1000 small entries, against a bare pwrite and fdatasync of as
 // many bytes. Built with the tests, run by hand:
 //   build/release/tests/bench/wal_bench [DIR]
 #include <algorithm>
@@ -88,7 +88,7 @@ raft::Persist batch_of(std::uint64_t first, std::uint64_t count, const SharedByt
   return batch;
 }
 
-// The baseline: a plain loop that writes and syncs the same bytes as the log does.
+// The baseline: a plain loop that writes and syncs the same bytes as the WAL does.
 void measure_bare(const std::filesystem::path& dir, std::uint64_t count, const SharedBytes& data) {
   PosixDisk disk;
   auto file = disk.open(dir / "bare", Disk::Access::create);

@@ -11,6 +11,19 @@ SharedBytes put_made_at(Clock::Wall time) {
   return with_entry_time(foreign_put(RequestId{7}, "k", "v").view(), time);
 }
 
+struct MarkingFollower : HandMember {
+  MarkingFollower() : HandMember{marking()} {
+    follow(*this);
+    tick();
+    run();
+  }
+  static Options marking() {
+    Options marking = one_of_three();
+    marking.config.marks_entries = true;
+    return marking;
+  }
+};
+
 TEST_CASE("a parser that does not know an entry's time finds the same request") {
   const Clock::Wall time{std::chrono::nanoseconds{1'798'117'541'123'456'789}};
   const SharedBytes data = put_made_at(time);
@@ -55,12 +68,7 @@ TEST_CASE("a follower recognises its proposal under the leader's time") {
 }
 
 TEST_CASE("a member that sees an entry arrive does not trust a leader's clock that is behind") {
-  HandMember::Options options = one_of_three();
-  options.config.marks_entries = true;
-  HandMember member{options};
-  follow(member);
-  member.tick();
-  member.run();
+  MarkingFollower member;
   const Clock::Wall arrived = member.clock.wall();
   raft::Message append = from_leader(raft::MessageType::append);
   append.commit = append.index = member.replica->node().last_index();
@@ -79,12 +87,7 @@ TEST_CASE("a member that sees an entry arrive does not trust a leader's clock th
 }
 
 TEST_CASE("a member that catches up divides its batches by the times of the entries") {
-  HandMember::Options options = one_of_three();
-  options.config.marks_entries = true;
-  HandMember member{options};
-  follow(member);
-  member.tick();
-  member.run();
+  MarkingFollower member;
   const Clock::Wall begin = std::chrono::ceil<std::chrono::seconds>(member.clock.wall());
   member.clock.advance(std::chrono::minutes{1});
   std::vector<SharedBytes> commands;

@@ -1,4 +1,4 @@
-// The log refuses corruption that no crash can cause, and names the file and the offset.
+// The WAL refuses corruption that no crash can cause, and names the file and the offset.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -51,7 +51,7 @@ std::uint64_t used_bytes(LogHost& host, std::uint32_t sequence) {
   return all.back().offset + all.back().bytes;
 }
 
-// The error message if the log is refused; nothing if it opens.
+// The error message if the WAL is refused; nothing if it opens.
 std::optional<std::string> refusal(LogHost& host, const Image& files) {
   host.load(files);
   const auto opened = Wal::open(host.around(), host.options);

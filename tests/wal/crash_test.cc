@@ -1,4 +1,4 @@
-// Power cuts and process crashes at random operations. Afterwards the log has every acknowledged
+// Power cuts and process crashes at random operations. Afterwards the WAL has every acknowledged
 // batch. Each other batch is there completely or not at all, and in order.
 #include <cstdlib>
 #include <iostream>
@@ -34,7 +34,7 @@ class Life {
   }
 
  private:
-  // Power may fail again while the log opens. The files may have moved to another kind of disk.
+  // Power may fail again while the WAL opens. The files may have moved to another kind of disk.
   void start() {
     host_.disk.set_block_bytes(rng_.chance(1, 2) ? 512 : 4096);
     while (true) {
@@ -100,7 +100,7 @@ class Life {
     for (std::uint64_t i = 0; i < steps && host_.stopped.empty(); ++i) {
       do_step();
       for (auto ticks = rng_.chance(1, 10) ? rng_.below(20) : 0; ticks > 0; --ticks) wal_->tick();
-      // The log's thread and the main thread run at their own pace.
+      // The WAL's thread and the main thread run at their own pace.
       while (rng_.chance(2, 3) && !host_.worker.is_idle()) host_.worker.run_one();
       while (rng_.chance(2, 3) && !host_.executor.is_idle()) host_.executor.run_one();
     }

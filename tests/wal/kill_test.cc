@@ -56,7 +56,7 @@ class Pipe {
   int ends_[2];
 };
 
-// Runs in the child: writes to the log until it is killed, and reports the number of each
+// Runs in the child: writes to the WAL until it is killed, and reports the number of each
 // acknowledged step.
 [[noreturn]] void work(const Options& options, Workload workload, const Pipe& acknowledged) {
   std::signal(SIGABRT, SIG_DFL);  // doctest's own handler would report a failure of its own
@@ -113,7 +113,7 @@ std::uint64_t work_and_kill(const Options& options, const Workload& workload, st
   return last;
 }
 
-// The workload after exactly the steps the log holds.
+// The workload after exactly the steps the WAL holds.
 Workload catch_up(Workload workload, std::uint64_t acknowledged, const Contents& contents) {
   std::string difference;
   for (std::uint64_t done = 0; done <= acknowledged + 8 * kOutstandingMax; ++done) {

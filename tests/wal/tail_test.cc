@@ -10,14 +10,14 @@ using namespace quorate::wal;
 namespace {
 
 // A log whose last group has several sectors and begins at offset `begin` of segment `name`.
-// `before` and `after` are the log's files before and after that group was written.
+// `before` and `after` are the WAL's files before and after that group was written.
 struct LastGroup {
   std::string name;
   std::size_t begin = 0;
   std::size_t end = 0;
   Image before;
   Image after;
-  Contents without;  // what the log says without the group
+  Contents without;  // what the WAL says without the group
   Contents with;
 };
 
@@ -72,7 +72,7 @@ LastGroup in_recycled_segment(LogHost& host) {
   return group;
 }
 
-// Checks that the log opens with everything before the group and accepts new entries, and that no
+// Checks that the WAL opens with everything before the group and accepts new entries, and that no
 // part of the group comes back after a power cut.
 void check_cut(LogHost& host, const LastGroup& group, const Image& torn) {
   host.load(torn);

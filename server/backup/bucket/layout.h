@@ -8,7 +8,7 @@
 //   index, after   log indexes in 16 hexadecimal digits, so that listings come in the log's order
 //   revision       decimal; with index and time, the last state in the object
 //   time           UTC by the writer's clock: 20260102T150405.000000000Z
-//   writer         the start of the server that uploaded the object (lineage.h), hexadecimal
+//   writer         a start of the uploading server that had these entries (lineage.h), hexadecimal
 //   trigger        "schedule" or "gap"
 //   recipients     a checksum of the public keys, hexadecimal; 0 without encryption
 //

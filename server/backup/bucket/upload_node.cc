@@ -32,6 +32,13 @@ void begin_job(Job& job, const UploadState& state) {
 
 }  // namespace
 
+StartId UploadActions::Changes::writer_up_to(Index end) const {
+  const auto writer =
+      std::ranges::find_if(writers, [&](const KnownStart& each) { return end <= each.last; });
+  ENSURE(writer != writers.end());
+  return writer->start;
+}
+
 UploadNode::UploadNode(UploadPolicy policy, const Note& saved, const Observation& seen, Log log)
     : state_{.policy = std::move(policy), .seen = seen, .starts = saved.starts},
       log_{std::move(log)} {
@@ -339,8 +346,9 @@ bool UploadNode::take(Step step) {
     case Step::upload_changes:
       begin_job(state_.changes, state_);
       state_.changes.next_at = now + kChangesInterval;
-      actions_.upload_changes = step == Step::fill_gap ? state_.spool.before_gap : state_.progress;
-      actions_.upload_changes->history = state_.progress.history;
+      actions_.upload_changes = UploadActions::Changes{
+          step == Step::fill_gap ? state_.spool.before_gap : state_.progress, state_.writers()};
+      actions_.upload_changes->progress.history = state_.progress.history;
       return true;
     case Step::upload_snapshot:
       begin_job(state_.snapshots, state_);

@@ -64,6 +64,13 @@ struct UploadActions {
     Progress expected;
     Index checked_end;
   };
+  struct Changes {  // those that continue `progress`
+    Progress progress;
+    std::vector<KnownStart> writers;  // see UploadState::writers()
+
+    // The writer to name in an object that ends at `end`.
+    [[nodiscard]] StartId writer_up_to(Index end) const;
+  };
   struct Snapshot {
     Progress progress;
     Trigger trigger;
@@ -77,7 +84,7 @@ struct UploadActions {
   std::optional<Note> send;         // to all peers
   std::optional<Note> check_spool;  // save the note, and drop the changes that the bucket has
   std::optional<List> list;
-  std::optional<Progress> upload_changes;  // those that continue it
+  std::optional<Changes> upload_changes;
   std::optional<Snapshot> upload_snapshot;
   std::optional<Remove> remove;
   bool discards_snapshots = false;  // free what failed uploads have left

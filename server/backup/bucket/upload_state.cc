@@ -88,6 +88,21 @@ std::vector<Note> UploadState::all_notes() const {
   return notes;
 }
 
+// Example: a member restarts in a network partition, and uploads its spool. The peers have not met
+// this start, so they would take its objects for a copy's, and begin a new history. But they have
+// met the start that received those entries. A writer also stands for its recipients (review.h).
+std::vector<KnownStart> UploadState::writers() const {
+  std::vector<KnownStart> own;
+  for (const KnownStart& each : starts) {
+    const bool is_earlier = each.start == each.during && each.start != policy.start;
+    if (is_earlier && peers.notes.empty() && each.recipients == policy.recipients) {
+      own.push_back(each);
+    }
+  }
+  own.push_back({policy.start});
+  return own;
+}
+
 Note UploadState::note_to_save() const {
   return {.place = policy.place,
           .progress = progress,

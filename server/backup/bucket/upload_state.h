@@ -142,6 +142,8 @@ struct UploadState {
   [[nodiscard]] Note note() const;
   [[nodiscard]] Note note_to_save() const;
   [[nodiscard]] std::vector<Note> all_notes() const;  // the peers' and this member's
+  // The starts that this member's changes may name as their writer. The present one is the last.
+  [[nodiscard]] std::vector<KnownStart> writers() const;
 };
 
 }  // namespace quorate::backup

@@ -280,12 +280,13 @@ Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
   return review;
 }
 
-backup::ChangesUploaded Uploader::upload_changes(const Progress& progress) {
+backup::ChangesUploaded Uploader::upload_changes(const backup::UploadActions::Changes& changes) {
+  const Progress& progress = changes.progress;
   auto packed = backup::pack_changes(settings_.spool, progress, settings_.recipients);
   if (!packed) return {packed.error()};
   if (!*packed) return {};
   backup::Stored& object = (*packed)->object;
-  object.writer = start_.id;
+  object.writer = changes.writer_up_to(object.end.index);
   object.recipients = settings_.recipients_checksum();
   post(backup::UploadBegan{object});
   const auto place = changes_bucket_.place_of(folder_of(progress.history), object);

@@ -72,7 +72,8 @@ class Uploader {
   // These run on the worker threads.
   [[nodiscard]] Result<backup::Review> review_prefix();
   [[nodiscard]] Result<backup::Review> list(const backup::UploadActions::List& list);
-  [[nodiscard]] backup::ChangesUploaded upload_changes(const backup::Progress& progress);
+  [[nodiscard]] backup::ChangesUploaded upload_changes(
+      const backup::UploadActions::Changes& changes);
   void remove(const backup::UploadActions::Remove& remove);
   [[nodiscard]] backup::HistoryFolder folder_of(const std::string& history) const {
     return {settings_.origin.cluster, history};

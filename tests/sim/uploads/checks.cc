@@ -166,7 +166,7 @@ void World::retain(const backup::UploadActions::Remove& remove, const backup::Re
         "retention has deleted the newest restorable state");
 }
 
-// The only member that knows a history or a writer may be unreachable for longer than others wait.
+// A start with new recipients is a new writer. It may be unreachable for longer than others wait.
 void World::check_histories() const {
   claim(bucket.history_count() <= 1 || may_split_, "the cluster has split its history");
 }

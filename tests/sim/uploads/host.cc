@@ -226,7 +226,8 @@ Stored Host::name_object(Index end, Clock::Wall time) const {
           .is_encrypted = policy.recipients != 0};
 }
 
-void Host::upload_changes(const Progress& progress) {
+void Host::upload_changes(const UploadActions::Changes& changes) {
+  const Progress& progress = changes.progress;
   if (applied() <= progress.clean || !backup::can_continue(image_.spool_since, progress)) {
     return after({}, [this] { step(backup::ChangesUploaded{}); });
   }
@@ -234,6 +235,7 @@ void Host::upload_changes(const Progress& progress) {
   const Applied& last = image_.applied[end.value() - 1];
   Bucket::Object object{name_object(end, last.stamp), {}, last.at};
   object.stored.after = progress.end;
+  object.stored.writer = changes.writer_up_to(end);
   for (Index index = progress.end; index <= end; index = index.next()) {
     const World::Entry& entry = world_.entry(index);
     // As in pack_changes(), the entries that changed nothing get the time of the next change.

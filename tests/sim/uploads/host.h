@@ -71,7 +71,7 @@ class Host {
   void exchange_notes(const backup::Note& own);
   void check_spool(const backup::Note& saved);
   void list(const backup::UploadActions::List& list);
-  void upload_changes(const backup::Progress& progress);
+  void upload_changes(const backup::UploadActions::Changes& changes);
   void upload_snapshot(const backup::UploadActions::Snapshot& snapshot);
   void remove(const backup::UploadActions::Remove& remove);
   [[nodiscard]] backup::Stored name_object(Index end, Clock::Wall time) const;

@@ -165,6 +165,29 @@ void World::run_replaced_members() {
   await_catch_up();
 }
 
+// A member uploads its spool after a restart that no peer learns of, and then loses its disk.
+void World::run_restart_in_partition() {
+  run_for(1min);
+  Host& lone = any_host();
+  calm_since_ = Time::max();
+  bucket.is_down = true;
+  run_for(10s + up_to(20s));
+  lone.is_partitioned = true;
+  for (std::uint64_t count = 1 + rng.below(3); count > 0; --count) {
+    lone.kill(), lone.start();
+    run_for(up_to(3s));
+  }
+  for (const auto& host : hosts) host->is_firewalled = host.get() != &lone;
+  bucket.is_down = false;
+  await(1min, "a partitioned member does not upload its spool",
+        [&] { return bucket.newest_index(history()) >= last_change_up_to(lone.applied()); });
+  lone.kill(), lone.wipe();
+  heal();
+  run_for(2min);
+  await_catch_up();
+  claim(bucket.history_count() == 1, "a restart in a partition has split the history");
+}
+
 // All machines go back to a snapshot of their disks and their memory. Unless their clocks are set
 // afterwards, only the next listing reveals that.
 void World::run_revert() {

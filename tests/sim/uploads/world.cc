@@ -108,7 +108,7 @@ void World::replicate() {
     if (host->applied() < last_index()) host->lagged_at = now;
   }
   if (std::ranges::all_of(hosts, &Host::is_connected)) all_connected_at_ = now;
-  if (now - all_connected_at_ > 25s) may_split_ = true;
+  if (now - all_connected_at_ > 25s && policy.recipients > 1) may_split_ = true;
   if (!is_writing_) calm_since_ = now;
   if (rng.chance(1, 8)) check_age(any_host());
   check_histories();
@@ -242,6 +242,7 @@ void World::run() {
       {2, Needs::changes_and_peers, &World::run_late_member},
       {2, Needs::changes_and_peers, &World::run_skipped_gap},
       {2, Needs::changes_and_peers, &World::run_replaced_members},
+      {2, Needs::changes_and_peers, &World::run_restart_in_partition},
   };
   auto story = &World::run_faults;
   std::uint64_t drawn = rng.below(60);

@@ -88,6 +88,7 @@ class World {
   void run_half_uploaded_catch_up(Host& late);
   void run_skipped_gap();
   void run_replaced_members();
+  void run_restart_in_partition();
   void run_revert();
 
   // checks.cc

@@ -271,12 +271,15 @@ void Judge::check_alarms() {
            "The data is below the quota again, but the alarm NOSPACE is still active.",
            "Run `quoratectl alarm disarm`.");
     } else if (alarm == "NOSPACE") {
+      // etcd counts free pages against its quota. A member that does not respond may be etcd.
+      const bool needs_defrag = !std::ranges::all_of(state_.members, &MemberState::is_quorate);
       fail(headline, "alarm", "The data has reached the quota (alarm NOSPACE).",
-           fmt::format("Find what takes the space with `quoratectl du` and delete it, or raise "
-                       "--quota-backend-bytes. Then look up the newest revision, now {0}, and "
-                       "run `quoratectl compaction {0}` (which drops the history), `quoratectl "
-                       "defrag --cluster` and `quoratectl alarm disarm`.",
-                       state_.revision.value_or(0)));
+           fmt::format(
+               "Find what takes the space with `quoratectl du` and delete it, or raise "
+               "--quota-backend-bytes. Then look up the newest revision, now {0}, and "
+               "run `quoratectl compaction {0} --physical` (which drops the history){1} and "
+               "`quoratectl alarm disarm`.",
+               state_.revision.value_or(0), needs_defrag ? ", `quoratectl defrag --cluster`" : ""));
     } else {
       fail(headline, "alarm", fmt::format("The members' data differs (alarm {}).", shown(alarm)),
            fmt::format("Find the member with `quoratectl alarm list`. {}, and run `quoratectl "

@@ -214,7 +214,8 @@ class OfBothServers:
                  lambda: not self.ctl(at, "put", "c", "x" * 120_000, status=None))
         self.assertEqual(self.report(at, kinds=["alarm"], status=2)["alarms"], ["NOSPACE"])
         self.assertIn("alarm disarm", self.text)
-        self.assertIn("compaction", self.text)
+        self.assertRegex(self.text, r"compaction\s+\d+\s+--physical")
+        self.assertNotIn("defrag", self.text)
         member.stop()
         member.spawn("--quota-backend-bytes=20000000")  # /health fails while the alarm is on
         self.report(at, kinds=["alarm"], status=2)

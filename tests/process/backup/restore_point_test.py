@@ -72,8 +72,12 @@ class PointTest(PointCase):
             self.assertIn(f"Restore point: {point}\n",
                           self.succeeds("snapshot", "restore", source, self.identity, "--dry-run"))
             cut = self.trial(source, f"--revision={revision}")
-            self.assertIn("may have changed authentication", cut["warnings"][0])
-            self.assertEqual(self.trial(source, f"--point={cut['point']}"), cut)
+            again = self.trial(source, f"--point={cut['point']}")
+            # The warning names the archive's end time, which advances while the server runs.
+            for trial in (cut, again):
+                warning, = trial.pop("warnings")
+                self.assertIn("may have changed authentication", warning)
+            self.assertEqual(again, cut)
 
         live.ask("auth/role/add", {"name": "late"})
         v2(live, "leader", "two")

@@ -260,6 +260,20 @@ void Judge::check_redundancy() {
       "client URLs of all members, or with a longer --command-timeout.");
 }
 
+// Only etcd counts free pages against its quota. A member that does not respond may be etcd.
+const char* defrag_advice(const ClusterState& state) {
+  return std::ranges::all_of(state.members, &MemberState::is_quorate)
+             ? ""
+             : " etcd needs `quoratectl defrag --cluster` after a compaction.";
+}
+
+// A second compaction of the same revision fails.
+std::string compaction_advice(const ClusterState& state) {
+  if (state.revision && state.compact_revision == state.revision) return "";
+  return fmt::format(" Then run `quoratectl compaction {} --physical`, which drops the history.",
+                     state.revision.value_or(0));
+}
+
 void Judge::check_alarms() {
   const char* headline = "The cluster refuses writes.";
   const MemberState* fullest = fullest_of(state_);
@@ -271,15 +285,12 @@ void Judge::check_alarms() {
            "The data is below the quota again, but the alarm NOSPACE is still active.",
            "Run `quoratectl alarm disarm`.");
     } else if (alarm == "NOSPACE") {
-      // etcd counts free pages against its quota. A member that does not respond may be etcd.
-      const bool needs_defrag = !std::ranges::all_of(state_.members, &MemberState::is_quorate);
       fail(headline, "alarm", "The data has reached the quota (alarm NOSPACE).",
            fmt::format(
                "Find what takes the space with `quoratectl du` and delete it, or raise "
-               "--quota-backend-bytes. Then look up the newest revision, now {0}, and "
-               "run `quoratectl compaction {0} --physical` (which drops the history){1} and "
-               "`quoratectl alarm disarm`.",
-               state_.revision.value_or(0), needs_defrag ? ", `quoratectl defrag --cluster`" : ""));
+               "--quota-backend-bytes. After a delete, run `quoratectl status` again for the "
+               "newest revision.{}{} Finally run `quoratectl alarm disarm`.",
+               compaction_advice(state_), defrag_advice(state_)));
     } else {
       fail(headline, "alarm", fmt::format("The members' data differs (alarm {}).", shown(alarm)),
            fmt::format("Find the member with `quoratectl alarm list`. {}, and run `quoratectl "
@@ -465,8 +476,10 @@ void Judge::check_space() {
       fmt::format("{} uses {:.0f}% of its quota. At 100% the cluster refuses writes.",
                   shown(fullest->name), 100 * quota_share(*fullest)),
       has_holes ? "Most of its file is free. Run `quoratectl defrag --cluster`."
-                : "See what takes the space with `quoratectl du`. Delete keys and compact the "
-                  "history, or raise --quota-backend-bytes.");
+                : fmt::format(
+                      "See what takes the space with `quoratectl du`. Delete keys and compact the "
+                      "history, or raise --quota-backend-bytes.{}",
+                      defrag_advice(state_)));
 }
 
 void Judge::check_backup(const MemberState& member) {

@@ -9,6 +9,7 @@ import contextlib
 import ctypes
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -214,8 +215,10 @@ class OfBothServers:
                  lambda: not self.ctl(at, "put", "c", "x" * 120_000, status=None))
         self.assertEqual(self.report(at, kinds=["alarm"], status=2)["alarms"], ["NOSPACE"])
         self.assertIn("alarm disarm", self.text)
-        self.assertRegex(self.text, r"compaction\s+\d+\s+--physical")
-        self.assertNotIn("defrag", self.text)
+        self.assertEqual("defrag" in self.text, self.server == "etcd")
+        self.ctl(at, *re.search(r"compaction\s+\d+\s+--physical", self.text)[0].split())
+        self.report(at, kinds=["alarm"], status=2)
+        self.assertNotIn("--physical", self.text)
         member.stop()
         member.spawn("--quota-backend-bytes=20000000")  # /health fails while the alarm is on
         self.report(at, kinds=["alarm"], status=2)

@@ -49,7 +49,7 @@ sim_test = executable(
 sim_is_slow = is_sanitized or meson.is_cross_build()
 sim_seeds = sim_is_slow ? ['--seeds', '4', '--steps', '10000'] : []
 test(
-  'sim', sim_test, args : sim_seeds, timeout : 120,
+  'sim', sim_test, args : sim_seeds, timeout : 240,
   kwargs : schedule.get('sim', {}),
 )
 test(

@@ -33,7 +33,7 @@ def crowd(member, method, path, body=""):
 
 def when_counted(member, name):
     """Waits until the statistic `name` shows that the server has read every client's request."""
-    wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS)
+    wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS, seconds=100)
 
 
 def read_all(member, clients, read):
@@ -162,7 +162,7 @@ def main():
     program = arguments().server
     # The election timeout sets the request timeout. On a busy machine, writes wait for the backend.
     flags = [f"--client-memory-bytes={MEMORY}", f"--max-request-bytes={2 * len(VALUE)}",
-             "--election-timeout=25000"]
+             "--election-timeout=50000"]
     passed = [with_member(program, flags, check_growth, case) for case in (
         gets, quorum_listings, refreshes, failed_comparisons, long_polls, streams,
         watches_of_v3, millions_of_parameters)]

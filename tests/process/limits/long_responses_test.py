@@ -33,7 +33,8 @@ def crowd(member, method, path, body=""):
 
 def when_counted(member, name):
     """Waits until the statistic `name` shows that the server has read every client's request."""
-    wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS, seconds=100)
+    wait_for("the server has all requests", lambda: statistics(member)[name] >= CLIENTS,
+             seconds=100)
 
 
 def read_all(member, clients, read):

@@ -76,7 +76,8 @@ class ClusterCase(member_case.MemberCase):
                               env={**ENVIRONMENT, **variables})
         self.status, self.stderr = done.returncode, done.stderr.decode()
         if status is not None:
-            self.assertEqual(done.returncode, status, done.stdout.decode() + self.stderr)
+            self.assertEqual(done.returncode, status,
+                             done.stdout.decode(errors="replace") + self.stderr)
         return done.stdout.decode(errors="surrogateescape")
 
     def terminal(self, *words, **variables):

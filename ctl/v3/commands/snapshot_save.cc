@@ -5,9 +5,9 @@
 #include <ostream>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "common/boltfile/trailer.h"
+#include "common/client/errors.h"
 #include "common/wire.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/part_file.h"
@@ -16,6 +16,7 @@
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/snapshot_target.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/members/snapshot_choice.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -24,12 +25,15 @@ Failure save_failure(std::string text) {
   return {kExitInterrupted, std::move(text)};
 }
 
+bool is_stream(const std::string& target) {
+  std::error_code ignored;
+  return PartFile::is_standard_output(target) || std::filesystem::is_other(target, ignored);
+}
+
 // Looks for signs that a save without --recipients was meant to be encrypted. Refuses if nothing
 // else explains the sign, and otherwise warns. The reader of a pipe may encrypt by itself.
 Outcome<> check_plain_save(const std::string& target, Invocation& invocation) {
-  std::error_code ignored;
-  const bool is_pipe =
-      PartFile::is_standard_output(target) || std::filesystem::is_other(target, ignored);
+  const bool is_pipe = is_stream(target);
   const auto refusal = [](const std::string& sign) {
     return bad_args(sign +
                     ", but the snapshot would not be encrypted. Give an age public key in "
@@ -88,6 +92,9 @@ class Download {
   Status finish();
 
   [[nodiscard]] const std::string& server_version() const { return version_; }
+  [[nodiscard]] bool has_begun() const { return size_ > 0; }
+  [[nodiscard]] bool has_target_failed() const { return !written_; }
+  void clear_progress() { progress_.clear(); }
 
  private:
   void hash(std::string_view blob);
@@ -98,6 +105,7 @@ class Download {
   std::string tail_;       // the last bytes, as many as a trailer has
   std::uint64_t size_ = 0;
   std::string version_;
+  Status written_;
 };
 
 Status Download::take(const std::string& bytes) {
@@ -113,7 +121,8 @@ Status Download::take(const std::string& bytes) {
   hash(blob);
   size_ += blob.size();
   progress_.show(size_, size_ + remaining);
-  return target_.append(blob, size_ + remaining);
+  written_ = target_.append(blob, size_ + remaining);
+  return written_;
 }
 
 void Download::hash(std::string_view blob) {
@@ -128,7 +137,6 @@ void Download::hash(std::string_view blob) {
 }
 
 Status Download::finish() {
-  progress_.clear();
   if (!boltfile::has_trailer(size_)) {
     return Error{Code::data_loss, fmt::format("sha256 checksum not found [bytes: {}]", size_)};
   }
@@ -137,7 +145,155 @@ Status Download::finish() {
       })) {
     return Error{Code::data_loss, "sha256 checksum mismatch: corrupted in transit; try again"};
   }
-  return target_.finish();
+  written_ = target_.finish();
+  return written_;
+}
+
+// One run of the command, with all its transfers.
+class SaveJob {
+ public:
+  SaveJob(Context& context, std::string target, Packing packing);
+
+  Outcome<> open();
+  // These require open(). A single member is saved even if it is stale, which rescues a cluster.
+  Outcome<> save_only(Client& client);
+  Outcome<> save_any(ClientConfig config);
+
+  [[nodiscard]] Download& download() { return *download_; }
+
+ private:
+  Outcome<> transfer(Client& client, const std::function<void()>& prepare = {});
+  Outcome<> fetch(Client& client);
+  [[nodiscard]] bool may_try_another(const Failure& failure) const;
+  [[nodiscard]] std::chrono::nanoseconds probe_timeout() const;
+  [[nodiscard]] bool is_stopped() const;
+  void exit_if_stopped();
+
+  Context& context_;
+  const std::string target_;
+  const Packing packing_;
+  Deadline deadline_;  // of all transfers together
+  std::optional<StopSignals> signals_;
+  std::optional<Interruption> interruption_;
+  std::optional<Download> download_;
+};
+
+// Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may block,
+// so there they keep their default action. An upload waits outside the loop, and must see a signal
+// there.
+SaveJob::SaveJob(Context& context, std::string target, Packing packing)
+    : context_{context}, target_{std::move(target)}, packing_{std::move(packing)} {
+  if (s3::is_url(target_)) {
+    interruption_.emplace();
+  } else if (!is_stream(target_)) {
+    signals_.emplace(context.loop(), StopSignals::Ignored::left);
+  }
+}
+
+bool SaveJob::is_stopped() const {
+  return interruption_ ? interruption_->signal() != 0 : signals_ && signals_->has_come();
+}
+
+void SaveJob::exit_if_stopped() {
+  if (!is_stopped()) return;
+  download_.reset();  // deletes the unfinished file
+  end_by(interruption_ ? interruption_->signal() : signals_->number());
+}
+
+Outcome<> SaveJob::open() {
+  download_.emplace(context_.err());
+  const Status opened =
+      download_->target().open(target_, packing_, [this] { return is_stopped(); });
+  if (!opened) return save_failure(opened.error().message);
+  return {};
+}
+
+// A --command-timeout of an hour is meant for the transfer, not for a member without a quorum.
+std::chrono::nanoseconds SaveJob::probe_timeout() const {
+  constexpr std::chrono::nanoseconds kUsual = std::chrono::seconds{5};
+  const GlobalFlags& flags = context_.flags();
+  return std::min(flags.command_timeout, std::max(kUsual, flags.dial_timeout));
+}
+
+Outcome<> SaveJob::save_only(Client& client) {
+  Freshness member;
+  auto saved = transfer(client, [&] { member = probe_freshness(client, probe_timeout()); });
+  if (saved && !member.is_current()) {
+    context_.err() << fmt::format(
+        "Warning: the snapshot of {} may be stale: {}. For a current one, give all members in "
+        "--endpoints.\n",
+        member.endpoint, member.problem());
+  }
+  return saved;
+}
+
+// A transfer may break after hours, so the remaining members are probed again.
+Outcome<> SaveJob::save_any(ClientConfig config) {
+  config.wants_tls = config.defaults_to_tls();  // the first endpoint decides, also once it is gone
+  std::ostream& err = context_.err();
+  SnapshotChoice choice;
+  while (true) {
+    const auto members =
+        probe_freshness(context_.loop(), config, probe_timeout(), [this] { return is_stopped(); });
+    exit_if_stopped();
+    if (!members) return members.error();
+    const auto endpoint = choice.choose(*members);
+    if (!endpoint) return endpoint.error();
+    for (const Freshness& member : *members) {
+      if (member.is_current()) continue;
+      err << "Skipping " << member.endpoint << ": " << member.problem() << '\n';
+    }
+    err << "Saving the snapshot of " << *endpoint << '\n';
+    const auto client = Client::make(context_.loop(), config.for_member(*endpoint), err);
+    auto saved = client ? transfer(**client) : Outcome<>{client.error()};
+    std::erase(config.endpoints, *endpoint);
+    if (saved || config.endpoints.empty() || !may_try_another(saved.error())) return saved;
+    err << "Warning: the transfer from " << *endpoint << " failed: " << saved.error().text << '\n';
+    if (!download_->has_begun()) continue;
+    if (auto opened = open(); !opened) return opened;
+  }
+}
+
+// Bytes in a pipe cannot be taken back.
+bool SaveJob::may_try_another(const Failure& failure) const {
+  return !download_->has_target_failed() && !(download_->has_begun() && is_stream(target_)) &&
+         !client::is_denial(failure.text) &&
+         (!deadline_ || std::chrono::steady_clock::now() < *deadline_);
+}
+
+// `prepare` may use the client. Its wait for a connection counts towards that of the transfer.
+Outcome<> SaveJob::transfer(Client& client, const std::function<void()>& prepare) {
+  const ConnectionWatch watch{client, context_.flags().command_timeout};
+  const auto is_unreachable = [&] { return watch.has_given_up() && !context_.has_deadline_flag(); };
+  client.interrupt_when([&] { return is_stopped() || is_unreachable(); });
+  if (prepare) prepare();
+  auto fetched = fetch(client);
+  client.interrupt_when(nullptr);
+  download_->clear_progress();
+  exit_if_stopped();
+  if (!fetched && is_unreachable()) {
+    return save_failure(fmt::format(
+        "context deadline exceeded: no connection to {}. Check --endpoints, or wait longer with "
+        "--command-timeout",
+        client.config().endpoints.front()));
+  }
+  if (!fetched) return fetched;
+  if (const Status done = download_->finish(); !done) return save_failure(done.error().message);
+  return {};
+}
+
+// There is no deadline unless the user has set --command-timeout.
+Outcome<> SaveJob::fetch(Client& client) {
+  if (!deadline_ && context_.has_deadline_flag()) deadline_ = context_.deadline();
+  Status taken;
+  const Status done = client.receive(rpc::kSnapshot, pb::SnapshotRequest{}, deadline_,
+                                     [&](const std::string& bytes) {
+                                       taken = download_->take(bytes);
+                                       return taken;
+                                     });
+  if (!taken) return save_failure(taken.error().message);
+  if (!done) return save_failure(error_text(done.error()));
+  return {};
 }
 
 class SnapshotSave final : public ClientCommand {
@@ -146,12 +302,14 @@ class SnapshotSave final : public ClientCommand {
       : ClientCommand{
             {.use = "save <filename>",
              .summary = "Copy a member's whole database to a file",
-             .description = "Saves a snapshot of one member's database to a file. The file appears "
-                            "only when it is complete\n"
-                            "and on disk. The name - means standard output. An s3:// URL names an "
-                            "object, or a\n"
-                            "folder if it ends with a slash; the AWS_* variables give the endpoint "
-                            "and the access keys.",
+             .description =
+                 "Saves a snapshot of one member's database to a file. The file appears "
+                 "only when it is complete\n"
+                 "and on disk. The name - means standard output. An s3:// URL names an "
+                 "object, or a\n"
+                 "folder if it ends with a slash; the AWS_* variables give the endpoint "
+                 "and the access keys.\n"
+                 "Of several endpoints, it takes the first that has every acknowledged write.",
              .examples = "  quoratectl snapshot save backup.db\n"
                          "  quoratectl snapshot save - | gzip >backup.db.gz\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
@@ -165,7 +323,6 @@ class SnapshotSave final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;
 
  private:
-  static Outcome<> fetch(Context& context, Client& client, Download& download);
   [[nodiscard]] Outcome<Packing> packing();
 
   bool compresses_ = false;
@@ -194,69 +351,24 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   if (is_piped) context.prompt_on_standard_error();
   const auto config = context.client_config();
   if (!config) return config.error();
-  if (config->endpoints.size() != 1) {
-    return save_failure(
-        fmt::format("snapshot must be requested to one selected node, not multiple [{}]",
-                    fmt::join(config->endpoints, " ")));
+  std::unique_ptr<Client> only;
+  if (config->endpoints.size() <= 1) {
+    auto client = context.connect();
+    if (!client) return client.error();
+    only = std::move(*client);
   }
-  const auto client = context.connect();
-  if (!client) return client.error();
-  // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
-  // block, so there they keep their default action.
-  // An upload waits outside the loop, and must see a signal there.
-  std::optional<StopSignals> signals;
-  std::optional<Interruption> interruption;
-  if (s3::is_url(args[0])) {
-    interruption.emplace();
-  } else if (std::error_code ignored; !is_piped && !std::filesystem::is_other(args[0], ignored)) {
-    signals.emplace(context.loop(), StopSignals::Ignored::left);
-  }
-  const auto is_stopped = [&] {
-    return interruption ? interruption->signal() != 0 : signals && signals->has_come();
-  };
-  std::optional<Download> download{std::in_place, context.err()};
-  const Status opened = download->target().open(args[0], *packed, is_stopped);
-  if (!opened) return save_failure(opened.error().message);
-  if (is_plain && download->target().is_among_encrypted()) {
-    context.err() << "Warning: " << download->target().name()
+  SaveJob job{context, args[0], *packed};
+  if (auto opened = job.open(); !opened) return opened;
+  if (is_plain && job.download().target().is_among_encrypted()) {
+    context.err() << "Warning: " << job.download().target().name()
                   << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
   }
-  const ConnectionWatch watch{**client, context.flags().command_timeout};
-  const auto is_unreachable = [&] { return watch.has_given_up() && !context.has_deadline_flag(); };
-  (*client)->interrupt_when([&] { return is_stopped() || is_unreachable(); });
-  const auto fetched = fetch(context, **client, *download);
-  (*client)->interrupt_when(nullptr);
-  if (is_stopped()) {
-    download.reset();  // deletes the unfinished file
-    end_by(interruption ? interruption->signal() : signals->number());
-  }
-  if (!fetched && is_unreachable()) {
-    return save_failure(fmt::format(
-        "context deadline exceeded: no connection to {}. Check --endpoints, or wait longer with "
-        "--command-timeout",
-        config->endpoints.front()));
-  }
-  if (!fetched) return fetched;
-  if (const Status done = download->finish(); !done) return save_failure(done.error().message);
+  if (auto saved = only ? job.save_only(*only) : job.save_any(*config); !saved) return saved;
   if (is_piped) return {};
-  context.out() << "Snapshot saved at " << download->target().name() << '\n';
-  if (!download->server_version().empty()) {
-    context.out() << "Server version " << download->server_version() << '\n';
+  context.out() << "Snapshot saved at " << job.download().target().name() << '\n';
+  if (!job.download().server_version().empty()) {
+    context.out() << "Server version " << job.download().server_version() << '\n';
   }
-  return {};
-}
-
-// There is no deadline unless the user has set --command-timeout.
-Outcome<> SnapshotSave::fetch(Context& context, Client& client, Download& download) {
-  const Deadline deadline = context.has_deadline_flag() ? context.deadline() : std::nullopt;
-  Status taken;
-  const Status done = client.receive(rpc::kSnapshot, pb::SnapshotRequest{}, deadline,
-                                     [&](const std::string& bytes) {
-                                       taken = download.take(bytes);
-                                       return taken;
-                                     });
-  if (!taken) return save_failure(taken.error().message);
-  if (!done) return save_failure(error_text(done.error()));
   return {};
 }
 

@@ -1,0 +1,130 @@
+#include "ctl/v3/members/freshness.h"
+
+#include <algorithm>
+#include <list>
+
+#include <fmt/format.h>
+
+#include "common/client/errors.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+// Asks one member for its status, and then reads. The client must outlive the probe.
+class FreshnessProbe {
+ public:
+  FreshnessProbe(client::Client& client, const std::string& endpoint, EventLoop::Instant deadline)
+      : client_{client}, options_{.deadline = deadline, .is_patient = true}, found_{endpoint} {
+    call_ = client_.start(rpc::kStatus, pb::StatusRequest{}, options_,
+                          [this](const Result<pb::StatusResponse>& status) { on_status(status); });
+  }
+  FreshnessProbe(const FreshnessProbe&) = delete;
+  FreshnessProbe& operator=(const FreshnessProbe&) = delete;
+
+  [[nodiscard]] bool is_over() const { return found_.read.has_value(); }
+  [[nodiscard]] bool is_current() const { return found_.is_current(); }
+  // False if only a reconnection or an election could change the result.
+  [[nodiscard]] bool is_promising() const {
+    return !is_over() && !client_.channel().has_failed() && !lacks_leader();
+  }
+  [[nodiscard]] bool lacks_leader() const { return found_.status && found_.status->leader() == 0; }
+
+  [[nodiscard]] Freshness result() {
+    if (!is_over()) fail({Code::deadline_exceeded, "context deadline exceeded"});
+    found_.is_connected = client_.channel().has_connection();
+    return found_;
+  }
+
+ private:
+  // A stale member may not know the user. So a denial counts only when the read confirms it.
+  void on_status(const Result<pb::StatusResponse>& status) {
+    const std::string error = status.error().message;
+    if (status) {
+      found_.status = *status;
+    } else if (!client::is_about_login(error) || client::mentions(error, client::kAuthFailed)) {
+      return fail(status.error());
+    }
+    // A learner's refusal looks transient, but is final.
+    options_.is_patient = !status || !status->islearner();
+    pb::RangeRequest request;
+    request.set_key("health");
+    request.set_count_only(true);
+    call_ = client_.start(rpc::kRange, request, options_,
+                          [this](const Result<pb::RangeResponse>& read) {
+                            if (!read) return fail(read.error());
+                            found_.read = Status{};
+                          });
+  }
+
+  void fail(const Error& error) { found_.read = Status{client_.explained(error)}; }
+
+  client::Client& client_;
+  client::CallOptions options_;
+  Freshness found_;
+  std::unique_ptr<client::Pending> call_;
+};
+
+}  // namespace
+
+// Every member lists the alarms of all members.
+bool Freshness::is_corrupt() const {
+  if (!status) return false;
+  const std::string self = fmt::format("memberID:{} ", status->header().member_id());
+  return std::ranges::any_of(status->errors(), [&](const std::string& error) {
+    return client::mentions(error, client::kCorrupt) ||
+           (client::contains(error, self) && client::contains(error, "CORRUPT"));
+  });
+}
+
+std::string Freshness::problem() const {
+  if (is_corrupt()) return "it reports corruption";
+  if (status && status->leader() == 0) return "it has no leader";
+  const Error error = read->error();
+  if (client::is(error, client::kNotForLearner)) return "it is a learner";
+  if (is_connected && client::may_lack_quorum(error.message)) {
+    return "no quorum has confirmed its data in time";
+  }
+  return reason_of(error);
+}
+
+Freshness probe_freshness(Client& client, std::chrono::nanoseconds timeout) {
+  FreshnessProbe probe{client.core(), client.config().endpoints.front(),
+                       std::chrono::steady_clock::now() + timeout};
+  client.loop().run_until(
+      [&] { return probe.is_over() || probe.lacks_leader() || client.is_interrupted(); });
+  return probe.result();
+}
+
+Outcome<std::vector<Freshness>> probe_freshness(EventLoop& loop, const ClientConfig& config,
+                                                std::chrono::nanoseconds timeout,
+                                                const std::function<bool()>& is_stopped) {
+  // Client::make() would log in to one member after the other. These log in when they are asked to.
+  std::list<client::Client> clients;
+  std::list<FreshnessProbe> probes;
+  for (const std::string& endpoint : config.endpoints) {
+    grpc::ChannelOptions options;
+    options.endpoints = {endpoint};
+    options.tls_server_name = config.tls.server_name;
+    options.user_agent = "quoratectl";
+    if (grpc::wants_tls(options.endpoints, config.defaults_to_tls())) {
+      const auto tls = config.tls_context();
+      if (!tls) return bad_args(tls.error().message);
+      options.tls = *tls;
+    }
+    probes.emplace_back(clients.emplace_back(loop, std::move(options), config.login), endpoint,
+                        std::chrono::steady_clock::now() + timeout);
+  }
+  loop.run_until([&] {
+    return is_stopped() || std::ranges::any_of(probes, &FreshnessProbe::is_current) ||
+           std::ranges::all_of(probes, &FreshnessProbe::is_over);
+  });
+  loop.run_until(
+      [&] { return is_stopped() || std::ranges::none_of(probes, &FreshnessProbe::is_promising); },
+      std::chrono::steady_clock::now() + config.dial_timeout);
+  std::vector<Freshness> found;
+  found.reserve(probes.size());
+  for (FreshnessProbe& probe : probes) found.push_back(probe.result());
+  return found;
+}
+
+}  // namespace quorate::ctl::v3

@@ -83,7 +83,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
   root->add(v3::make_txn());
   root->add(v3::make_compaction());
   root->add(v3::make_alarm());
-  root->add(v3::make_defrag());
+  root->add(v3::make_defrag(offline::defrag_directory));
   root->add(v3::make_endpoint());
   root->add(v3::make_move_leader());
   root->add(v3::make_watch());

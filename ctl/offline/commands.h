@@ -17,6 +17,8 @@ namespace quorate::ctl::offline {
 // `etcdutl defrag` and `etcdutl migrate`
 [[nodiscard]] std::unique_ptr<Command> make_defrag();
 [[nodiscard]] std::unique_ptr<Command> make_migrate();
+// The action of `defrag --data-dir`, in etcdutl and in etcdctl.
+Outcome<> defrag_directory(const std::string& data_dir, Invocation& invocation);
 
 // `hashkv`
 [[nodiscard]] std::unique_ptr<Command> make_hashkv(const v3::OutputFlags& output);

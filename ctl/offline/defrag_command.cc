@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -25,14 +26,7 @@ class Defrag final : public Command {
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>&) override {
     if (data_dir_.empty()) return Failure{kExitError, "required flag(s) \"data-dir\" not set"};
-    const Log log = make_error_log(invocation.err);
-    log.info("defragmenting", {{"data-dir", data_dir_}});
-    if (const Status done = datadir::defragment({data_dir_, ""}); !done) {
-      return Failure{kExitError, fmt::format("Failed to defragment etcd data[{}] ({})", data_dir_,
-                                             done.error().message)};
-    }
-    log.info("finished defragmenting directory", {{"data-dir", data_dir_}});
-    return {};
+    return defrag_directory(data_dir_, invocation);
   }
 
  private:
@@ -40,6 +34,22 @@ class Defrag final : public Command {
 };
 
 }  // namespace
+
+Outcome<> defrag_directory(const std::string& data_dir, Invocation& invocation) {
+  const Log log = make_error_log(invocation.err);
+  log.info("defragmenting", {{"data-dir", data_dir}});
+  if (const Status done = datadir::defragment({data_dir, ""}); !done) {
+    std::error_code ignored;
+    const bool is_of_etcd = done.error().code == Code::not_found &&
+                            std::filesystem::exists(data_dir + "/member/snap/db", ignored);
+    return Failure{
+        kExitError,
+        fmt::format("Failed to defragment etcd data[{}] ({})", data_dir, done.error().message),
+        is_of_etcd ? "The directory still has etcd's format. Start Quorate on it first.\n" : ""};
+  }
+  log.info("finished defragmenting directory", {{"data-dir", data_dir}});
+  return {};
+}
 
 std::unique_ptr<Command> make_defrag() {
   return std::make_unique<Defrag>();

@@ -7,6 +7,9 @@
 
 namespace quorate::ctl::v3 {
 
+// Carries out `defrag --data-dir`, which needs parts of the server.
+using DefragDirectory = Outcome<> (*)(const std::string& data_dir, Invocation& invocation);
+
 // Key-value
 [[nodiscard]] std::unique_ptr<Command> make_compaction();
 [[nodiscard]] std::unique_ptr<Command> make_lease();
@@ -17,7 +20,7 @@ namespace quorate::ctl::v3 {
 
 // Cluster maintenance
 [[nodiscard]] std::unique_ptr<Command> make_alarm();
-[[nodiscard]] std::unique_ptr<Command> make_defrag();
+[[nodiscard]] std::unique_ptr<Command> make_defrag(DefragDirectory defrag_directory);
 [[nodiscard]] std::unique_ptr<Command> make_downgrade();
 [[nodiscard]] std::unique_ptr<Command> make_endpoint();
 [[nodiscard]] std::unique_ptr<Command> make_member();

@@ -12,7 +12,7 @@ namespace {
 
 class Defrag final : public ClientCommand {
  public:
-  Defrag()
+  explicit Defrag(DefragDirectory defrag_directory)
       : ClientCommand{{.use = "defrag",
                        .summary = "Release unused space in members' databases",
                        .description = "Releases unused space in the members' databases to the file "
@@ -21,12 +21,18 @@ class Defrag final : public ClientCommand {
                                       "--command-timeout for large databases.",
                        .examples = "  quoratectl defrag --endpoints=10.0.0.1:2379\n"
                                    "  quoratectl defrag --cluster --command-timeout=60s",
-                       .group = Group::maintenance}} {
+                       .group = Group::maintenance}},
+        defrag_directory_{defrag_directory} {
     flags().add("cluster", is_cluster_,
                 "defragment all members of the cluster, not only --endpoints");
+    flags().add("data-dir", data_dir_, "defragment this directory of a stopped server instead");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
+    if (!data_dir_.empty()) {
+      if (is_cluster_) context.err() << "Warning: --cluster has no effect with --data-dir\n";
+      return defrag_directory_(data_dir_, context.invocation());
+    }
     if (const auto config = context.client_config(); !config) return config.error();
     const auto endpoints = endpoints_of(context, is_cluster_ ? Scope::cluster : Scope::given);
     if (!endpoints) return endpoints.error();
@@ -57,13 +63,15 @@ class Defrag final : public ClientCommand {
   }
 
  private:
+  DefragDirectory defrag_directory_;
+  std::string data_dir_;
   bool is_cluster_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<Command> make_defrag() {
-  return std::make_unique<Defrag>();
+std::unique_ptr<Command> make_defrag(DefragDirectory defrag_directory) {
+  return std::make_unique<Defrag>(defrag_directory);
 }
 
 }  // namespace quorate::ctl::v3

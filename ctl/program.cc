@@ -1,6 +1,7 @@
 #include "ctl/program.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <ostream>
 #include <unistd.h>
 
@@ -78,22 +79,32 @@ Outcome<> check_locked_command(const Command& command, const std::vector<std::st
   return {};
 }
 
-// True if --v2 or ETCDCTL_API=2 selects the v2 API. Removes --v2 from the words.
-bool is_for_v2(std::vector<std::string>& words, const Invocation& invocation) {
-  bool is_v2 = invocation.variable("ETCDCTL_API") == "2";
+enum class Api : std::uint8_t { unstated, v2, v3 };
+
+// The API that --v2 or ETCDCTL_API selects. Removes --v2 from the words.
+Api stated_api(std::vector<std::string>& words, const Invocation& invocation) {
+  const std::string variable = invocation.variable("ETCDCTL_API");
+  Api api = variable.empty() ? Api::unstated : variable == "2" ? Api::v2 : Api::v3;
   const auto is_flag = [](const std::string& word) {
     return word == "--v2" || (word.starts_with("--v2=") && parse_go_bool(word.substr(5)));
   };
-  if (std::ranges::none_of(words, is_flag)) return is_v2;
+  if (std::ranges::none_of(words, is_flag)) return api;
   for (auto word = words.begin(); word != words.end() && *word != "--";) {
     if (is_flag(*word)) {
-      is_v2 = *word == "--v2" || *parse_go_bool(word->substr(5));
+      api = *word == "--v2" || *parse_go_bool(word->substr(5)) ? Api::v2 : Api::v3;
       word = words.erase(word);
-    } else if (++word != words.end() && ends_before_value({words.begin(), word}, is_v2)) {
+    } else if (++word != words.end() && ends_before_value({words.begin(), word}, api == Api::v2)) {
       ++word;
     }
   }
-  return is_v2;
+  return api;
+}
+
+int run_v2(const std::string& program, const std::vector<std::string>& words,
+           Invocation& invocation) {
+  const auto done = v2::run_program(program, words, invocation);
+  invocation.out.flush();
+  return done ? 0 : report(done.error(), invocation.err);
 }
 
 }  // namespace
@@ -106,22 +117,29 @@ int run_program(const std::string& program, std::vector<std::string> words,
     return !is_v2 && completion::print_candidates(*make_tree(program), words[1], invocation) ? 0
                                                                                              : 1;
   }
-  if (program != kUtilityName && is_for_v2(words, invocation)) {
-    const auto done = v2::run_program(program, words, invocation);
-    out.flush();
-    return done ? 0 : report(done.error(), err);
-  }
+  const Api api = program == kUtilityName ? Api::v3 : stated_api(words, invocation);
+  if (api == Api::v2) return run_v2(program, words, invocation);
   const auto root = make_tree(program);
+  // v2 was the default until etcdctl 3.3. Only a line that v3 cannot parse may select it.
+  const auto run_v2_or_report = [&, typed = words](const Failure& failure) {
+    const std::string word = api == Api::unstated ? v2::selecting_word(typed, *root) : "";
+    if (word.empty()) return report(failure, err);
+    if (is_terminal(STDERR_FILENO)) {
+      err << "Using the v2 API, because only v2 has " << word
+          << ". Its keys are separate from v3's.\n";
+    }
+    return run_v2(program, typed, invocation);
+  };
   if (const auto flag = std::ranges::find(words, "--version"); flag != words.end()) {
     const auto before = find_command(*root, {words.begin(), flag});
     const bool is_value = flag != words.begin() && ends_before_value({words.begin(), flag}, false);
     if (before && before->command == root.get() && !is_value) *flag = "version";
   }
   const auto found = find_command(*root, words);
-  if (!found) return report(with_boolean_advice(found.error(), *root, words), err);
+  if (!found) return run_v2_or_report(with_boolean_advice(found.error(), *root, words));
   Command& command = *found->command;
   auto parsed = command.parse(found->rest);
-  if (!parsed) return report(usage_failure(command, parsed.error().message), err);
+  if (!parsed) return run_v2_or_report(usage_failure(command, parsed.error().message));
   if (parsed->wants_help) {
     out << help_page(command);
     return 0;

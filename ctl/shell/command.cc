@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <cctype>
 #include <ostream>
-#include <unistd.h>
 
 #include "common/cli/respell.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
-#include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
 
 namespace quorate::ctl {
@@ -30,6 +28,7 @@ std::string suggestions(const cli::Command& above, std::string typed) {
   std::string out;
   for (const std::string& name : commands_meant_by(above, typed)) out += '\t' + name + '\n';
   if (!out.empty()) return kQuestion + out;
+  if (above.parent() == nullptr && is_only_in_v2(typed)) return {};  // not a typo
   std::string later;
   for (const cli::Command* child : above.children()) {
     const std::string& name = child->name();
@@ -65,8 +64,10 @@ Outcome<Found> find_command(cli::Command& root, const std::vector<std::string>& 
   const auto [command, rest, unknown] = cli::match_command(root, words, needs_full_name);
   if (unknown.empty()) return Found{&dynamic_cast<Command&>(*command), rest};
   Failure failure = unknown_command(*command, unknown, suggestions(*command, unknown));
-  if (command == &root && is_only_in_v2(unknown) && is_terminal(STDERR_FILENO)) {
-    failure.after += "The v2 API has this command. Add --v2, or set ETCDCTL_API=2.\n";
+  if (command == &root && is_only_in_v2(unknown)) {
+    failure.after += root.name() == "etcdutl"
+                         ? "`quoratectl --v2` has this command.\n"
+                         : "The v2 API has this command. Add --v2, or set ETCDCTL_API=2.\n";
   }
   return failure;
 }

@@ -55,7 +55,7 @@ constexpr auto kSynonyms = std::to_array<Synonym>({
     {"|backup|create|", "save"},
     {"|restore|", "snapshot restore"},
     {"|restore|revert|rollback|", "undo"},
-    {"|write|create|add|update|", "put"},
+    {"|write|create|add|update|set|mk|", "put"},
     {"|read|show|", "get"},
     {"|list|dir|keys|", "ls"},
     {"|ls|", "list"},
@@ -69,7 +69,7 @@ constexpr auto kSynonyms = std::to_array<Synonym>({
 });
 
 constexpr std::string_view kOnlyInV2 =
-    "|set|mk|mkdir|setdir|update|updatedir|rm|rmdir|exec-watch|cluster-health|";
+    "|set|mk|mkdir|setdir|update|updatedir|rm|rmdir|exec-watch|cluster-health|backup|";
 
 bool is_between_bars(std::string_view list, const std::string& word) {
   return list.find('|' + word + '|') != std::string_view::npos;
@@ -83,24 +83,38 @@ bool has_command(const cli::Command& above, std::string_view path) {
   });
 }
 
+// "member list"
+std::string name_below_root(const cli::Command& command) {
+  const cli::Command* above = command.parent();
+  if (above == nullptr) return {};
+  return above->parent() == nullptr ? command.name()
+                                    : name_below_root(*above) + ' ' + command.name();
+}
+
+const ArgumentLimit* exceeded_limit(const cli::Command& command, std::size_t count) {
+  const std::string name = name_below_root(command);
+  const auto find = [&](const auto& limits) -> const ArgumentLimit* {
+    for (const ArgumentLimit& limit : limits) {
+      if (is_between_bars(limit.commands, name) && count > limit.count) return &limit;
+    }
+    return nullptr;
+  };
+  return command.syntax() == cli::Syntax::flag ? find(kV2Limits) : find(kV3Limits);
+}
+
 }  // namespace
 
 void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
                            std::ostream& err) {
-  if (command.parent() == nullptr || !is_terminal(STDERR_FILENO)) return;
-  std::string name = command.name();
-  for (const auto* above = command.parent(); above->parent() != nullptr; above = above->parent()) {
-    name.insert(0, above->name() + ' ');
-  }
-  const auto warn = [&](const auto& limits) {
-    for (const ArgumentLimit& limit : limits) {
-      if (!is_between_bars(limit.commands, name) || args.size() <= limit.count) continue;
-      err << "Warning: " << name << " ignores";
-      for (std::size_t i = limit.count; i < args.size(); ++i) err << ' ' << go_quoted(args[i]);
-      err << ". " << limit.advice << '\n' << std::flush;
-    }
-  };
-  command.syntax() == cli::Syntax::flag ? warn(kV2Limits) : warn(kV3Limits);
+  const ArgumentLimit* limit = exceeded_limit(command, args.size());
+  if (limit == nullptr || !is_terminal(STDERR_FILENO)) return;
+  err << "Warning: " << name_below_root(command) << " ignores";
+  for (std::size_t i = limit->count; i < args.size(); ++i) err << ' ' << go_quoted(args[i]);
+  err << ". " << limit->advice << '\n' << std::flush;
+}
+
+bool ignores_words(const cli::Command& command, const std::vector<std::string>& args) {
+  return exceeded_limit(command, args.size()) != nullptr;
 }
 
 bool is_only_in_v2(const std::string& word) {

@@ -13,6 +13,9 @@ namespace quorate::ctl {
 void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
                            std::ostream& err);
 
+// True if the command would drop some of `args`.
+[[nodiscard]] bool ignores_words(const cli::Command& command, const std::vector<std::string>& args);
+
 // True if `word` is a command of v2, but not of v3.
 [[nodiscard]] bool is_only_in_v2(const std::string& word);
 

@@ -40,6 +40,10 @@ struct ParsedCommand : cli::Command {
   Options options;
 };
 
+bool is_help(const std::string& word) {
+  return word == "help" || word == "h";
+}
+
 Outcome<> show_help(const cli::Command& command, Invocation& invocation) {
   invocation.out << command_help(command);
   return {};
@@ -73,7 +77,7 @@ Outcome<> run_command(ParsedCommand& command, const Options& global,
   }
   auto name = options.words.begin();
   const auto end = options.words.end();
-  const bool asks_for_help = name != end && (*name == "help" || *name == "h");
+  const bool asks_for_help = name != end && is_help(*name);
   if (asks_for_help) ++name;
   if (name == end) return show_help(command, invocation);
   for (cli::Command* child : command.children()) {
@@ -91,17 +95,58 @@ bool takes_value_below(const cli::Command& command, const std::string& word) {
   });
 }
 
+// Stricter than run_command(), which ignores the last word of v3's `get a --prefix` and `get a z`.
+bool is_valid_line(ParsedCommand& command, const std::vector<std::string>& words) {
+  const bool is_group = command.run == nullptr;
+  const auto parsed = command.parse(is_group ? words : flags_first(command, words));
+  if (!parsed) return false;
+  const cli::Words& args = parsed->positionals;
+  if (parsed->wants_help) return true;
+  if (command.options.boolean("version")) return args.empty();  // `-v put k v` would do nothing
+  if (!is_group) {
+    const bool may_have_v3_flag =
+        !is_only_in_v2(command.name()) || command.parent() != &command.root();
+    const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
+    return !ignores_words(command, args) &&
+           !(may_have_v3_flag && std::ranges::any_of(args, is_flag));
+  }
+  if (args.empty()) return false;
+  for (cli::Command* child : command.children()) {
+    if (child->name() != args[0]) continue;
+    return is_valid_line(dynamic_cast<ParsedCommand&>(*child), {args.begin() + 1, args.end()});
+  }
+  return is_help(args[0]);
+}
+
+Command root_command(const std::string& program) {
+  const char* summary = "Read and change keys, members and users through etcd's v2 API.";
+  return {program, summary, {}, global_flags(), nullptr, all_commands(), {}};
+}
+
 }  // namespace
 
+std::string selecting_word(const std::vector<std::string>& words, const cli::Command& v3_root) {
+  ParsedCommand root{root_command("v2")};
+  if (!is_valid_line(root, words)) return {};
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    const auto flag = cli::find_go_flag(root, word);
+    if (!flag) return word == "cluster-health" ? word : "";
+    std::string name = word.substr(0, word.find('='));  // the value may be a password
+    if (name != "--version" && !cli::find_go_flag(v3_root, name)) return name;
+    if (!flag->is_bool() && name == word) ++i;
+  }
+  return {};
+}
+
 bool takes_value(const std::string& word) {
-  const ParsedCommand root{Command{"v2", {}, {}, global_flags(), nullptr, all_commands(), {}}};
+  const ParsedCommand root{root_command("v2")};
   return word.find('=') == std::string::npos && takes_value_below(root, word);
 }
 
 Outcome<> run_program(const std::string& program, const std::vector<std::string>& words,
                       Invocation& invocation) {
-  const char* summary = "Read and change keys, members and users through etcd's v2 API.";
-  ParsedCommand root{Command{program, summary, {}, global_flags(), nullptr, all_commands(), {}}};
+  ParsedCommand root{root_command(program)};
   return run_command(root, root.options, words, invocation);
 }
 

@@ -26,6 +26,7 @@ COMMIT_TESTS = {
     "curl_quorate",  # the JSON gateway
     "curl_v2_quorate",
     "ctl_comforts",
+    "ctl_recipes",  # keys, backup and restore with mTLS
     "cluster",  # kills a leader
     "restoring",
     "lint", "release_check", "summary", "test_plan",

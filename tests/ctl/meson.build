@@ -41,7 +41,9 @@ foreach name : ['export', 'import', 'key_flags']
   endforeach
 endforeach
 
-foreach name : ['comforts', 'completion', 'du_top', 'replace', 'status']
+foreach name : [
+  'comforts', 'completion', 'du_top', 'recipes', 'replace', 'snapshot_choice', 'status',
+]
   test(
     'ctl_' + name,
     find_program('/usr/bin/python3'),

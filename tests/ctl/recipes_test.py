@@ -1,0 +1,127 @@
+#!/usr/bin/python3 -B
+"""Command lines from the time of etcdctl 3.3 to 3.5, exactly as people type them.
+
+    recipes_test.py --quoratectl PROGRAM --server PROGRAM
+"""
+
+import os
+import ssl
+
+from cluster_case import ClusterCase, endpoints, main
+from support.certificates import make_certificates
+from support.cluster import form, start_all
+
+
+class RecipesTest(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        os.symlink(self.quoratectl, self.path("etcdctl"))
+        self.quoratectl = self.path("etcdctl")
+
+    def mtls_cluster(self):
+        make_certificates(self.directory)
+        flags = [f"--{side}{flag}" for side in ("", "peer-") for flag in (
+            f"cert-file={self.path('server.crt')}", f"key-file={self.path('server.key')}",
+            f"trusted-ca-file={self.path('ca.crt')}", "client-cert-auth")]
+        members = [self.member(name, *flags, "--election-timeout=2000") for name in "abc"]
+        for member in members:
+            member.url = member.url.replace("http:", "https:")
+            member.peer_url = member.peer_url.replace("http:", "https:")
+            member.tls = ssl.create_default_context(cafile=self.path("ca.crt"))
+            member.tls.load_cert_chain(self.path("user.crt"), self.path("user.key"))
+        start_all(form(members))
+        return members
+
+    def test_keys_backup_and_restore_on_three_members_with_mtls(self):
+        members = self.mtls_cluster()
+        cert, key, ca, backup = map(self.path, ("user.crt", "user.key", "ca.crt", "test.db"))
+        everybody = ",".join(member.url for member in members)
+
+        def v2(*words):
+            return self.ctl("--cert-file", cert, "--key-file", key, "--ca-file", ca,
+                            "--endpoints", everybody, *words)
+
+        def v3(*words):
+            return self.ctl("--cert", cert, "--key", key, "--cacert", ca, "--endpoints", everybody,
+                            *words, ETCDCTL_API="3")
+
+        pairs = {"/r/p": "z", "a1": "x", "a2": "y"}
+        for pair in pairs.items():
+            self.assertEqual(v3("put", *pair), "OK\n")
+        self.assertEqual(v3("get", "--prefix", "a"), "a1\nx\na2\ny\n")
+        self.assertEqual(v3("get", "--from-key", ""), "/r/p\nz\na1\nx\na2\ny\n")
+        self.assertEqual(v3("get", "/", "--prefix", "--keys-only"), "/r/p\n\n")
+        self.assertEqual(v2("set", "/k", "1"), "1\n")
+        for member in members:  # v2 reads locally, so wait until all have applied the write
+            self.assertIsNone(member.get("/k"))
+        self.assertEqual(v2("get", "/k"), "1\n")
+        self.assertEqual(v2("ls", "/"), "/k\n")
+        self.assertEqual(v2("member", "list").count("name="), 3)
+        self.assertIn("cluster is healthy", v2("cluster-health"))
+
+        self.assertIn(f"Snapshot saved at {backup}\n", v3("snapshot", "save", backup))
+        self.assertEqual(v3("del", "--prefix", ""), "3\n")
+        for member in members:
+            member.kill()
+            member.directory += ".restored/"
+            self.ctl("--name", member.name, "--initial-advertise-peer-urls", member.peer_url,
+                     "--initial-cluster", ",".join(f"{m.name}={m.peer_url}" for m in members),
+                     "snapshot", "restore", backup, f"--data-dir={member.directory}",
+                     ETCDCTL_API="3")
+        start_all(members)
+        for member in members:
+            self.assertEqual({name: member.get(name) for name in pairs}, pairs)
+        self.assertEqual(v2("get", "/k"), "1\n")
+
+    def server_with_both_apis(self):
+        server = self.single()
+        server.put("/k", "three")
+        self.ctl("--v2", endpoints(server), "set", "/k", "two")
+        return server.url, endpoints(server)
+
+    def test_a_flag_that_only_v2_has_selects_it(self):
+        url, at = self.server_with_both_apis()
+        for flags in (f"-C {url}", f"-peers={url}", f"--endpoint {url}", f"--no-sync {at}",
+                      f"--endpoints {url} --no-sync", f"{at} -o simple", f"{at} --timeout 9s"):
+            self.assertEqual(self.ctl(*flags.split(), "get", "/k"), "two\n", flags)
+            self.assertEqual(self.stderr, "")
+        self.assertEqual(self.ctl("-C", url, "set", "/n", "-5", "--ttl", "60"), "-5\n")
+        self.assertIn("cluster is healthy", self.ctl("cluster-health", ETCDCTL_ENDPOINTS=url))
+        shown = self.on_terminal(at, "--username=ann:secret", "get", "/k")
+        self.assertRegex(shown, "v2 API.*--username")
+        self.assertNotIn("secret", shown)
+
+    def test_no_other_line_selects_v2(self):
+        _, at = self.server_with_both_apis()
+        for line in ("get /k", "--debug get /k", "--password --no-sync get /k"):
+            self.assertEqual(self.ctl(at, *line.split(), ETCDCTL_CA_FILE="x"), "/k\nthree\n")
+        for line in ("put /k x", "get /k --prefix", "get /a /z", "get /k -w json", "", "-v put k v",
+                     "user add ann --no-password", "member promote 1", "--v2=false get /k"):
+            self.assertEqual(self.ctl(at, "--timeout=9s", *line.split(), status=1), "", line)
+            self.assertIn("Error: unknown", self.stderr)
+        for line in ("--no-sync get /k", "cluster-health"):
+            self.ctl(at, *line.split(), status=1, ETCDCTL_API="3")
+        for line in ("set /k x", "mk /new x", "rm /k", "backup --data-dir d"):
+            self.ctl(at, *line.split(), status=1)
+            self.assertIn("--v2", self.stderr)
+            self.assertNotIn("\tget\n", self.stderr)
+        self.assertEqual(self.ctl("--v2", at, "get", "/k"), "two\n")
+
+    def test_defrag_takes_the_directory_of_a_stopped_server(self):
+        server = self.single()
+        server.put("k", "v")
+        words = (endpoints(server), "defrag", "--data-dir", server.directory)
+        self.ctl(*words, status=1)
+        self.assertIn("Failed to defragment etcd data", self.stderr)
+        server.stop()
+        self.ctl(*words)
+        self.assertIn("finished defragmenting directory", self.stderr)
+        self.assertEqual(server.start().get("k"), "v")
+        os.makedirs(self.path("etcd/member/snap"))
+        open(self.path("etcd/member/snap/db"), "wb").close()
+        self.ctl(endpoints(server), "defrag", "--data-dir", self.path("etcd"), status=1)
+        self.assertIn("etcd's format", self.stderr)
+
+
+if __name__ == "__main__":
+    main(side_by_side=True)

@@ -20,6 +20,7 @@
 #include "server/config/load/load.h"
 #include "server/config/machine.h"
 #include "server/datadir/open/data_dir.h"
+#include "server/runtime/container.h"
 #include "server/runtime/part_settings.h"
 #include "server/runtime/peers.h"
 #include "server/tcp_gateway/gateway.h"
@@ -41,6 +42,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   out.has_data = [](const quorate::config::MemberConfig& member) {
     return quorate::datadir::has_data(quorate::data_layout(member));
   };
+  out.container = quorate::this_container();
   out.resolve = quorate::resolved;
   out.look_up_service = quorate::look_up_service;
   return out;

@@ -10,6 +10,7 @@
 
 #include "common/client/errors.h"
 #include "common/lag.h"
+#include "ctl/overview/backup_findings.h"
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
 #include "ctl/v3/next_step.h"
@@ -18,7 +19,6 @@ namespace quorate::ctl::overview {
 namespace {
 
 constexpr double kQuotaShareMax = 0.8;
-constexpr std::int64_t kBackupGraceSeconds = 600;  // a backup takes a while
 constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
 
 // "a", "a and b", "a, b and c"
@@ -89,7 +89,8 @@ class Judge {
       check_view();
       check_disks();
       check_space();
-      for (const MemberState& member : state_.members) check_backup(member);
+      for (const MemberState& member : state_.members) check_setup(member);
+      add_backup_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_audit(member);
     }
     check_certificates(certificate_days);
@@ -127,8 +128,7 @@ class Judge {
   void check_view();
   void check_disks();
   void check_space();
-  void check_backup(const MemberState& member);
-  void check_bucket(const MemberState& member, const Bucket& bucket);
+  void check_setup(const MemberState& member);
   void check_audit(const MemberState& member);
   void check_certificates(std::int64_t days);
 
@@ -482,56 +482,19 @@ void Judge::check_space() {
                       defrag_advice(state_)));
 }
 
-void Judge::check_backup(const MemberState& member) {
-  if (!member.backup) return;
-  const Backup& backup = *member.backup;
-  if (backup.bucket) check_bucket(member, *backup.bucket);
+void Judge::check_setup(const MemberState& member) {
   const std::string name = shown(member.name);
-  // A member takes an overdue backup right after its start, so allow it some time.
-  const std::int64_t age = backup.age_seconds.value_or(member.uptime_seconds);
-  const bool is_late =
-      backup.interval_seconds > 0 && member.uptime_seconds > kBackupGraceSeconds &&
-      age - kBackupGraceSeconds > backup.interval_seconds + backup.interval_seconds / 2;
-  if (!backup.error.empty()) {
-    add(Health::warning, "backup",
-        fmt::format("The backups of {} need attention: {}.", name, shown(backup.error)),
-        "Check the disk, the space and the permissions of its --backup-dir. It retries "
-        "automatically.");
-  } else if (is_late) {
-    add(Health::warning, "backup",
-        fmt::format("{} has made no backup for {}, but should every {}.", name, span_text(age),
-                    span_text(backup.interval_seconds)),
-        "Check its server log. Meanwhile, run `quoratectl snapshot save FILE`.");
+  if (member.has_moved_data) {
+    add(Health::warning, "data-directory",
+        fmt::format("The data directory of {} was moved or mounted over.", name),
+        "The server still writes to the old files, which its next start will not use. To keep "
+        "these writes, undo the move or the mount before a restart. Check --wal-dir too.");
   }
-}
-
-void Judge::check_bucket(const MemberState& member, const Bucket& bucket) {
-  constexpr std::int64_t kChangesLateSeconds = 60;
-  const std::int64_t age = std::min(bucket.age_seconds.value_or(INT64_MAX), member.uptime_seconds);
-  const std::int64_t late = !bucket.age_seconds ? kBackupGraceSeconds
-                            : bucket.is_continuous
-                                ? kChangesLateSeconds
-                                : kBackupGraceSeconds + bucket.interval_seconds * 3 / 2;
-  const bool does_another_encrypt = std::ranges::any_of(state_.members, [](const auto& each) {
-    return each.backup && each.backup->bucket && each.backup->bucket->is_encrypted;
-  });
-  if (!bucket.is_encrypted && does_another_encrypt) {
-    add(Health::warning, "backup",
-        fmt::format("The members differ: {} has no --backup-recipients, so it adds nothing to "
-                    "their encrypted backups.",
-                    shown(member.name)),
-        "Restart it with that flag. To stop encrypting, give all members another prefix in "
-        "--backup-url.");
-  } else if (!bucket.error.empty()) {
-    add(Health::warning, "backup",
-        fmt::format("The backups of {} to {} need attention: {}.", shown(member.name),
-                    shown(bucket.url), shown(bucket.error)),
-        "Remove the cause. The uploads then resume automatically.");
-  } else if (age > late) {
-    add(Health::warning, "backup",
-        fmt::format("{} has had changes for {} that are not in {}.", shown(member.name),
-                    span_text(age), shown(bucket.url)),
-        "The object storage may be slow. Check the server logs of all members.");
+  if (member.has_unused_password) {
+    add(Health::warning, "root-password",
+        fmt::format("ETCD_ROOT_PASSWORD of {} protects nothing: authentication is disabled.", name),
+        "The variable applies only to a new store. Run `quoratectl user add root` and `quoratectl "
+        "auth enable`, or remove the variable.");
   }
 }
 

@@ -156,6 +156,8 @@ void take_metrics(std::string_view page, MemberState& member) {
   }
   member.wal_wait_seconds = gauge(page, "quorate_disk_wal_wait_seconds").value_or(0);
   member.is_corrupt = gauge(page, "quorate_server_is_damaged") == 1;
+  member.has_moved_data = gauge(page, "quorate_data_directory_moved") == 1;
+  member.has_unused_password = gauge(page, "quorate_root_password_unused") == 1;
   const auto term = gauge(page, "quorate_raft_last_term");
   const auto index = gauge(page, "quorate_raft_last_index");
   if (term && index) member.position = LogPosition{*term, *index};

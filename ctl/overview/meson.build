@@ -1,6 +1,7 @@
 # The commands that show how a cluster is doing: status, top and du.
 ctl_overview_lib = static_library(
   'ctl_overview',
+  'backup_findings.cc',
   'du_command.cc',
   'gather.cc',
   'json.cc',
@@ -14,8 +15,8 @@ ctl_overview_lib = static_library(
   'space.cc',
   'status_command.cc',
   'status_text.cc',
-  'top_command.cc',
-  'top_text.cc',
+  'top/top_command.cc',
+  'top/top_text.cc',
   'diagnosis.cc',
   'visit.cc',
   include_directories : root_inc,

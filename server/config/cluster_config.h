@@ -16,6 +16,7 @@ struct MemberConfig {
   std::string wal_dir;   // empty = member/wal in the data directory
   // No flag: machine_of() the settings, before load() has filled in the host's name or address.
   std::string configured_machine;
+  bool is_data_dir_preset = false;  // no flag: only the container image has named the directory
 };
 
 enum class ClusterState : std::uint8_t { fresh, existing };  // "new" is a C++ keyword

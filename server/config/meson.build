@@ -15,6 +15,7 @@ config_lib = static_library(
   'flags/flags.cc',
   'flags/help.cc',
   'flags/gateway_command.cc',
+  'image.cc',
   'initial_cluster.cc',
   'flags/join_settings.cc',
   'load/ignored_protection.cc',

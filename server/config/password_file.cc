@@ -27,8 +27,9 @@ std::string read_password_file(std::string_view flag, const std::string& path, O
 
 }  // namespace
 
-std::string read_root_password_file(const std::string& path) {
-  return read_password_file("--root-password-file", path, OuterBlanks::dropped);
+std::string root_password_of(const AuthConfig& auth) {
+  if (auth.root_password_file.empty()) return auth.root_password_variable;
+  return read_password_file("--root-password-file", auth.root_password_file, OuterBlanks::dropped);
 }
 
 std::string read_join_password_file(const std::string& path) {

@@ -42,6 +42,12 @@ struct AuthConfig {
   std::uint64_t bcrypt_cost = 10;         // 4 to 31, the base 2 logarithm of the rounds
   std::uint64_t token_ttl_seconds = 300;  // --auth-token-ttl, of simple tokens
   std::string root_password_file;
+  // No flag: ETCD_ROOT_PASSWORD in the container image. Empty if there is a file.
+  std::string root_password_variable;
+
+  [[nodiscard]] bool has_root_password() const {
+    return !root_password_file.empty() || !root_password_variable.empty();
+  }
 };
 
 }  // namespace quorate::config

@@ -172,7 +172,7 @@ v3::Services Frontend::make_services(Storage& storage) {
           .offload = {compute_worker_, runtime_.loop},
           .long_texts = {text_worker_, runtime_.loop},
           .inspection = &inspector_,
-          .has_root_password = !config.auth.root_password_file.empty()};
+          .has_root_password = config.auth.has_root_password()};
 }
 
 v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster& cluster) {
@@ -183,6 +183,9 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
     sample(replica_, metrics);
     if (const Uploader* const uploader = cluster.backups().uploader()) uploader->show_age();
     auditing_.count_lost_lines();
+    const bool is_open = services_.phase != v3::Phase::starting && !replica_.access().is_on();
+    const bool has_variable = !runtime_.config.auth.root_password_variable.empty();
+    root_password_unused_.set(is_open && has_variable ? 1 : 0);
     metrics.server.unhealthy_voters.set(static_cast<double>(v3::unhealthy_voters(services_)));
     const net::Account& account = *response_budget_.account();
     metrics::Counter& shed = metrics.server.connections_shed;

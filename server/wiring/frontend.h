@@ -80,6 +80,9 @@ class Frontend {
   net::Timer log_silence_;  // armed after a line about closed connections
   net::Timer heap_rest_;    // armed after a release of the free heap
   std::size_t account_ceiling_ = 0;
+  metrics::Gauge root_password_unused_{
+      runtime_.metrics.registry, "quorate_root_password_unused",
+      "1 if the image has ETCD_ROOT_PASSWORD while authentication is disabled, 0 otherwise."};
   Inspector inspector_;
   std::string logged_hold_;  // the last reason to hold a rollout
   v3::Services services_;

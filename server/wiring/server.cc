@@ -86,7 +86,7 @@ struct Server::Parts {
   std::optional<SignalWatch> signal_watch;        // from start() until the storage is closed
   v3::MethodTable methods{runtime.metrics.grpc};  // outlives the calls that the replica holds
   // Before the storage: a bad file or a port in use must leave no data directory.
-  std::string root_password = read_root_password(runtime.config.auth);
+  std::string root_password = read_root_password(runtime.config);
   Listeners listeners{runtime};
   bootstrap::Start beginning{runtime, listeners};
   Storage storage{runtime, beginning};

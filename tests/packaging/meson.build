@@ -11,6 +11,14 @@ test(
 )
 
 test(
+  'image_swap',
+  process_python,
+  args : ['-B', files('image_swap_test.py'), '--server', quorate] + with_ctl,
+  env : process_env,
+  timeout : 300,
+)
+
+test(
   'chart',
   find_program('/usr/bin/python3'),
   args : ['-B', files('chart_test.py'), '--server', quorate],

@@ -219,6 +219,7 @@ class Image(unittest.TestCase):
     def test_the_programs_are_where_the_image_of_etcd_has_them(self):
         self.start("/usr/local/bin/etcd")
         self.inside("/usr/local/bin/etcdctl", "snapshot", "save", "/var/lib/quorate/saved.db")
+        self.inside("/opt/bitnami/etcd/bin/etcdctl", "endpoint", "health")
         self.inside("/usr/local/bin/etcdutl", "snapshot", "status", "/var/lib/quorate/saved.db")
 
     def test_the_entry_point_takes_a_command_that_begins_with_a_program(self):

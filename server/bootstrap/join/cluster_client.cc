@@ -17,9 +17,8 @@ constexpr std::chrono::minutes kUnusedMax{5};
 
 client::Credentials login_of(const config::Config& config) {
   const config::JoinConfig& join = config.join;
-  if (const std::string& file = config.auth.root_password_file;
-      join.user.empty() && !file.empty()) {
-    return {"root", config::read_root_password_file(file)};
+  if (join.user.empty() && config.auth.has_root_password()) {
+    return {"root", config::root_password_of(config.auth)};
   }
   if (const auto colon = join.user.find(':'); colon != std::string::npos) {
     return {join.user.substr(0, colon), join.user.substr(colon + 1)};

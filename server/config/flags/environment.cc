@@ -89,8 +89,12 @@ std::string value_of(const std::vector<std::string>& environment, std::string_vi
   return {};
 }
 
+std::string image_data_dir(const std::vector<std::string>& environment) {
+  return value_of(environment, "QUORATE_IMAGE_DATA_DIR");
+}
+
 void drop_image_variable(std::vector<std::string>& environment) {
-  const std::string value = value_of(environment, "QUORATE_IMAGE_DATA_DIR");
+  const std::string value = image_data_dir(environment);
   if (!value.empty()) std::erase(environment, "ETCD_DATA_DIR=" + value);
 }
 
@@ -102,6 +106,7 @@ void apply_environment(FlagSet& flags, const std::vector<std::string>& environme
   }
   std::set<std::string, std::less<>> shadowed;
   std::set<std::string, std::less<>> known{std::string{kVersionVariable}};
+  if (!image_data_dir(environment).empty()) known.insert("ETCD_ROOT_PASSWORD");
   for (const auto& [name, flag] : flags.names()) {
     const std::string variable = variable_name(name);
     if (flags.is_set(name)) {

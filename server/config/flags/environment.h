@@ -16,6 +16,9 @@ namespace quorate::config {
 [[nodiscard]] std::string value_of(const std::vector<std::string>& environment,
                                    std::string_view variable);
 
+// The container image's preset data directory. Empty outside the image.
+[[nodiscard]] std::string image_data_dir(const std::vector<std::string>& environment);
+
 // The image sets ETCD_DATA_DIR for the scripts of images that are built on it, and repeats the
 // value in QUORATE_IMAGE_DATA_DIR. That value is not a setting, so it must not conflict with a
 // flag.

@@ -61,6 +61,13 @@ void FlagSet::parse(const cli::Words& words) {
   if (parsed->positionals.empty()) return;
   // Parsing ends at the first word that is not a flag, so the positionals are the last words.
   const std::string& stray = parsed->positionals[0];
+  // A container's command follows the image's entry point.
+  if (const std::string name = program_name(stray);
+      name == "sh" || name == "ash" || name == "bash" || name.ends_with(".sh")) {
+    refuse(go_quoted(stray) +
+           " is not a valid flag; the container image has no shell or scripts, so set the command "
+           "to `etcd` or `etcdctl` and its arguments");
+  }
   const std::size_t at = words.size() - parsed->positionals.size();
   const std::string before = at > 0 && words[at - 1].starts_with('-') ? words[at - 1] : "";
   const auto flag =

@@ -14,7 +14,7 @@ std::string loggable(std::string_view name, std::string_view value) {
   // A backup script's own variables, such as ETCD_BACKUP_PASSPHRASE. No flag has such a name.
   const auto has = [&](std::string_view part) { return bare.find(part) != std::string::npos; };
   if (has("backup") && (has("pass") || has("secret") || has("key") || has("token"))) return "***";
-  // Some images of etcd take ETCD_ROOT_PASSWORD, which is an unknown variable here.
+  // Outside the image, ETCD_ROOT_PASSWORD is an unknown variable.
   const bool is_login = bare.find("join") != std::string::npos ||
                         bare.find("discovery") != std::string::npos ||
                         bare.find("rootpas") != std::string::npos;

@@ -131,6 +131,29 @@ std::vector<ValueWarning> read_file(Loaded& to, const std::string& path,
   return warnings;
 }
 
+// Bitnami's script passes this file to etcd if it exists. It may name the data directory, or turn
+// TLS on. A store in the preset has always run without it.
+void check_bitnami_file(const Loaded& to, const Surroundings& around) {
+  const std::string file = "/opt/bitnami/etcd/conf/etcd.yaml";
+  if (!path_exists(file)) return;
+  const std::string advice = "Set ETCD_CONFIG_FILE=" + file + ", or unmount the file";
+  const std::string problem = "only Bitnami's image finds its configuration file automatically";
+  if (to.config.member.is_data_dir_preset && !around.has_data(to.config.member)) {
+    refuse(problem + ". " + advice);
+  }
+  to.log.warn(problem, {{"advice", advice}});
+}
+
+// As in Bitnami's image, the variable counts beside a configuration file, and a password file wins.
+void read_root_password_variable(Loaded& to, const Surroundings& around) {
+  const std::string password{trimmed(value_of(around.environment, "ETCD_ROOT_PASSWORD"))};
+  if (to.config.auth.root_password_file.empty()) {
+    to.config.auth.root_password_variable = password;
+  } else if (!password.empty()) {
+    to.log.warn("ETCD_ROOT_PASSWORD has no effect beside --root-password-file");
+  }
+}
+
 std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
   drop_image_variable(around.environment);
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
@@ -149,7 +172,12 @@ std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
     check_protection(to.config, flags, around.environment, to.log);
     return warnings;
   }
+  const bool has_data_dir_flag = flags.is_set("data-dir");
   apply_environment(flags, around.environment, to.log);
+  if (const std::string preset = image_data_dir(around.environment); !preset.empty()) {
+    to.config.member.is_data_dir_preset = !has_data_dir_flag && to.config.member.data_dir == preset;
+    check_bitnami_file(to, around);
+  }
   drop_defaults(to.config, flags, Source::command_line);
   fit_to(around.resources, to.config, flags);
   check_protection(to.config, flags, around.environment, to.log);
@@ -230,6 +258,10 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   say_running();
   fill_defaults(to.config, around.default_host, to.log);
   check_file_descriptors(around.file_descriptors_max, to.log);
+  if (!image_data_dir(around.environment).empty()) {
+    read_root_password_variable(to, around);
+    to.config.member.data_dir = choose_data_dir(to.config.member, around.container, to.log);
+  }
   const DataState data = around.has_data(to.config.member) ? DataState::present : DataState::none;
   say_what_begins(to.config, data, to.log);
   try {

@@ -13,6 +13,7 @@
 #include "common/result.h"
 #include "server/config/config.h"
 #include "server/config/config_error.h"
+#include "server/config/image.h"
 #include "server/config/initial_cluster.h"
 #include "server/config/srv_records.h"
 
@@ -29,6 +30,7 @@ struct Surroundings {
   std::function<Result<std::string>()> default_host;
   // True if this member ran before: its data directory then defines the cluster's members.
   std::function<bool(const MemberConfig&)> has_data;
+  Container container;  // used only in the image
   // Each of these makes one DNS query, without retries.
   ResolveUrl resolve;
   LookUpService look_up_service;

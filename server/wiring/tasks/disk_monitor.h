@@ -31,8 +31,9 @@ class DiskMonitor {
   WalPort& wal_;
   replica::Quota& quota_;
   LeaderStepDown& step_down_;
+  metrics::Gauge moved_{runtime_.metrics.registry, "quorate_data_directory_moved",
+                        "1 if the data directory was moved or mounted over, 0 otherwise."};
   bool is_full_ = false;
-  bool has_moved_ = false;
   bool is_measuring_ = false;
   WorkerThread worker_{"disks"};
 };

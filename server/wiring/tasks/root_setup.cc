@@ -9,7 +9,9 @@
 #include "server/audit/fields.h"
 #include "server/auth/password/bcrypt.h"
 #include "server/config/password_file.h"
+#include "server/datadir/open/data_dir.h"
 #include "server/replica/propose/dialect.h"
+#include "server/runtime/part_settings.h"
 #include "server/v2store/auth/guests.h"
 
 namespace quorate {
@@ -43,15 +45,16 @@ bool has_users(const auth::Store& store) {
 
 }  // namespace
 
-std::string read_root_password(const config::AuthConfig& config) {
-  const std::string& path = config.root_password_file;
-  if (path.empty()) return {};
-  std::string password = config::read_root_password_file(path);
-  if (password.size() > auth::kPasswordBytesMax || password.find('\0') != std::string::npos) {
-    throw std::runtime_error{"--root-password-file " + path +
-                             " needs a password of at most 72 bytes, without a NUL byte"};
+std::string read_root_password(const config::Config& config) {
+  std::string password = config::root_password_of(config.auth);
+  if (password.size() <= auth::kPasswordBytesMax && password.find('\0') == std::string::npos) {
+    return password;
   }
-  return password;
+  const std::string& path = config.auth.root_password_file;
+  // The variable never keeps an existing store from starting.
+  if (path.empty() && datadir::has_data(data_layout(config.member))) return {};
+  throw std::runtime_error{(path.empty() ? "ETCD_ROOT_PASSWORD" : "--root-password-file " + path) +
+                           " needs a password of at most 72 bytes, without a NUL byte"};
 }
 
 RootSetup::RootSetup(Runtime& runtime, replica::Replica& replica, auth::PasswordChecker& passwords,
@@ -61,6 +64,7 @@ RootSetup::RootSetup(Runtime& runtime, replica::Replica& replica, auth::Password
       passwords_{passwords},
       audit_{audit},
       password_{std::move(password)},
+      has_file_{!runtime.config.auth.root_password_file.empty()},
       timer_{runtime.loop.event_loop()} {}
 
 void RootSetup::start(std::function<void()> serve) {
@@ -82,11 +86,18 @@ RootSetup::Step RootSetup::next_step() const {
     if (!is_marked) return Step::none;
     return must_close_v2() ? Step::close_v2 : Step::unmark;
   }
-  if (!is_marked) return has_users(store) ? Step::none : Step::mark;
+  if (!is_marked) return may_begin() ? Step::mark : Step::none;
   const auth::User* const root = store.find_user(auth::kRoot);
   if (root == nullptr) return Step::add_user;
   if (!has_role(store, auth::kRoot)) return Step::add_role;
   return root->has_role(auth::kRoot) ? Step::enable : Step::grant;
+}
+
+bool RootSetup::may_begin() const {
+  if (has_users(replica_.access().store())) return false;
+  if (has_file_) return true;
+  return replica_.store().revision() == Revision{1} &&
+         !v2store::is_used_by_guests(replica_.state().v2_store());
 }
 
 // With --enable-v2, or with v2's own authentication, the operator has decided what guests may do.
@@ -206,21 +217,28 @@ void RootSetup::record(Step step) {
 }
 
 void RootSetup::retry_later(const Error& error) {
-  runtime_.log.warn("client requests are blocked until --root-password-file takes effect",
+  runtime_.log.warn(has_file_
+                        ? "client requests are blocked until --root-password-file takes effect"
+                        : "client requests are blocked until ETCD_ROOT_PASSWORD takes effect",
                     {{"error", error.message}});
   timer_.set(kPauseAfterFailure, [this] { advance(); });
 }
 
 void RootSetup::finish() {
   const auto hash = replica_.access().store().password_hash_of(auth::kRoot);
-  if (!replica_.access().is_on()) {
+  if (!replica_.access().is_on() && !has_file_) {
+    runtime_.log.warn("authentication is disabled despite ETCD_ROOT_PASSWORD",
+                      {{"reason", "the variable protects only a new store"},
+                       {"advice", "Run `quoratectl user add root` and `quoratectl auth enable`."}});
+  } else if (!replica_.access().is_on()) {
     runtime_.log.warn("authentication is disabled despite --root-password-file",
                       {{"reason", "the cluster already has users, so the flag has no effect"},
                        {"advice", "Run `quoratectl auth enable`."}});
   } else if (hash && runtime_.config.join.user.empty()) {
     passwords_.check(auth::kRoot, *hash, password_, [this](const Result<bool>& fits) {
       if (!fits || *fits) return;
-      runtime_.log.warn("--root-password-file does not hold root's password",
+      runtime_.log.warn(has_file_ ? "--root-password-file does not hold root's password"
+                                  : "ETCD_ROOT_PASSWORD does not hold root's password",
                         {{"advice",
                           "Correct the file, or run `quoratectl user passwd root`. Otherwise this "
                           "machine cannot rejoin after losing its disk."}});

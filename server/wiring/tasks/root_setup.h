@@ -14,6 +14,10 @@
 //
 // The marker is a role without permissions. It tells a crash between two steps from a store whose
 // operator has added users, or has turned authentication off. Such a store stays as it is.
+//
+// The image's ETCD_ROOT_PASSWORD does the same, but only to a store that no client has written to:
+// the clients of an open store may have no credentials. The replicated state decides that, so an
+// empty machine that joins an open cluster leaves it open.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +32,8 @@
 
 namespace quorate {
 
-// Returns an empty text without the flag. Throws std::runtime_error with a message.
-[[nodiscard]] std::string read_root_password(const config::AuthConfig& config);
+// Returns an empty text without a password. Throws std::runtime_error with a message.
+[[nodiscard]] std::string read_root_password(const config::Config& config);
 
 // Thread: main.
 class RootSetup {
@@ -58,6 +62,7 @@ class RootSetup {
   };
 
   [[nodiscard]] Step next_step() const;
+  [[nodiscard]] bool may_begin() const;
   [[nodiscard]] bool must_close_v2() const;
   void advance();
   void add_user();
@@ -74,6 +79,7 @@ class RootSetup {
   auth::PasswordChecker& passwords_;
   audit::AuditLog* audit_;
   std::string password_;
+  const bool has_file_;          // otherwise the password is that of the variable
   std::function<void()> serve_;  // from start() until the end
   Clock::Steady started_{};
   bool lacks_space_for_v2_ = false;

@@ -11,7 +11,7 @@ from cluster_member import await_same_hash, leader_of
 from member import WAIT_SECONDS
 from member_case import main
 from snapshot_case import CTL, SnapshotCase
-from support.waiting import paused
+from support.waiting import paused, wait_for
 
 
 MOVED = "the data directory was moved"
@@ -69,6 +69,37 @@ class SwapTest(SnapshotCase):
                     shutil.rmtree(own)
                     os.rename(own + ".old", own)
                 self.assertEqual(member.start().get("colour"), "red")
+
+    def check_status_warns(self, member, do, undo):
+        def status():
+            return self.run_ctl(f"--endpoints={member.url}", "--command-timeout=30s", "status")
+        self.assertEqual(status().returncode, 0)
+        subprocess.run(do, check=True)
+        member.await_line(MOVED)
+        done = status()
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b"moved or mounted over", done.stdout)
+        subprocess.run(undo, check=True)
+        wait_for("the warning clears", lambda: status().returncode == 0)
+
+    def test_status_warns_while_a_directory_is_moved(self):
+        for name, moved in (("a", "a"), ("b", "b/member"), ("c", "c-wal")):
+            with self.subTest(moved):
+                member = self.single(f"--wal-dir={self.path(name + '-wal')}", name=name)
+                own, away = self.path(moved), self.path("away")
+                self.check_status_warns(member, ["mv", own, away], ["mv", away, own])
+
+    def test_status_warns_while_the_directory_is_mounted_over(self):
+        unshare = ["unshare", "--map-root-user", "--mount"]
+        if subprocess.run([*unshare, "true"], check=False).returncode != 0:
+            self.skipTest("this system allows no user namespaces")
+        member = self.single()
+        member.stop()
+        member.start(through=unshare)
+        inside = ["nsenter", f"--target={member.process.pid}", "--user", "--mount",
+                  "--preserve-credentials"]
+        self.check_status_warns(member, [*inside, "mount", "-t", "tmpfs", "none", member.directory],
+                                [*inside, "umount", "--lazy", member.directory])
 
     def test_a_backup_directory_that_moved_with_the_data_is_not_made_again(self):
         member = self.single(f"--backup-dir={self.path('a', 'backups')}", "--backup-interval=1s")

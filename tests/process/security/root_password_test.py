@@ -22,6 +22,7 @@ ROOT = f"--user=root:{PASSWORD}"
 CHEAP = "--bcrypt-cost=4"
 MARKER = "quorate-root-setup"
 NOBODY = "user name is empty"
+IN_IMAGE = {"QUORATE_IMAGE_DATA_DIR": "/var/lib/quorate", "ETCD_ROOT_PASSWORD": PASSWORD + "\n"}
 
 
 def files_with(member, words):
@@ -236,6 +237,56 @@ class RootPassword(MemberCase):
         start_all([member])
         member.await_line("this variable does not enable authentication")
         self.assertNotIn("hidden", member.log())
+
+    def findings(self, member, *flags):
+        status = json.loads(self.run_ctl(member, *flags, "status", "-w", "json").stdout)
+        return [finding["kind"] for finding in status["findings"]]
+
+    def join_in_image(self, member):
+        joiner = self.member("joiner", f"--join={member.url}")
+        joiner.environment = IN_IMAGE
+        return joiner.start()
+
+    def test_in_the_image_the_variable_closes_a_new_cluster_even_after_a_crash(self):
+        a, b = form([self.member(name) for name in "ab"])
+        a.environment = b.environment = IN_IMAGE
+        a.spawn()
+        a.await_line("starting local member")
+        a.kill()
+        start_all([a, b])
+        for member in (a, b, self.join_in_image(a)):
+            self.assert_closed(member)
+            self.assertNotIn("sésame", member.log())
+            self.assertNotIn("ETCD_ROOT_PASSWORD", member.log())
+        self.assertNotIn("root-password", self.findings(a, ROOT))
+
+    def test_in_the_image_the_variable_leaves_an_open_store_open(self):
+        for name, write in (("a", ["put"]), ("b", ["--v2", "set"])):
+            with self.subTest(write):
+                member = self.single(name=name)
+                subprocess.run([self.ctl_program, f"--endpoints={member.url}", *write, "key", "1"],
+                               check=True, capture_output=True)
+                member.stop()
+                member.environment = IN_IMAGE
+                member.start().put("key", "2")
+                self.assertEqual(self.findings(member), ["root-password"])
+                self.ctl(member, "user", "add", f"root:{PASSWORD}")
+                self.ctl(member, "auth", "enable")
+                self.assertEqual(self.findings(member, ROOT), [])
+
+    def test_in_the_image_a_joiner_with_the_variable_leaves_its_cluster_open(self):
+        member = self.single()
+        member.put("key", "1")
+        self.join_in_image(member).await_line("disabled despite ETCD_ROOT_PASSWORD")
+        self.assertEqual(member.get("key"), "1")
+
+    def test_in_the_image_a_long_variable_stops_only_a_new_store_without_a_file(self):
+        member, = form([self.member("a")])
+        member.environment = IN_IMAGE | {"ETCD_ROOT_PASSWORD": "x" * 73}
+        self.assertIn("ETCD_ROOT_PASSWORD needs a password of at most 72", self.refusal(member))
+        member.start(self.flag()).stop()
+        self.assertIn("ETCD_ROOT_PASSWORD has no effect", member.log())
+        self.assert_closed(member.start())
 
     def test_a_useless_setting_is_refused_before_a_directory_is_made(self):
         member, = form([self.member("a")])

@@ -1,4 +1,4 @@
-#include "ctl/overview/top_text.h"
+#include "ctl/overview/top/top_text.h"
 
 #include <algorithm>
 #include <array>

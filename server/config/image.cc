@@ -1,0 +1,129 @@
+#include "server/config/image.h"
+
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "server/config/config_error.h"
+
+namespace quorate::config {
+namespace {
+
+using Path = std::filesystem::path;
+
+struct FormerDir {
+  Path path;
+  Path top;  // a volume above this directory, such as /var, is not meant for etcd
+};
+
+// etcd's default is NAME.etcd in the working directory. That was / in etcd's older images, as it is
+// in ours, and is /var/lib/etcd in the distroless ones. Bitnami's scripts set a data directory.
+std::vector<FormerDir> former_dirs(const MemberConfig& member, const Path& working_dir) {
+  const bool is_relative = Path{member.data_dir}.is_relative();
+  const Path relative =
+      Path{is_relative ? member.data_dir : member.name + ".etcd"}.lexically_normal();
+  std::vector<FormerDir> dirs;
+  if (working_dir == "/") {
+    const Path bitnami = "/opt/bitnami/etcd";
+    dirs.push_back({"/" / relative, "/" / *relative.begin()});
+    dirs.push_back({"/var/lib/etcd" / relative, "/var/lib/etcd"});
+    dirs.push_back({bitnami / relative, bitnami / *relative.begin()});
+  } else if (working_dir != member.data_dir) {
+    dirs.push_back({working_dir / relative, working_dir});
+  }
+  if (!is_relative) {
+    dirs.push_back({"/bitnami/etcd/data", "/bitnami"});
+    dirs.push_back({"/opt/bitnami/etcd/data", "/opt/bitnami/etcd/data"});
+  }
+  return dirs;
+}
+
+struct FoundDirs {
+  std::vector<std::string> stores;   // these hold one, or may
+  std::vector<std::string> volumes;  // without a store
+  std::vector<std::string> strays;   // stores that neither etcd's nor Bitnami's image would use
+};
+
+FoundDirs find_former_dirs(const MemberConfig& member, const Container& container) {
+  FoundDirs found;
+  for (const auto& [path, top] : former_dirs(member, container.working_dir)) {
+    const DirFacts facts = container.look_at(path);
+    const bool is_volume = facts.mount_point.string().starts_with(top.string());
+    // Without a volume, an unreadable directory is one of the image's empty mount points.
+    if (!is_volume && facts.store != DirFacts::Store::present) continue;
+    (facts.store == DirFacts::Store::none ? found.volumes : found.stores).push_back(path.string());
+  }
+  if (!member.is_data_dir_preset || !found.stores.empty()) return found;
+  // Other vendors' images preset such directories.
+  for (const char* dir :
+       {"/bitnami/etcd", "/data", "/etcd", "/etcd-data", "/var/etcd", "/var/lib/etcd"}) {
+    const DirFacts facts = container.look_at(dir);
+    if (facts.store != DirFacts::Store::none && facts.mount_point == dir)
+      found.strays.emplace_back(dir);
+  }
+  return found;
+}
+
+void refuse_unwritable(const Path& dir, const Container& container) {
+  const DirFacts facts = container.look_at(dir);
+  if (facts.access == DirFacts::Access::writable) return;
+  if (facts.access == DirFacts::Access::read_only) {
+    refuse(dir.string() + " is on a read-only file system. Mount a writable volume there");
+  }
+  const std::string otherwise = facts.mount_point == "/"
+                                    ? "keep the data in a volume at /var/lib/quorate"
+                                    : fmt::format("run `chown -R {}` on the volume at {}",
+                                                  container.user, facts.mount_point.string());
+  refuse(
+      fmt::format("user {0} may not write to {1}: the owner of {2} is {3}. Set `user: '{3}'` in "
+                  "the compose file or --user={3} in `docker run`, or {4}",
+                  container.user, dir.string(), facts.nearest.string(), facts.owner, otherwise));
+}
+
+}  // namespace
+
+std::string choose_data_dir(const MemberConfig& member, const Container& container,
+                            const Log& log) {
+  const Path own = (container.working_dir / member.data_dir).lexically_normal();
+  const DirFacts::Store own_store = container.look_at(own).store;
+  const bool may_change = member.is_data_dir_preset || Path{member.data_dir}.is_relative();
+  const FoundDirs found = find_former_dirs(member, container);
+  std::vector<std::string> dirs = found.stores.empty() && may_change ? found.volumes : found.stores;
+  if (own_store != DirFacts::Store::present && !found.strays.empty()) {
+    refuse(
+        fmt::format("the volume at {0} seems to hold a store, but no setting names it. Add "
+                    "--data-dir={0} to use it, or --data-dir={1} for a new store",
+                    found.strays.front(), member.data_dir));
+  }
+  dirs.insert(dirs.end(), found.strays.begin(), found.strays.end());
+  Path chosen = own;
+  if (may_change && own_store != DirFacts::Store::present && !dirs.empty()) {
+    if (own_store == DirFacts::Store::unknown && member.is_data_dir_preset) dirs.push_back(own);
+    if (dirs.size() > 1) {
+      refuse(
+          fmt::format("the data directory is ambiguous: it could be {}. Name the right one with "
+                      "--data-dir (data-dir in a configuration file)",
+                      fmt::join(dirs, " or ")));
+    }
+    chosen = dirs.front();
+  }
+  refuse_unwritable(chosen, container);
+  if (!member.wal_dir.empty()) refuse_unwritable(container.working_dir / member.wal_dir, container);
+  std::erase_if(dirs, [&](const Path& dir) { return dir / "" == chosen / ""; });
+  if (!dirs.empty()) {
+    log.warn("another image's data directory is present, but not in use",
+             {{"data-dir", chosen.string()},
+              {"unused", dirs},
+              {"advice", "Name the right directory with --data-dir, and unmount the other."}});
+  }
+  if (container.look_at(chosen).mount_point == "/") {
+    log.warn("the data directory is not in a volume, so it will be deleted with the container",
+             {{"data-dir", chosen.string()}});
+  }
+  if (chosen == own) return member.data_dir;
+  log.info("using the former image's data directory", {{"data-dir", chosen.string()}});
+  return chosen.string();
+}
+
+}  // namespace quorate::config

@@ -1,0 +1,208 @@
+#!/usr/bin/python3 -B
+"""A service that was written for etcd's or Bitnami's image gets ours. A real etcd plays those.
+
+    image_swap_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
+"""
+
+import os
+import re
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+
+from member_case import MemberCase, main
+from played_container import PACKAGING, Container, Image, Service, our_image
+from support.etcd import require
+from support.program import skip, take_program
+
+CTL = (take_program("--ctl"), "--dial-timeout=30s", "--command-timeout=30s")
+OLDER = Image(require("etcd"))
+DISTROLESS = replace(OLDER, working_dir="/var/lib/etcd")
+BITNAMI = replace(OLDER, user="1001:0", working_dir="/opt/bitnami/etcd",
+                  variables=["ETCD_DATA_DIR=/bitnami/etcd/data"],
+                  directories=["775 0 0 bitnami/etcd", "700 1001 0 bitnami/etcd/data"])
+PASSWORD = ["ETCD_ROOT_PASSWORD=hidden", "ETCD_BCRYPT_COST=4"]
+ROOT = "--user=root:hidden"
+UNUSED = "another image's data directory is present, but not in use"
+
+
+class SwapCase(MemberCase):
+    def container(self, service, image=None):
+        container = Container(self.directory, image or our_image(self.program), service)
+        self.addCleanup(container.kill)
+        return container
+
+    def up(self, service, image=None):
+        container = self.container(service, image)
+        self.assertTrue(container.comes_up(), container.log_tail())
+        return container
+
+    def refused(self, service):
+        container = self.container(service)
+        self.assertFalse(container.comes_up())
+        self.assertEqual(container.process.returncode, 1, container.log_tail())
+        return container.log().splitlines()[-1]
+
+    def ctl(self, container, *words):
+        done = container.run(*CTL, *words)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        return done.stdout.split()
+
+    def put(self, key, service, image=None):
+        container = self.up(service, image)
+        self.ctl(container, "put", key, "value")
+        container.stop()
+
+    def assert_keys(self, service, *keys):
+        with self.up(service) as container:
+            self.assertCountEqual(self.ctl(container, "get", "", "--prefix", "--keys-only"), keys)
+            return container
+
+    def with_advised_user(self, service):
+        return service.as_user(re.search(r"`user: '(\d+:\d+)'`", self.refused(service))[1])
+
+    def swap(self, former, service):
+        self.put("old", service, former)
+        service = self.with_advised_user(service)
+        self.put("new", service)
+        log = self.assert_keys(service, "old", "new").log()
+        self.assertNotRegex(log, f"{UNUSED}|is not in a volume")
+
+
+class OldVolume(SwapCase):
+    def test_the_default_directory(self):
+        self.swap(OLDER, Service(["./v:/default.etcd"]))
+
+    def test_the_directory_of_a_named_member(self):
+        self.swap(OLDER, Service(["v:/node1.etcd"], command=["-name", "node1"]))
+
+    def test_the_working_directory_of_the_distroless_image(self):
+        self.swap(DISTROLESS, Service(["v:/var/lib/etcd"], ["ETCD_NAME=a"]))
+
+    def test_the_working_directory_of_the_service(self):
+        self.swap(OLDER, Service(["v:/srv"], overrides={"working_dir": "/srv"}))
+
+    def test_a_relative_directory(self):
+        self.swap(DISTROLESS, Service(["v:/var/lib/etcd"], command=["--data-dir=./data.etcd"]))
+
+    def test_an_absolute_directory(self):
+        self.swap(DISTROLESS, Service(["./v:/etcd"], command=["--data-dir", "/etcd"]))
+
+    def test_a_separate_wal(self):
+        self.swap(OLDER, Service(["v:/default.etcd", "w:/logs"], ["ETCD_WAL_DIR=/logs/wal"]))
+
+    def test_a_configuration_file_without_a_directory(self):
+        Path(self.path("file")).write_text("name: a\n")
+        self.swap(DISTROLESS, Service(["v:/var/lib/etcd", "./file:/etc/etcd.yaml"],
+                                      ["ETCD_CONFIG_FILE=/etc/etcd.yaml"]))
+
+    def test_the_volumes_of_bitnami(self):
+        for volume in ("a:/bitnami", "b:/bitnami/etcd", "c:/bitnami/etcd/data"):
+            with self.subTest(volume):
+                self.swap(BITNAMI, Service([volume], ["ALLOW_NONE_AUTHENTICATION=yes"]))
+
+    def test_a_store_wins_over_an_empty_volume(self):
+        self.swap(OLDER, Service(["v:/default.etcd", "w:/var/lib/etcd"]))
+
+    def test_a_new_owner_does_as_well_as_another_user(self):
+        service = Service(["v:/bitnami/etcd"])
+        self.put("old", service, BITNAMI)
+        command = re.search(r"`(chown .*)` on the volume at /bitnami/etcd$", self.refused(service))
+        subprocess.run([*command[1].split(), self.path("v")], check=True)
+        self.assert_keys(service, "old")
+
+    def test_the_store_of_an_unknown_image_must_be_named(self):
+        service = Service(["v:/var/lib/etcd"]).as_user("0:0")
+        self.put("old", service, replace(OLDER, variables=["ETCD_DATA_DIR=/var/lib/etcd"]))
+        self.assertIn("--data-dir=/var/lib/etcd ", self.refused(service))
+        self.assert_keys(replace(service, command=["--data-dir=/var/lib/etcd"]), "old")
+
+
+class NewVolume(SwapCase):
+    def test_a_named_volume_needs_no_setting(self):
+        for service in (Service(["a:/default.etcd"]), Service(["b:/var/lib/etcd"]),
+                        Service(["c:/bitnami/etcd"]), Service(["d:/var/lib/quorate"]),
+                        Service(["e:/bitnami/etcd"]).as_user("1001:0"),
+                        Service(["f:/etcd"], command=["etcd", "--data-dir", "/etcd"])):
+            with self.subTest(service):
+                self.put("new", service)
+                self.assert_keys(service, "new")
+
+    def test_a_bind_mount_belongs_to_root(self):
+        service = self.with_advised_user(Service(["./v:/bitnami/etcd"]))
+        self.put("new", service)
+        self.assert_keys(service, "new")
+
+    def test_a_relative_directory_without_a_volume_needs_root(self):
+        container = self.up(self.with_advised_user(Service(command=["--data-dir=data.etcd"])))
+        self.assertIn("is not in a volume", container.log())
+
+    def test_a_read_only_volume_is_refused(self):
+        self.assertIn("/default.etcd is on a read-only file system",
+                      self.refused(Service(["v:/default.etcd:ro"])))
+
+    def test_two_volumes_or_two_stores_are_ambiguous(self):
+        both = Service(["a:/default.etcd", "b:/bitnami/etcd"])
+        message = "/default.etcd or /bitnami/etcd/data.*--data-dir"
+        self.assertRegex(self.refused(both), message)
+        for volume in both.volumes:
+            self.put(volume[0], Service([volume]))
+        self.assertRegex(self.refused(both), message)
+        self.assert_keys(replace(both, command=["--data-dir=/default.etcd"]), "a")
+
+
+class Preset(SwapCase):
+    def test_its_store_stays_in_use(self):
+        both = Service(["own:/var/lib/quorate", "v:/bitnami/etcd"])
+        self.put("own", Service(both.volumes[:1]))
+        self.put("old", Service(both.volumes[1:]), BITNAMI)
+        warning, = self.assert_keys(both, "own").lines(UNUSED)
+        self.assertEqual(warning["unused"], ["/bitnami/etcd/data"])
+        # This user cannot look into the preset.
+        self.assertIn("or /var/lib/quorate", self.refused(both.as_user("1001:0")))
+
+    def test_a_flag_keeps_it(self):
+        self.put("own", Service(["own:/var/lib/quorate", "v:/default.etcd"],
+                                command=["--data-dir=/var/lib/quorate"]))
+        self.assert_keys(Service(["own:/var/lib/quorate"]), "own")
+
+    def test_other_volumes_do_not_replace_it(self):
+        self.put("own", Service(["v:/var/lib", "own:/var/lib/quorate", "w:/opt", "x:/data"]))
+        self.assert_keys(Service(["own:/var/lib/quorate"]), "own")
+
+
+class Scripts(SwapCase):
+    def test_the_password_of_an_old_store_stays(self):
+        service = Service(["v:/bitnami/etcd"], PASSWORD).as_user("1001:0")
+        former = self.up(service, BITNAMI)
+        for words in ("put old value", "user add root:hidden", "auth enable"):
+            self.ctl(former, *words.split())
+        former.stop()
+        container = self.up(service)
+        self.assertEqual(self.ctl(container, ROOT, "get", "old"), ["old", "value"])
+        self.assertIn("user name is empty", container.run(*CTL, "get", "old").stdout)
+
+    def test_the_health_check_of_the_manual_needs_no_password(self):
+        manual = (PACKAGING.parents[1] / "docs/containers.md").read_text()
+        container = self.up(Service(variables=PASSWORD))
+        self.assertIn("user name is empty", container.run(*CTL, "get", "key").stdout)
+        self.ctl(container, *re.search(r"test: \[CMD, etcdctl, (.*)\]", manual)[1].split(", "))
+
+    def test_a_command_that_needs_a_shell_is_refused(self):
+        for command in (["/bin/sh", "-c", "etcd"], ["/opt/bitnami/scripts/etcd/run.sh"]):
+            self.assertIn("has no shell", self.refused(Service(command=command)))
+
+    def test_the_configuration_file_of_bitnami_is_not_ignored(self):
+        Path(self.path("file")).write_text("data-dir: /data\n")
+        service = Service(["./file:/opt/bitnami/etcd/conf/etcd.yaml", "v:/data"])
+        variable = re.search(r"ETCD_CONFIG_FILE=[^,]+", self.refused(service))[0]
+        self.up(replace(service, variables=[variable]))
+        self.assertTrue(os.path.isdir(self.path("v", "member")))
+
+
+if __name__ == "__main__":
+    PROBE = ["unshare", "--mount", "--net", "chroot", "--userspec=1001:0", "/", "true"]
+    if subprocess.run(PROBE, capture_output=True, check=False).returncode != 0:
+        skip("needs root, to play containers with several users")
+    os.umask(0o022)
+    main(side_by_side=True)

@@ -1,4 +1,5 @@
 // quorate: the server's process.
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <exception>
@@ -34,6 +35,7 @@ namespace {
 quorate::config::Surroundings surroundings(int argc, char** argv) {
   quorate::config::Surroundings out;
   out.args.assign(argv, argv + argc);
+  out.has_program_word = argv[0] != program_invocation_name;
   for (char** each = environ; *each != nullptr; ++each) out.environment.emplace_back(*each);
   out.file_descriptors_max = quorate::config::raise_file_descriptors_max();
   out.resources = quorate::usable_resources();

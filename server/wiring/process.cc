@@ -52,7 +52,7 @@ void open_standard_files() {
 }
 
 void follow_program_name(int& argc, char**& argv) {
-  if (argc < 2) return;
+  if (argc < 2 || argv[1][0] == '-') return;  // --data-dir=/var/lib/etcd is not a program
   const std::string name = config::program_name(argv[1]);
   if (name == "etcd" || name == "quorate") {
     // No exec: on a machine with etcd, that would start etcd.

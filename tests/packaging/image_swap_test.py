@@ -166,6 +166,15 @@ class Preset(SwapCase):
                                 command=["--data-dir=/var/lib/quorate"]))
         self.assert_keys(Service(["own:/var/lib/quorate"]), "own")
 
+    def test_a_first_flag_that_release_0_4_ignored_does_not_hide_its_store(self):
+        volumes, flag = ["own:/var/lib/quorate", "v:/var/lib/etcd"], "--data-dir=/var/lib/etcd"
+        self.put("own", Service(volumes[:1]))
+        self.assertIn("Set --data-dir=/var/lib/quorate to keep",
+                      self.refused(Service(volumes, command=[flag])))
+        self.assert_keys(Service(volumes, command=["--data-dir=/var/lib/quorate"]), "own")
+        for command in ([flag + "/"], ["etcd", flag]):
+            self.assert_keys(Service(volumes, command=command))
+
     def test_other_volumes_do_not_replace_it(self):
         self.put("own", Service(["v:/var/lib", "own:/var/lib/quorate", "w:/opt", "x:/data"]))
         self.assert_keys(Service(["own:/var/lib/quorate"]), "own")

@@ -1,5 +1,6 @@
 #include "server/config/load/load.h"
 
+#include <filesystem>
 #include <thread>
 
 #include <fmt/format.h>
@@ -184,6 +185,26 @@ std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
   return switch_log(to, flags, around);
 }
 
+// Releases 0.3 and 0.4 took a first argument such as --data-dir=/var/lib/etcd for a program's path,
+// and used the default directory. The same command line must not silently get another store now.
+void refuse_abandoned_default(const MemberConfig& member, const Surroundings& around) {
+  if (around.has_program_word || around.args.size() < 2) return;
+  const std::string& first = around.args[1];
+  if (!first.ends_with("/etcd") && !first.ends_with("/quorate")) return;
+  if (!first.ends_with("-data-dir=" + member.data_dir)) return;
+  std::string used = value_of(around.environment, "QUORATE_DEFAULT_DATA_DIR");
+  if (used.empty()) used = member.name + ".etcd";
+  std::error_code ignored;
+  if (!path_exists(used + "/member/table.db") ||
+      std::filesystem::equivalent(used, member.data_dir, ignored)) {
+    return;
+  }
+  refuse(fmt::format(
+      "releases 0.3 and 0.4 ignored {0} as the first argument, and used {1}, which holds a store. "
+      "Set --data-dir={1} to keep that store, or {0}/ with a final slash to leave it",
+      first, used));
+}
+
 void check_file_descriptors(std::uint64_t limit, const Log& log) {
   if (limit > kFileDescriptorsReserved) return;
   ConfigError error{kExitRefused,
@@ -258,6 +279,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   say_running();
   fill_defaults(to.config, around.default_host, to.log);
   check_file_descriptors(around.file_descriptors_max, to.log);
+  refuse_abandoned_default(to.config.member, around);
   if (!image_data_dir(around.environment).empty()) {
     read_root_password_variable(to, around);
     to.config.member.data_dir = choose_data_dir(to.config.member, around.container, to.log);

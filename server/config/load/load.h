@@ -23,6 +23,7 @@ namespace quorate::config {
 struct Surroundings {
   std::vector<std::string> args;         // args[0] is the program
   std::vector<std::string> environment;  // "NAME=value"
+  bool has_program_word = false;         // args[0] was the second word, as in `quorate etcd`
   std::uint64_t file_descriptors_max = 0;
   Resources resources;
   std::string host_name;

@@ -122,6 +122,11 @@ class EntryPoint(unittest.TestCase):
                           self.attempt(name, "--help").stderr)
         self.assertIn("is not a valid flag", self.attempt("--name=a", "etcd").stderr)
 
+    def test_a_flag_that_ends_like_a_program_is_a_flag(self):
+        for name in ("etcd", "quorate", "etcdctl"):
+            said = self.attempt(f"--snapshot-count=/{name}", "--version").stderr
+            self.assertIn(f'invalid value "/{name}"', said)
+
     def test_a_command_may_name_another_program_of_the_image(self):
         with tempfile.TemporaryDirectory() as folder:
             for name in ("etcdctl", "etcdutl", "quoratectl", "quorate-wal-dump", "echo"):

@@ -245,7 +245,9 @@ class RootPassword(MemberCase):
     def join_in_image(self, member):
         joiner = self.member("joiner", f"--join={member.url}")
         joiner.environment = IN_IMAGE
-        return joiner.start()
+        joiner.start()
+        wait_for("the joiner votes", lambda: joiner.responds("/readyz"))
+        return joiner
 
     def test_in_the_image_the_variable_closes_a_new_cluster_even_after_a_crash(self):
         a, b = form([self.member(name) for name in "ab"])

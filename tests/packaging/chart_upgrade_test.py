@@ -80,7 +80,10 @@ class Upgrade(unittest.TestCase):
 
     def test_an_update_must_not_stop_a_pod_that_the_quorum_needs(self):
         for pods, refusal in (("RuR", "Wait for shop-quorate-1"), ("RRp", ""), ("pRRRR", ""),
-                              ("ppR", "")):
+                              ("ppR", ""), ("cuR", "Wait for shop-quorate-0 and shop-quorate-1"),
+                              ("pRu", "Wait for shop-quorate-0 to"), ("RRu", ""), ("uRc", ""),
+                              ("ppuuR", "would break quorum"), ("pRRRu", ""), ("ccR", ""),
+                              ("uuu", ""), ("ccu", "")):
             with self.subTest(pods=pods):
                 self.assert_outcome(self.installed(pods),
                                     {"replicaCount": len(pods)} | self.NEW_IMAGE, refusal)

@@ -133,7 +133,9 @@ New pods could not join members that run with {{ . }}. Change auth.tls or servic
 {{- /*
 Takes the root and the live StatefulSet. A removed member exits, so a surplus pod that is ready is
 still a member. scale-check.yaml asks about the others. If the template changes, Kubernetes stops
-the last remaining pod, even while another one is down. The rest must be a quorum.
+the last remaining pod, even while another one is down. The other ready pods must be a quorum.
+A running pod that is not ready may vote, because the readiness probe holds a restarted member back.
+But a working quorum always has a ready pod. Without one, the upgrade passes: it may be the repair.
 */}}
 {{- define "quorate.quorumMistakes" -}}
 {{- $root := first . }}
@@ -144,6 +146,7 @@ the last remaining pod, even while another one is down. The rest must be a quoru
 
 {{- $staying := list }}
 {{- $down := list }}
+{{- $running := list }}
 {{- $surplus := list }}
 {{- range $number := until $installed }}
 {{- $podName := printf "%s-%d" $name $number }}
@@ -152,6 +155,11 @@ the last remaining pod, even while another one is down. The rest must be a quoru
 {{- range ($pod.status).conditions }}
 {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp)) }}
 {{- end }}
+{{- $isRunning := and (eq (toString ($pod.status).phase) "Running") (not ($pod.metadata).deletionTimestamp) }}
+{{- range ($pod.status).containerStatuses }}
+{{- if and (eq .name "quorate") (not (hasKey .state "running")) }}{{ $isRunning = false }}{{ end }}
+{{- end }}
+{{- if and (lt $number $count) (or $isReady $isRunning) }}{{ $running = append $running $podName }}{{ end }}
 {{- if ge $number $count }}{{ if $isReady }}{{ $surplus = append $surplus $podName }}{{ end }}
 {{- else if $isReady }}{{ $staying = append $staying $podName }}
 {{- else }}{{ $down = append $down $podName }}
@@ -160,10 +168,11 @@ the last remaining pod, even while another one is down. The rest must be a quoru
 
 {{- $quorum := add1 (div (add (len $staying) (len $down)) 2) }}
 {{- $last := printf "%s-%d" $name (sub $count 1) }}
-{{- $restartsLast := and (include "quorate.changesPods" .) (ne (toString ($set.spec.updateStrategy).type) "OnDelete") (has $last $staying) }}
+{{- $restartsLast := and (include "quorate.changesPods" .) (ne (toString ($set.spec.updateStrategy).type) "OnDelete") (has $last $running) }}
+{{- $hasQuorum := and $staying (ge (len $running) $quorum) }}
 {{- if $surplus }}
 replicaCount={{ $count }} would stop members that count for quorum. Run `quoratectl member remove` for {{ join " and " $surplus }} first, and wait until those pods are no longer ready.
-{{- else if and $restartsLast (ge $count 3) $down (eq (len $staying) $quorum) }}
-Restarting {{ $last }} would break quorum. Wait for {{ join " and " $down }} to become ready, or see "Update a degraded cluster" in docs/helm.md.
+{{- else if and $restartsLast (ge $count 3) $hasQuorum (lt (len (without $staying $last)) $quorum) }}
+Restarting {{ $last }} would break quorum. Wait for {{ without $down $last | join " and " }} to become ready, or see "Update a degraded cluster" in docs/helm.md.
 {{- end }}
 {{- end }}

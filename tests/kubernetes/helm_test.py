@@ -344,6 +344,7 @@ class Operator:
         self.run("deploy --wait=false")
         client.ask("quorate-0", "kv/range", LOAD)
         self.refuse("deploy --set image.tag=next", "remove-members-first")
+        self.refuse("deploy", "remove-members-first")  # restarts no pod, so only the hook objects
         self.run("kubectl delete job --all\ndeploy --set replicaCount=5")
         expect(client.check("quorate", 5) == before, "a member is replaced")
 

@@ -87,6 +87,8 @@ class Upgrade(unittest.TestCase):
             with self.subTest(pods=pods):
                 self.assert_outcome(self.installed(pods),
                                     {"replicaCount": len(pods)} | self.NEW_IMAGE, refusal)
+        claim = {"PersistentVolumeClaim/data-shop-quorate-3": {"metadata": {}}}
+        self.assert_outcome(self.installed("Ruu") | claim, self.NEW_IMAGE, "raise replicaCount")
         live = self.installed("pRR")
         self.assert_outcome(live, {"service": {"type": "NodePort"}}, "")
         live["StatefulSet/shop-quorate"]["spec"]["updateStrategy"] = {"type": "OnDelete"}

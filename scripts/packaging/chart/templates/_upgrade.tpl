@@ -174,5 +174,6 @@ But a working quorum always has a ready pod. Without one, the upgrade passes: it
 replicaCount={{ $count }} would stop members that count for quorum. Run `quoratectl member remove` for {{ join " and " $surplus }} first, and wait until those pods are no longer ready.
 {{- else if and $restartsLast (ge $count 3) $hasQuorum (lt (len (without $staying $last)) $quorum) }}
 Restarting {{ $last }} would break quorum. Wait for {{ without $down $last | join " and " }} to become ready, or see "Update a degraded cluster" in docs/helm.md.
+{{- if include "quorate.hasClaim" (list $root $installed) }} If {{ $name }}-{{ $installed }} is still a member, raise replicaCount instead: the hook remove-members-first rejects a member without a pod.{{ end }}
 {{- end }}
 {{- end }}

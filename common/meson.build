@@ -45,6 +45,7 @@ common_lib = static_library(
   'fs/descriptor.cc',
   'fs/durable.cc',
   'fs/held_directory.cc',
+  'fs/lasting_file.cc',
   'fs/mapped_file.cc',
   'fs/posix_disk.cc',
   'fs/scratch_directory.cc',

@@ -21,8 +21,7 @@ bool awaits_next_write(int descriptor, ssize_t result) {
 }  // namespace
 
 Descriptor Descriptor::open(const std::string& path, int flags, mode_t mode) {
-  const PathAt at{path};
-  return Descriptor{::openat(at.directory(), at.name(), flags | O_CLOEXEC, mode)};
+  return Descriptor{held::open(path.c_str(), flags | O_CLOEXEC, mode)};
 }
 
 Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {

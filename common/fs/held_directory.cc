@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <mutex>
 #include <optional>
+#include <tuple>
 #include <unistd.h>
 #include <vector>
 
@@ -67,6 +68,15 @@ void check_marker(const HeldDirectory::State& held) {
                "its writes could be lost, or could corrupt the files that are there now");
 }
 
+// The status of the held directory, if its owner should get new files. Where others may write, root
+// may lack CAP_DAC_OVERRIDE, and could not open a file again that it has given away.
+std::optional<struct ::stat> directory_of_service(const PathAt& at) {
+  struct ::stat status {};
+  if (!at.is_held() || ::geteuid() != 0 || ::fstat(at.directory(), &status) != 0) return {};
+  if (status.st_uid == 0 || (status.st_mode & (S_IWGRP | S_IWOTH)) != 0) return {};
+  return status;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<HeldDirectory>> HeldDirectory::hold(const std::filesystem::path& path,
@@ -114,6 +124,18 @@ int PathAt::directory() const {
 
 namespace held {
 
+// O_EXCL proves that the file is new, and not the target of a link. Root itself can go on if a
+// change of owner fails.
+int open(const char* path, int flags, mode_t mode) {
+  const PathAt at{path};
+  if (const auto owner = (flags & O_CREAT) != 0 ? directory_of_service(at) : std::nullopt) {
+    const int file = ::openat(at.directory(), at.name(), flags | O_EXCL, mode);
+    if (file >= 0) std::ignore = ::fchown(file, owner->st_uid, owner->st_gid);
+    if (file >= 0 || errno != EEXIST) return file;
+  }
+  return ::openat(at.directory(), at.name(), flags, mode);
+}
+
 int stat(const char* path, struct ::stat* status) {
   const PathAt at{path};
   return ::fstatat(at.directory(), at.name(), status, 0);
@@ -121,7 +143,12 @@ int stat(const char* path, struct ::stat* status) {
 
 int mkdir(const char* path, mode_t mode) {
   const PathAt at{path};
-  return ::mkdirat(at.directory(), at.name(), mode);
+  if (::mkdirat(at.directory(), at.name(), mode) != 0) return -1;
+  if (const auto owner = directory_of_service(at)) {
+    const Descriptor made = Descriptor::open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+    std::ignore = ::fchown(made.get(), owner->st_uid, owner->st_gid);
+  }
+  return 0;
 }
 
 int rename(const char* from, const char* to) {

@@ -50,9 +50,11 @@ class PathAt {
   std::string name_;
 };
 
-// Like the system calls of the same names.
+// Like the system calls of the same names. If root creates something in a held directory of another
+// user, that user owns it. So one run as root does not keep a service from its files.
 namespace held {
 
+int open(const char* path, int flags, mode_t mode);
 int stat(const char* path, struct ::stat* status);
 int mkdir(const char* path, mode_t mode);
 int rename(const char* from, const char* to);

@@ -16,6 +16,7 @@
 
 #include "common/fs/descriptor.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/lasting_file.h"
 
 namespace quorate {
 namespace {
@@ -208,6 +209,7 @@ Result<std::unique_ptr<DiskLock>> PosixDisk::lock(const fs::path& path) {
   auto fd = open_descriptor(path, O_RDWR | O_CREAT);
   if (!fd) return fd.error();
   if (::flock(fd->get(), LOCK_EX | LOCK_NB) == 0) {
+    make_lock_nonempty(fd->get());
     return std::unique_ptr<DiskLock>{std::make_unique<PosixLock>(std::move(*fd))};
   }
   if (errno != EWOULDBLOCK) return failure("locking", path, errno);

@@ -47,6 +47,7 @@ backend_lib = static_library(
   'read/row_scan.cc',
   'sqlite/scan_files.cc',
   'sqlite/short_read_ahead.cc',
+  'sqlite/side_files.cc',
   'tables/schema.cc',
   'snapshot/snapshot_spool.cc',
   'sqlite/sqlite.cc',

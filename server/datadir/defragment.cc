@@ -6,7 +6,6 @@
 
 #include "server/backend/backend_writer.h"
 #include "server/datadir/directory_lock.h"
-#include "server/datadir/file_owner.h"
 
 namespace quorate::datadir {
 
@@ -15,13 +14,8 @@ Status defragment(const Layout& place) {
   if (!std::filesystem::exists(place.backend, error)) {
     return Error{Code::not_found, "stat " + place.backend.string() + ": no such file or directory"};
   }
-  const bool had_lock = std::filesystem::exists(place.lock, error);
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  // If this process is killed, the server could not open a LOCK that belongs to root.
-  if (const auto owner = service_owner(place.backend); owner && !had_lock) {
-    if (const Status given = give_to(*owner, place.lock); !given) return given;
-  }
   try {
     backend::Options options;
     options.path = place.backend.string();

@@ -8,8 +8,12 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <system_error>
+#include <tuple>
 #include <unistd.h>
 
+#include "common/fs/lasting_file.h"
+#include "server/backend/start_reserve.h"
+#include "server/datadir/file_owner.h"
 #include "server/wal/directory.h"
 
 namespace quorate::datadir {
@@ -43,7 +47,32 @@ bool is_lock_of(int directory, int file) {
 
 // The name may belong to another process by now, if an operator has deleted or moved the file.
 void remove_lock_file(int directory, int file) {
-  if (is_lock_of(directory, file)) ::unlinkat(directory, kLockName, 0);
+  if (is_lock_of(directory, file) && !is_disk_exhausted(file)) ::unlinkat(directory, kLockName, 0);
+}
+
+// Release 0.4.0 leaves a file that only root can open, if it is killed while it runs as root.
+// WAL/LOCK tells whether that process is gone, and lets only one process at a time replace the
+// file.
+Status remove_foreign_lock(int directory, const Layout& place) {
+  const Descriptor of_log = Descriptor::open(wal::lock_path(place.wal), O_RDWR);
+  if (of_log.is_open()) {
+    if (::flock(of_log.get(), LOCK_EX | LOCK_NB) != 0) return lock_error("locking", place.lock);
+    const Descriptor again{::openat(directory, kLockName, O_RDWR | O_CLOEXEC)};
+    if (again.is_open() || errno != EACCES || ::unlinkat(directory, kLockName, 0) == 0) return {};
+  }
+  return Error{Code::unavailable,
+               "opening " + place.lock.string() +
+                   ": Permission denied. Run as the owner of the files, or give " +
+                   place.root.string() + " to this user with chown -R"};
+}
+
+// Call after DIR/LOCK could not be opened, with the cause in errno. Succeeds if the cause is gone.
+Status make_way_for_lock(int directory, const Layout& place) {
+  const int cause = errno;
+  const Error error = lock_error("opening", place.lock);
+  if (cause == EACCES && held::exists(place.lock)) return remove_foreign_lock(directory, place);
+  const bool is_full = cause == ENOSPC || cause == EDQUOT;
+  return is_full && backend::StartReserve::release(place.backend) ? Status{} : Status{error};
 }
 
 }  // namespace
@@ -58,12 +87,20 @@ DirectoryLock::DirectoryLock(const Layout& place)
 // do not look, but WAL/LOCK still keeps their servers out.
 Result<std::unique_ptr<ExclusiveLock>> ExclusiveLock::take(const Layout& place) {
   constexpr int kAttemptsMax = 10;
+  constexpr int kFlags = O_RDWR | O_CREAT | O_CLOEXEC;
   Descriptor directory = Descriptor::open(place.root, O_PATH | O_DIRECTORY);
   if (!directory.is_open()) return lock_error("opening", place.lock);
   for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-    const bool is_new = ::faccessat(directory.get(), kLockName, F_OK, 0) != 0;
-    Descriptor file{::openat(directory.get(), kLockName, O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
-    if (!file.is_open()) return lock_error("opening", place.lock);
+    Descriptor file{::openat(directory.get(), kLockName, kFlags | O_EXCL, 0600)};
+    const bool is_new = file.is_open();
+    if (!is_new) file = Descriptor{::openat(directory.get(), kLockName, kFlags, 0600)};
+    if (!file.is_open()) {
+      if (const Status made = make_way_for_lock(directory.get(), place); !made) return made.error();
+      continue;
+    }
+    if (const auto owner = is_new ? service_owner(place.member) : std::nullopt) {
+      std::ignore = ::fchown(file.get(), owner->user, owner->group);
+    }
     if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) return lock_error("locking", place.lock);
     if (!is_lock_of(directory.get(), file.get())) continue;
     std::unique_ptr<ExclusiveLock> lock{new ExclusiveLock};
@@ -126,6 +163,7 @@ ExclusiveLock::~ExclusiveLock() {
 }
 
 void ExclusiveLock::adopt_file() {
+  make_lock_nonempty(file_.get());
   locked_directory = directory_.get();
   locked_file = file_.get();
 }

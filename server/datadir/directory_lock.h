@@ -1,7 +1,7 @@
 // Keeps the users of a data directory apart. Every release takes both of these with flock(2):
 //
-//   DIR/LOCK   exists only while a process holds it, or after that process was killed. Scripts for
-//              etcd expect an empty directory once they have moved member/ away.
+//   DIR/LOCK   exists only while a process holds it, after a kill, or after a stop on a full disk.
+//              Scripts for etcd expect an empty directory once they have moved member/ away.
 //   WAL/LOCK   stays with the WAL.
 #pragma once
 

@@ -46,13 +46,14 @@ def is_in_namespaces():
     return _IN_NAMESPACES in os.environ
 
 
-def enter_namespaces(*options, probe=("true",)):
+def enter_namespaces(*options, probe=("true",), keeps_user=False):
     """Starts the test again as root of a user namespace, with further `options` of unshare. Returns
     True in the second run, and False if the system refuses the namespaces or the command `probe`.
+    `keeps_user` leaves out the user namespace: only the real root may mount a block device.
     """
     if is_in_namespaces():
         return True
-    unshare = ["unshare", "--user", "--map-root-user", *options]
+    unshare = ["unshare", *([] if keeps_user else ["--user", "--map-root-user"]), *options]
     if subprocess.run([*unshare, *probe], capture_output=True, check=False).returncode != 0:
         return False
     sys.stdout.flush()

@@ -7,13 +7,13 @@
 #include <sqlite3.h>
 
 #include "common/fs/held_directory.h"
+#include "server/backend/sqlite/side_files.h"
 
 namespace quorate::backend {
 namespace {
 
 int open_held(const char* path, int flags, int mode) {
-  const PathAt at{path};
-  return ::openat(at.directory(), at.name(), flags, mode);
+  return held::open(path, flags, static_cast<mode_t>(mode));
 }
 
 int access_held(const char* path, int mode) {
@@ -32,7 +32,8 @@ bool use_held_directories() {
            SQLITE_OK;
   };
   return replace("open", open_held) && replace("access", access_held) &&
-         replace("stat", held::stat) && replace("unlink", held::unlink);
+         replace("stat", held::stat) && replace("unlink", held::unlink) &&
+         replace("ftruncate", truncate_keeping_index);
 }
 
 // SQLite opens no symbolic link, so it must resolve a database that is one.

@@ -6,6 +6,7 @@
 
 #include <sqlite3.h>
 
+#include "server/backend/sqlite/side_files.h"
 #include "server/backend/sqlite/vfs_layer.h"
 
 namespace quorate::backend {
@@ -18,7 +19,7 @@ thread_local std::uint64_t failed_read_count = 0;
 
 // SQLite allocates this behind the default VFS's file.
 struct RetryState {
-  sqlite3_io_methods methods;  // the file's own, except for xRead
+  sqlite3_io_methods methods;  // the file's own, except for xRead and xTruncate
   decltype(sqlite3_io_methods::xRead) read;
 };
 
@@ -51,6 +52,7 @@ int open_with_retries(sqlite3_vfs* /*files*/, const char* name, sqlite3_file* fi
   RetryState& state = retry_state(file);
   state = {*file->pMethods, file->pMethods->xRead};
   state.methods.xRead = read_with_retries;
+  keep_write_ahead_nonempty(name, state.methods);
   file->pMethods = &state.methods;
   return SQLITE_OK;
 }

@@ -11,6 +11,7 @@
 #include "server/backend/sqlite/retrying_files.h"
 #include "server/backend/sqlite/scan_files.h"
 #include "server/backend/sqlite/short_read_ahead.h"
+#include "server/backend/sqlite/side_files.h"
 #include "server/backend/sqlite/virtual_file.h"
 
 namespace quorate::backend {
@@ -94,6 +95,7 @@ bool Database::has_moved() const {
 }
 
 Database::~Database() {
+  keep_side_files_if_exhausted(handle_, path_);
   sqlite3_close_v2(handle_);
 }
 

@@ -159,7 +159,7 @@ void add_salvaged(const datadir::Layout& place, Facts& facts) {
 
 Status mark_restored(const datadir::Layout& place) {
   PosixDisk disk;
-  return create_durably(disk, restored_mark(place), "");
+  return create_durably(disk, restored_mark(place), "\n");  // cleaners delete empty files
 }
 
 // If the mark stays, the next start that serves removes it.

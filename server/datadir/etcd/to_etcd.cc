@@ -365,7 +365,6 @@ Result<GivenBack> give_back(const Layout& place, Progress progress) {
                  place.root.string() + " is in use by a running server: stop it first"};
   }
   if (!lock) return lock.error();
-  if (const auto owner = service_owner(place.member)) (void)give_to(*owner, place.lock);
   if (const Status moved = move_late_log(place); !moved) return moved.error();
   if (const Status finished = finish_switch(place); !finished) return finished.error();
   auto given = give_back_locked(place, progress);

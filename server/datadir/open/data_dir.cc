@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fcntl.h>
 #include <filesystem>
 #include <stdexcept>
 #include <sys/stat.h>
 
 #include "common/ensure.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/lasting_file.h"
 #include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
@@ -508,6 +510,12 @@ DataDir open_data_dir(const Settings& settings, Executor& executor, const Clock&
   try {
     return Opening{settings, executor, clock, log}.open();
   } catch (const backend::SqliteError& error) {
+    // SQLite says only "disk I/O error" or "unable to open database file".
+    using Cause = backend::SqliteError::Cause;
+    if ((error.cause() == Cause::full || error.cause() == Cause::other) &&
+        is_disk_exhausted(Descriptor::open(settings.layout.member, O_PATH).get())) {
+      refuse(std::string{error.what()} + ". Its disk is full: free a few MB, and start again");
+    }
     refuse_backend(error);
   }
 }

@@ -8,13 +8,14 @@ import shutil
 import subprocess
 
 from cluster_member import await_same_hash, leader_of
-from member import WAIT_SECONDS
+from member import WAIT_SECONDS, wait_for
 from member_case import main
 from snapshot_case import CTL, SnapshotCase
 from support.waiting import paused
 
 
 MOVED = "the data directory was moved"
+SERVICE_USER = 65534
 
 
 def state_of(*directories):
@@ -161,6 +162,51 @@ class LockTest(SnapshotCase):
             fcntl.flock(reader, fcntl.LOCK_SH)
             self.assertIn("is locked", self.refusal(member))
             self.assertIn("is locked", defragment(member).stderr)
+
+    def test_a_cleaner_of_empty_files_finds_none(self):
+        member = self.single()
+        member.kill()
+        for lock in ("a/LOCK", "a/member/wal/LOCK"):
+            self.write(lock, b"")  # as earlier releases leave them
+        member.start().put("colour", "blue")
+        member.ask("maintenance/defragment", {})
+        wait_for("table.db-wal is truncated", lambda: os.path.getsize(member.backend + "-wal") < 32)
+        cleaner = ["find", member.directory, "-empty", "-print", "-delete"]
+        self.assertEqual(subprocess.check_output(cleaner), b"")
+        member.put("colour", "green")
+        member.kill()
+        self.assertEqual(member.start().get("colour"), "green")
+
+    def run_as_root_for_a_service(self):
+        """The running member's directory belongs to SERVICE_USER."""
+        member = self.single("--wal-segment-bytes=1048576")
+        member.stop()
+        if subprocess.run(["chown", "-R", str(SERVICE_USER), self.directory],
+                          check=False).returncode != 0:
+            self.skipTest("needs root")
+        member.use(shutil.copy(self.program, self.directory))  # the user may not reach the build
+        member.start().put("colour", "blue")
+        return member
+
+    def test_a_killed_run_as_root_leaves_its_files_to_the_service(self):
+        member = self.run_as_root_for_a_service()
+        member.put_megabytes(3)
+        member.kill()
+        self.assertEqual([path for path in pathlib.Path(member.directory).rglob("*")
+                          if path.stat().st_uid != SERVICE_USER and path.stat().st_size], [])
+        self.assertEqual(member.start(user=SERVICE_USER).get("colour"), "blue")
+
+    def test_a_lock_that_belongs_to_root_is_replaced_once_its_server_is_gone(self):
+        member = self.run_as_root_for_a_service()
+        os.chown(self.path("a", "LOCK"), 0, 0)  # as in release 0.4.0
+        second = self.member("b")
+        second.directory, second.program = member.directory, member.program
+        second.spawn(user=SERVICE_USER)
+        self.assertEqual(second.process.wait(WAIT_SECONDS), 1)
+        self.assertIn("is locked", second.log())
+        self.assertEqual(os.stat(self.path("a", "LOCK")).st_uid, 0)
+        member.kill()
+        self.assertEqual(member.start(user=SERVICE_USER).get("colour"), "blue")
 
 
 def defragment(member):

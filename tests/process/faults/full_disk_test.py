@@ -1,111 +1,109 @@
 #!/usr/bin/python3 -B
-"""A server on a full disk serves reads, deletes and compacts, starts again, and accepts puts as
-soon as there is space. The disk is a small tmpfs in a private mount namespace.
-Meanwhile `status` reports the disk.
+"""A server on a full tmpfs, ext4 or XFS serves reads, deletes and compacts, starts again, and
+accepts puts as soon as there is space. Meanwhile `status` reports the disk.
 
-    full_disk_test.py --server PROGRAM --ctl PROGRAM
+    full_disk_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
 """
 
 import os
-import re
-import subprocess
-import sys
-import tempfile
+import shutil
+from signal import SIGKILL, SIGTERM
 
-from cluster_member import findings_at
-from member import MEGABYTE, Member, Wrong, text, wait_for
-from support.cluster import kept_in_sight
-from support.program import arguments, enter_namespaces, skip
+from cluster_member import findings_at, form
+from member import MEGABYTE, Wrong, text, wait_for
+from small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main, take_space,
+                        takes_puts)
+from support.program import take_program
 
-DISK = 100 * MEGABYTE
-
-
-def fill(path):
-    """Fills the disk to the last byte, as another program would."""
-    with open(path, "wb", buffering=0) as file:
-        try:
-            while file.write(b"x" * 4096):
-                pass
-        except OSError:
-            return
+CTL = take_program("--ctl")
+VALUE = "v" * 100_000
+ALL = {"key": text("k"), "range_end": text("l")}
+CAPACITY = 75 * MEGABYTE
 
 
 def put_until_refused(member):
-    for number in range(DISK // 100_000):
+    for number in range(2 * CAPACITY // len(VALUE)):
         try:
-            member.put(f"k{number}", "v" * 100_000)
+            member.put(f"k{number}", VALUE)
         except Wrong as refusal:
             if "no space on the disk" not in str(refusal):
                 raise
             return number
-    raise Wrong("the server wrote more than the disk holds")
+    raise Wrong("the server wrote into the reserved part of the disk")
 
 
-def takes_puts(member):
-    try:
-        return member.put("after", "1") > 0
-    except Wrong:
-        return False
+class Tmpfs(SmallDiskCase):
+    def started(self):
+        megabytes = 100 if self.file_system == "tmpfs" else 320
+        member, = form([self.on_disk("a", megabytes, f"--wal-segment-bytes={4 * MEGABYTE}")])
+        member.start().put("k0", VALUE)
+        await_reserve(member)
+        return member
 
-
-def check(member, others, ctl):
-    member.put("k0", "v" * 100_000)
-    reserve = os.path.join(os.path.dirname(member.backend), "reserve")
-    wait_for("it keeps room for a start", lambda: os.path.exists(reserve))
-    member.stop()  # a clean stop leaves no write-ahead file whose space the next start could reuse
-    fill(others)
-    member.start()
-    if member.get("k0") != "v" * 100_000:
-        raise Wrong("a server that starts on a full disk does not know its keys")
-    wait_for("status reports the disk", lambda: findings_at(ctl, member) == {("failing", "disk")})
-    os.remove(others)
-    wait_for("puts are taken again", lambda: takes_puts(member))
-    wait_for("status reports nothing", lambda: not findings_at(ctl, member))
-    count = put_until_refused(member)
-    fill(others)
-    for moment in ("while it runs", "after a restart", "after another"):
-        found = int(member.ask("kv/range", {"key": text("k"), "range_end": text("l"),
-                                            "count_only": True})["count"])
-        if found != count or member.get("k0") != "v" * 100_000:
-            raise Wrong(f"{moment}, {found} of {count} keys are there")
-        member.stop()
+    def restart(self, member, signal):
+        """The other program takes whatever the stop or the start frees."""
+        self.assertEqual(member.stop(signal), -signal)
+        fill(member)
         member.start()
-    if any(not re.fullmatch(r"\{.*\}\n", line) for line in open(member.log_file)):
-        raise Wrong("the log has a broken line")
-    os.remove(others)
-    response = member.ask("kv/deleterange", {"key": text("k"), "range_end": text("l")})
-    member.ask("kv/compaction", {"revision": response["header"]["revision"]})
-    wait_for("there is room again after a compaction", lambda: takes_puts(member))
-    wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < DISK // 3)
+        fill(member)
+        self.assertEqual(member.get("k0"), VALUE)
+
+    def test_it_restarts_again_and_again_on_a_disk_that_has_filled_since_its_stop(self):
+        member = self.started()
+        for signal in (SIGTERM, SIGTERM, SIGTERM, SIGKILL, SIGKILL, SIGTERM):
+            self.restart(member, signal)
+        wait_for("status reports the disk",
+                 lambda: findings_at(CTL, member) == {("failing", "disk")})
+        give_space_back(member)
+        wait_for("puts are taken again", lambda: takes_puts(member))
+        wait_for("status reports nothing", lambda: not findings_at(CTL, member))
+        await_reserve(member)
+        member.stop()
+        self.assertNotIn("LOCK", os.listdir(member.directory))
+
+    def test_a_compaction_frees_a_disk_that_the_keys_have_filled(self):
+        member = self.started()
+        take_space(member, leave=shutil.disk_usage(member.directory).total // 4 + CAPACITY)
+        others = os.path.join(member.directory, "others")
+        os.rename(others, others + "-for-good")
+        count = put_until_refused(member)
+        fill(member)
+        for signal in (None, SIGTERM, SIGTERM, SIGKILL):
+            if signal:
+                self.restart(member, signal)
+            self.assertEqual(member.ask("kv/range", ALL | {"count_only": True})["count"],
+                             str(count))
+        for line in member.log().splitlines():
+            self.assertRegex(line, r"^\{.*\}$")
+        give_space_back(member)
+        response = member.ask("kv/deleterange", ALL)
+        member.ask("kv/compaction", {"revision": response["header"]["revision"]})
+        wait_for("there is room again after a compaction", lambda: takes_puts(member))
+        wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < 33 * MEGABYTE)
+
+    def test_a_start_without_the_reserve_blames_the_disk(self):
+        member = self.started()
+        member.stop()
+        os.remove(os.path.join(member.directory, "member", "reserve"))
+        fill(member)
+        self.assertRegex(self.refusal(member), "disk is full|No space left")
+        give_space_back(member)
+        self.assertEqual(member.start().get("k0"), VALUE)
 
 
-def check_without_size(server, directory):
-    """A tmpfs with size=0 reports neither a size nor free space."""
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=0", "tmpfs", directory], check=True)
-    try:
-        with Member(server, directory) as member:
-            member.put("colour", "green")
-    finally:
-        subprocess.run(["umount", directory], check=True)
+class Ext4(Tmpfs):
+    file_system = "ext4"
 
 
-def main():
-    options = arguments("ctl")
-    if not enter_namespaces("--mount"):
-        skip("this system allows no mount namespaces")
-    with tempfile.TemporaryDirectory() as directory:
-        check_without_size(options.server, directory)
-        disk = os.path.join(directory, "data")
-        os.mkdir(disk, 0o700)
-        options_of_disk = f"mode=700,size={DISK}"
-        subprocess.run(["mount", "-t", "tmpfs", "-o", options_of_disk, "tmpfs", disk], check=True)
-        try:
-            with kept_in_sight([Member(options.server, directory)]) as [member]:
-                check(member, os.path.join(disk, "others"), options.ctl)
-        finally:
-            subprocess.run(["umount", disk], check=True)
-    return 0
+class Xfs(Tmpfs):
+    file_system = "xfs"
+
+
+class UnknownSize(SmallDiskCase):
+    def test_a_file_system_that_reports_no_size_is_not_full(self):
+        member, = form([self.on_disk("a", 0)])
+        self.assertTrue(takes_puts(member.start()))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -19,6 +19,7 @@ from pathlib import Path
 
 import cluster_rows
 import cost_rows
+import defrag_rows
 import detail
 import figures_pages
 import machine
@@ -32,11 +33,13 @@ from results import Results
 from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
 
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION)  # only with --only
+# These run only with --only.
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION)
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 20 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
+  scripts/bench --only defrag --write           measure and publish only the defragmentation
   scripts/bench --costs                         CPU time, disk writes and zones: eleven minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
@@ -128,7 +131,8 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
     usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
-             + pod_rows.SCENARIOS + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS)
+             + pod_rows.SCENARIOS + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS
+             + defrag_rows.SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps
@@ -140,8 +144,9 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
         elif options.baseline and not options.all:
             steps = [step for step in scenario.steps if step.is_chief]
         else:
-            is_detail = options.all and scenario.section not in LONG_SECTIONS
-            steps = list(scenario.steps) if scenario.is_published or is_detail else []
+            is_wanted = options.all or scenario.is_published
+            is_long = scenario.section in LONG_SECTIONS
+            steps = list(scenario.steps) if is_wanted and not is_long else []
         if steps and (has_v2 or not scenario.needs_v2):
             repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
             wanted.append(dataclasses.replace(scenario, steps=steps,
@@ -198,7 +203,9 @@ def compare(options: argparse.Namespace) -> None:
                       datetime.date.today().isoformat(), machine.hardware(directory),
                       is_quick=options.quick)
     published, earlier = directory / "published.json", None
-    if options.write and options.only:
+    has_own_table = options.sizes or options.costs or (
+        [each.section for each in scenarios] == [each.section for each in defrag_rows.SCENARIOS])
+    if options.write and options.only and not has_own_table:
         earlier = Results.read(published) if published.exists() else None
         if not (earlier and earlier.has_same_subject(results)):
             sys.exit("--only with --write renews rows of a run from today with the same programs, "
@@ -212,7 +219,7 @@ def compare(options: argparse.Namespace) -> None:
         runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)
         is_complete = measure(runner, scenarios, file)
     print(figures_pages.report_of(results), end="")
-    if options.write and not (options.sizes or options.costs):
+    if options.write and not has_own_table:
         results = earlier.updated(results) if earlier else results
         results.save(published)
     if not is_complete:

@@ -1,12 +1,13 @@
 """Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, README.md has a few of them, and both show docs/performance.svg. The costs and the
-zones have markers of their own, so that they can be renewed alone."""
+published row, README.md has a few of them, and both show docs/performance.svg. The costs with
+the zones, and the defragmentation, have markers of their own, so that they can be renewed alone."""
 
 import dataclasses
 import re
 from pathlib import Path
 
 import cost_rows
+import defrag_rows
 import pod_rows
 import zone_rows
 from chart import chart_of
@@ -21,6 +22,7 @@ HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
 # It also shows these rows of Kubernetes' load.
 POD_HEADLINES = ("updates of 15 kB pods",)
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
+OWN_MARKERS = dict.fromkeys(COST_SECTIONS, "costs") | {defrag_rows.SECTION: "defrag"}
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
@@ -134,13 +136,13 @@ def readme_parts() -> dict[str, str]:
 
 
 def write(results: Results) -> None:
-    rows = results.published().rows
-    costs = dataclasses.replace(results, rows=[r for r in rows if r.section in COST_SECTIONS])
-    others = dataclasses.replace(results, rows=[r for r in rows if r.section not in COST_SECTIONS])
-    for name, part in (("costs", costs), ("figures", others)):
-        if part.rows:
-            replace_between_markers(ALL, name, report_of(part))
+    parts: dict[str, Results] = {}
+    for row in results.published().rows:
+        marker = OWN_MARKERS.get(row.section, "figures")
+        parts.setdefault(marker, dataclasses.replace(results, rows=[])).rows.append(row)
+    for name, part in parts.items():
+        replace_between_markers(ALL, name, report_of(part))
     for name, text in readme_parts().items():
         replace_between_markers(SHORT, name, text)
-    if others.rows:
-        CHART.write_text(chart_of(others), encoding="utf-8")
+    if "figures" in parts:
+        CHART.write_text(chart_of(parts["figures"]), encoding="utf-8")

@@ -1,5 +1,6 @@
 #include "server/backend/full_disk.h"
 
+#include <algorithm>
 #include <limits>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -37,7 +38,10 @@ std::uint64_t writable_bytes(const KeptFile& file) {
   if (::fstatvfs(file.descriptor(), &disk) != 0 || disk.f_blocks == 0) {
     return std::numeric_limits<std::uint64_t>::max();
   }
-  return std::uint64_t{::geteuid() == 0 ? disk.f_bfree : disk.f_bavail} * disk.f_frsize;
+  // ext4 keeps 2% of the device, at most 4096 blocks, even from root (`reserved_clusters`).
+  const auto withheld = std::min<std::uint64_t>({disk.f_blocks / 40, 4096, disk.f_bfree});
+  const std::uint64_t for_root = ::geteuid() == 0 ? disk.f_bfree - withheld : 0;
+  return std::max<std::uint64_t>(disk.f_bavail, for_root) * disk.f_frsize;
 }
 
 bool can_grow_to(const KeptFile& file, std::uint64_t bytes) {

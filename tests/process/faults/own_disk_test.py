@@ -1,6 +1,5 @@
 #!/usr/bin/python3 -B
 """A member does not fill its own disk with a backlog, and gets out of a disk that is full of one.
-The disk is a small tmpfs in a private mount namespace.
 
     own_disk_test.py --server PROGRAM
 """
@@ -11,9 +10,8 @@ import subprocess
 
 from cluster_member import await_same_hash, form, start_all
 from member import MEGABYTE, Wrong, wait_for
-from member_case import MemberCase, main
+from small_disk import SmallDiskCase, await_reserve, fill, give_space_back, main, takes_puts
 from support.cluster import lead
-from support.program import enter_namespaces, skip
 
 VALUE = b"v" * MEGABYTE
 
@@ -41,42 +39,29 @@ def snapshots_with_keys(member):
     return [line for line in member.lines("applied snapshot") if line["current-rev"] > 1]
 
 
-def takes_puts(member):
-    with contextlib.suppress(Wrong):
-        return member.put("after", "1")
-    return False
+def resize(member, size):
+    subprocess.run(["mount", "--options-mode=ignore", "-o", f"remount,size={size}",
+                    member.directory], check=True)
 
 
-class OwnDisk(MemberCase):
-    def on_disk(self, name, megabytes, *flags):
-        member = self.member(name, "--election-timeout=2000", *flags)
-        os.mkdir(member.directory)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={megabytes}m", "tmpfs",
-                        member.directory], check=True)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", member.directory], check=True)
-        return member
+def shrink_to_contents(member):
+    """Leaves a tmpfs without free space, and with nothing but the member's files."""
+    disk = os.statvfs(member.directory)
+    resize(member, (disk.f_blocks - disk.f_bfree) * disk.f_frsize)
 
-    def shrink_to_contents(self, member):
-        """Leaves the disk without free space, and with nothing but the member's files."""
-        disk = os.statvfs(member.directory)
-        used = (disk.f_blocks - disk.f_bfree) * disk.f_frsize
-        self.resize(member, used)
 
-    def resize(self, member, size):
-        subprocess.run(["mount", "--options-mode=ignore", "-o", f"remount,size={size}",
-                        member.directory], check=True)
-
+class Follower(SmallDiskCase):
     def follower_after_full_disk(self, megabytes, compact_every):
-        follower = self.on_disk("c", 40)
+        follower = self.on_disk("c", 40, "--election-timeout=2000")
         others = [self.member(name, "--election-timeout=2000", "--unsafe-no-fsync")
                   for name in "ab"]
         members = form([*others, follower])
         start_all(members)
         lead(others[0], members)
-        self.shrink_to_contents(follower)
+        shrink_to_contents(follower)
         overwrite(others[0], megabytes, compact_every)
         others[0].ask("maintenance/defragment", {})  # a snapshot includes the free pages
-        self.resize(follower, 40 * MEGABYTE)
+        resize(follower, 40 * MEGABYTE)
         await_same_hash(members)
         return follower
 
@@ -88,22 +73,30 @@ class OwnDisk(MemberCase):
         follower = self.follower_after_full_disk(100, compact_every=100)
         self.assertTrue(snapshots_with_keys(follower))
 
+
+class BacklogOnTmpfs(SmallDiskCase):
+    """The replay needs a few MB. It gets them from the WAL's preallocated segment."""
+
+    megabytes = 400
+
     def restart_with_backlog(self, sql):
         """The sqlite3 shell keeps the changes from moving on while it runs `sql`."""
-        member = self.on_disk("a", 400)
+        member = self.on_disk("a", self.megabytes, "--election-timeout=2000")
         start_all(form([member]))
-        reserve = os.path.join(member.directory, "member", "reserve")
-        wait_for("it keeps space for a start", lambda: os.path.exists(reserve))
+        await_reserve(member)
         with member.open_shell(sql) as shell:
             revision = overwrite(member, 50)
             member.kill()
             shell.kill()
-        self.shrink_to_contents(member)
+        can_shrink = self.file_system == "tmpfs"
+        (shrink_to_contents if can_shrink else fill)(member)
         member.start()
         member.kill()
         member.start()
         self.assertEqual(revision_of(member), revision)
         wait_for("the backlog leaves the disk", lambda: member.bytes_of(".") < 15 * MEGABYTE)
+        if not can_shrink:  # the reserved quarter of the disk is more than the backlog was
+            give_space_back(member)
         wait_for("puts are taken again", lambda: takes_puts(member))
         self.assertEqual(member.get("k"), VALUE.decode())
 
@@ -114,7 +107,15 @@ class OwnDisk(MemberCase):
         self.restart_with_backlog("BEGIN; SELECT count(*) FROM revisions;")
 
 
+class BacklogOnExt4(BacklogOnTmpfs):
+    file_system = "ext4"
+    megabytes = 500  # about as much free space as the tmpfs has
+
+
+class BacklogOnXfs(BacklogOnTmpfs):
+    file_system = "xfs"
+    megabytes = 500
+
+
 if __name__ == "__main__":
-    if not enter_namespaces("--mount"):
-        skip("this system allows no mount namespaces")
     main()

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 #include <functional>
+#include <future>
 #include <optional>
 #include <utility>
 
@@ -19,9 +20,17 @@ namespace quorate::backend {
 namespace {
 
 struct Reader {
-  Reader(const std::string& path, std::size_t number)
-      : rows{std::in_place, path}, thread{"reader-" + std::to_string(number)} {}
-  std::optional<RowReader> rows;  // empty only while the file is replaced
+  Reader(std::string backend_path, std::size_t number)
+      : path{std::move(backend_path)},
+        connection{std::in_place, path},
+        thread{"reader-" + std::to_string(number)} {}
+  RowReader& rows() { return connection ? *connection : connection.emplace(path); }
+  void forget_pages() {
+    if (connection) connection->forget_pages();
+  }
+
+  std::string path;
+  std::optional<RowReader> connection;  // empty after the file was replaced, until the next read
   Residency residency;
   std::size_t under_way = 0;  // main thread: unfinished requests
   WorkerThread thread;        // last: stops before the other members are destroyed
@@ -35,7 +44,7 @@ std::vector<mvcc::RowPtr> read_rows(Reader& reader, MappedRows& mapped,
   std::vector<mvcc::RowPtr> rows(numbers.size());
   mapped.read(reader.residency, numbers, rows, kMappedBytesMax).request();
   const std::vector<RowNumber> missing = mvcc::missing_numbers(numbers, rows);
-  if (!missing.empty()) mvcc::fill_gaps(rows, reader.rows->read(missing));
+  if (!missing.empty()) mvcc::fill_gaps(rows, reader.rows().read(missing));
   return rows;
 }
 
@@ -45,11 +54,32 @@ struct Backend::State {
   State(const Options& options, Executor& main_loop, Log log)
       : executor{main_loop},
         path{options.path},
-        writer{options, mapped, main_loop, std::move(log)},
+        writer{options, mapped, std::bind_front(&State::pause_readers, this), main_loop,
+               std::move(log)},
         verifier{path, main_loop, std::bind_front(&State::verified, this)} {
     for (std::size_t i = 0; i < std::max<std::size_t>(options.readers, 1); ++i) {
       readers.push_back(std::make_unique<Reader>(options.path, i));
     }
+  }
+
+  ~State() { writer.begin_closing(); }
+
+  // Thread: the writer. Reads that arrive meanwhile wait in the readers' queues.
+  void pause_readers(FunctionRef<void()> work) {
+    std::promise<void> pause;  // its destructor ends the pause, also after an exception
+    const std::shared_future<void> resumed = pause.get_future();
+    std::vector<std::future<void>> closed;
+    closed.reserve(readers.size());
+    for (const auto& reader : readers) {
+      std::packaged_task<void()> close{[&connection = reader->connection] { connection.reset(); }};
+      closed.push_back(close.get_future());
+      reader->thread.post([close = std::move(close), resumed]() mutable {
+        close();
+        resumed.wait();
+      });
+    }
+    for (const auto& each : closed) each.wait();
+    work();
   }
 
   // Runs `ask` on the least busy reader. `ask` takes a Reader and returns a Response.
@@ -61,7 +91,7 @@ struct Backend::State {
         [](const auto& a, const auto& b) { return a->under_way < b->under_way; });
     ++reader.under_way;
     reader.thread.post([this, &reader, ask = std::move(ask), done = std::move(done)]() mutable {
-      auto response = guarded_read<Response>(*reader.rows, [&] { return ask(reader); });
+      auto response = guarded_read<Response>(reader, [&] { return ask(reader); });
       executor.post([&reader, response = std::move(response), done = std::move(done)]() mutable {
         ENSURE(reader.under_way > 0);
         --reader.under_way;
@@ -130,7 +160,7 @@ Backend::Backend(const Options& options, Executor& executor, Log log)
 Backend::~Backend() = default;
 
 Loaded Backend::load() {
-  return state_->writer.writer().load();
+  return state_->writer.file().writer().load();
 }
 
 void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
@@ -138,18 +168,11 @@ void Backend::take_over(std::string path, Callback<void(Loaded)> done) {
   ENSURE(!state.is_replacing);
   state.is_replacing = true;
   for (const auto& reader : state.readers) ENSURE(reader->under_way == 0);
-  // The readers' threads have nothing to do until `done`.
-  state.writer.post([&state] {
-    for (const auto& reader : state.readers) reader->rows.reset();
-  });
-  const auto open_again = [&state] {
-    for (const auto& reader : state.readers) reader->rows.emplace(state.path);
-  };
   auto end = [&state, done = std::move(done)](Loaded loaded) mutable {
     state.is_replacing = false;
     done(std::move(loaded));
   };
-  state.writer.take_over(std::move(path), open_again, std::move(end));
+  state.writer.take_over(std::move(path), std::move(end));
 }
 
 std::string Backend::load_rows(const std::function<void(const mvcc::Row&)>& take, RowNumber first) {
@@ -158,7 +181,7 @@ std::string Backend::load_rows(const std::function<void(const mvcc::Row&)>& take
   state_->writer.post([this, &pipe, &corruption, first] {
     std::exception_ptr failure;
     try {
-      corruption = state_->writer.writer().load_rows(
+      corruption = state_->writer.file().writer().load_rows(
           [&pipe](mvcc::RowPtr row) { pipe.push(std::move(row)); }, first);
     } catch (...) {
       failure = std::current_exception();
@@ -250,19 +273,19 @@ mvcc::ReadResident Backend::resident_reader() {
 
 void Backend::scan(const replica::HistoryPart& part, RowsRead done) {
   state_->read<std::vector<mvcc::RowPtr>>(
-      [part](Reader& reader) { return reader.rows->scan(part); }, std::move(done));
+      [part](Reader& reader) { return reader.rows().scan(part); }, std::move(done));
 }
 
 void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
-  state_->read<RowNumber>([main](Reader& reader) { return reader.rows->locate(main); },
+  state_->read<RowNumber>([main](Reader& reader) { return reader.rows().locate(main); },
                           std::move(done));
 }
 
 void Backend::sum_rows(Revision at, RowsSummed done) {
   state_->writer.post([&state = *state_, at, done = std::move(done)]() mutable {
-    BackendWriter& writer = state.writer.writer();
+    BackendFile& file = state.writer.file();
     auto sum =
-        state.guarded_read<std::uint32_t>(writer, [&] { return writer.rows().sum_up_to(at); });
+        state.guarded_read<std::uint32_t>(file, [&] { return file.writer().rows().sum_up_to(at); });
     state.executor.post([sum = std::move(sum), done = std::move(done)]() mutable { done(sum); });
   });
 }

@@ -83,8 +83,9 @@ struct BackendWriter::Statements {
   std::vector<std::unique_ptr<Statement>> removals;  // by bucket
 };
 
-BackendWriter::BackendWriter(const Options& options, MappedRows* mapped)
-    : file_{options.path},
+BackendWriter::BackendWriter(const Options& options, MappedRows* mapped,
+                             std::shared_ptr<KeptFile> file)
+    : file_{file ? std::move(file) : std::make_shared<KeptFile>(options.path)},
       database_{options.path, Database::Access::write},
       syncs_{options.syncs},
       checkpoint_bytes_{options.checkpoint_bytes},
@@ -105,7 +106,7 @@ BackendWriter::BackendWriter(const Options& options, MappedRows* mapped)
   statements_ = std::make_shared<Statements>(database_);
   manifest_ = read_manifest(database_);
   rows_.emplace(database_);
-  if (mapped != nullptr) frozen_.emplace(database_, file_, *mapped);
+  if (mapped != nullptr) frozen_.emplace(database_, *file_, *mapped);
 }
 
 Loaded BackendWriter::load() {
@@ -127,7 +128,7 @@ Loaded BackendWriter::load() {
   }
   loaded.times = load_times(database_);
   loaded.authors = load_authors(database_);
-  applied_ = loaded.applied;
+  position_.applied = loaded.applied;
   // Make everything durable that an earlier process left in the write-ahead file, so that the WAL
   // can be released up to here. Pages that it copied into the main file may not be durable either.
   (void)copy_write_ahead([this] { return database_.checkpoint(); });
@@ -135,7 +136,7 @@ Loaded BackendWriter::load() {
     sync_write_ahead(database_);
     sync_backend(database_);
   }
-  durable_ = applied_;
+  position_.durable = position_.applied;
   return loaded;
 }
 
@@ -159,15 +160,15 @@ bool BackendWriter::copy_write_ahead(FunctionRef<bool()> copy) try {
 
 bool BackendWriter::has_space_to_copy() {
   const auto bytes = static_cast<std::uint64_t>(pages()) * page_bytes_;
-  if (can_grow_to(file_, bytes)) return true;
+  if (can_grow_to(*file_, bytes)) return true;
   trim_write_ahead(database_, page_bytes_);
-  return can_grow_to(file_, bytes);
+  return can_grow_to(*file_, bytes);
 }
 
 // A checkpoint needs as much space again as the write-ahead file has taken.
 bool BackendWriter::is_space_running_out() const {
   const std::size_t bytes = std::max(uncopied_bytes(), log_bytes_);
-  return lacks_space_ || (bytes >= checkpoint_bytes_ / 64 && bytes >= writable_bytes(file_) / 4);
+  return lacks_space_ || (bytes >= checkpoint_bytes_ / 64 && bytes >= writable_bytes(*file_) / 4);
 }
 
 void BackendWriter::make_space() {
@@ -196,7 +197,7 @@ void BackendWriter::hand_over_backlog() {
       (copied_pages_ - settled_pages_) * page_bytes_ >= kLongBacklog * checkpoint_bytes_;
   if (!frozen_ || !is_long || lacks_space_ || is_held_by_scan()) return;
   frozen_->thaw();
-  copier_.emplace(database_.path(), file_);
+  copier_.emplace(database_.path(), *file_);
 }
 
 bool BackendWriter::has_older_scan() const {
@@ -214,13 +215,18 @@ bool BackendWriter::has_unfinished_checkpoint() const {
   return (settled_pages_ < copied_pages_ || is_thawed) && !has_older_scan();
 }
 
+bool BackendWriter::has_long_reader() const {
+  const bool is_behind = (copied_pages_ - settled_pages_) * page_bytes_ >= checkpoint_bytes_;
+  return (is_behind && !lacks_space_) || OpenScan::exists(database_.path(), OpenScan::begun());
+}
+
 RowNumber BackendWriter::find_last_row() {
-  last_row_ = RowNumber{database_.number("SELECT max(row) FROM revisions")};
-  return last_row_;
+  position_.last_row = RowNumber{database_.number("SELECT max(row) FROM revisions")};
+  return position_.last_row;
 }
 
 void BackendWriter::preload() {
-  preloader_ = preload_file(file_.descriptor());
+  preloader_ = preload_file(file_->descriptor());
 }
 
 std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take,
@@ -264,7 +270,7 @@ std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& ta
     }
     if (tally) tally->add(fields, all.is_null(8) ? std::nullopt : std::optional{all.column(8)});
     newest = fields.revision;
-    last_row_ = last = fields.number;
+    position_.last_row = last = fields.number;
     take(mvcc::RowPtr::make(fields, all.bytes(3), {}));
   }
   if (!tally) return corruption;
@@ -279,12 +285,6 @@ Status BackendWriter::load_v2_store(v2store::Store& v2_store) {
   return backend::load_v2_store(database_, v2_store);
 }
 
-bool BackendWriter::retire() {
-  copier_.reset();
-  if (frozen_) frozen_->close();
-  return database_.lock_out_others();
-}
-
 void BackendWriter::copy_from(const std::string& path) {
   copier_.reset();
   if (frozen_) frozen_->thaw();  // the rows get other numbers
@@ -294,7 +294,7 @@ void BackendWriter::copy_from(const std::string& path) {
   }
   prepare_schema(database_, database_.path());
   rows_.emplace(database_);
-  last_row_ = {};
+  position_.last_row = {};
   v2_store_pages_.reset();
   manifest_ = read_manifest(database_);
   // The whole copy went through the write-ahead file, which is now as large as the backend.
@@ -315,9 +315,9 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
   commit(transaction, manifest);
   ENSURE(gathered.is_empty());
   v2_store_pages_ = new_pages;
-  applied_ = batches.back().applied;
+  position_.applied = batches.back().applied;
   for (const auto& batch : batches) {
-    if (!batch.rows.empty()) last_row_ = batch.rows.back()->number();
+    if (!batch.rows.empty()) position_.last_row = batch.rows.back()->number();
     log_bytes_ += batch.log_bytes;
   }
   replica::BackendWritten written = state();
@@ -325,17 +325,11 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
   return written;
 }
 
-// Deletes each run of consecutive rows with one statement. Row by row would take twice as long.
 replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
   ENSURE(std::ranges::is_sorted(rows));
   Transaction transaction{database_, Transaction::Kind::write};
   const Manifest manifest = begin_changes();
-  for (std::size_t at = 0; at < rows.size();) {
-    const RowNumber first = rows[at];
-    RowNumber last = first;
-    while (++at < rows.size() && rows[at] == last.next()) last = rows[at];
-    rows_->drop(first, last);
-  }
+  rows_->drop(rows);
   commit(transaction, manifest);
   return state();
 }
@@ -442,7 +436,7 @@ bool BackendWriter::copy_gently(std::chrono::nanoseconds timeout) {
   // Spread the writes over half of the time since the last checkpoint, so that the writer keeps up.
   const std::chrono::nanoseconds half = (std::chrono::steady_clock::now() - checkpoint_ended_) / 2;
   const WriteAhead pages{page_bytes_, settled_pages_, copied_pages_, write_ahead_pages_};
-  GentleCheckpoint gently{database_, file_, pages, std::max(half, timeout)};
+  GentleCheckpoint gently{database_, *file_, pages, std::max(half, timeout)};
   const auto copied = [this] {
     if (frozen_) frozen_->freeze_early();
   };
@@ -459,7 +453,7 @@ replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeo
   const auto copy = [this] { return database_.checkpoint(); };
   const bool is_complete = syncs_ ? copy_gently(timeout) : copy_write_ahead(copy);
   if (is_complete) settled_pages_ = write_ahead_pages_;
-  durable_ = applied_;
+  position_.durable = position_.applied;
   copied_pages_ = write_ahead_pages_;
   log_bytes_ = 0;
   // With many readers, one is always using the write-ahead file, so SQLite would never restart it.
@@ -494,18 +488,20 @@ std::int64_t BackendWriter::pages() {
 }
 
 std::uint64_t BackendWriter::free_disk_bytes() const {
-  return writable_bytes(file_);
+  return writable_bytes(*file_);
 }
 
-void BackendWriter::vacuum_slice() {
-  database_.execute(("PRAGMA incremental_vacuum(" + std::to_string(kPagesPerSlice) + ")").c_str());
-}
-
-bool BackendWriter::try_vacuum_slice() try {
-  vacuum_slice();
-  return true;
-} catch (const SqliteError& error) {
-  if (error.cause() != SqliteError::Cause::full) throw;
+// A short slice fits into the last space of a disk, and frees enough for a longer one.
+bool BackendWriter::try_vacuum_slice() {
+  for (const char* slice : {"PRAGMA incremental_vacuum(256)", "PRAGMA incremental_vacuum(8)"}) {
+    try {
+      database_.execute(slice);
+      return true;
+    } catch (const SqliteError& error) {
+      if (error.cause() != SqliteError::Cause::full) throw;
+      lacks_space_ = true;
+    }
+  }
   trim_write_ahead(database_, page_bytes_);
   return false;
 }
@@ -519,7 +515,7 @@ replica::BackendSize BackendWriter::size() {
 }
 
 replica::BackendWritten BackendWriter::state() {
-  return {last_row_, durable_, size()};
+  return {position_.last_row, position_.durable, size()};
 }
 
 }  // namespace quorate::backend

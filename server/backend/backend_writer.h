@@ -28,7 +28,17 @@ namespace quorate::backend {
 class BackendWriter {
  public:
   // Lends the file to `mapped` between checkpoints. `mapped` must outlive this writer.
-  explicit BackendWriter(const Options& options, MappedRows* mapped = nullptr);
+  explicit BackendWriter(const Options& options, MappedRows* mapped = nullptr,
+                         std::shared_ptr<KeptFile> file = {});
+
+  // A new writer of the same content takes this from the previous one, in place of load().
+  struct Position {
+    RowNumber last_row;
+    Index applied;
+    Index durable;
+  };
+  [[nodiscard]] const Position& position() const { return position_; }
+  void resume(const Position& position) { position_ = position; }
 
   // Verifies all tables except `revisions`.
   [[nodiscard]] Loaded load();
@@ -38,9 +48,6 @@ class BackendWriter {
   void preload();
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
 
-  // Locks out all other connections. Afterwards this writer may only be destroyed. Returns false,
-  // and changes nothing, if another connection has the file open.
-  [[nodiscard]] bool retire();
   // Replaces all content with the content of the backend at `path`. Call load() afterwards. Other
   // connections may read meanwhile.
   void copy_from(const std::string& path);
@@ -50,6 +57,7 @@ class BackendWriter {
   // Deletes the rows in one transaction. Requires: the numbers ascend.
   replica::BackendWritten drop(std::span<const RowNumber> rows);
 
+  [[nodiscard]] Database& database() { return database_; }  // only for reads
   [[nodiscard]] RowSums& rows() { return *rows_; }
   // Call when the check of the rows has reached their end. Verifies the rest of the file.
   void end_check();
@@ -62,7 +70,9 @@ class BackendWriter {
   [[nodiscard]] bool wants_checkpoint_between_slices() const;
   // True if the last checkpoint was incomplete or left the file thawed, and another may not.
   [[nodiscard]] bool has_unfinished_checkpoint() const;
-  [[nodiscard]] bool is_synced() const { return durable_ == applied_; }
+  // True while a snapshot is open, or a reader has left the checkpoints far behind.
+  [[nodiscard]] bool has_long_reader() const;
+  [[nodiscard]] bool is_synced() const { return position_.durable == position_.applied; }
   // Makes all writes durable and returns the new state. Pass a `timeout` if nobody waits for the
   // result: the disk writes may then be spread over that time.
   replica::BackendWritten checkpoint(std::chrono::nanoseconds timeout = {});
@@ -76,11 +86,8 @@ class BackendWriter {
   [[nodiscard]] std::int64_t pages();  // used and free
   [[nodiscard]] std::uint64_t free_disk_bytes() const;
   // Returns some free pages to the file system, few enough that a batch can wait for it. The file
-  // shrinks at the next checkpoint.
-  void vacuum_slice();
-  // The same. Returns false if the disk has no space for it.
+  // shrinks at the next checkpoint. Returns false if the disk has no space for it.
   [[nodiscard]] bool try_vacuum_slice();
-  static constexpr std::int64_t kPagesPerSlice = 256;
   // Call after a write has failed for lack of space. Returns some of the space that holds no data.
   void make_space();
   [[nodiscard]] replica::BackendSize size();
@@ -108,17 +115,16 @@ class BackendWriter {
   [[nodiscard]] std::size_t uncopied_bytes() const;
   [[nodiscard]] replica::BackendWritten state();
 
-  KeptFile file_;  // first: closed after the connection
+  std::shared_ptr<KeptFile> file_;  // first: closed after the connection; shared with BackendFile
   std::jthread preloader_;
   Database database_;
   std::optional<FrozenFile> frozen_;
   std::optional<BacklogCopier> copier_;  // while it exists, this writer copies nothing
-  struct BucketStatements;
   struct Statements;
   std::shared_ptr<Statements> statements_;  // never shared; shared_ptr for the incomplete type
   std::optional<RowSums> rows_;             // empty only during construction
   bool syncs_;
-  bool lacks_space_ = false;  // the last checkpoint could not extend the main file
+  bool lacks_space_ = false;  // for the last checkpoint, or for a vacuum since
   std::size_t checkpoint_bytes_;
   std::size_t page_bytes_ = 0;
   std::chrono::steady_clock::time_point checkpoint_ended_ = std::chrono::steady_clock::now();
@@ -131,9 +137,7 @@ class BackendWriter {
   std::optional<Manifest> manifest_;            // nothing until the first write to an older file
   MemberId origin_;
   std::uint64_t scans_before_commit_ = 0;
-  RowNumber last_row_;
-  Index applied_;
-  Index durable_;
+  Position position_;
 };
 
 }  // namespace quorate::backend

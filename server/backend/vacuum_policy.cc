@@ -14,16 +14,22 @@ constexpr std::chrono::minutes kKeepTimeMin{10};
 // Cycles differ a little, so the file keeps an eighth more than they have filled.
 constexpr std::int64_t kMarginShare = 8;
 constexpr std::int64_t kSpareBytesMin = 256 << 10;
-// A vacuum begins once the surplus is at least a sixteenth of the file and a megabyte.
+// A vacuum begins once the surplus is a megabyte and, unless the disk is low, 1/16 of the file.
 constexpr std::int64_t kSurplusShare = 16;
 constexpr std::int64_t kSurplusBytesMin = 1 << 20;
 // With less free space on the disk, replication slows down (docs/limits.md).
 constexpr std::int64_t kLowDiskBytes = 256'000'000;
 // More than any disk has, and small enough to add to.
 constexpr std::int64_t kUnlimitedBytes = std::int64_t{1} << 60;
+// etcd's alert etcdDatabaseHighFragmentationRatio fires after ten minutes of is_fragmented().
+constexpr std::chrono::minutes kFragmentedTimeMax{6};
 
-std::int64_t unused_bytes(const replica::BackendSize& size) {
-  return size.allocated_bytes - size.used_bytes;
+bool is_fragmented(const replica::BackendSize& size) {
+  return size.used_bytes > (100 << 20) && unused_bytes(size) > size.used_bytes;
+}
+
+std::int64_t capped(std::uint64_t bytes) {
+  return static_cast<std::int64_t>(std::min<std::uint64_t>(bytes, kUnlimitedBytes));
 }
 
 // The value that two cycles have reached. It ignores one bulk load, or one extra compaction.
@@ -39,7 +45,28 @@ Value second_largest(const std::deque<Cycle>& cycles, Value Cycle::*field) {
 
 }  // namespace
 
+std::int64_t unused_bytes(const replica::BackendSize& size) {
+  return size.allocated_bytes - size.used_bytes;
+}
+
+// The incremental vacuum searches SQLite's free list for each page, so its time grows with the
+// product of both amounts. This rule keeps that product, too, linear in the live data.
+bool is_copy_faster(const replica::BackendSize& size, std::int64_t surplus_bytes) {
+  constexpr std::int64_t kBreakEvenMiB = 32;  // a free list that makes a page as costly as its copy
+  constexpr std::int64_t kRenameMiB = 2;      // replacing the file costs as much as this copy
+  return (surplus_bytes >> 20) * (unused_bytes(size) >> 20) >
+         kBreakEvenMiB * ((size.used_bytes >> 20) + kRenameMiB);
+}
+
+// A disk that is low already gains more from a quick vacuum than it loses to a small copy.
+bool has_space_for_copy(const replica::BackendSize& size, std::uint64_t free_disk_bytes,
+                        std::int64_t copied_bytes) {
+  const std::int64_t space = capped(free_disk_bytes) + copied_bytes;
+  return std::max(size.used_bytes, copied_bytes) <= std::max(space - kLowDiskBytes, space / 4);
+}
+
 void VacuumPolicy::note_write(const replica::BackendSize& size) {
+  if (!is_fragmented(size)) fragmented_since_.reset();
   growth_bytes_ += size.used_bytes - std::exchange(used_bytes_, size.used_bytes);
 }
 
@@ -71,21 +98,32 @@ std::int64_t VacuumPolicy::needed_bytes(const Facts& facts) const {
 // Alerts for etcd compare the file's size with the quota, from 80%. Three quarters and a surplus
 // that starts no vacuum stay below that.
 std::int64_t VacuumPolicy::affordable_bytes(const Facts& facts) const {
-  const auto free_disk_bytes =
-      static_cast<std::int64_t>(std::min<std::uint64_t>(facts.free_disk_bytes, kUnlimitedBytes));
-  const std::int64_t on_disk = (free_disk_bytes + unused_bytes(facts.size) - kLowDiskBytes) / 2;
-  if (quota_bytes_ < 0) return on_disk;
-  return std::min(on_disk, quota_bytes_ / 4 * 3 - facts.size.used_bytes);
+  const std::int64_t used = facts.size.used_bytes;
+  std::int64_t bytes =
+      (capped(facts.free_disk_bytes) + unused_bytes(facts.size) - kLowDiskBytes) / 2;
+  if (quota_bytes_ >= 0) bytes = std::min(bytes, quota_bytes_ / 4 * 3 - used);
+  return stays_fragmented(facts.now) ? std::min(bytes, used / 2) : bytes;
 }
 
-std::int64_t VacuumPolicy::surplus_bytes(const Facts& facts) const {
-  const std::int64_t kept = std::min(needed_bytes(facts), affordable_bytes(facts));
-  return unused_bytes(facts.size) - std::max(kSpareBytesMin, kept);
+// A steady load fills half of the file again within one cycle. At Kubernetes' cadence, that resets
+// the alert in time, without a vacuum.
+bool VacuumPolicy::stays_fragmented(Time now) const {
+  const Time::duration time = now - fragmented_since_.value_or(now);
+  return time > kFragmentedTimeMax ||
+         (cycles_.size() >= 2 && time > 2 * second_largest(cycles_, &Cycle::length));
 }
 
-bool VacuumPolicy::wants_vacuum(const Facts& facts) const {
-  return surplus_bytes(facts) >=
-         std::max(kSurplusBytesMin, facts.size.allocated_bytes / kSurplusShare);
+std::optional<std::int64_t> VacuumPolicy::decide(const Facts& facts) {
+  if (!fragmented_since_) fragmented_since_ = facts.now;
+  if (!is_fragmented(facts.size)) fragmented_since_.reset();
+  const std::int64_t kept =
+      std::max(kSpareBytesMin, std::min(needed_bytes(facts), affordable_bytes(facts)));
+  const std::int64_t surplus = unused_bytes(facts.size) - kept;
+  if (surplus < kSurplusBytesMin) return {};
+  if (capped(facts.free_disk_bytes) < kLowDiskBytes) return kept;
+  // During a compaction, a vacuum would move rows that are about to be deleted.
+  if (facts.is_compacting || surplus < facts.size.allocated_bytes / kSurplusShare) return {};
+  return kept;
 }
 
 }  // namespace quorate::backend

@@ -1,15 +1,24 @@
-// Decides when the backend returns free pages to the file system.
+// Decides when and how the backend returns free pages to the file system.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <optional>
 
 #include "server/backend_port/backend_port.h"
 
 namespace quorate::backend {
 
-// A vacuum moves live pages and writes each twice, which is wasted if the file soon grows back. A
+[[nodiscard]] std::int64_t unused_bytes(const replica::BackendSize& size);
+
+// True if a copy of the live data takes less time than an incremental vacuum of `surplus_bytes`.
+[[nodiscard]] bool is_copy_faster(const replica::BackendSize& size, std::int64_t surplus_bytes);
+// True if the disk can spare the space for that copy, which has `copied_bytes` so far.
+[[nodiscard]] bool has_space_for_copy(const replica::BackendSize& size,
+                                      std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
+
+// A vacuum writes live pages once more, which is wasted if the file soon grows back. A
 // cycle lasts from one compaction to the next. The file keeps as much free space as the last cycles
 // have filled. That is their growth, not what their compactions freed: a large delete frees much,
 // but shows no need.
@@ -23,6 +32,7 @@ class VacuumPolicy {
     bool is_idle = false;  // no batches are arriving
     replica::BackendSize size;
     std::uint64_t free_disk_bytes = 0;
+    bool is_compacting = false;
   };
 
   // A negative quota means no limit.
@@ -35,10 +45,8 @@ class VacuumPolicy {
   // Call after each transaction of a compaction. Batches in between still count as growth.
   void note_drop(const replica::BackendSize& size) { used_bytes_ = size.used_bytes; }
 
-  // The free space in the file beyond what it should keep. May be negative.
-  [[nodiscard]] std::int64_t surplus_bytes(const Facts& facts) const;
-  // True if the surplus is worth a vacuum, which ends with a checkpoint.
-  [[nodiscard]] bool wants_vacuum(const Facts& facts) const;
+  // Call regularly. If a vacuum is due, returns the free space that it should leave in the file.
+  [[nodiscard]] std::optional<std::int64_t> decide(const Facts& facts);
 
  private:
   struct Cycle {
@@ -48,10 +56,12 @@ class VacuumPolicy {
 
   [[nodiscard]] std::int64_t needed_bytes(const Facts& facts) const;
   [[nodiscard]] std::int64_t affordable_bytes(const Facts& facts) const;
+  [[nodiscard]] bool stays_fragmented(Time now) const;
 
   std::int64_t quota_bytes_;
   std::int64_t used_bytes_ = 0;  // after the last transaction
   std::deque<Cycle> cycles_;     // the last whole ones, oldest first
+  std::optional<Time> fragmented_since_;
 
   // The current cycle. The first begins at the start, so it is not whole.
   Time begun_;

@@ -33,13 +33,14 @@
 // 4. Housekeeping, which each tick() posts unless the last one still runs (is_housekeeping_). It
 //    gets more time when the backend is idle, after kIdleTicks without a batch.
 //
-//    vacuum:     OFF --a large surplus--> VACUUMING (is_vacuuming_) --none left--> OFF
-//    row check:  PAUSED --check_due_--> CHECKING --last row, or an error--> PAUSED
+//    row check: PAUSED --check_due_--> CHECKING --last row, or an error--> PAUSED
 //
-// 5. Defragmentation. It runs in slices, so batches are committed in between.
+// 5. The vacuum (vacuum_state_). It runs in steps, so batches are committed in between.
 //
-//    OFF --defragment()--> RUNNING (served_callers_ > 0) --finish_defragment()--> OFF
-//                             ^------------ more callers came meanwhile ---'
+//    OFF --VacuumPolicy, or defragment()--> STEPPING --done, or an error--> OFF
+//                                   a long reader | ^ housekeeping
+//                                                 v |
+//                                               WAITING
 #include "server/backend/writer_thread.h"
 
 #include <algorithm>
@@ -57,7 +58,6 @@
 #include "common/overload.h"
 #include "common/stop_process.h"
 #include "server/backend/lock_holders.h"
-#include "server/backend/snapshot/replace_backend.h"
 #include "server/backend/sqlite/retrying_files.h"
 
 namespace quorate::backend {
@@ -81,10 +81,10 @@ constexpr std::size_t kDeferredBytesMax = std::size_t{1} << 20;
 constexpr std::size_t kTransactionBytesMax = std::size_t{2} << 20;
 constexpr std::size_t kDefragmentCallersMax = 1024;
 constexpr unsigned kTicksPerAttemptMax = 32;
-// The time in each second that may be spent on returning free pages.
+// The time in each second that may be spent on the check of the rows, until they have a sum.
 constexpr milliseconds kBusyHousekeeping{50};
 constexpr milliseconds kIdleHousekeeping{500};
-// The same for the check of the rows, once they have their sum.
+// The same once they have it.
 constexpr milliseconds kRowCheckTime{10};
 constexpr std::chrono::hours kRowCheckPause{24};
 constexpr const char* kReplacedSum =
@@ -115,19 +115,13 @@ struct WriterThread::Deletion {
   WriteCallback done;
 };
 
-struct WriterThread::Defragmentation {
-  std::int64_t pages;  // left to return; pages freed later wait for the next time
-  Clock::time_point begun;
-};
-
-WriterThread::WriterThread(const Options& options, MappedRows& mapped, Executor& executor, Log log)
-    : mapped_{mapped},
-      executor_{executor},
+WriterThread::WriterThread(const Options& options, MappedRows& mapped,
+                           BackendFile::PauseReaders pause_readers, Executor& executor, Log log)
+    : executor_{executor},
       log_{std::move(log)},
       options_{options},
-      path_{options.path},
-      reserve_{path_},
-      writer_{std::in_place, options, &mapped},
+      reserve_{options.path},
+      file_{options, &mapped, std::move(pause_readers)},
       vacuum_policy_{Clock::now(), options.quota_bytes} {
   if (is_address_space_limited()) {
     log_.info(
@@ -138,8 +132,21 @@ WriterThread::WriterThread(const Options& options, MappedRows& mapped, Executor&
 
 WriterThread::~WriterThread() {
   is_closing_ = true;
-  post([this] { retry([&] { sync_and_truncate(); }); });
+  post([this] {
+    retry([&] {
+      if (!writer().is_synced()) checkpoint();
+      writer().truncate_write_ahead();
+    });
+  });
   thread_.stop();
+}
+
+void WriterThread::begin_closing() {
+  is_closing_ = true;
+  std::packaged_task<void()> last{[] {}};
+  const std::future<void> done = last.get_future();
+  post(std::move(last));
+  done.wait();
 }
 
 // ---- The main thread's side
@@ -148,7 +155,7 @@ void WriterThread::run(FunctionRef<void(BackendWriter&)> work) {
   std::promise<void> done;
   post([&] {
     try {
-      work(*writer_);
+      work(writer());
       done.set_value();
     } catch (...) {
       done.set_exception(std::current_exception());
@@ -192,27 +199,27 @@ void WriterThread::post_queue() {
 void WriterThread::drop(mvcc::RowSet rows, WriteCallback done) {
   post([this, job = Deletion{std::move(rows), std::move(done)}]() mutable {
     vacuum_policy_.note_compaction(Clock::now());
+    ++compactions_;
     drop_slice(std::move(job));
   });
 }
 
-void WriterThread::take_over(std::string path, std::function<void()> loaded,
-                             Callback<void(Loaded)> done) {
-  thread_.post(
-      [this, path = std::move(path), loaded = std::move(loaded), done = std::move(done)]() mutable {
-        Loaded state;
-        const bool is_done = retry([&] {
-          replace(path);
-          check_due_ = {};
-          vacuum_policy_ = {Clock::now(), options_.quota_bytes};
-          state = writer_->load();
-          loaded();
-        });
-        if (!is_done) return;
-        executor_.post([state = std::move(state), done = std::move(done)]() mutable {
-          done(std::move(state));
-        });
-      });
+void WriterThread::take_over(std::string path, Callback<void(Loaded)> done) {
+  post([this, path = std::move(path), done = std::move(done)]() mutable {
+    vacuum_.discard_copy("a snapshot replaces the backend");
+    Loaded state;
+    const bool is_done = retry([&] {
+      const bool is_renamed = !held::exists(path) && errno == ENOENT;  // by an earlier attempt
+      if (!is_renamed && !file_.try_replace(path)) writer().copy_from(path);
+      writer().resume({});
+      check_due_ = {};
+      vacuum_policy_ = {Clock::now(), options_.quota_bytes};
+      state = writer().load();
+    });
+    if (!is_done) return;
+    executor_.post(
+        [state = std::move(state), done = std::move(done)]() mutable { done(std::move(state)); });
+  });
 }
 
 // A caller that comes during a run waits for the next one: it may have freed more pages since.
@@ -227,20 +234,28 @@ void WriterThread::defragment(Callback<void(Status)> done) {
 void WriterThread::begin_defragment() {
   served_callers_ = defragment_callers_.size();
   log_.info("starting defragment");
-  post([this] { retry([&] { defragment_slice({writer_->empty_pages(), Clock::now()}); }); });
+  post([this] {
+    defragment_begun_ = Clock::now();
+    retry([&] { vacuum_.begin(Vacuum::Trigger::request); });
+    if (vacuum_state_ != VacuumState::stepping) vacuum_step();
+  });
 }
 
-void WriterThread::finish_defragment(std::chrono::nanoseconds took) {
+void WriterThread::finish_defragment(const Status& status, std::chrono::nanoseconds took) {
   ENSURE(served_callers_ > 0);
-  log_.info("finished defragment", {{"took", took}});
-  if (on_defragmented_) on_defragmented_(took);
+  if (status) {
+    log_.info("finished defragment", {{"took", took}});
+    if (on_defragmented_) on_defragmented_(took);
+  } else {
+    log_.warn("failed to defragment", {{"error", status.error().message}});
+  }
   auto callers = std::exchange(defragment_callers_, {});
   const std::size_t served = std::exchange(served_callers_, 0);
   for (std::size_t i = served; i < callers.size(); ++i) {
     defragment_callers_.push_back(std::move(callers[i]));
   }
   if (is_defragmenting()) begin_defragment();
-  for (std::size_t i = 0; i < served; ++i) callers[i](Status{});
+  for (std::size_t i = 0; i < served; ++i) callers[i](status);
 }
 
 void WriterThread::on_corruption(CorruptionCallback callback) {
@@ -256,7 +271,7 @@ void WriterThread::tick() {
   }
   const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
   // After a long idle time little work is left, and waking the thread costs as much as the work.
-  if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0) return;
+  if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0 && !has_free_pages_) return;
   if (std::exchange(is_housekeeping_, true)) return;  // the last tick's work is unfinished
   thread_.post([this, pace] {
     do_housekeeping(pace);
@@ -283,8 +298,8 @@ bool WriterThread::retry(Work&& work) {
       if (cause == Cause::busy || cause == Cause::full || may_recover) {
         is_halted_ = is_closing_;
         if (!is_halted_) pause_before_retry(error, failures);
-      } else if (cause == Cause::corrupt && writer_ && !std::exchange(was_corrupt, true)) {
-        writer_->forget_pages();  // the next attempt is a second reading
+      } else if (cause == Cause::corrupt && !std::exchange(was_corrupt, true)) {
+        file_.forget_pages();  // the next attempt is a second reading
       } else {
         halt(error);
       }
@@ -301,7 +316,8 @@ bool WriterThread::retry_making_space(Work&& work) {
       work();
     } catch (const SqliteError& error) {
       if (error.cause() != SqliteError::Cause::full) throw;
-      writer_->make_space();
+      vacuum_.discard_copy(error.what());
+      writer().make_space();
       checkpoint();
       throw;
     }
@@ -316,6 +332,7 @@ void WriterThread::halt(const SqliteError& error) {
                          .stops_writes = true};
   if (error.cause() == SqliteError::Cause::other || !on_corruption_) stop_process(found.finding);
   is_halted_ = true;
+  vacuum_.discard_copy(error.what());
   log_.error("the backend is corrupt; writes to it have stopped", {{"error", error.what()}});
   executor_.post([callback = on_corruption_, found] { callback(found); });
 }
@@ -327,20 +344,9 @@ void WriterThread::pause_before_retry(const SqliteError& error, int failures) {
     const bool is_full = error.cause() == SqliteError::Cause::full;
     log_.warn(is_full ? "no disk space for the backend; nothing is lost while the WAL has space"
                       : "another process holds the backend's lock; writes to it wait",
-              {{"error", error.what()}, {"held-by", lock_holders(path_ + "-shm")}});
+              {{"error", error.what()}, {"held-by", lock_holders(file_.path() + "-shm")}});
   }
   std::this_thread::sleep_for(kRetryPause);
-}
-
-// Renaming the file is cheapest. If another connection has the old file open, an sqlite3 shell for
-// example, the content is copied instead. Safe to retry after any failure.
-void WriterThread::replace(const std::string& path) {
-  if (held::exists(path) || errno != ENOENT) {
-    if (!writer_->retire()) return writer_->copy_from(path);
-    replace_backend(path, path_);
-  }
-  writer_.reset();
-  writer_.emplace(options_, &mapped_);
 }
 
 void WriterThread::commit_queue() {
@@ -366,7 +372,7 @@ void WriterThread::commit_queue() {
 
 bool WriterThread::commit(Queue part) {
   replica::BackendWritten state;
-  if (!retry_making_space([&] { state = writer_->write(part.batches); })) return false;
+  if (!retry_making_space([&] { state = writer().write(part.batches); })) return false;
   vacuum_policy_.note_write(state.size);
   unsynced_commits_.push_back(state.commit_time);
   has_new_commit_ = true;
@@ -374,15 +380,15 @@ bool WriterThread::commit(Queue part) {
     for (auto& callback : callbacks) callback(state);
   });
   return retry([&] {
-    if (writer_->wants_checkpoint()) checkpoint();
+    if (writer().wants_checkpoint()) checkpoint();
   });
 }
 
 void WriterThread::checkpoint(std::chrono::nanoseconds timeout) {
-  const replica::BackendWritten state = writer_->checkpoint(timeout);
+  const replica::BackendWritten state = writer().checkpoint(timeout);
   unsynced_ticks_ = 0;
   executor_.post([this, state, commits = std::exchange(unsynced_commits_, {}),
-                  sync_time = writer_->sync_time()] {
+                  sync_time = writer().sync_time()] {
     for (const std::chrono::nanoseconds commit_time : commits) {
       if (on_commit_) on_commit_(commit_time + sync_time);
     }
@@ -392,13 +398,15 @@ void WriterThread::checkpoint(std::chrono::nanoseconds timeout) {
 }
 
 void WriterThread::warn_of_long_reader() {
-  const std::size_t bytes = writer_->write_ahead_bytes();
+  const std::size_t bytes = writer().write_ahead_bytes();
   if (bytes < kLongWriteAheadBytes) write_ahead_warned_ = 0;
   if (bytes < std::max(kLongWriteAheadBytes, 2 * write_ahead_warned_)) return;
   write_ahead_warned_ = bytes;
   log_.warn(
       "a reader holds an old version of the backend; this file grows until the reader finishes",
-      {{"file", path_ + "-wal"}, {"bytes", bytes}, {"read-by", lock_holders(path_ + "-shm")}});
+      {{"file", file_.path() + "-wal"},
+       {"bytes", bytes},
+       {"read-by", lock_holders(file_.path() + "-shm")}});
 }
 
 void WriterThread::do_housekeeping(Pace pace) {
@@ -407,10 +415,13 @@ void WriterThread::do_housekeeping(Pace pace) {
   const int ticks_max =
       std::exchange(has_new_commit_, false) ? kUnsyncedTicksMax : kUnsyncedTicksMin;
   retry([&] {
-    vacuum(pace);
+    consider_vacuum(pace);
     retry_checkpoint();
     if (!unsynced_commits_.empty() && ++unsynced_ticks_ >= ticks_max) checkpoint();
-    if (pace == Pace::idle) sync_and_truncate();
+    if (pace == Pace::busy) return;
+    if (!writer().is_synced()) checkpoint();
+    // On a full disk, a vacuum has only the blocks of the write-ahead file to work with.
+    if (!has_free_pages_) writer().truncate_write_ahead();
   });
   if (!is_halted_ && Clock::now() >= check_due_) check_rows(pace);
 }
@@ -418,9 +429,9 @@ void WriterThread::do_housekeeping(Pace pace) {
 // A lock or a full disk only puts the check off.
 void WriterThread::check_rows(Pace pace) try {
   const milliseconds fill_time = pace == Pace::idle ? kIdleHousekeeping : kBusyHousekeeping;
-  check_slices(writer_->rows().has_sum() ? kRowCheckTime : fill_time);
+  check_slices(writer().rows().has_sum() ? kRowCheckTime : fill_time);
   retry([&] {
-    if (writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
   });
 } catch (const SqliteError& error) {
   const auto cause = error.cause();
@@ -435,14 +446,14 @@ void WriterThread::check_rows(Pace pace) try {
 void WriterThread::check_slices(std::chrono::nanoseconds time_max) {
   const auto deadline = Clock::now() + time_max;
   const std::int64_t quota = options_.quota_bytes;
-  const bool has_space = quota < 0 || writer_->size().used_bytes < quota - quota / 8;
-  writer_->forget_pages();
+  const bool has_space = quota < 0 || writer().size().used_bytes < quota - quota / 8;
+  file_.forget_pages();
   RowSums::Checked checked;
   do {
-    checked = writer_->rows().check_slice(has_space ? RowSums::Fills::yes : RowSums::Fills::no);
+    checked = writer().rows().check_slice(has_space ? RowSums::Fills::yes : RowSums::Fills::no);
     filled_rows_ += checked.filled;
   } while (!checked.is_last && Clock::now() < deadline &&
-           !writer_->wants_checkpoint_between_slices());
+           !writer().wants_checkpoint_between_slices());
   if (!checked.is_last) return;
   if (checked.has_replaced_sum) {
     // The rows do not tell a stale sum from a loss (manifest.cc), but the file's structure may.
@@ -450,10 +461,10 @@ void WriterThread::check_slices(std::chrono::nanoseconds time_max) {
     if (on_corruption_)
       executor_.post([verify = on_corruption_] { verify({.finding = kReplacedSum}); });
   }
-  writer_->end_check();
+  writer().end_check();
   check_due_ = Clock::now() + kRowCheckPause;
   const std::size_t filled = std::exchange(filled_rows_, 0);
-  if (!writer_->rows().has_sum()) {
+  if (!writer().rows().has_sum()) {
     log_.warn(
         "older rows have no checksums, because the backend is close to --quota-backend-bytes");
   } else if (filled > 0) {
@@ -463,42 +474,26 @@ void WriterThread::check_slices(std::chrono::nanoseconds time_max) {
 
 // A reader that has held up a checkpoint may stay for hours, so the pauses between attempts double.
 void WriterThread::retry_checkpoint() {
-  unfinished_ticks_ = writer_->has_unfinished_checkpoint() ? unfinished_ticks_ + 1 : 0;
+  unfinished_ticks_ = writer().has_unfinished_checkpoint() ? unfinished_ticks_ + 1 : 0;
   if (unfinished_ticks_ == 0) return;
   if (std::has_single_bit(unfinished_ticks_) || unfinished_ticks_ % kTicksPerAttemptMax == 0) {
     checkpoint();
   }
 }
 
-// Starts only when the surplus is large, and then continues until none is left, because each run
-// ends with a checkpoint.
-void WriterThread::vacuum(Pace pace) {
-  const bool is_idle = pace == Pace::idle;
-  const auto deadline = Clock::now() + (is_idle ? kIdleHousekeeping : kBusyHousekeeping);
-  const auto facts = [&] {
-    return VacuumPolicy::Facts{Clock::now(), is_idle, writer_->size(), writer_->free_disk_bytes()};
-  };
-  if (!is_vacuuming_) is_vacuuming_ = vacuum_policy_.wants_vacuum(facts());
-  while (is_vacuuming_ && Clock::now() < deadline) {
-    is_vacuuming_ = writer_->try_vacuum_slice() && vacuum_policy_.surplus_bytes(facts()) > 0;
-    if (!is_vacuuming_ || writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
-  }
-}
-
-void WriterThread::sync_and_truncate() {
-  if (!writer_->is_synced()) checkpoint();
-  writer_->truncate_write_ahead();
-}
-
 void WriterThread::drop_slice(Deletion job) {
   // Delete in file order, so that each page is written once and not once for each row.
   const std::vector<RowNumber> slice = job.rows.take_first(kRowsPerSlice);
   replica::BackendWritten state;
-  const bool is_done = retry_making_space([&] { state = writer_->drop(slice); });
+  const bool is_done = retry_making_space([&] { state = writer().drop(slice); });
   if (!is_done) return;
+  vacuum_.note_drop(slice);
   vacuum_policy_.note_drop(state.size);
+  if (job.rows.is_empty()) --compactions_;
   retry([&] {
-    if (writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    // The next compaction may begin before the next tick.
+    if (compactions_ == 0) consider_vacuum(Pace::busy);
   });
   executor_.post([this, state, job = std::move(job)]() mutable {
     if (job.rows.is_empty()) return job.done(state);
@@ -506,21 +501,46 @@ void WriterThread::drop_slice(Deletion job) {
   });
 }
 
-// Runs one slice. Work that was queued meanwhile runs before the next slice.
-void WriterThread::defragment_slice(Defragmentation job) {
-  if (job.pages <= 0 || writer_->empty_pages() == 0) return shrink_file(job);
-  writer_->vacuum_slice();
-  job.pages -= BackendWriter::kPagesPerSlice;
-  if (writer_->wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
-  // Go through the main thread: only it knows whether the writer thread still accepts work.
-  executor_.post(
-      [this, job] { thread_.post([this, job] { retry([&] { defragment_slice(job); }); }); });
+void WriterThread::consider_vacuum(Pace pace) {
+  const replica::BackendSize size = writer().size();
+  has_free_pages_ = std::cmp_greater(unused_bytes(size), options_.checkpoint_bytes);
+  const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(
+      {Clock::now(), pace == Pace::idle, size, writer().free_disk_bytes(), compactions_ > 0});
+  if (vacuum_state_ == VacuumState::stepping) return;
+  if (kept_bytes) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
+  if (kept_bytes || vacuum_state_ == VacuumState::waiting) post_vacuum_step();
 }
 
-void WriterThread::shrink_file(const Defragmentation& job) {
-  checkpoint();  // the file shrinks only at a checkpoint
-  writer_->truncate_write_ahead();
-  executor_.post([this, took = Clock::now() - job.begun] { finish_defragment(took); });
+// Goes through the main thread: only it knows whether the writer thread still accepts work.
+void WriterThread::post_vacuum_step() {
+  vacuum_state_ = VacuumState::stepping;
+  executor_.post([this] { thread_.post([this] { vacuum_step(); }); });
+}
+
+void WriterThread::vacuum_step() {
+  Result<Vacuum::Next> next = Vacuum::Next::done;
+  const auto step = [&] {
+    next = vacuum_.step();
+    if (!next || *next == Vacuum::Next::done) {
+      checkpoint();
+      if (defragment_begun_) writer().truncate_write_ahead();
+    } else if (writer().wants_checkpoint_between_slices()) {
+      checkpoint(kCheckpointSpread);
+    }
+  };
+  if (is_closing_) return;
+  if (!retry(step)) next = Error{Code::data_loss, "the backend is corrupt"};
+  if (next && *next == Vacuum::Next::step) return post_vacuum_step();
+  vacuum_state_ = next && *next == Vacuum::Next::wait ? VacuumState::waiting : VacuumState::off;
+  const Status status = next ? Status{} : next.error();
+  if (!next && next.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
+    executor_.post(
+        [verify = on_corruption_, status] { verify({.finding = status.error().message}); });
+  }
+  if (const auto begun = std::exchange(defragment_begun_, std::nullopt)) {
+    executor_.post(
+        [this, status, took = Clock::now() - *begun] { finish_defragment(status, took); });
+  }
 }
 
 }  // namespace quorate::backend

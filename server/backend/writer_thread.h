@@ -15,8 +15,9 @@
 #include "common/function_ref.h"
 #include "common/log/log.h"
 #include "common/sys/worker_thread.h"
-#include "server/backend/backend_writer.h"
+#include "server/backend/backend_file.h"
 #include "server/backend/start_reserve.h"
+#include "server/backend/vacuum.h"
 #include "server/backend/vacuum_policy.h"
 #include "server/backend_port/backend_port.h"
 
@@ -35,11 +36,13 @@ class WriterThread {
   using CorruptionCallback = std::function<void(const Corruption&)>;
 
   // Opens or creates the backend. `mapped` and `executor` must outlive this object.
-  WriterThread(const Options& options, MappedRows& mapped, Executor& executor, Log log);
-  ~WriterThread();  // finishes pending writes, then makes them durable
+  WriterThread(const Options& options, MappedRows& mapped, BackendFile::PauseReaders pause_readers,
+               Executor& executor, Log log);
+  ~WriterThread();       // finishes pending writes, then makes them durable
+  void begin_closing();  // afterwards, the thread no longer pauses the readers
 
-  // For start-up, before anything is written.
-  [[nodiscard]] BackendWriter& writer() { return *writer_; }
+  // For posted work, and for start-up, before anything is written.
+  [[nodiscard]] BackendFile& file() { return file_; }
   // Runs `work` on the thread and waits for it. Rethrows its exceptions.
   void run(FunctionRef<void(BackendWriter&)> work);
   void post(Callback<void()> work);  // `work` runs after all earlier batches are written
@@ -49,10 +52,8 @@ class WriterThread {
   void write(replica::BackendBatch batch, WriteCallback written);
   // Deletes rows in slices between batches.
   void drop(mvcc::RowSet rows, WriteCallback done);
-  // Replaces the backend with the file at `path`. `loaded` is called on the writer thread, before
-  // `done`. Requires: no write or drop is under way. The caller closes its own read connections
-  // first; if any connection remains, the file is copied instead of renamed.
-  void take_over(std::string path, std::function<void()> loaded, Callback<void(Loaded)> done);
+  // See Backend. If somebody has the backend open, the file is copied instead of renamed.
+  void take_over(std::string path, Callback<void(Loaded)> done);
   // See MaintenancePort.
   void defragment(Callback<void(Status)> done);
   [[nodiscard]] bool is_defragmenting() const { return !defragment_callers_.empty(); }
@@ -72,13 +73,14 @@ class WriterThread {
     bool is_posted = false;  // commit_queue() will take them
   };
   struct Deletion;
-  struct Defragmentation;
+  enum class VacuumState : std::uint8_t { off, stepping, waiting };
 
   void post_queue();
   void begin_defragment();
-  void finish_defragment(std::chrono::nanoseconds took);
+  void finish_defragment(const Status& status, std::chrono::nanoseconds took);
 
   // ---- The writer's side
+  [[nodiscard]] BackendWriter& writer() { return file_.writer(); }
   template <class Work>
   bool retry(Work&& work);  // false if the writer is halted
   template <class Work>
@@ -87,31 +89,30 @@ class WriterThread {
   void pause_before_retry(const SqliteError& error, int failures);
   void commit_queue();
   [[nodiscard]] bool commit(Queue part);
-  void replace(const std::string& path);
   void checkpoint(std::chrono::nanoseconds timeout = {});
   void do_housekeeping(Pace pace);
-  void vacuum(Pace pace);
   void check_rows(Pace pace);
   void check_slices(std::chrono::nanoseconds time_max);
   void retry_checkpoint();
-  void sync_and_truncate();
   void warn_of_long_reader();
   void drop_slice(Deletion job);
-  void defragment_slice(Defragmentation job);
-  void shrink_file(const Defragmentation& job);
+  void consider_vacuum(Pace pace);
+  void post_vacuum_step();
+  void vacuum_step();
 
-  MappedRows& mapped_;
   Executor& executor_;
   Log log_;
   Options options_;
-  std::string path_;
   StartReserve reserve_;  // before the writer, which may need the space to open the backend
-  std::optional<BackendWriter> writer_;  // empty only while the file is replaced
+  BackendFile file_;
 
   // ---- The writer's side
   bool is_halted_ = false;
   VacuumPolicy vacuum_policy_;
-  bool is_vacuuming_ = false;
+  Vacuum vacuum_{file_, log_};
+  VacuumState vacuum_state_ = VacuumState::off;
+  std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
+  int compactions_ = 0;  // under way
   // The durations of the commits since the last checkpoint, and the ticks since the first of them.
   std::vector<std::chrono::nanoseconds> unsynced_commits_;
   int unsynced_ticks_ = 0;
@@ -127,6 +128,7 @@ class WriterThread {
   std::mutex mutex_;
   Queue queue_;
   std::atomic<bool> is_closing_ = false;
+  std::atomic<bool> has_free_pages_ = false;  // enough for a vacuum, if the disk should fill
 
   // ---- The main thread's side
   CheckpointCallback on_checkpoint_;

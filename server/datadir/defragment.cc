@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "server/backend/backend_writer.h"
+#include "server/backend/vacuum.h"
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/file_owner.h"
 
@@ -25,11 +25,16 @@ Status defragment(const Layout& place) {
   try {
     backend::Options options;
     options.path = place.backend.string();
-    backend::BackendWriter backend{options};
-    while (backend.empty_pages() > 0) backend.vacuum_slice();
-    (void)backend.checkpoint();
-    backend.truncate_write_ahead();
-    return {};
+    backend::BackendFile file{options};
+    backend::Vacuum vacuum{file, Log{}};
+    vacuum.begin(backend::Vacuum::Trigger::request);
+    auto next = vacuum.step();
+    for (; next && *next != backend::Vacuum::Next::done; next = vacuum.step()) {
+      if (file.writer().wants_checkpoint_between_slices()) (void)file.writer().checkpoint();
+    }
+    (void)file.writer().checkpoint();
+    file.writer().truncate_write_ahead();
+    return next ? Status{} : next.error();
   } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};
   }

@@ -84,6 +84,9 @@ TEST_CASE("a new table replaces the old one while readers still use the old one"
   SUBCASE("another program has the backend open") {
     shell.emplace(dir.file("table.db"), Database::Access::read);
   }
+  SUBCASE("another program has opened the backend, but holds no lock yet") {
+    shell.emplace(dir.file("table.db"), Database::Access::write);
+  }
   std::optional<Loaded> loaded;
   f.file.take_over(dir.file("next.db"), [&](Loaded state) { loaded = std::move(state); });
   f.wait_for([&] { return loaded.has_value(); });

@@ -263,7 +263,7 @@ TEST_CASE("a vacuum returns free pages in slices") {
   const auto full = writer.size();
   CHECK(full.used_bytes < full.allocated_bytes / 10);
   int slices = 0;
-  for (; writer.empty_pages() > 0; ++slices) writer.vacuum_slice();
+  for (; writer.empty_pages() > 0; ++slices) REQUIRE(writer.try_vacuum_slice());
   CHECK(slices > 1);
   const auto rest = writer.size();
   CHECK(rest.allocated_bytes < full.allocated_bytes / 10);

@@ -70,6 +70,7 @@ TEST_CASE("the file gets as short as its content, and rows written meanwhile do 
   DefragmentFixture f{dir};
   f.put(1, 40'000);
   f.drop(1, 39'000);
+  const Database shell{f.path, Database::Access::read};  // so the file shrinks in place
   f.defragment();
   CHECK(f.file.is_defragmenting());
   std::int64_t batches = 0;
@@ -87,6 +88,31 @@ TEST_CASE("the file gets as short as its content, and rows written meanwhile do 
   f.file.read({RowNumber{39'001}, RowNumber{40'005}}, [&](auto rows) { read = std::move(rows); });
   f.wait_for([&] { return read.has_value(); });
   CHECK((*read)->size() == 2);
+}
+
+TEST_CASE("reads, writes and checkpoints go on while a copy replaces the file") {
+  const TempDir dir;
+  DefragmentFixture f{dir};
+  f.put(1, 40'000);
+  f.drop(1, 30'000);
+  std::filesystem::create_hard_link(f.path, dir.file("before.db"));
+  bool has_last_read = false;
+  std::function<void()> read_on = [&] {
+    f.file.scan({RowNumber{}, RowNumber{40'000}, 10, 1 << 20}, [&](auto rows) {
+      CHECK(rows.value().at(9)->key() == "key/30010");
+      has_last_read = f.times > 0;
+      if (!has_last_read) read_on();
+    });
+  };
+  read_on();
+  f.defragment();
+  std::int64_t batches = 0;
+  for (; !has_last_read; ++batches) f.put(40'001 + batches, 1);
+  CHECK(batches > 1);
+  CHECK_FALSE(std::filesystem::equivalent(f.path, dir.file("before.db")));
+  CHECK(f.bytes_on_disk() < 15 * kMegabyte);
+  CHECK(Database{f.path, Database::Access::read}.number("SELECT count(*) FROM revisions") ==
+        10'000 + batches);
 }
 
 TEST_CASE("a caller that comes during a run gets back the pages that it has freed since") {

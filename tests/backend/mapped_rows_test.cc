@@ -123,7 +123,7 @@ TEST_CASE("the mapped file has each row as it was written, through deletions and
       }
       for (const RowNumber number : dropped) written.erase(number);
       writer.drop(dropped);
-      writer.vacuum_slice();
+      REQUIRE(writer.try_vacuum_slice());
       writer.checkpoint();
       for (RowNumber& number : kept) std::swap(number, kept[rng.below(kept.size())]);
       const auto found = f.read(kept);
@@ -180,7 +180,7 @@ TEST_CASE("the writer makes its checkpoints while several threads read without a
     for (std::int64_t round = 1; round <= 30; ++round) {
       write_rows(*f.writer, round * 300 + 1, 300, 1);
       f.writer->drop(numbers_of(round * 10 - 9, round * 10));
-      f.writer->vacuum_slice();
+      REQUIRE(f.writer->try_vacuum_slice());
       f.writer->checkpoint();
     }
   }
@@ -264,9 +264,6 @@ TEST_CASE("another thread copies a long backlog, and the writer commits meanwhil
     CHECK(f.found(1, rows) == static_cast<std::size_t>(rows));
     CHECK(std::filesystem::file_size(f.path + "-wal") < 1'000'000);
   }
-  SUBCASE("until the file is replaced") {
-    CHECK(writer.retire());
-  }
   SUBCASE("until the writer ends") {}
   f.writer.reset();
   Database after{f.path, Database::Access::read};
@@ -285,7 +282,7 @@ TEST_CASE("the rows of a replaced file are not read") {
   CHECK(f.found(1, 10) == 0);
   (void)f.writer->load();
   CHECK(f.read({RowNumber{3}}).front()->value() == "new");
-  CHECK(f.writer->retire());
+  f.writer.reset();
   CHECK(f.found(1, 10) == 0);
 }
 

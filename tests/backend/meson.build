@@ -21,6 +21,7 @@ backend_test = executable(
   'sqlite_snapshot_test.cc',
   'backend_writer_test.cc',
   'vacuum_policy_test.cc',
+  'vacuum_test.cc',
   'watched_files.cc',
   dependencies : [test_dep, boltfile_dep, event_loop_dep, sqlite_dep, backend_dep],
 )

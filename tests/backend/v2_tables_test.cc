@@ -124,7 +124,7 @@ TEST_CASE("the writer's running sizes of nodes and events equal a new count") {
       (void)v2_store.apply({.key = key, .value = SharedBytes{std::string(n * 2000, 'v')}});
       if (n % 7 == 0) (void)v2_store.apply({.operation = Operation::remove, .key = key});
       write_changes(writer, v2_store, n);
-      if (n % 10 == 0) writer.vacuum_slice();
+      if (n % 10 == 0) REQUIRE(writer.try_vacuum_slice());
     }
     kept = writer.size();
   }

@@ -23,10 +23,10 @@ struct SimulatedBackend {
     policy.note_write(size);
   }
   void tick(bool is_idle) {
-    const VacuumPolicy::Facts facts{now, is_idle, size, disk_bytes - file_bytes()};
-    if (!policy.wants_vacuum(facts)) return;
-    returned_bytes += policy.surplus_bytes(facts);
-    size.allocated_bytes -= policy.surplus_bytes(facts);
+    const VacuumPolicy::Facts facts{now, is_idle, size, disk_bytes - file_bytes(), is_compacting};
+    const std::int64_t surplus = free_bytes() - policy.decide(facts).value_or(free_bytes());
+    returned_bytes += surplus;
+    size.allocated_bytes -= surplus;
   }
   void write(std::int64_t bytes, std::chrono::seconds time) {
     for (int step = 0; step < 100; ++step) {
@@ -63,6 +63,7 @@ struct SimulatedBackend {
   VacuumPolicy::Time now;
   replica::BackendSize size{.allocated_bytes = 100 * kMB, .used_bytes = 100 * kMB};
   std::uint64_t disk_bytes = std::numeric_limits<std::uint64_t>::max();
+  bool is_compacting = false;
   std::int64_t returned_bytes = 0;
 };
 
@@ -79,6 +80,7 @@ TEST_CASE("a steady load with short cycles causes no vacuum") {
 TEST_CASE("long cycles cause no vacuum once two whole ones have passed") {
   for (const std::chrono::hours length : {1h, 24h}) {
     SimulatedBackend backend;
+    backend.use(200 * kMB);  // at least half of the file stays in use
     backend.cycles(3, 240 * kMB, length);
     backend.returned_bytes = 0;
     backend.pause(length / 2);
@@ -194,6 +196,64 @@ TEST_CASE("a filling disk gets the space back") {
   backend.disk_bytes = backend.file_bytes();
   backend.tick(false);
   CHECK(backend.free_bytes() < kMB);
+}
+
+// The alert: over 100 MiB in use, and less than half of the file, for ten minutes.
+TEST_CASE("etcd's fragmentation alert never fires, and Kubernetes' cadence causes no vacuum") {
+  for (const std::chrono::seconds length : {10s, 300s, 3600s, 86'400s}) {
+    CAPTURE(length.count());
+    SimulatedBackend backend;
+    backend.use(10 * kMB);
+    std::chrono::seconds pending{};
+    std::chrono::seconds longest{};
+    const auto load = [&](std::int64_t bytes, std::chrono::seconds time) {
+      for (std::int64_t second = 0; second < time.count(); ++second) {
+        backend.now += 1s;
+        backend.use(bytes / time.count());
+        backend.tick(false);
+        pending = backend.free_bytes() > backend.size.used_bytes ? pending + 1s : 0s;
+        longest = std::max(longest, pending);
+      }
+    };
+    for (int cycle = 0; cycle < 5; ++cycle) {
+      load(864 * kMB, length);
+      backend.compact(864 * kMB);
+    }
+    if (length <= 300s) CHECK(backend.returned_bytes == 0);
+    load(0, 1h);
+    CHECK(longest < 8min);
+  }
+}
+
+TEST_CASE("a vacuum waits for the end of a compaction, unless the disk is low") {
+  SimulatedBackend backend;
+  backend.is_compacting = true;
+  backend.compact(50 * kMB);
+  backend.pause(1h);
+  CHECK(backend.returned_bytes == 0);
+  backend.disk_bytes = backend.file_bytes() + 100 * kMB;
+  backend.tick(false);
+  CHECK(backend.free_bytes() < kMB);
+}
+
+TEST_CASE("a copy returns much free space, and the incremental vacuum a little") {
+  const auto copies = [](std::int64_t used, std::int64_t free) {
+    return is_copy_faster({(used + free) * kMB, used * kMB}, free * kMB);
+  };
+  CHECK(copies(16, 734));
+  CHECK(copies(20'000, 5000));
+  CHECK_FALSE(copies(2000, 100));
+  CHECK_FALSE(copies(1, 3));
+}
+
+TEST_CASE("a copy does not fill the disk") {
+  const replica::BackendSize size{3000 * kMB, 1000 * kMB};
+  CHECK(has_space_for_copy(size, std::numeric_limits<std::uint64_t>::max(), 0));
+  CHECK(has_space_for_copy(size, 1300 * kMB, 0));
+  CHECK(has_space_for_copy(size, 400 * kMB, 900 * kMB));
+  CHECK_FALSE(has_space_for_copy(size, 1100 * kMB, 0));
+  CHECK_FALSE(has_space_for_copy(size, 200 * kMB, 900 * kMB));
+  CHECK(has_space_for_copy({750 * kMB, 16 * kMB}, 100 * kMB, 0));
 }
 
 TEST_CASE("a small surplus is not worth a vacuum") {

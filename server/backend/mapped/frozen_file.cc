@@ -57,9 +57,4 @@ void FrozenFile::thaw() {
   reading_.reset();
 }
 
-void FrozenFile::close() {
-  thaw();
-  reader_.reset();
-}
-
 }  // namespace quorate::backend

@@ -36,8 +36,6 @@ class FrozenFile {
   void freeze_early() { freeze(Checkpoint::syncing); }
   // Call before a checkpoint.
   void thaw();
-  // Also closes the connection, so that the writer can lock out all others.
-  void close();
 
   [[nodiscard]] bool is_frozen() const { return reading_ && (!map_ || map_->is_valid()); }
 

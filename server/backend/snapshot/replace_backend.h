@@ -12,9 +12,12 @@ namespace quorate::backend {
 // so that SQLite never applies them to the successor (https://sqlite.org/howtocorrupt.html, section
 // 1.4).
 //
-// Requires: the successor is durable and has no such files. This process has no connection to
-// `path`, or a single one that has locked out all others and is closed next. Failures throw
-// SqliteError.
+// Requires: the successor is durable and has no such files. Nobody has `path` open; a running
+// server uses BackendFile. Failures throw SqliteError.
 void replace_backend(const std::string& successor, const std::string& path);
+
+// The steps before and after the rename.
+void remove_journals(const std::string& path);
+void sync_rename(const std::string& from, const std::string& to);
 
 }  // namespace quorate::backend

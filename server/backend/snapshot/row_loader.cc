@@ -2,6 +2,8 @@
 
 #include <functional>
 
+#include <sqlite3.h>
+
 #include "common/ensure.h"
 #include "server/backend/tables/schema.h"
 
@@ -23,6 +25,7 @@ RowLoader::RowLoader(const std::string& path)
   database_.execute("PRAGMA synchronous = NORMAL");  // BulkFile flushes only on a sync
   database_.execute("PRAGMA locking_mode = EXCLUSIVE");
   database_.execute("PRAGMA cache_size = -512");
+  database_.execute("PRAGMA secure_delete = FAST");  // as in BackendWriter
   prepare_schema(database_, path);
   transaction_.emplace(database_, Transaction::Kind::write);
   rows_.emplace(database_);
@@ -43,10 +46,25 @@ void RowLoader::add(const mvcc::Row::Fields& fields, std::string_view key, std::
   batch.rows.push_back({fields, batch.keep(key), batch.keep(value)});
 }
 
+void RowLoader::drop(std::span<const RowNumber> rows) {
+  drain();
+  rows_->drop(rows);
+}
+
+void RowLoader::sync() {
+  drain();
+  const int code = file_.sync();
+  if (code != SQLITE_OK) throw SqliteError{database_.path() + ": " + sqlite3_errstr(code)};
+}
+
 void RowLoader::finish() {
+  finish([](Database& database) { return begin_manifest(database); });
+}
+
+void RowLoader::finish(FunctionRef<Manifest(Database&)> fill) {
   ENSURE(transaction_.has_value());
   drain();
-  Manifest manifest = begin_manifest(database_);
+  Manifest manifest = fill(database_);
   rows_->commit(*transaction_, manifest);
   transaction_.reset();
 }

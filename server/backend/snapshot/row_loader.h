@@ -2,10 +2,12 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/function_ref.h"
 #include "server/backend/queues/work_ring.h"
 #include "server/backend/sqlite/bulk_file.h"
 #include "server/backend/sqlite/sqlite.h"
@@ -24,8 +26,13 @@ class RowLoader {
 
   // Requires: numbers and revisions ascend.
   void add(const mvcc::Row::Fields& fields, std::string_view key, std::string_view value);
+  void drop(std::span<const RowNumber> rows);  // Requires: the numbers ascend.
+  // Waits until the disk has the rows so far, except for those in SQLite's cache.
+  void sync();
   // Call once, at the end. Ensures: the file is complete and durable.
   void finish();
+  // The same. `fill` writes the other tables, and returns their manifest.
+  void finish(FunctionRef<Manifest(Database&)> fill);
 
  private:
   struct Batch {

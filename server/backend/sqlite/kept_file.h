@@ -25,6 +25,15 @@ class KeptFile {
 
   [[nodiscard]] int descriptor() const { return file_.get(); }  // negative: closed
 
+  // An SQLite connection holds a lock from its first read until it closes.
+  [[nodiscard]] bool is_locked_by_other_process() const;
+  // Locks out the connections of all processes, until unlock() or the end of this object. Returns
+  // false if one holds a lock.
+  [[nodiscard]] bool try_lock();
+  void unlock();
+  // True if any other descriptor refers to the file, even without a lock.
+  [[nodiscard]] bool is_open_elsewhere() const;
+
  private:
   Descriptor file_;
 };

@@ -52,6 +52,11 @@ void set_up_sqlite() {
   if (!is_hooked) throw SqliteError{"the system calls of this SQLite cannot be replaced"};
 }
 
+std::recursive_mutex& Database::opening_mutex() {
+  static std::recursive_mutex mutex;
+  return mutex;
+}
+
 Database::Database(const std::string& path, VirtualFile& file) : path_{path} {
   open(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, file.vfs_name());
 }
@@ -63,8 +68,9 @@ Database::Database(const std::string& path, Access access) : path_{path} {
     return;
   }
   if (access == Access::scan) scan_.emplace(path);
-  // The file may be replaced between the open and the first lock. SQLite would then use the new
-  // file's write-ahead file with the old file, so open again.
+  const std::lock_guard opening{opening_mutex()};
+  // Another process may replace the file between the open and the first lock. SQLite would then use
+  // the new file's write-ahead file with the old file, so open again.
   const char* const files = access == Access::scan ? scan_files() : retrying_files();
   for (open(SQLITE_OPEN_READONLY, files); has_moved(); open(SQLITE_OPEN_READONLY, files)) {
     sqlite3_close(handle_);
@@ -139,19 +145,6 @@ std::int64_t Database::number(const char* sql) {
 std::string Database::text(const char* sql) {
   Statement statement{*this, sql};
   return statement.step() ? std::string{statement.bytes(0)} : std::string{};
-}
-
-// SQLite refuses to leave WAL mode while another connection has the file open and has read it at
-// least once (https://sqlite.org/pragma.html#pragma_journal_mode).
-bool Database::lock_out_others() {
-  execute("PRAGMA locking_mode = EXCLUSIVE");
-  const char* const leave = "PRAGMA journal_mode = DELETE";
-  if (sqlite3_exec(handle_, leave, nullptr, nullptr, nullptr) == SQLITE_OK) return true;
-  const bool is_busy = cause_of(sqlite3_extended_errcode(handle_)) == SqliteError::Cause::busy;
-  if (!is_busy) refuse();
-  execute("PRAGMA locking_mode = NORMAL");
-  (void)number("PRAGMA schema_version");  // the new locking mode takes effect at the next read
-  return false;
 }
 
 void Database::on_commit(std::function<void(std::size_t)> callback) {
@@ -280,6 +273,19 @@ void copy_database(Database& from, Database& to) {
   if (sqlite3_backup_finish(copy) != SQLITE_OK) to.refuse();
   if (step == SQLITE_DONE) return;
   throw SqliteError{to.path() + ": " + sqlite3_errstr(step), cause_of(step)};
+}
+
+void copy_table(Database& from, Database& to, const std::string& table) {
+  Statement rows{from, ("SELECT * FROM " + table).c_str()};
+  const int columns = sqlite3_column_count(rows.handle_);
+  std::string sql = "INSERT INTO " + table + " VALUES (?";
+  for (int column = 1; column < columns; ++column) sql += ", ?";
+  for (Statement insert{to, (sql + ")").c_str()}; rows.step(); insert.run()) {
+    for (int at = 0; at < columns; ++at) {
+      const sqlite3_value* const value = sqlite3_column_value(rows.handle_, at);
+      insert.check(sqlite3_bind_value(insert.handle_, at + 1, value));
+    }
+  }
 }
 
 Transaction::~Transaction() {

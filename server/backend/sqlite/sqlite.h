@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,8 +37,10 @@ class Database {
   };
   static constexpr std::chrono::milliseconds kTimeout{5000};
 
-  // A read or scan connection locks the file at once. So the file cannot be replaced
-  // (snapshot/replace_backend.h) until the connection is closed.
+  // A read or scan connection locks the file at once, under this mutex. So it never has the file
+  // open without a lock while that is replaced (backend_file.h). Global like SQLite's locks.
+  [[nodiscard]] static std::recursive_mutex& opening_mutex();
+
   Database(const std::string& path, Access access);
   // Creates a database in `file`, which must outlive this connection. Errors name `path`.
   Database(const std::string& path, VirtualFile& file);
@@ -64,10 +66,6 @@ class Database {
   void ignore_triggers();
   // How long calls wait for a lock.
   void set_busy_timeout(std::chrono::milliseconds time);
-
-  // Leaves WAL mode and locks out all other connections for as long as this one lives. Returns
-  // false, and changes nothing, if another connection has the file open.
-  bool lock_out_others();
 
   // `callback` runs after each commit, with the number of pages in the write-ahead file. This turns
   // off SQLite's automatic checkpoints.
@@ -118,6 +116,7 @@ class Statement {
   [[nodiscard]] std::uint32_t sum_rows();
 
  private:
+  friend void copy_table(Database& from, Database& to, const std::string& table);
   void check(int code) const;
 
   Database& database_;
@@ -128,6 +127,7 @@ class Statement {
 // unchanged. Other connections to `to` see the change in their next transaction.
 // Requires: no statement of `to` is being stepped.
 void copy_database(Database& from, Database& to);
+void copy_table(Database& from, Database& to, const std::string& table);  // values keep their types
 
 // Rolls back unless committed.
 class Transaction {

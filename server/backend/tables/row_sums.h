@@ -33,6 +33,7 @@ class RowSums {
   void begin();
   void insert(std::span<const mvcc::StoredRow> rows);
   void drop(RowNumber first, RowNumber last);
+  void drop(std::span<const RowNumber> rows);  // Requires: the numbers ascend.
   // Completes the manifest, and stores it too.
   void commit(Transaction& transaction, Manifest& manifest);
 

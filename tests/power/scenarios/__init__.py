@@ -6,8 +6,8 @@ from scenarios.etcd import Rollback, Takeover
 from scenarios.restore import Restore
 from scenarios.save import Save
 from scenarios.scenario import Scenario
-from scenarios.writes import Checkpoint, Writes
+from scenarios.writes import Checkpoint, Defrag, Writes
 
-_ALL: tuple[type[Scenario], ...] = (Writes, Checkpoint, Install, Restore, Takeover, Rollback,
-                                    Repair, Save, Backups)
+_ALL: tuple[type[Scenario], ...] = (Writes, Checkpoint, Defrag, Install, Restore, Takeover,
+                                    Rollback, Repair, Save, Backups)
 SCENARIOS = {kind.name: kind for kind in _ALL}

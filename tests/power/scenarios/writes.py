@@ -1,7 +1,9 @@
 """A single member under writes. No other member can make up for what it loses."""
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 
+from ledger import ask_patiently
 from scenarios.scenario import Scenario
 from support.vm.machine import SLOW_SECONDS
 from support.waiting import Wrong
@@ -44,4 +46,29 @@ class Checkpoint(Writes):
             return "sync /data/m/member/table.db" in calls[begin:]
 
         self.ledger.write_until(self.member, has_synced_backend)
+        self.ledger.write(self.member, 15)
+
+
+class Defrag(Writes):
+    """A copy of the live data replaces table.db, while a client writes."""
+    name = "defrag"
+    steps = Steps(first=r"table\.db-vacuum", each=r"table\.db|member/$")
+
+    def recover(self) -> None:
+        super().recover()
+        # A vacuum that has begun since the start has the file open.
+        self.machine.run("ls -l /proc/$(cat /run/pid)/fd | grep -q table.db-vacuum || "
+                         "test ! -e /data/m/member/table.db-vacuum")
+
+    def prepare(self) -> None:
+        for _ in range(14):
+            ask_patiently(self.member, "kv/put", {"key": "AQ==", "value": "AAAA" * 350_000})
+        self.ledger.write(self.member, 15)
+
+    def work(self) -> None:
+        self.ledger.compact(self.member)
+        with ThreadPoolExecutor(1) as pool:
+            defrag = pool.submit(ask_patiently, self.member, "maintenance/defragment", {})
+            self.ledger.write_until(self.member, defrag.done)
+        defrag.result()
         self.ledger.write(self.member, 15)

@@ -121,6 +121,19 @@ def the_space_is_back_when_defragment_responds(member):
         raise Wrong(f"one value of 0.1 MB is left, but the status and the file have {sizes} bytes")
 
 
+def an_open_shell_stays_correct_through_a_defragmentation(member):
+    """Before its first statement, a shell has the file open without a lock."""
+    for number, first in enumerate(["", "SELECT count(*) FROM revisions;"]):
+        shell = member.open_shell(first)
+        the_space_is_back_when_defragment_responds(member)
+        member.put("a", str(number))
+        query = "SELECT value FROM latest WHERE CAST(key AS TEXT) = 'a';"
+        wait_for("the backend has the key", lambda: member.sqlite(query) == str(number))
+        output = shell.communicate(f"{query}\nPRAGMA integrity_check;\n")[0]
+        if output.split() != [str(number), "ok"]:
+            raise Wrong(f"the shell prints {output!r}")
+
+
 CASES = [
     a_look_with_sqlite3_leaves_the_files_alone,
     a_checkpoint_from_a_shell_stops_nobody,
@@ -129,6 +142,7 @@ CASES = [
     an_open_reader_keeps_the_log_from_nothing,
     space_returns_after_a_compaction,
     the_space_is_back_when_defragment_responds,
+    an_open_shell_stays_correct_through_a_defragmentation,
 ]
 
 

@@ -1,0 +1,130 @@
+#include "server/backend/backend_copy.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <fcntl.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+#include <utility>
+
+#include "common/fs/held_directory.h"
+#include "common/text/go_text.h"
+#include "server/backend/tables/manifest.h"
+#include "server/backend/tables/row_select.h"
+
+namespace quorate::backend {
+namespace {
+
+constexpr const char* kCopySuffix = "-vacuum";
+// Each slice ends with an fsync, so the WAL waits for at most this much: 32 ms at 125 MB/s.
+constexpr std::size_t kCopiedBytesPerSlice = std::size_t{4} << 20;
+
+// Some tables are optional, and a later release may have added more.
+void copy_other_tables(Database& source, Database& copy) {
+  Statement objects{source,
+                    R"sql(SELECT name, sql, printf('"%w"', name), type = 'table' FROM sqlite_schema
+                          WHERE name != 'revisions' AND name NOT GLOB 'sqlite_*')sql"};
+  while (objects.step()) {
+    const bool exists = Statement{copy, "SELECT 1 FROM sqlite_schema WHERE name = ?1"}
+                            .bind_text(1, objects.bytes(0))
+                            .step();
+    if (!exists) copy.execute(std::string{objects.bytes(1)}.c_str());
+    if (objects.column(3) != 0) copy_table(source, copy, std::string{objects.bytes(2)});
+  }
+}
+
+// Only root may give a file away, and others only to a group of their own.
+bool copy_permissions(int from, int to) {
+  struct ::stat status {};
+  if (::fstat(from, &status) != 0) return false;
+  const uid_t user = ::geteuid() == 0 ? status.st_uid : ::geteuid();
+  if (::fchown(to, user, status.st_gid) != 0) return ::geteuid() != 0;
+  constexpr const char* kAcl = "system.posix_acl_access";
+  std::array<char, 4096> acl{};
+  const ssize_t bytes = ::fgetxattr(from, kAcl, acl.data(), acl.size());
+  if (bytes > 0) return ::fsetxattr(to, kAcl, acl.data(), static_cast<std::size_t>(bytes), 0) == 0;
+  return ::fchmod(to, status.st_mode & ACCESSPERMS) == 0;
+}
+
+// Two bytes of the header select WAL mode (https://sqlite.org/fileformat2.html, section 1.3.3).
+// SQLite would set them with a rollback journal, under a lock that any reader can hold up.
+bool set_wal_mode(int file) {
+  constexpr std::uint64_t kVersionsAt = 18;
+  return write_all_at(file, kVersionsAt, "\2\2");
+}
+
+}  // namespace
+
+bool BackendCopy::is_possible(Database& source) {
+  const PathAt at{source.path()};
+  char target = 0;
+  if (::readlinkat(at.directory(), at.name(), &target, 1) >= 0) return false;
+  const std::optional<Manifest> manifest = read_manifest(source);
+  return manifest && manifest->rows && manifest->heads;
+}
+
+void BackendCopy::remove_leftover(const std::string& backend_path) {
+  held::unlink((backend_path + kCopySuffix).c_str());  // the file may be missing
+}
+
+BackendCopy::BackendCopy(std::string backend_path) : backend_path_{std::move(backend_path)} {}
+
+BackendCopy::~BackendCopy() {
+  loader_.reset();
+  remove_leftover(backend_path_);
+}
+
+std::string BackendCopy::path() const {
+  return backend_path_ + kCopySuffix;
+}
+
+std::int64_t BackendCopy::file_bytes() const {
+  struct ::stat status {};
+  return held::stat(path().c_str(), &status) == 0 ? status.st_size : 0;
+}
+
+bool BackendCopy::copy_slice(Database& source) {
+  if (!loader_) loader_.emplace(path());
+  Statement rows{source, select_rows("WHERE row > ?1 ORDER BY row").c_str()};
+  rows.bind(1, last_row_.value());
+  std::size_t bytes = 0;
+  while (bytes < kCopiedBytesPerSlice && rows.step()) {
+    const mvcc::RowPtr row = checked_row_of(rows);
+    if (row->number() <= last_row_) throw corruption_in(source, "its rows are out of order");
+    loader_->add(row->fields(), row->key(), row->value());
+    last_row_ = row->number();
+    bytes += row->footprint();
+  }
+  if (bytes > 0) loader_->sync();
+  return bytes < kCopiedBytesPerSlice;
+}
+
+void BackendCopy::drop(std::span<const RowNumber> rows) {
+  if (loader_) loader_->drop({rows.begin(), std::ranges::upper_bound(rows, last_row_)});
+}
+
+void BackendCopy::finish(Database& source, int source_file) {
+  const Manifest expected = read_manifest(source).value_or(Manifest{});
+  loader_->finish([&](Database& copy) {
+    copy_other_tables(source, copy);
+    return expected;
+  });
+  loader_.reset();
+  {
+    Database copy{path(), Database::Access::read};
+    const Manifest found = read_manifest(copy).value_or(Manifest{});
+    if (found.rows != expected.rows || found.heads != expected.heads ||
+        found.last_row != expected.last_row) {
+      throw wrong_row_sum(source);
+    }
+    if (const auto mismatch = find_table_mismatch(copy)) throw corruption_in(source, *mismatch);
+  }
+  const Descriptor file = Descriptor::open(path(), O_WRONLY);
+  if (!file.is_open() || !set_wal_mode(file.get()) || !copy_permissions(source_file, file.get()) ||
+      ::fsync(file.get()) != 0) {
+    throw SqliteError{path() + ": " + go_errno(errno)};
+  }
+}
+
+}  // namespace quorate::backend

@@ -1,0 +1,110 @@
+#include "server/backend/vacuum.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/backend/lock_holders.h"
+#include "server/backend/vacuum_policy.h"
+
+namespace quorate::backend {
+namespace {
+
+// A failed copy is followed by this many times its duration without one.
+constexpr int kCopyBackoff = 10;
+constexpr const char* kNoSpaceForCopy = "the disk has no space for a copy of the live data";
+constexpr const char* kFileInUse = "another program has the file open";
+
+}  // namespace
+
+Vacuum::Vacuum(BackendFile& file, Log log) : file_{file}, log_{std::move(log)} {}
+
+void Vacuum::begin(Trigger trigger, std::int64_t kept_bytes) {
+  left_bytes_ = unused_bytes(file_.writer().size()) - kept_bytes;
+  kept_bytes_ = kept_bytes;
+  trigger_ = trigger;
+  if (trigger == Trigger::request) next_copy_ = {};
+}
+
+Result<Vacuum::Next> Vacuum::step() {
+  const replica::BackendSize size = file_.writer().size();
+  const std::int64_t surplus_bytes = std::min(left_bytes_, unused_bytes(size) - kept_bytes_);
+  Result<Next> next = surplus_bytes > 0 ? shrink(size, surplus_bytes) : Next::done;
+  left_bytes_ -= size.allocated_bytes - file_.writer().size().allocated_bytes;
+  if (next && *next != Next::done) return next;
+  if (next) warned_reason_.clear();
+  copy_.reset();
+  return next;
+}
+
+Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size, std::int64_t surplus_bytes) {
+  choose_method(size, surplus_bytes);
+  if (copy_) {
+    Result<Next> copied = advance_copy();
+    if (!copied || *copied == Next::step) return copied;
+    if (*copied == Next::done) {
+      // After an exception, the next step must not find a finished copy.
+      const std::unique_ptr<BackendCopy> copy = std::move(copy_);
+      (void)file_.writer().checkpoint();
+      if (file_.try_replace(copy->path())) return Next::step;
+      back_off(kFileInUse);
+    }
+  }
+  if (trigger_ == Trigger::automatic && file_.writer().has_long_reader()) return Next::wait;
+  if (!file_.writer().try_vacuum_slice()) {
+    return Error{Code::resource_exhausted,
+                 "no space on the disk to defragment: free a megabyte there, and try again"};
+  }
+  // The pragma does nothing if somebody has turned auto_vacuum off.
+  return file_.writer().size().allocated_bytes < size.allocated_bytes ? Next::step : Next::done;
+}
+
+void Vacuum::choose_method(const replica::BackendSize& size, std::int64_t surplus_bytes) {
+  if (!copy_ && !is_copy_faster(size, surplus_bytes)) return;
+  BackendWriter& writer = file_.writer();
+  if (!has_space_for_copy(size, writer.free_disk_bytes(), copy_ ? copy_->file_bytes() : 0)) {
+    return copy_ ? discard_copy(kNoSpaceForCopy) : warn_once(kNoSpaceForCopy);
+  }
+  const Time now = std::chrono::steady_clock::now();
+  if (copy_ || now < next_copy_ || !BackendCopy::is_possible(writer.database())) return;
+  if (file_.file().is_locked_by_other_process()) return warn_once(kFileInUse);
+  copy_ = std::make_unique<BackendCopy>(file_.path());
+  copy_begun_ = now;
+}
+
+// `done`: the copy can replace the file. `wait`: it cannot go on now.
+Result<Vacuum::Next> Vacuum::advance_copy() try {
+  BackendWriter& writer = file_.writer();
+  if (!copy_->copy_slice(writer.database())) return Next::step;
+  if (writer.has_long_reader() || file_.file().is_locked_by_other_process()) return Next::wait;
+  copy_->finish(writer.database(), file_.file().descriptor());
+  return Next::done;
+} catch (const SqliteError& error) {
+  discard_copy(error.what());
+  if (error.cause() != SqliteError::Cause::corrupt) return Next::wait;
+  next_copy_ += std::chrono::hours{1};  // each attempt would cause a verification
+  return Error{Code::data_loss, error.what()};
+}
+
+void Vacuum::note_drop(std::span<const RowNumber> rows) try {
+  if (copy_) copy_->drop(rows);
+} catch (const SqliteError& error) {
+  discard_copy(error.what());
+}
+
+void Vacuum::discard_copy(const std::string& reason) {
+  if (std::exchange(copy_, nullptr)) back_off(reason);
+}
+
+void Vacuum::back_off(const std::string& reason) {
+  const Time now = std::chrono::steady_clock::now();
+  next_copy_ = now + kCopyBackoff * (now - copy_begun_);
+  warn_once(reason);
+}
+
+void Vacuum::warn_once(const std::string& reason) {
+  if (std::exchange(warned_reason_, reason) == reason) return;
+  log_.warn("the backend cannot be rewritten now, so free space returns slowly",
+            {{"reason", reason}, {"read-by", lock_holders(file_.path())}});
+}
+
+}  // namespace quorate::backend

@@ -49,7 +49,7 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
                  runtime.config.raft.election_timeout, runtime.log),
       version_monitor_{replica_, peers_},
       auto_compactor_{runtime.config.compaction, replica_, runtime.clock, runtime.log},
-      disk_monitor_{runtime, wal_, replica_.quota(), step_down_},
+      disk_monitor_{runtime, wal_, replica_, step_down_},
       watch_(
           runtime, start.self(), start.probe_options(), replica_, [this] { removed(); },
           [this] { request_stop(); }) {

@@ -5,8 +5,10 @@
 #include <limits>
 #include <utility>
 
+#include "common/fs/held_directory.h"
 #include "common/full_disk.h"
 #include "common/sys/disk_space.h"
+#include "server/backend/vacuum_policy.h"
 #include "server/datadir/directory_lock.h"
 #include "server/runtime/part_settings.h"
 
@@ -14,38 +16,66 @@ namespace quorate {
 namespace {
 
 constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::max();
+// Free pages are of no use to the WAL and to the vacuum itself, so puts leave them this much.
+constexpr std::uint64_t kWorkingBytes = 8'000'000;
 
-std::uint64_t least_free_bytes(const config::MemberConfig& member) {
-  std::uint64_t free_bytes = kUnknownFreeBytes;
-  // Each may be a mount point. This use also lets an idle server notice that its files are gone.
-  const datadir::Layout place = data_layout(member);
-  for (const auto& directory : {place.member, place.wal}) {
-    const auto disk = disk_space(directory);
-    if (disk) free_bytes = std::min(free_bytes, disk->bytes());
-  }
-  return free_bytes;
+// The backend's free pages take new rows, and the vacuum returns them to a disk that is low. So
+// they count towards the reserve.
+std::uint64_t bytes_for_puts(const DiskSpace& disk, std::uint64_t free_page_bytes) {
+  const DiskSpace vacuumed{disk.free_bytes + free_page_bytes, disk.kept_bytes};
+  const DiskSpace now{disk.free_bytes, std::min(disk.kept_bytes, kWorkingBytes)};
+  return std::min(vacuumed.bytes(), now.bytes());
+}
+
+bool is_on_same_disk(const std::filesystem::path& one, const std::filesystem::path& other) {
+  struct ::stat first {};
+  struct ::stat second {};
+  return held::stat(one.c_str(), &first) == 0 && held::stat(other.c_str(), &second) == 0 &&
+         first.st_dev == second.st_dev;
 }
 
 }  // namespace
 
-DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Quota& quota,
+// Of the fullest disk, beyond the reserve.
+struct DiskMonitor::Space {
+  std::uint64_t for_wal = kUnknownFreeBytes;
+  std::uint64_t for_puts = kUnknownFreeBytes;
+};
+
+DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) const {
+  const auto free_page_bytes = static_cast<std::uint64_t>(backend::unused_bytes(size));
+  Space space;
+  // Each may be a mount point. This use also lets an idle server notice that its files are gone.
+  const datadir::Layout place = data_layout(runtime_.config.member);
+  for (const auto& directory : {place.member, place.wal}) {
+    const auto disk = disk_space(directory);
+    if (!disk) continue;
+    const bool has_backend = is_on_same_disk(directory, place.member);
+    space.for_wal = std::min(space.for_wal, disk->bytes());
+    space.for_puts =
+        std::min(space.for_puts, bytes_for_puts(*disk, has_backend ? free_page_bytes : 0));
+  }
+  return space;
+}
+
+DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& replica,
                          LeaderStepDown& step_down)
-    : runtime_{runtime}, wal_{wal}, quota_{quota}, step_down_{step_down} {
-  const std::uint64_t free_bytes = least_free_bytes(runtime_.config.member);
-  wal_.set_free_bytes(free_bytes);
-  quota_.set_disk_space(free_bytes);
+    : runtime_{runtime}, wal_{wal}, replica_{replica}, step_down_{step_down} {
+  const Space space = measure(replica_.backend_size());
+  wal_.set_free_bytes(space.for_wal);
+  replica_.quota().set_disk_space(space.for_puts);
 }
 
 void DiskMonitor::tick() {
   runtime_.metrics.disk.wal_wait.set(std::chrono::duration<double>(wal_.waits()).count());
   step_down_.look_at_disk(wal_.waits(), is_full_);
   if (std::exchange(is_measuring_, true)) return;
-  worker_.post([this] {
-    const std::uint64_t free_bytes = least_free_bytes(runtime_.config.member);
+  worker_.post([this, size = replica_.backend_size()] {
+    const Space space = measure(size);
     const bool has_moved = datadir::has_moved(data_layout(runtime_.config.member));
-    runtime_.loop.post([this, free_bytes, has_moved] {
+    runtime_.loop.post([this, space, has_moved] {
       note_move(has_moved);
-      measured(free_bytes);
+      measured(space);
     });
   });
 }
@@ -61,14 +91,15 @@ void DiskMonitor::note_move(bool has_moved) {
       {{"data-dir", member.data_dir}, {"wal-dir", member.wal_dir}});
 }
 
-void DiskMonitor::measured(std::uint64_t free_bytes) {
+void DiskMonitor::measured(const Space& space) {
+  const std::uint64_t free_bytes = space.for_puts;
   is_measuring_ = false;
   runtime_.metrics.disk.available_bytes.set(free_bytes == kUnknownFreeBytes
                                                 ? std::numeric_limits<double>::quiet_NaN()
                                                 : static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
-  quota_.set_disk_space(is_full ? 0 : free_bytes);
-  wal_.set_free_bytes(free_bytes);
+  replica_.quota().set_disk_space(is_full ? 0 : free_bytes);
+  wal_.set_free_bytes(space.for_wal);
   if (is_full) step_down_.look_at_disk(wal_.waits(), is_full);
   if (is_full == std::exchange(is_full_, is_full)) return;
   const config::MemberConfig& member = runtime_.config.member;

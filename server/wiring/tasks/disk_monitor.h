@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "common/sys/worker_thread.h"
-#include "server/replica/core/quota.h"
+#include "server/replica/replica.h"
 #include "server/runtime/replica_ports.h"
 #include "server/runtime/runtime.h"
 #include "server/wiring/tasks/leader_step_down.h"
@@ -17,19 +17,22 @@ class DiskMonitor {
  public:
   // Measures at once, because the replay of the WAL depends on the free space. The arguments must
   // outlive this monitor.
-  DiskMonitor(Runtime& runtime, WalPort& wal, replica::Quota& quota, LeaderStepDown& step_down);
+  DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& replica, LeaderStepDown& step_down);
 
   void tick();  // about once a second
   // Waits for the worker. Requires: no tick follows.
   void stop() { worker_.stop(); }
 
  private:
+  struct Space;
+
+  [[nodiscard]] Space measure(const replica::BackendSize& size) const;  // Thread: any.
   void note_move(bool has_moved);
-  void measured(std::uint64_t free_bytes);
+  void measured(const Space& space);
 
   Runtime& runtime_;
   WalPort& wal_;
-  replica::Quota& quota_;
+  replica::Replica& replica_;
   LeaderStepDown& step_down_;
   bool is_full_ = false;
   bool has_moved_ = false;

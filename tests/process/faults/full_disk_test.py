@@ -81,6 +81,31 @@ class Tmpfs(SmallDiskCase):
         wait_for("there is room again after a compaction", lambda: takes_puts(member))
         wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < 33 * MEGABYTE)
 
+    def with_kept_free_pages(self):
+        """After three cycles of a steady load, table.db keeps 20 MB for the next one."""
+        member, = form([self.on_disk("a", 500, f"--wal-segment-bytes={4 * MEGABYTE}")])
+        member.start().put("k0", VALUE)
+        for _ in range(3):
+            revision = max(member.put("k1", VALUE * 10) for _ in range(20))
+            member.ask("kv/compaction", {"revision": revision, "physical": True})
+        wait_for("the file has grown", lambda: os.path.getsize(member.backend) > 18 * MEGABYTE)
+        return member
+
+    def test_free_pages_take_puts_below_the_reserve(self):
+        member = self.with_kept_free_pages()
+        shell = member.open_shell("BEGIN IMMEDIATE;")  # holds up the vacuum
+        self.addCleanup(shell.communicate)
+        take_space(member, leave=shutil.disk_usage(member.directory).total // 4 - 8 * MEGABYTE)
+        wait_for("the server has measured the disk",
+                 lambda: member.metric("quorate_disk_available_bytes") < 100 * MEGABYTE)
+        self.assertTrue(takes_puts(member))
+
+    def test_free_pages_return_to_a_disk_without_any_space(self):
+        member = self.with_kept_free_pages()
+        fill(member)
+        wait_for("the file shrinks", lambda: os.path.getsize(member.backend) < 4 * MEGABYTE)
+        self.assertEqual(member.get("k0"), VALUE)
+
     def test_a_start_without_the_reserve_blames_the_disk(self):
         member = self.started()
         member.stop()

@@ -52,7 +52,7 @@ class Checkpoint(Writes):
 class Defrag(Writes):
     """A copy of the live data replaces table.db, while a client writes."""
     name = "defrag"
-    steps = Steps(first=r"table\.db-vacuum", each=r"table\.db|member/$")
+    steps = Steps(first=r"table\.db-vacuum", each=r"^(?!writeback).*(table\.db|member/$)")
 
     def recover(self) -> None:
         super().recover()
@@ -68,7 +68,7 @@ class Defrag(Writes):
     def work(self) -> None:
         self.ledger.compact(self.member)
         with ThreadPoolExecutor(1) as pool:
-            defrag = pool.submit(ask_patiently, self.member, "maintenance/defragment", {})
+            defrag = pool.submit(self.member.another_connection().ask, "maintenance/defragment", {})
             self.ledger.write_until(self.member, defrag.done)
         defrag.result()
         self.ledger.write(self.member, 15)

@@ -165,6 +165,25 @@ class ChoiceTest(ClusterCase):
         self.assertEqual(len(self.saved_value()), 600_000)
 
 
+class ProbeTest(ClusterCase):
+    def test_a_save_with_a_password_leaves_no_refusal_in_the_audit_log(self):
+        member = self.single("--bcrypt-cost=4", "--audit-log=" + self.path("audit"))
+        self.enable_auth(member)
+        self.ctl(endpoints(member, member), "--user=root:pw", "--dial-timeout=30s", "snapshot",
+                 "save", self.path("s.db"))
+        member.stop()
+        with open(self.path("audit"), encoding="utf-8") as file:
+            log = file.read().rpartition('"v2"')[2]  # `auth enable` ends with a refused v2 request
+        self.assertIn('"snapshot"', log)
+        self.assertNotIn('"refused"', log)
+
+    def test_peer_ports_get_no_advice_for_a_rescue(self):
+        url = self.single().peer_url
+        self.ctl(f"--endpoints={url},{url}", "snapshot", "save", self.path("s.db"), status=5)
+        self.assertIn("Check --endpoints", self.stderr)
+        self.assertNotIn("rescue", self.stderr)
+
+
 @needs_etcd
 class EtcdChoiceTest(ChoiceTest):
     def setUp(self):

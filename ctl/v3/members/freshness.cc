@@ -14,12 +14,25 @@ namespace {
 class FreshnessProbe {
  public:
   FreshnessProbe(client::Client& client, const std::string& endpoint, EventLoop::Instant deadline)
-      : client_{client}, options_{.deadline = deadline, .is_patient = true}, found_{endpoint} {
+      : client_{client}, options_{.deadline = deadline, .is_patient = true}, found_{endpoint} {}
+  FreshnessProbe(const FreshnessProbe&) = delete;
+  FreshnessProbe& operator=(const FreshnessProbe&) = delete;
+
+  void start() {
     call_ = client_.start(rpc::kStatus, pb::StatusRequest{}, options_,
                           [this](const Result<pb::StatusResponse>& status) { on_status(status); });
   }
-  FreshnessProbe(const FreshnessProbe&) = delete;
-  FreshnessProbe& operator=(const FreshnessProbe&) = delete;
+
+  // A request without a token would be a refusal in the member's audit log.
+  void log_in_and_start() {
+    if (!client_.has_password()) return start();
+    call_ = client_.start_login(options_.deadline, [this](const Status& done) {
+      if (!done && client::mentions(done.error().message, client::kAuthFailed)) {
+        return fail(done.error());
+      }
+      start();
+    });
+  }
 
   [[nodiscard]] bool is_over() const { return found_.read.has_value(); }
   [[nodiscard]] bool is_current() const { return found_.is_current(); }
@@ -31,7 +44,9 @@ class FreshnessProbe {
 
   [[nodiscard]] Freshness result() {
     if (!is_over()) fail({Code::deadline_exceeded, "context deadline exceeded"});
-    found_.is_connected = client_.channel().has_connection();
+    const std::string error = found_.read->error().message;
+    found_.is_connected = client_.channel().has_connection() && !client::may_be_no_member(error) &&
+                          !client::serves_no_clients(error);
     return found_;
   }
 
@@ -90,6 +105,7 @@ std::string Freshness::problem() const {
 Freshness probe_freshness(Client& client, std::chrono::nanoseconds timeout) {
   FreshnessProbe probe{client.core(), client.config().endpoints.front(),
                        std::chrono::steady_clock::now() + timeout};
+  probe.start();
   client.loop().run_until(
       [&] { return probe.is_over() || probe.lacks_leader() || client.is_interrupted(); });
   return probe.result();
@@ -98,7 +114,7 @@ Freshness probe_freshness(Client& client, std::chrono::nanoseconds timeout) {
 Outcome<std::vector<Freshness>> probe_freshness(EventLoop& loop, const ClientConfig& config,
                                                 std::chrono::nanoseconds timeout,
                                                 const std::function<bool()>& is_stopped) {
-  // Client::make() would log in to one member after the other. These log in when they are asked to.
+  // Client::make() would log in to one member after the other.
   std::list<client::Client> clients;
   std::list<FreshnessProbe> probes;
   for (const std::string& endpoint : config.endpoints) {
@@ -113,6 +129,7 @@ Outcome<std::vector<Freshness>> probe_freshness(EventLoop& loop, const ClientCon
     }
     probes.emplace_back(clients.emplace_back(loop, std::move(options), config.login), endpoint,
                         std::chrono::steady_clock::now() + timeout);
+    probes.back().log_in_and_start();
   }
   loop.run_until([&] {
     return is_stopped() || std::ranges::any_of(probes, &FreshnessProbe::is_current) ||

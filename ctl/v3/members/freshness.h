@@ -16,7 +16,7 @@ namespace quorate::ctl::v3 {
 
 struct Freshness {
   std::string endpoint;
-  bool is_connected = false;
+  bool is_connected = false;  // to a member, and not to a peer port or a web server
   std::optional<pb::StatusResponse> status{};
   std::optional<Status> read{};  // none while the probe runs
 

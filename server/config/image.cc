@@ -21,8 +21,10 @@ struct FormerDir {
 // in ours, and is /var/lib/etcd in the distroless ones. Bitnami's scripts set a data directory.
 std::vector<FormerDir> former_dirs(const MemberConfig& member, const Path& working_dir) {
   const bool is_relative = Path{member.data_dir}.is_relative();
-  const Path relative =
-      Path{is_relative ? member.data_dir : member.name + ".etcd"}.lexically_normal();
+  // Not the host's name that --bootstrap-expect fills in: the next container may have another.
+  const std::string& machine = member.configured_machine;
+  const std::string name = machine.substr(0, machine.rfind(' '));
+  const Path relative = Path{is_relative ? member.data_dir : name + ".etcd"}.lexically_normal();
   std::vector<FormerDir> dirs;
   if (working_dir == "/") {
     const Path bitnami = "/opt/bitnami/etcd";
@@ -55,9 +57,9 @@ FoundDirs find_former_dirs(const MemberConfig& member, const Container& containe
     (facts.store == DirFacts::Store::none ? found.volumes : found.stores).push_back(path.string());
   }
   if (!member.is_data_dir_preset || !found.stores.empty()) return found;
-  // Other vendors' images preset such directories.
-  for (const char* dir :
-       {"/bitnami/etcd", "/data", "/etcd", "/etcd-data", "/var/etcd", "/var/lib/etcd"}) {
+  // Other vendors' images preset such directories. /default.etcd remains from before a --name.
+  for (const char* dir : {"/bitnami/etcd", "/data", "/default.etcd", "/etcd", "/etcd-data",
+                          "/var/etcd", "/var/lib/etcd"}) {
     const DirFacts facts = container.look_at(dir);
     if (facts.store != DirFacts::Store::none && facts.mount_point == dir)
       found.strays.emplace_back(dir);
@@ -65,20 +67,22 @@ FoundDirs find_former_dirs(const MemberConfig& member, const Container& containe
   return found;
 }
 
-void refuse_unwritable(const Path& dir, const Container& container) {
+void refuse_unwritable(const Path& dir, const Container& container,
+                       const std::string& more_advice = {}) {
   const DirFacts facts = container.look_at(dir);
   if (facts.access == DirFacts::Access::writable) return;
   if (facts.access == DirFacts::Access::read_only) {
-    refuse(dir.string() + " is on a read-only file system. Mount a writable volume there");
+    refuse(dir.string() + " is on a read-only file system. Mount a writable volume there" +
+           more_advice);
   }
   const std::string otherwise = facts.mount_point == "/"
                                     ? "keep the data in a volume at /var/lib/quorate"
                                     : fmt::format("run `chown -R {}` on the volume at {}",
                                                   container.user, facts.mount_point.string());
-  refuse(
-      fmt::format("user {0} may not write to {1}: the owner of {2} is {3}. Set `user: '{3}'` in "
-                  "the compose file or --user={3} in `docker run`, or {4}",
-                  container.user, dir.string(), facts.nearest.string(), facts.owner, otherwise));
+  refuse(fmt::format(
+      "user {0} may not write to {1}: the owner of {2} is {3}. Set `user: '{3}'` in "
+      "the compose file or --user={3} in `docker run`, or {4}{5}",
+      container.user, dir.string(), facts.nearest.string(), facts.owner, otherwise, more_advice));
 }
 
 }  // namespace
@@ -108,7 +112,12 @@ std::string choose_data_dir(const MemberConfig& member, const Container& contain
     }
     chosen = dirs.front();
   }
-  refuse_unwritable(chosen, container);
+  const bool may_be_unrelated = member.is_data_dir_preset && chosen != own && found.stores.empty();
+  refuse_unwritable(
+      chosen, container,
+      may_be_unrelated
+          ? ". If that volume is not meant for the store, add --data-dir=" + member.data_dir
+          : "");
   if (!member.wal_dir.empty()) refuse_unwritable(container.working_dir / member.wal_dir, container);
   std::erase_if(dirs, [&](const Path& dir) { return dir / "" == chosen / ""; });
   if (!dirs.empty()) {

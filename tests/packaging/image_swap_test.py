@@ -117,6 +117,16 @@ class OldVolume(SwapCase):
         self.assertIn("--data-dir=/var/lib/etcd ", self.refused(service))
         self.assert_keys(replace(service, command=["--data-dir=/var/lib/etcd"]), "old")
 
+    def test_a_new_name_does_not_hide_the_store(self):
+        self.put("old", Service(["v:/default.etcd"]))
+        self.assertIn("--data-dir=/default.etcd ",
+                      self.refused(Service(["v:/default.etcd"], ["ETCD_NAME=a"])))
+
+    def test_the_name_of_the_host_does_not_hide_the_store(self):
+        self.put("old", Service(["v:/var/lib/etcd"]))
+        self.assert_keys(Service(["v:/var/lib/etcd"],
+                                 command=["--join=localhost", "--bootstrap-expect=1"]), "old")
+
 
 class NewVolume(SwapCase):
     def test_a_named_volume_needs_no_setting(self):
@@ -161,6 +171,11 @@ class Preset(SwapCase):
         # This user cannot look into the preset.
         self.assertIn("or /var/lib/quorate", self.refused(both.as_user("1001:0")))
 
+    def test_the_refusal_of_an_unrelated_volume_names_it(self):
+        for volume in ("./v:/srv", "./v:/srv:ro"):
+            service = Service([volume], overrides={"working_dir": "/srv"})
+            self.assertIn("add --data-dir=/var/lib/quorate", self.refused(service))
+
     def test_a_flag_keeps_it(self):
         self.put("own", Service(["own:/var/lib/quorate", "v:/default.etcd"],
                                 command=["--data-dir=/var/lib/quorate"]))
@@ -171,6 +186,8 @@ class Preset(SwapCase):
         self.put("own", Service(volumes[:1]))
         self.assertIn("Set --data-dir=/var/lib/quorate to keep",
                       self.refused(Service(volumes, command=[flag])))
+        self.assertIn("Set --data-dir=/var/lib/quorate to keep",
+                      self.refused(Service(volumes, ["HOME=/var/lib"], ["--data-dir=~/etcd"])))
         self.assert_keys(Service(volumes, command=["--data-dir=/var/lib/quorate"]), "own")
         for command in ([flag + "/"], ["etcd", flag]):
             self.assert_keys(Service(volumes, command=command))

@@ -191,7 +191,9 @@ void refuse_abandoned_default(const MemberConfig& member, const Surroundings& ar
   if (around.has_program_word || around.args.size() < 2) return;
   const std::string& first = around.args[1];
   if (!first.ends_with("/etcd") && !first.ends_with("/quorate")) return;
-  if (!first.ends_with("-data-dir=" + member.data_dir)) return;
+  if (!first.starts_with("--data-dir=") && !first.starts_with("-data-dir=")) return;
+  const std::string typed = first.substr(first.find('=') + 1);
+  if (meant_path(typed, value_of(around.environment, "HOME")) != member.data_dir) return;
   std::string used = value_of(around.environment, "QUORATE_DEFAULT_DATA_DIR");
   if (used.empty()) used = member.name + ".etcd";
   std::error_code ignored;

@@ -44,7 +44,7 @@ setting for a protection.
 
 {{- /* The scripts in Bitnami's image read the other variables. */}}
 {{- else if and .value (eq .name "ETCD_ROOT_PASSWORD") }}
-{{ .where }}, which Quorate ignores. Remove it, and use auth.rbac.create with auth.rbac.rootPassword or auth.rbac.existingSecret.
+{{ .where }}, which Quorate ignores unless the store is new. Remove it, and use auth.rbac.create with auth.rbac.rootPassword or auth.rbac.existingSecret.
 {{- else if and (eq .name "ALLOW_NONE_AUTHENTICATION") (not (has (lower .value) (list "1" "true" "yes"))) (not (include "quorate.rootSecret" $)) }}
 {{ .where }}, but authentication would be disabled. Set auth.rbac.create=true.
 {{- else if and $isOn (has .name (list "ETCD_START_FROM_SNAPSHOT" "ETCD_DISASTER_RECOVERY")) }}

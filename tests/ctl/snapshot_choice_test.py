@@ -173,9 +173,9 @@ class ProbeTest(ClusterCase):
                  "save", self.path("s.db"))
         member.stop()
         with open(self.path("audit"), encoding="utf-8") as file:
-            log = file.read().rpartition('"v2"')[2]  # `auth enable` ends with a refused v2 request
+            log = "".join(line for line in file if '"v2"' not in line)  # `auth enable` probes v2
         self.assertIn('"snapshot"', log)
-        self.assertNotIn('"refused"', log)
+        self.assertNotIn('"refused"', log.rpartition('"auth_enable"')[2])
 
     def test_peer_ports_get_no_advice_for_a_rescue(self):
         url = self.single().peer_url

@@ -34,12 +34,15 @@ void copy_other_tables(Database& source, Database& copy) {
   }
 }
 
-// Only root may give a file away, and others only to a group of their own.
+// A user cannot give a file to a foreign group. That matters only if the group has its own access.
 bool copy_permissions(int from, int to) {
   struct ::stat status {};
   if (::fstat(from, &status) != 0) return false;
-  const uid_t user = ::geteuid() == 0 ? status.st_uid : ::geteuid();
-  if (::fchown(to, user, status.st_gid) != 0) return ::geteuid() != 0;
+  const bool needs_group = (status.st_mode & S_IRWXG) >> 3 != (status.st_mode & S_IRWXO);
+  if (::fchown(to, status.st_uid, status.st_gid) != 0 &&
+      (needs_group || status.st_uid != ::geteuid())) {
+    return false;
+  }
   constexpr const char* kAcl = "system.posix_acl_access";
   std::array<char, 4096> acl{};
   const ssize_t bytes = ::fgetxattr(from, kAcl, acl.data(), acl.size());
@@ -56,19 +59,25 @@ bool set_wal_mode(int file) {
 
 }  // namespace
 
-bool BackendCopy::is_possible(Database& source) {
+const char* BackendCopy::obstacle(Database& source, const KeptFile& file) {
   const PathAt at{source.path()};
   char target = 0;
-  if (::readlinkat(at.directory(), at.name(), &target, 1) >= 0) return false;
+  if (::readlinkat(at.directory(), at.name(), &target, 1) >= 0)
+    return "the file is a symbolic link";
+  if (file.other_descriptors() == KeptFile::Others::unknown) {
+    return "the kernel does not tell who has the file open; the server should own it, on a local "
+           "disk";
+  }
   const std::optional<Manifest> manifest = read_manifest(source);
-  return manifest && manifest->rows && manifest->heads;
+  return manifest && manifest->rows && manifest->heads ? nullptr : "the rows have no checksum yet";
 }
 
 void BackendCopy::remove_leftover(const std::string& backend_path) {
   held::unlink((backend_path + kCopySuffix).c_str());  // the file may be missing
 }
 
-BackendCopy::BackendCopy(std::string backend_path) : backend_path_{std::move(backend_path)} {}
+BackendCopy::BackendCopy(std::string backend_path, const KeptFile& source_file)
+    : backend_path_{std::move(backend_path)}, source_file_{source_file.descriptor()} {}
 
 BackendCopy::~BackendCopy() {
   loader_.reset();
@@ -85,7 +94,14 @@ std::int64_t BackendCopy::file_bytes() const {
 }
 
 bool BackendCopy::copy_slice(Database& source) {
-  if (!loader_) loader_.emplace(path());
+  if (!loader_) {
+    // Root must not follow a link that the directory's owner has put there.
+    const Descriptor file = Descriptor::open(path(), O_WRONLY | O_CREAT | O_EXCL);
+    if (!file.is_open() || !copy_permissions(source_file_, file.get())) {
+      throw SqliteError{"creating " + path() + " with the backend's owner: " + go_errno(errno)};
+    }
+    loader_.emplace(path());
+  }
   Statement rows{source, select_rows("WHERE row > ?1 ORDER BY row").c_str()};
   rows.bind(1, last_row_.value());
   std::size_t bytes = 0;
@@ -104,7 +120,7 @@ void BackendCopy::drop(std::span<const RowNumber> rows) {
   if (loader_) loader_->drop({rows.begin(), std::ranges::upper_bound(rows, last_row_)});
 }
 
-void BackendCopy::finish(Database& source, int source_file) {
+void BackendCopy::finish(Database& source) {
   const Manifest expected = read_manifest(source).value_or(Manifest{});
   loader_->finish([&](Database& copy) {
     copy_other_tables(source, copy);
@@ -121,8 +137,7 @@ void BackendCopy::finish(Database& source, int source_file) {
     if (const auto mismatch = find_table_mismatch(copy)) throw corruption_in(source, *mismatch);
   }
   const Descriptor file = Descriptor::open(path(), O_WRONLY);
-  if (!file.is_open() || !set_wal_mode(file.get()) || !copy_permissions(source_file, file.get()) ||
-      ::fsync(file.get()) != 0) {
+  if (!file.is_open() || !set_wal_mode(file.get()) || ::fsync(file.get()) != 0) {
     throw SqliteError{path() + ": " + go_errno(errno)};
   }
 }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "server/backend/snapshot/row_loader.h"
+#include "server/backend/sqlite/kept_file.h"
 #include "server/backend/sqlite/sqlite.h"
 
 namespace quorate::backend {
@@ -20,13 +21,14 @@ namespace quorate::backend {
 // Thread: the writer thread. Failures throw SqliteError, and make the copy unusable.
 class BackendCopy {
  public:
-  // False if the manifest lacks a checksum to verify a copy with. Also for a symbolic link, whose
-  // target a rename would not replace.
-  [[nodiscard]] static bool is_possible(Database& source);
+  // Says why no copy could replace this file. Null if one can.
+  [[nodiscard]] static const char* obstacle(Database& source, const KeptFile& file);
   // Removes the copy of this backend that a crash has left.
   static void remove_leftover(const std::string& backend_path);
 
-  explicit BackendCopy(std::string backend_path);
+  // The copy gets the owner and the permissions of `source_file`, which must outlive its first
+  // slice.
+  BackendCopy(std::string backend_path, const KeptFile& source_file);
   ~BackendCopy();  // removes the file, unless it was renamed
   BackendCopy(const BackendCopy&) = delete;
   BackendCopy& operator=(const BackendCopy&) = delete;
@@ -39,11 +41,12 @@ class BackendCopy {
   // Call for the rows that were deleted from the source. Requires: the numbers ascend.
   void drop(std::span<const RowNumber> rows);
   // Requires: copy_slice() has returned true, and the source has not changed since.
-  // Ensures: the file is durable, and has the owner and the permissions of `source_file`.
-  void finish(Database& source, int source_file);
+  // Ensures: the file is durable.
+  void finish(Database& source);
 
  private:
   std::string backend_path_;
+  int source_file_;
   std::optional<RowLoader> loader_;  // from the first slice until finish()
   RowNumber last_row_;
 };

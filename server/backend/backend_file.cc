@@ -2,30 +2,49 @@
 
 #include <cerrno>
 #include <chrono>
+#include <fcntl.h>
 #include <mutex>
+#include <unistd.h>
 #include <utility>
 
 #include "common/fs/held_directory.h"
+#include "common/text/go_text.h"
 #include "server/backend/backend_copy.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/snapshot/replace_backend.h"
+#include "server/backend/sqlite/side_files.h"
 
 namespace quorate::backend {
 namespace {
 
-bool has_no_frames(const std::string& write_ahead) {
+// True if no frame of this write-ahead file can reach the next database, not even after a crash.
+bool is_durably_empty(const std::string& write_ahead) {
+  const Descriptor file = Descriptor::open(write_ahead, O_RDONLY);
+  if (!file.is_open() && errno == ENOENT) {
+    sync_folder_of(write_ahead);
+    return true;
+  }
   struct ::stat status {};
-  if (held::stat(write_ahead.c_str(), &status) != 0) return errno == ENOENT;
-  return std::cmp_less_equal(status.st_size, write_ahead_offset(0, 0));
+  return ::fstat(file.get(), &status) == 0 &&
+         std::cmp_less_equal(status.st_size, write_ahead_offset(0, 0)) && ::fsync(file.get()) == 0;
 }
 
 // A program may have opened the file just before the rename. The lock stays until it has given up.
-// The last close frees the file's blocks, which takes seconds for gigabytes.
-void close_replaced(const std::stop_token& stop, std::shared_ptr<KeptFile> file) {
-  while (!stop.stop_requested() && file->is_open_elsewhere()) {
+// Freeing 2 GB at once held up the WAL's fsync for half a second, on ext4 with `discard`.
+void free_replaced(const std::stop_token& stop, const std::shared_ptr<KeptFile>& file) {
+  constexpr off_t kStepBytes = off_t{16} << 20;
+  const int descriptor = file->descriptor();
+  KeptFile::Others others{};
+  while ((others = file->other_descriptors()) == KeptFile::Others::some && !stop.stop_requested()) {
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
   }
-  file.reset();
+  struct ::stat status {};
+  if (others != KeptFile::Others::none || ::fstat(descriptor, &status) != 0) return;
+  if (status.st_nlink > 0) return;  // somebody's hard link
+  for (off_t bytes = status.st_size - kStepBytes; bytes > 0; bytes -= kStepBytes) {
+    if (stop.stop_requested() || ::ftruncate(descriptor, bytes) != 0) return;
+    ::fsync(descriptor);
+  }
 }
 
 }  // namespace
@@ -46,32 +65,46 @@ void BackendFile::forget_pages() {
   if (writer_) writer_->forget_pages();
 }
 
-bool BackendFile::try_replace(const std::string& successor) {
+// The -wal and -shm files stay, because a full disk might not let SQLite create them again. The
+// last connection to close empties the first, and the next one to open resets the second.
+Status BackendFile::try_replace(const std::string& successor, IfUnknown if_unknown) {
   writer().truncate_write_ahead();  // the slow part of a close, while the readers still run
+  writer().database().execute("PRAGMA journal_size_limit = 0");
+  keep_side_files(writer().database().handle());
   position_ = writer().position();
-  bool is_replaced = false;
+  Status replaced;
   const auto replace = [&] {
     const std::lock_guard no_new_connections{Database::opening_mutex()};
     writer_.reset();
-    is_replaced = try_rename(successor);
+    replaced = try_rename(successor, if_unknown);
+    file_->unlock();
     (void)writer();
   };
   pause_readers_ ? pause_readers_(replace) : replace();
-  return is_replaced;
+  return replaced;
 }
 
-// The last connection to close has emptied the write-ahead file, unless its checkpoint failed.
-bool BackendFile::try_rename(const std::string& successor) {
-  const bool is_complete = file_->try_lock() && has_no_frames(path() + "-wal");
-  if (is_complete) remove_journals(path());
-  if (!is_complete || file_->is_open_elsewhere() ||
-      held::rename(successor.c_str(), path().c_str()) != 0) {
-    file_->unlock();
-    return false;
+Status BackendFile::try_rename(const std::string& successor, IfUnknown if_unknown) {
+  const auto refusal = [](std::string reason) {
+    return Error{Code::unavailable, std::move(reason)};
+  };
+  auto next = std::make_shared<KeptFile>(Descriptor::open(successor, O_RDWR));
+  if (next->descriptor() < 0 || !next->try_lock())
+    return refusal(successor + ": " + go_errno(errno));
+  if (!file_->try_lock()) return refusal(kFileInUse);
+  if (!is_durably_empty(path() + "-wal")) return refusal("the last checkpoint was incomplete");
+  const KeptFile::Others others = file_->other_descriptors();
+  if (others == KeptFile::Others::some ||
+      (others == KeptFile::Others::unknown && if_unknown == IfUnknown::refuse)) {
+    return refusal(kFileInUse);
   }
-  sync_rename(successor, path());
-  closer_ = std::jthread{close_replaced, std::exchange(file_, std::make_shared<KeptFile>(path()))};
-  return true;
+  if (held::rename(successor.c_str(), path().c_str()) != 0) {
+    return refusal("renaming " + successor + ": " + go_errno(errno));
+  }
+  sync_folder_of(path());
+  sync_folder_of(successor);
+  closer_ = std::jthread{free_replaced, std::exchange(file_, std::move(next))};
+  return {};
 }
 
 }  // namespace quorate::backend

@@ -1,6 +1,7 @@
 // Owns the backend's file and its writer, and replaces that file while the server runs.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -8,9 +9,12 @@
 #include <thread>
 
 #include "common/function_ref.h"
+#include "common/result.h"
 #include "server/backend/backend_writer.h"
 
 namespace quorate::backend {
+
+inline constexpr const char* kFileInUse = "another program has the file open";
 
 // SQLite finds a database's -wal and -shm by name. After a rename, a connection to the old file
 // would use those of the new one (https://sqlite.org/howtocorrupt.html, section 2.5). So the file
@@ -34,12 +38,16 @@ class BackendFile {
   void forget_pages();  // see Database
 
   // Renames `successor` to the backend's name. A crash leaves the old file or the new one, each
-  // complete. Returns false, and keeps the old file, if somebody has it open or the rename fails.
+  // complete. Keeps the old file, and says why, if somebody has it open or the rename fails.
   // Requires: the successor is durable, and has no -wal file.
-  [[nodiscard]] bool try_replace(const std::string& successor);
+  //
+  // The kernel may not tell who has the file open. A vacuum can do without the rename then. A
+  // snapshot install trusts SQLite's locks, because its other way needs much more disk space.
+  enum class IfUnknown : std::uint8_t { refuse, trust_locks };
+  Status try_replace(const std::string& successor, IfUnknown if_unknown);
 
  private:
-  [[nodiscard]] bool try_rename(const std::string& successor);
+  Status try_rename(const std::string& successor, IfUnknown if_unknown);
 
   Options options_;
   MappedRows* mapped_;

@@ -57,7 +57,7 @@ class BackendWriter {
   // Deletes the rows in one transaction. Requires: the numbers ascend.
   replica::BackendWritten drop(std::span<const RowNumber> rows);
 
-  [[nodiscard]] Database& database() { return database_; }  // only for reads
+  [[nodiscard]] Database& database() { return database_; }  // do not write with it
   [[nodiscard]] RowSums& rows() { return *rows_; }
   // Call when the check of the rows has reached their end. Verifies the rest of the file.
   void end_check();

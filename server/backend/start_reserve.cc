@@ -25,18 +25,24 @@ bool allocate(const std::filesystem::path& path) {
 }  // namespace
 
 StartReserve::StartReserve(const std::filesystem::path& backend)
-    : path_{reserve_beside(backend)}, began_exhausted_{is_exhausted()} {
+    : path_{reserve_beside(backend)}, was_exhausted_{is_exhausted()} {
   const auto space = disk_space(backend.parent_path());
   if (space && space->free_bytes < kBytes) release(backend);
 }
 
 // The stop itself may have freed space, and then deletes the three files.
 StartReserve::~StartReserve() {
-  if (began_exhausted_) keep();
+  if (was_exhausted_) keep();
 }
 
 bool StartReserve::release(const std::filesystem::path& backend) {
   return held::unlink(reserve_beside(backend).c_str()) == 0;
+}
+
+bool StartReserve::release() {
+  is_kept_ = false;
+  was_exhausted_ = true;
+  return held::unlink(path_.c_str()) == 0;
 }
 
 bool StartReserve::is_exhausted() const {

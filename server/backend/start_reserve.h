@@ -18,6 +18,8 @@ class StartReserve {
 
   // False if there was no file to free.
   static bool release(const std::filesystem::path& backend);
+  // The same for a running server, whose vacuum needs a little space to return much more.
+  bool release();
 
   // Creates the file if it is missing and the disk is not exhausted.
   void keep();
@@ -26,7 +28,7 @@ class StartReserve {
   [[nodiscard]] bool is_exhausted() const;
 
   std::filesystem::path path_;
-  bool began_exhausted_;
+  bool was_exhausted_;
   bool is_kept_ = false;
 };
 

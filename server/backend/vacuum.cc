@@ -12,7 +12,6 @@ namespace {
 // A failed copy is followed by this many times its duration without one.
 constexpr int kCopyBackoff = 10;
 constexpr const char* kNoSpaceForCopy = "the disk has no space for a copy of the live data";
-constexpr const char* kFileInUse = "another program has the file open";
 
 }  // namespace
 
@@ -41,13 +40,7 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size, std::int64
   if (copy_) {
     Result<Next> copied = advance_copy();
     if (!copied || *copied == Next::step) return copied;
-    if (*copied == Next::done) {
-      // After an exception, the next step must not find a finished copy.
-      const std::unique_ptr<BackendCopy> copy = std::move(copy_);
-      (void)file_.writer().checkpoint();
-      if (file_.try_replace(copy->path())) return Next::step;
-      back_off(kFileInUse);
-    }
+    if (*copied == Next::done && install_copy()) return Next::step;
   }
   if (trigger_ == Trigger::automatic && file_.writer().has_long_reader()) return Next::wait;
   if (!file_.writer().try_vacuum_slice()) {
@@ -65,9 +58,11 @@ void Vacuum::choose_method(const replica::BackendSize& size, std::int64_t surplu
     return copy_ ? discard_copy(kNoSpaceForCopy) : warn_once(kNoSpaceForCopy);
   }
   const Time now = std::chrono::steady_clock::now();
-  if (copy_ || now < next_copy_ || !BackendCopy::is_possible(writer.database())) return;
+  if (copy_ || now < next_copy_) return;
+  if (const char* why = BackendCopy::obstacle(writer.database(), file_.file()))
+    return warn_once(why);
   if (file_.file().is_locked_by_other_process()) return warn_once(kFileInUse);
-  copy_ = std::make_unique<BackendCopy>(file_.path());
+  copy_ = std::make_unique<BackendCopy>(file_.path(), file_.file());
   copy_begun_ = now;
 }
 
@@ -76,13 +71,29 @@ Result<Vacuum::Next> Vacuum::advance_copy() try {
   BackendWriter& writer = file_.writer();
   if (!copy_->copy_slice(writer.database())) return Next::step;
   if (writer.has_long_reader() || file_.file().is_locked_by_other_process()) return Next::wait;
-  copy_->finish(writer.database(), file_.file().descriptor());
+  copy_->finish(writer.database());
   return Next::done;
 } catch (const SqliteError& error) {
   discard_copy(error.what());
   if (error.cause() != SqliteError::Cause::corrupt) return Next::wait;
   next_copy_ += std::chrono::hours{1};  // each attempt would cause a verification
   return Error{Code::data_loss, error.what()};
+}
+
+bool Vacuum::install_copy() {
+  // After an exception, the next step must not find a finished copy.
+  const std::unique_ptr<BackendCopy> copy = std::move(copy_);
+  const std::int64_t old_bytes = file_.writer().checkpoint().size.allocated_bytes;
+  const Status replaced = file_.try_replace(copy->path(), BackendFile::IfUnknown::refuse);
+  if (!replaced) {
+    back_off(replaced.error().message);
+    return false;
+  }
+  log_.info("rewrote the backend to return free space",
+            {{"previous-bytes", old_bytes},
+             {"bytes", file_.writer().size().allocated_bytes},
+             {"took", std::chrono::steady_clock::now() - copy_begun_}});
+  return true;
 }
 
 void Vacuum::note_drop(std::span<const RowNumber> rows) try {

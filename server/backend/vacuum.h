@@ -31,7 +31,7 @@ class Vacuum {
 
   // Sets the goal: all space that is free now returns, except for `kept_bytes`.
   void begin(Trigger trigger, std::int64_t kept_bytes = 0);
-  // An error ends the vacuum: the disk is full, or the backend is corrupt (Code::data_loss).
+  // Fails if the disk is full, or the backend is corrupt (Code::data_loss).
   // After an incremental vacuum, the file shrinks at the next checkpoint.
   [[nodiscard]] Result<Next> step();
 
@@ -46,6 +46,7 @@ class Vacuum {
   [[nodiscard]] Result<Next> shrink(const replica::BackendSize& size, std::int64_t surplus_bytes);
   void choose_method(const replica::BackendSize& size, std::int64_t surplus_bytes);
   [[nodiscard]] Result<Next> advance_copy();
+  [[nodiscard]] bool install_copy();
   void back_off(const std::string& reason);
   void warn_once(const std::string& reason);
 

@@ -210,7 +210,9 @@ void WriterThread::take_over(std::string path, Callback<void(Loaded)> done) {
     Loaded state;
     const bool is_done = retry([&] {
       const bool is_renamed = !held::exists(path) && errno == ENOENT;  // by an earlier attempt
-      if (!is_renamed && !file_.try_replace(path)) writer().copy_from(path);
+      if (!is_renamed && !file_.try_replace(path, BackendFile::IfUnknown::trust_locks)) {
+        writer().copy_from(path);
+      }
       writer().resume({});
       check_due_ = {};
       vacuum_policy_ = {Clock::now(), options_.quota_bytes};
@@ -521,6 +523,7 @@ void WriterThread::vacuum_step() {
   Result<Vacuum::Next> next = Vacuum::Next::done;
   const auto step = [&] {
     next = vacuum_.step();
+    if (next.error().code == Code::resource_exhausted && reserve_.release()) next = vacuum_.step();
     if (!next || *next == Vacuum::Next::done) {
       checkpoint();
       if (defragment_begun_) writer().truncate_write_ahead();

@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
 #include "server/datadir/directory_lock.h"
 
@@ -19,6 +20,7 @@ Status defragment(const Layout& place) {
   try {
     backend::Options options;
     options.path = place.backend.string();
+    const backend::StartReserve reserve{place.backend};
     backend::BackendFile file{options};
     backend::Vacuum vacuum{file, Log{}};
     vacuum.begin(backend::Vacuum::Trigger::request);

@@ -110,6 +110,7 @@ TEST_CASE("reads, writes and checkpoints go on while a copy replaces the file") 
   for (; !has_last_read; ++batches) f.put(40'001 + batches, 1);
   CHECK(batches > 1);
   CHECK_FALSE(std::filesystem::equivalent(f.path, dir.file("before.db")));
+  CHECK(std::filesystem::file_size(dir.file("before.db")) > 40 * kMegabyte);
   CHECK(f.bytes_on_disk() < 15 * kMegabyte);
   CHECK(Database{f.path, Database::Access::read}.number("SELECT count(*) FROM revisions") ==
         10'000 + batches);

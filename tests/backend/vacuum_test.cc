@@ -1,8 +1,11 @@
 #include "server/backend/vacuum.h"
 
+#include <csignal>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/resource.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <doctest/doctest.h>
 
@@ -101,6 +104,17 @@ TEST_CASE_FIXTURE(VacuumFixture, "a copy keeps the file's permissions") {
   CHECK((status().st_mode & 0777) == 0640);
 }
 
+// A full disk may refuse even an empty file.
+TEST_CASE_FIXTURE(VacuumFixture, "replacing the file needs no new -wal or -shm") {
+  std::filesystem::create_hard_link(path + "-wal", dir.file("wal"));
+  std::filesystem::create_hard_link(path + "-shm", dir.file("shm"));
+  begin_copy();
+  check_finishes();
+  CHECK(is_replaced());
+  CHECK(std::filesystem::equivalent(path + "-wal", dir.file("wal")));
+  CHECK(std::filesystem::equivalent(path + "-shm", dir.file("shm")));
+}
+
 TEST_CASE_FIXTURE(VacuumFixture, "a copy does not hide corruption") {
   SUBCASE("a changed value") {
     database().execute("UPDATE revisions SET value = x'00' WHERE row = 3990");
@@ -143,6 +157,17 @@ TEST_CASE_FIXTURE(VacuumFixture, "a file that somebody has open shrinks in place
   CHECK(other->number("SELECT count(*) FROM revisions") == 1001);
 }
 
+TEST_CASE_FIXTURE(VacuumFixture, "only a file's owner can know that nobody else has it open") {
+  CHECK_FALSE(BackendCopy::obstacle(database(), file.file()));
+  if (::seteuid(1234) != 0) {
+    MESSAGE("SKIPPED: needs root");
+    return;
+  }
+  const bool is_refused = BackendCopy::obstacle(database(), file.file()) != nullptr;
+  REQUIRE(::seteuid(0) == 0);
+  CHECK(is_refused);
+}
+
 TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum waits for a snapshot, and keeps its copy") {
   begin_copy(Vacuum::Trigger::automatic);
   {
@@ -157,10 +182,17 @@ TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum waits for a snapshot, and 
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "a failed copy is removed, and the vacuum goes on") {
-  SUBCASE("the disk is full") {
-    std::filesystem::create_symlink("/dev/full", path + "-vacuum");
-    vacuum.begin(Vacuum::Trigger::request);
-    CHECK(*vacuum.step() == Vacuum::Next::step);
+  SUBCASE("it cannot grow") {
+    begin_copy();
+    file.writer().truncate_write_ahead();
+    ::rlimit before{};
+    REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
+    const ::rlimit low{5 << 20, before.rlim_max};
+    const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &low) == 0);
+    CHECK_NOTHROW((void)vacuum.step());
+    ::setrlimit(RLIMIT_FSIZE, &before);
+    std::signal(SIGXFSZ, handler);
     CHECK_FALSE(has_copy());
   }
   SUBCASE("somebody deletes it") {

@@ -16,30 +16,22 @@ void insist(bool is_done, const std::string& path) {
   throw SqliteError{path + ": " + std::generic_category().message(errno)};
 }
 
+}  // namespace
+
 void sync_folder_of(const std::string& path) {
   const std::string folder = std::filesystem::path{path}.parent_path();
   insist(sync_directory(folder) == DirectorySync::done, folder);
 }
 
-}  // namespace
-
 void replace_backend(const std::string& successor, const std::string& path) {
-  remove_journals(path);
-  insist(held::rename(successor.c_str(), path.c_str()) == 0, successor);
-  sync_rename(successor, path);
-}
-
-void remove_journals(const std::string& path) {
   for (const char* beside : {"-journal", "-wal", "-shm"}) {
     const std::string file = path + beside;
     insist(held::unlink(file.c_str()) == 0 || errno == ENOENT, file);
   }
   sync_folder_of(path);
-}
-
-void sync_rename(const std::string& from, const std::string& to) {
-  sync_folder_of(to);
-  sync_folder_of(from);
+  insist(held::rename(successor.c_str(), path.c_str()) == 0, successor);
+  sync_folder_of(path);
+  sync_folder_of(successor);
 }
 
 }  // namespace quorate::backend

@@ -16,8 +16,6 @@ namespace quorate::backend {
 // server uses BackendFile. Failures throw SqliteError.
 void replace_backend(const std::string& successor, const std::string& path);
 
-// The steps before and after the rename.
-void remove_journals(const std::string& path);
-void sync_rename(const std::string& from, const std::string& to);
+void sync_folder_of(const std::string& path);
 
 }  // namespace quorate::backend

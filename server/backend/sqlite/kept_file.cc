@@ -23,23 +23,26 @@ bool is_on_nfs(int descriptor) {
   return ::fstatfs(descriptor, &disk) == 0 && disk.f_type == NFS_SUPER_MAGIC;
 }
 
-// Sees only the processes that this user may inspect (proc(5)).
-bool is_listed_in_proc(int descriptor) {
+// For a kernel without leases, such as gVisor's. Sees only this PID namespace (proc(5)).
+KeptFile::Others search_proc(int descriptor) {
   namespace fs = std::filesystem;
   std::error_code error;
   const fs::path own =
       "/proc" / fs::read_symlink("/proc/self", error) / "fd" / std::to_string(descriptor);
   const fs::path file = fs::read_symlink(own, error);
-  if (error) return true;
+  bool is_certain = !error;
   const fs::directory_iterator end;
   for (fs::directory_iterator process{"/proc", error}; process != end; process.increment(error)) {
     if (process->is_symlink(error)) continue;  // such as /proc/self
     fs::directory_iterator each{process->path() / "fd", error};
+    if (error == std::errc::permission_denied) is_certain = false;
     for (; each != end; each.increment(error)) {
-      if (each->path() != own && fs::read_symlink(*each, error) == file) return true;
+      if (each->path() == own) continue;
+      if (fs::read_symlink(*each, error) == file) return KeptFile::Others::some;
+      if (error == std::errc::permission_denied) is_certain = false;
     }
   }
-  return false;
+  return is_certain ? KeptFile::Others::none : KeptFile::Others::unknown;
 }
 
 }  // namespace
@@ -63,14 +66,16 @@ void KeptFile::unlock() {
 }
 
 // The kernel grants a write lease only to the sole opener of a file (fcntl(2), "Leases"). It grants
-// none for another user's file, on NFS or under gVisor.
-bool KeptFile::is_open_elsewhere() const {
+// none for another user's file, and NFS refuses one for reasons of its own.
+KeptFile::Others KeptFile::other_descriptors() const {
   ::fcntl(descriptor(), F_SETSIG, SIGURG);  // ignored; an open(2) would otherwise raise SIGIO
   if (::fcntl(descriptor(), F_SETLEASE, F_WRLCK) == 0) {
     ::fcntl(descriptor(), F_SETLEASE, F_UNLCK);
-    return false;
+    return Others::none;
   }
-  return (errno == EAGAIN && !is_on_nfs(descriptor())) || is_listed_in_proc(descriptor());
+  const int cause = errno;
+  if (cause == EACCES || is_on_nfs(descriptor())) return Others::unknown;
+  return cause == EAGAIN ? Others::some : search_proc(descriptor());
 }
 
 }  // namespace quorate::backend

@@ -2,7 +2,9 @@
 // them.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "common/fs/descriptor.h"
 
@@ -20,6 +22,7 @@ class KeptFile {
   // Creates the file if it is missing; SQLite treats an empty file as a new database. After a
   // failure the descriptor is negative.
   explicit KeptFile(const std::string& path);
+  explicit KeptFile(Descriptor file) : file_{std::move(file)} {}
   KeptFile(const KeptFile&) = delete;
   KeptFile& operator=(const KeptFile&) = delete;
 
@@ -31,8 +34,9 @@ class KeptFile {
   // false if one holds a lock.
   [[nodiscard]] bool try_lock();
   void unlock();
-  // True if any other descriptor refers to the file, even without a lock.
-  [[nodiscard]] bool is_open_elsewhere() const;
+  // Tells whether other descriptors refer to the file, even without a lock.
+  enum class Others : std::uint8_t { none, some, unknown };
+  [[nodiscard]] Others other_descriptors() const;
 
  private:
   Descriptor file_;

@@ -14,11 +14,15 @@
 
 namespace quorate::backend {
 
+void keep_side_files(sqlite3* connection) {
+  int persists = 1;
+  sqlite3_file_control(connection, "main", SQLITE_FCNTL_PERSIST_WAL, &persists);
+}
+
 void keep_side_files_if_exhausted(sqlite3* connection, const std::string& path) {
   if (!path.ends_with("member/table.db")) return;  // a temporary copy must leave no litter
   // Closing a descriptor with O_PATH leaves SQLite's record locks in place.
-  int persists = is_disk_exhausted(Descriptor::open(path, O_PATH).get()) ? 1 : 0;
-  sqlite3_file_control(connection, "main", SQLITE_FCNTL_PERSIST_WAL, &persists);
+  if (is_disk_exhausted(Descriptor::open(path, O_PATH).get())) keep_side_files(connection);
 }
 
 // The first connection clears table.db-shm under an exclusive lock, by truncating it to three bytes

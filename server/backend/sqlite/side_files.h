@@ -9,7 +9,8 @@ struct sqlite3_io_methods;
 
 namespace quorate::backend {
 
-// Call before a connection closes. The last one deletes both files, but not on an exhausted disk.
+// Call before a connection closes. The last one deletes both files, unless it is told to keep them.
+void keep_side_files(sqlite3* connection);
 void keep_side_files_if_exhausted(sqlite3* connection, const std::string& path);
 
 // ftruncate(2) for SQLite. On an exhausted disk, table.db-shm keeps its blocks.

@@ -102,6 +102,8 @@ class Tmpfs(SmallDiskCase):
 
     def test_free_pages_return_to_a_disk_without_any_space(self):
         member = self.with_kept_free_pages()
+        wait_for("the write-ahead file has no blocks to reuse",
+                 lambda: member.sqlite("PRAGMA wal_checkpoint(TRUNCATE)") == "0|0|0")
         fill(member)
         wait_for("the file shrinks", lambda: os.path.getsize(member.backend) < 4 * MEGABYTE)
         self.assertEqual(member.get("k0"), VALUE)

@@ -289,8 +289,21 @@ need_virtual_machine() {
   ) >"$root/build/vm.log" 2>&1 || echo "apt gave none; build/vm.log says why" >&2
 }
 
-# need_kubelet: what a real node needs besides the virtual machine. Debian's container runtime is
-# unpacked under build/runtime, and never installed. CoreDNS goes to build/coredns.
+# unpack_packages DIRECTORY PACKAGE...: downloads and unpacks them, and installs nothing. After a
+# failure there is no DIRECTORY, and the tests that need it are skipped.
+unpack_packages() {
+  local dir=$1 package
+  rm -rf "$dir.part"
+  mkdir "$dir.part"
+  (
+    cd "$dir.part" && apt-get download -q "${@:2}" || exit 1
+    for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
+    mv "$dir.part" "$dir"
+  ) >"$dir.log" 2>&1 || echo "apt gave none; ${dir#"$root"/}.log says why" >&2
+}
+
+# need_kubelet: what a real node needs besides the virtual machine. Debian's container runtime goes
+# to build/runtime, and CoreDNS to build/coredns.
 need_kubelet() {
   local dir=$root/build/runtime
   need_virtual_machine
@@ -298,13 +311,23 @@ need_kubelet() {
   from_conda_forge coredns "$root/build/coredns" coredns
   has_apt && [ ! -d "$dir" ] || return 0
   echo "downloading containerd and runc for the virtual machine" >&2
-  rm -rf "$dir.part"
-  mkdir "$dir.part"
-  (
-    cd "$dir.part" && apt-get download -q containerd runc containernetworking-plugins || exit 1
-    for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
-    mv "$dir.part" "$dir"
-  ) >"$root/build/runtime.log" 2>&1 || echo "apt gave none; build/runtime.log says why" >&2
+  unpack_packages "$dir" containerd runc containernetworking-plugins
+}
+
+# need_engines: Debian 12's podman and Docker with all their dependencies, under build/engines.
+# That Debian has only Compose v1, so v2 goes to build/compose.
+need_engines() {
+  local dir=$root/build/engines packages
+  is_debian12 || return 0
+  need_virtual_machine
+  from_conda_forge docker-compose=2 "$root/build/compose" docker-compose
+  [ ! -d "$dir" ] || return 0
+  echo "downloading podman and Docker for the virtual machine" >&2
+  mapfile -t packages < <(
+    apt-get --simulate -o Dir::State::status=/dev/null -o Dir::Cache::pkgcache= install \
+      --no-install-recommends docker.io docker-compose podman podman-compose aardvark-dns netavark \
+      slirp4netns uidmap | awk '/^Inst / { print $2 }')
+  unpack_packages "$dir" "${packages[@]}"
 }
 
 mkdir -p "$root/build"

@@ -39,6 +39,7 @@ PROGRAMS = {
     "need_patroni": ["patroni"],
     "need_virtual_machine": ["power*", "*_in_vm"],
     "need_kubelet": ["kubelet"],
+    "need_engines": ["engines"],
 }
 
 

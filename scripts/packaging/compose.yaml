@@ -1,5 +1,8 @@
 # Three members of Quorate with Docker Compose or podman-compose. docs/containers.md explains this
 # file. A member's host name is its name and its address.
+#
+# docker-compose 1.x refuses the next line: delete it, and pass `-p quorate`. The volumes are named
+# after the project, so a project of another name starts empty.
 name: quorate
 
 x-member: &member

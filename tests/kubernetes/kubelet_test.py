@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Runs the image and the chart on a real kubelet, with containerd and runc, in a virtual machine.
+"""Runs the image, the chart and the plain StatefulSet on a real kubelet, in a virtual machine.
 
     kubelet_test.py [--image FILE] [--updates COUNT] [--logs DIR] [SCENARIO...]
 
@@ -26,8 +26,7 @@ from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
 SOURCE = TESTS.parent
-sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme"),
-             str(SOURCE / "scripts/packaging")]
+sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme")]
 
 import pressure  # noqa: E402
 import vm_node  # noqa: E402
@@ -39,7 +38,7 @@ from support.vm.image import require_tools  # noqa: E402
 from support.vm.network import enter_network  # noqa: E402
 from vm_node import WAIT_SECONDS  # noqa: E402
 
-SCENARIOS = ("entry_point", "rolling_update", "lost_volume", "restore", "memory")
+SCENARIOS = ("statefulset", "entry_point", "rolling_update", "lost_volume", "restore", "memory")
 CHART = SOURCE / "scripts/packaging/chart"
 MEMBERS = [f"quorate-{number}" for number in range(3)]
 PORT = 2379
@@ -112,7 +111,8 @@ class Writer:
 class Operator:
     def __init__(self, args, cluster, folder):
         self._args, self._cluster, self._folder = args, cluster, folder
-        self._writer = Writer(self.pods)
+        self._namespace = self._writer = None
+        (folder / "scripts").symlink_to(SOURCE / "scripts")
         self._variables = {
             "PATH": f"{folder}/usr/bin:{args.tools.kubernetes}:{args.tools.helm}:/usr/bin",
             "HOME": str(folder), "KUBECONFIG": str(cluster.api.kubeconfig)}
@@ -137,14 +137,21 @@ class Operator:
         expect(done.returncode == 0, f"{script}\n{done.stdout}")
         return done.stdout
 
-    def follow(self, begin):
-        """Runs the block of docs/helm.md that begins so."""
-        self.run(Manual(SOURCE, "docs/helm.md").block(begin))
+    def follow(self, begin, page="docs/helm.md"):
+        """Runs the block of the page that begins so."""
+        self.run(Manual(SOURCE, page).block(begin))
+
+    def enter_new_namespace(self, name):
+        self.run(f"""kubectl create namespace {name}
+            kubectl label namespace {name} pod-security.kubernetes.io/enforce=restricted
+            kubectl config set-context --current --namespace={name}""")
+        self._namespace, self._writer = name, Writer(self.pods)
 
     def pods(self):
         """The members' pods, without those that are being deleted."""
         found = {}
-        for pod in self._cluster.api.ask("GET", "/api/v1/namespaces/shop/pods")["items"]:
+        listed = self._cluster.api.ask("GET", f"/api/v1/namespaces/{self._namespace}/pods")
+        for pod in listed["items"]:
             metadata, status = pod["metadata"], pod["status"]
             container, = status.get("containerStatuses", [{}])
             if metadata["name"] in MEMBERS and "deletionTimestamp" not in metadata:
@@ -182,13 +189,37 @@ class Operator:
     def budgets(self, pod):
         return json.loads(self.run(f"kubectl logs {pod} | grep 'memory budgets and threads'"))
 
+    @contextlib.contextmanager
+    def restoring(self):
+        """Saves backup.db. The block must replace the cluster with one from that snapshot."""
+        ids = self.check()
+        self.run(f"quoratectl --endpoints={self.pods()[MEMBERS[0]].address}:{PORT} "
+                 "--dial-timeout=60s snapshot save backup.db")
+        self.ask(MEMBERS[0], "kv/put", {"key": text("after the snapshot")})
+        yield
+        expect(not set(ids.values()) & set(self.check().values()), "the old members are back")
+        expect("kvs" not in self.ask(MEMBERS[0], "kv/range", {"key": text("after the snapshot")}),
+               "the data is not that of the snapshot")
+        with self._writer.writing():
+            self.check()
+
     # ---- The scenarios
 
+    def statefulset(self):
+        """The files for use without Helm, unchanged."""
+        self.enter_new_namespace("plain")
+        self.run("kubectl apply -f scripts/packaging/statefulset.yaml")
+        ids = self.check()
+        with self._writer.writing():
+            self.run(f"kubectl delete pod {MEMBERS[1]}")
+            expect(self.check() == ids, "the new pod has not found its member on the volume")
+        with self.restoring():
+            self.follow("kubectl scale statefulset quorate --replicas=0", "docs/containers.md")
+        self.run("kubectl scale statefulset quorate --replicas=0")
+
     def install(self):
-        self.run("""kubectl create namespace shop
-            kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted
-            kubectl config set-context --current --namespace=shop
-            deploy""")
+        self.enter_new_namespace("shop")
+        self.run("deploy")
         with self._writer.writing():
             self.check()
         version = self.run("kubectl exec quorate-0 -- quorate --version")
@@ -231,17 +262,9 @@ class Operator:
                f"exactly one member must be new: {ids}, {after}")
 
     def restore(self):
-        ids = self.check()
-        self.run(f"quoratectl --endpoints={self.pods()[MEMBERS[0]].address}:{PORT} "
-                 "--dial-timeout=60s snapshot save backup.db")
-        self.ask(MEMBERS[0], "kv/put", {"key": text("after the snapshot")})
-        self.follow("deploy --set replicaCount=0\n")
-        self.follow("deploy --set replicaCount=0 --set restore.from=-")
-        expect(not set(ids.values()) & set(self.check().values()), "the old members are back")
-        expect("kvs" not in self.ask(MEMBERS[0], "kv/range", {"key": text("after the snapshot")}),
-               "the data is not that of the snapshot")
-        with self._writer.writing():
-            self.check()
+        with self.restoring():
+            self.follow("deploy --set replicaCount=0\n")
+            self.follow("deploy --set replicaCount=0 --set restore.from=-")
 
     def memory(self):
         """A member is away while more is written than its limit. It then catches up under further
@@ -315,12 +338,18 @@ def run_test(args, folder):
             return False
         print(f"  {time.monotonic() - begin:.0f} s", flush=True)
         return True
-    with store, cluster:
-        if not (passes("boot", cluster.start_node) and passes("install", operator.install)):
-            return ["install"]
+
+    def failures_of(names):
         # A run is long, so a failure does not end it.
-        return [name for name in args.scenarios or SCENARIOS
-                if not passes(name, getattr(operator, name))]
+        return [name for name in names if not passes(name, getattr(operator, name))]
+    chosen = args.scenarios or SCENARIOS
+    with store, cluster:
+        if not passes("boot", cluster.start_node):
+            return ["boot"]
+        failed = failures_of({"statefulset"} & set(chosen))
+        if with_chart := [name for name in chosen if name != "statefulset"]:
+            failed += failures_of(["install"]) or failures_of(with_chart)
+        return failed
 
 
 def main():

@@ -19,7 +19,7 @@ test(
   timeout : 3600,
 )
 
-# The image and the chart on a real kubelet, in a virtual machine.
+# The image, the chart and the plain StatefulSet on a real kubelet, in a virtual machine.
 test(
   'kubelet',
   find_program('/usr/bin/python3'),

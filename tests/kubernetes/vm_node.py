@@ -3,16 +3,14 @@
 The control plane and CoreDNS run outside the machine, where they need no emulation.
 """
 
-import io
 import json
 import shutil
 import subprocess
-import tarfile
 from pathlib import Path
 
-import oci_archive
 from kubelet import CONTROLLERS, ControlPlane
-from support.vm.image import PACKAGES, Image
+from support.container_image import archive_of
+from support.vm.image import GO_SETTINGS, PACKAGES, PREPARE_FOR_CONTAINERS, Image
 from support.vm.machine import Machine
 from support.vm.network import GUEST, HOST
 from support.waiting import Wrong
@@ -49,37 +47,16 @@ KUBELET = {
     "cgroupDriver": "cgroupfs", "failSwapOn": False, "makeIPTablesUtilChains": False,
     "localStorageCapacityIsolation": False, "imageGCHighThresholdPercent": 100,
     "runtimeRequestTimeout": "10m"}
-PREPARE = f"""mount -o remount,rw,noinit_itable /
-mount -t cgroup2 none /sys/fs/cgroup
-mkdir /dev/pts && mount -t devpts none /dev/pts
-mount --make-rshared /
+PREPARE = f"""{PREPARE_FOR_CONTAINERS}
 hostname {NAME}
-ip route add default via {HOST}
 echo 1 >/proc/sys/net/ipv4/ip_forward
 mkdir -p /var/log $(seq {VOLUME_COUNT} | sed s,^,/volumes/,)"""
-# Go's garbage collector and its signals are slow under emulation.
-GO = "GOGC=400 GODEBUG=asyncpreemptoff=1"
-
-
-def _tar(files, mode=0o644):
-    content = io.BytesIO()
-    with tarfile.open(fileobj=content, mode="w") as archive:
-        for name, data in files.items():
-            entry = tarfile.TarInfo(name)
-            entry.size, entry.mode = len(data), mode
-            archive.addfile(entry, io.BytesIO(data))
-    return content.getvalue()
 
 
 def _sandbox_image():
     """The process that keeps a pod's namespaces is busybox's sleep."""
-    root = _tar({"sleep": next(PACKAGES.glob("**/bin/busybox")).read_bytes()}, 0o755)
-    settings = {"Entrypoint": ["/sleep", "1000d"]}
-    files = oci_archive.layout_of(root, {"architecture": "amd64", "os": "linux",
-                                         "config": settings})
-    for name in ("index.json", "manifest.json"):
-        files[name] = files[name].replace(oci_archive.NAME.encode(), SANDBOX.encode())
-    return _tar(files)
+    return archive_of(SANDBOX, {"/sleep": next(PACKAGES.glob("**/bin/busybox")).read_bytes()},
+                      {"Entrypoint": ["/sleep", "1000d"]})
 
 
 class Cluster:
@@ -157,7 +134,8 @@ class Cluster:
     def start_node(self):
         """Returns before the node is ready."""
         def spawn(name, flags=""):
-            self.machine.spawn(f"{GO} exec {name} {flags}", (self._logs / f"{name}.log").open("wb"))
+            self.machine.spawn(f"{GO_SETTINGS} exec {name} {flags}",
+                               (self._logs / f"{name}.log").open("wb"))
         self.machine.boot()
         self.machine.run(PREPARE)
         spawn("containerd")

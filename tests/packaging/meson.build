@@ -32,6 +32,16 @@ test(
   timeout : 1800,
 )
 
+# The image and the compose file under podman and Docker, in a virtual machine.
+test(
+  'engines',
+  find_program('/usr/bin/python3'),
+  args : ['-B', files('engines_test.py')],
+  suite : 'on-demand',
+  is_parallel : false,
+  timeout : 1800,
+)
+
 test(
   'alerts',
   process_python,

@@ -8,12 +8,19 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from support.program import skip
-from support.vm.network import GUEST
+from support.vm.network import GUEST, HOST
 from support.vm.process import SHELL_PORT
 
 # need_virtual_machine in scripts/setup.sh unpacks the kernel and busybox here.
 PACKAGES = Path(__file__).resolve().parents[3] / "build" / "vm"
 READY = "the machine is ready"  # on the console
+# Go's garbage collector and its signals are slow under emulation.
+GO_SETTINGS = "GOGC=400 GODEBUG=asyncpreemptoff=1"
+PREPARE_FOR_CONTAINERS = f"""mount -o remount,rw,noinit_itable /
+mount -t cgroup2 none /sys/fs/cgroup
+mkdir /dev/pts && mount -t devpts none /dev/pts
+mount --make-rshared /
+ip route add default via {HOST}"""
 
 _TOOLS = ("qemu-system-x86_64", "cpio", "modprobe", "mke2fs", "ip")
 _MODULES = ("virtio_pci", "virtio_blk", "virtio_net", "crc32c_generic", "ext4")
@@ -55,6 +62,12 @@ def require_tools(*more: str) -> None:
         skip(f"needs {', '.join(missing)}; see need_virtual_machine in scripts/setup.sh")
 
 
+def libraries_of(program: str | Path) -> list[str]:
+    # ldd fails for a static program.
+    needed = subprocess.run(["ldd", program], capture_output=True, text=True, check=False)
+    return re.findall(r"(/\S+) \(0x", needed.stdout)
+
+
 def _output(*command: str | Path) -> str:
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
 
@@ -91,9 +104,7 @@ class Image:
     def add_program(self, source: str | Path, name: str) -> None:
         """Adds /usr/bin/NAME and its shared libraries."""
         self.add_file(source, f"/usr/bin/{name}")
-        # ldd fails for a static program.
-        needed = subprocess.run(["ldd", source], capture_output=True, text=True, check=False)
-        for library in re.findall(r"(/\S+) \(0x", needed.stdout):
+        for library in libraries_of(source):
             self.add_file(library, library)
 
     def build(self, root_megabytes: int = 512) -> None:

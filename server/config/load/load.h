@@ -13,6 +13,7 @@
 #include "common/result.h"
 #include "server/config/config.h"
 #include "server/config/config_error.h"
+#include "server/config/image.h"
 #include "server/config/initial_cluster.h"
 #include "server/config/srv_records.h"
 
@@ -22,6 +23,7 @@ namespace quorate::config {
 struct Surroundings {
   std::vector<std::string> args;         // args[0] is the program
   std::vector<std::string> environment;  // "NAME=value"
+  bool has_program_word = false;         // args[0] was the second word, as in `quorate etcd`
   std::uint64_t file_descriptors_max = 0;
   Resources resources;
   std::string host_name;
@@ -29,6 +31,7 @@ struct Surroundings {
   std::function<Result<std::string>()> default_host;
   // True if this member ran before: its data directory then defines the cluster's members.
   std::function<bool(const MemberConfig&)> has_data;
+  Container container;  // used only in the image
   // Each of these makes one DNS query, without retries.
   ResolveUrl resolve;
   LookUpService look_up_service;

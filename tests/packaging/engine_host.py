@@ -21,6 +21,9 @@ COMPOSE_V2 = SOURCE / "build/compose/bin/docker-compose"
 COMPOSE_FILE = "scripts/packaging/compose.yaml"
 WAIT_SECONDS = 600  # emulation on a busy host is slow
 
+# While the machine is busy, its clock advances by 2 ns for each instruction. So a busy host causes
+# no timeouts inside, and the compose file needs no changes.
+CLOCK = ("-icount", "shift=1")
 DOCKER = f"tcp://{GUEST}:2375"
 HOME = "/home/user"
 MODULES = ("overlay", "veth", "tun", "br_netfilter", "nf_conntrack_netlink", "xfrm_user",
@@ -41,7 +44,7 @@ chown -R user:user {HOME} /run/user/1000
 ln -s /run /var/run
 ln -s iptables-nft /usr/sbin/iptables
 ln -s ip6tables-nft /usr/sbin/ip6tables"""
-EXPORTS = f"export PATH=/usr/sbin:/usr/bin:/sbin:/bin {GO_SETTINGS}"
+EXPORTS = f"export PATH=/usr/sbin:/usr/bin:/sbin:/bin PYTHONPYCACHEPREFIX=/tmp {GO_SETTINGS}"
 
 
 def await_true(what, is_so):
@@ -73,7 +76,7 @@ class EngineHost:
 
     def __init__(self, archive, folder, memory, logs):
         self.folder, self._logs = folder, logs
-        self.machine = Machine(_disk(folder, archive), memory, megabytes=2000)
+        self.machine = Machine(_disk(folder, archive), memory, CLOCK, megabytes=2000)
         for path, target in {"build/quorate-VERSION.oci.tar": archive,
                              COMPOSE_FILE: SOURCE / COMPOSE_FILE,
                              ".docker/cli-plugins/docker-compose": COMPOSE_V2,

@@ -109,7 +109,7 @@ class Podman(Recipes, EngineCase):
         self.read_key()
 
     def test_the_compose_file(self):
-        """podman-compose 1.0.3 runs every health check through a shell, so ours cannot pass."""
+        # podman-compose 1.0.3 runs every health check through a shell, so ours cannot pass.
         self.check_down_and_up(f"podman-compose -f {COMPOSE_FILE} up -d")
 
 

@@ -50,6 +50,13 @@ class ResponseBudget {
   [[nodiscard]] std::size_t shared_bytes() const { return shared_; }  // of responses being built
   // A wait for more than this might never end, because some bytes are always being sent.
   [[nodiscard]] std::size_t awaited_bytes_max() const { return bytes_max() - bytes_max() / 8; }
+  [[nodiscard]] bool lacks_memory() const { return free_bytes() < bytes_max() / 2; }
+  // While memory is short, a watch keeps only its position until the client has read the `unsent`
+  // bytes of its own stream. It asks again after kRestTime.
+  [[nodiscard]] bool must_rest(const net::Holder& holder, std::size_t unsent) const {
+    return unsent > 0 && holder.bytes(net::Use::output) > net::kSmallBytes && lacks_memory();
+  }
+  static constexpr std::chrono::milliseconds kRestTime{30};
   // True if an ordinary read has waited for seconds, and no other has got memory meanwhile.
   [[nodiscard]] bool is_starved() const { return is_starved_; }
 

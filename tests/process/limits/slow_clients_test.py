@@ -129,6 +129,23 @@ class OnTheMainThread(MemberCase):
         while events.count(b"v" * 4000) < 150:
             events += reader.until(lambda kind, *_: kind == frames.DATA)[3]
 
+    def test_an_unread_stream_holds_up_no_watch_on_its_connection(self):
+        self.fill("big", 13, MEGABYTE)  # most of the budget
+        client = self.connect_http2(window=0)
+        reader = frames.Reader(client)
+        client.sendall(frames.call(1, frames.range_all()))
+        reader.until(lambda kind, *_: kind == frames.HEADERS)
+        create = frames.message(bytes_field(1, bytes_field(1, b"w")))
+        client.sendall(frames.open_stream(3, frames.head(WATCH))
+                       + frames.data(3, create, end_stream=False)
+                       + frame(frames.WINDOW_UPDATE, 0, 3, struct.pack(">I", 1 << 30)))
+        reader.until(lambda kind, *_: kind == frames.DATA)
+        client.settimeout(WAIT_SECONDS / 3)  # before the unread response times out
+        for number in range(5):
+            self.server.put("w", f"event {number}")
+            self.assertIn(b"event %d" % number,
+                          reader.until(lambda kind, *_: kind == frames.DATA)[3])
+
     def test_stalled_readers_are_closed_for_a_client_that_reads(self):
         self.fill("big", 5, MEGABYTE)
         for _ in range(7):  # more than twice the budget

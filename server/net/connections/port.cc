@@ -92,7 +92,7 @@ struct Port::State {
 
   void accept_waiting(Listener& listener) {
     for (std::size_t i = 0; i < kAcceptsPerTurn; ++i) {
-      const bool has_capacity = admission.has_capacity_for(audience);
+      const bool has_capacity = admission.has_capacity_for(audience) && has_memory();
       ConnectionThread* thread = has_capacity ? next_thread() : nullptr;
       StreamSocket socket =
           thread == nullptr ? StreamSocket{context.loop.context()} : thread->make_socket();
@@ -117,8 +117,13 @@ struct Port::State {
     accept_on(listener);
   }
 
+  [[nodiscard]] bool has_memory() const {
+    return context.application == nullptr || context.application->account()->accepts_clients();
+  }
   void report_no_capacity(const Endpoint& from) {
-    admission.turned_away(name_of(from), "too many connections");
+    admission.turned_away(name_of(from), has_memory()
+                                             ? "too many connections"
+                                             : "too many connections for the memory limit");
   }
 
   // The connection ends after its first response.

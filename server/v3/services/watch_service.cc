@@ -68,7 +68,6 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     const std::size_t bytes = shared_bytes(frames);
     if (bytes == 0 || services_.budget.take(call_->holder(), bytes))
       return send_copy(std::move(frames));
-    call_->holder().note_request();  // so that the event may pass slow clients as a response does
     place_ = services_.budget.wait(
         call_->holder(), bytes,
         [this, frames = std::move(frames)](http::ResponseBudget::Share /*share*/) mutable {

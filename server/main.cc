@@ -1,4 +1,5 @@
 // quorate: the server's process.
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <exception>
@@ -20,6 +21,7 @@
 #include "server/config/load/load.h"
 #include "server/config/machine.h"
 #include "server/datadir/open/data_dir.h"
+#include "server/runtime/container.h"
 #include "server/runtime/part_settings.h"
 #include "server/runtime/peers.h"
 #include "server/tcp_gateway/gateway.h"
@@ -33,6 +35,7 @@ namespace {
 quorate::config::Surroundings surroundings(int argc, char** argv) {
   quorate::config::Surroundings out;
   out.args.assign(argv, argv + argc);
+  out.has_program_word = argv[0] != program_invocation_name;
   for (char** each = environ; *each != nullptr; ++each) out.environment.emplace_back(*each);
   out.file_descriptors_max = quorate::config::raise_file_descriptors_max();
   out.resources = quorate::usable_resources();
@@ -41,6 +44,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
   out.has_data = [](const quorate::config::MemberConfig& member) {
     return quorate::datadir::has_data(quorate::data_layout(member));
   };
+  out.container = quorate::this_container();
   out.resolve = quorate::resolved;
   out.look_up_service = quorate::look_up_service;
   return out;

@@ -4,9 +4,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "server/backend/backend_writer.h"
+#include "server/backend/vacuum.h"
 #include "server/datadir/directory_lock.h"
-#include "server/datadir/file_owner.h"
 
 namespace quorate::datadir {
 
@@ -15,21 +14,21 @@ Status defragment(const Layout& place) {
   if (!std::filesystem::exists(place.backend, error)) {
     return Error{Code::not_found, "stat " + place.backend.string() + ": no such file or directory"};
   }
-  const bool had_lock = std::filesystem::exists(place.lock, error);
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  // If this process is killed, the server could not open a LOCK that belongs to root.
-  if (const auto owner = service_owner(place.backend); owner && !had_lock) {
-    if (const Status given = give_to(*owner, place.lock); !given) return given;
-  }
   try {
     backend::Options options;
     options.path = place.backend.string();
-    backend::BackendWriter backend{options};
-    while (backend.empty_pages() > 0) backend.vacuum_slice();
-    (void)backend.checkpoint();
-    backend.truncate_write_ahead();
-    return {};
+    backend::BackendFile file{options};
+    backend::Vacuum vacuum{file, Log{}};
+    vacuum.begin(backend::Vacuum::Trigger::request);
+    auto next = vacuum.step();
+    for (; next && *next != backend::Vacuum::Next::done; next = vacuum.step()) {
+      if (file.writer().wants_checkpoint_between_slices()) (void)file.writer().checkpoint();
+    }
+    (void)file.writer().checkpoint();
+    file.writer().truncate_write_ahead();
+    return next ? Status{} : next.error();
   } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};
   }

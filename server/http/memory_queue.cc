@@ -108,20 +108,20 @@ void MemoryQueue::serve() {
 
 // The newest first, because the oldest are served in order. Each leaves as much free as it takes,
 // so shorter ones still fit. Nothing passes a response that takes several budgets by itself.
-// While memory is short, long ones get little, or the account would close what this has granted.
+// While memory is short, long ones get less, or the account would close what this has granted.
 void MemoryQueue::serve_passing(Order& order) {
   std::map<Group, std::size_t> groups;
   for (const auto& [key, bytes] : passing_) {
     // A stalled transfer may be tolerated for ever, so it must not keep its group waiting.
     groups[key.second] += bytes - std::min(bytes, key.first->bytes(stalled_part_of(use_)));
   }
-  const std::size_t spare = account_.is_short() ? net::margin_of(account_.limit()) : budget_;
+  const std::size_t spare = account_.is_short() ? budget_ / 2 : budget_;
   const std::size_t part = budget_ / net::kPassingGroups;
   const auto now = timers_.now();
   starved_time_ = {};
   std::ranges::reverse(order);
   grant(order, [&](const Place& place) {
-    const std::size_t most = 2 * place.bytes_ <= part ? budget_ : std::min(spare, budget_);
+    const std::size_t most = 2 * place.bytes_ <= part ? budget_ : spare;
     if (passing_bytes_ + 2 * place.bytes_ > most || held_bytes() > 3 * budget_) {
       const auto waited = now - std::max(place.since_, last_grant_);
       if (place.bytes_ <= part) starved_time_ = std::max(starved_time_, waited);

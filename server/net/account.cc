@@ -10,13 +10,15 @@
 namespace quorate::net {
 namespace {
 
+bool is_large_and_idle(const Holder& holder) {
+  return holder.total() > kSmallResponseBytes && !holder.is_working();
+}
+
 // The highest rank is closed first: large holders that do nothing, and of those the anonymous ones.
 // The transfers of a working client will end by themselves, so they count little.
 std::pair<int, std::size_t> rank_near_limit(const Holder& holder) {
   const std::size_t total = holder.total();
-  if (!holder.is_working()) {
-    return {total <= kSmallResponseBytes ? 0 : (holder.is_authenticated() ? 1 : 2), total};
-  }
+  if (is_large_and_idle(holder)) return {holder.is_authenticated() ? 1 : 2, total};
   const std::size_t moving = holder.bytes(Use::output) + holder.bytes(Use::socket) +
                              std::min(holder.bytes(Use::input), holder.bytes(Use::uploading));
   return {0, total - std::min(total, moving) + margin_of(moving)};
@@ -141,13 +143,20 @@ void Account::end_stalled(Use stalled, std::size_t bytes) {
 // Clients always keep a large part. If the store takes the rest, to close them would save nothing.
 void Account::end_turn(std::chrono::nanoseconds time) {
   const auto turn = std::chrono::duration_cast<std::chrono::milliseconds>(time);
-  if (turn != last_turn_)
-    now_ = now() + std::min(turn - std::exchange(last_turn_, turn), kMoment / 2);
+  const bool is_new_tick = turn != last_turn_;
+  if (is_new_tick) now_ = now() + std::min(turn - std::exchange(last_turn_, turn), kMoment / 2);
   const std::size_t held = total();
   const std::size_t used = process_bytes();
   if (used <= memory_ - margin_ || held <= large_part(memory_)) return;
   const std::size_t excess = std::min(used - (memory_ - margin_), held - large_part(memory_));
-  shed(Shed::connection, excess + margin_of(margin_), std::mem_fn(&Holder::total), rank_near_limit);
+  // Other clients pay only if the idle ones are not enough to save half of the margin.
+  if (excess > margin_ / 2) {
+    shed(Shed::connection, excess - large_part(margin_), std::mem_fn(&Holder::total),
+         rank_near_limit);
+  } else if (is_new_tick) {
+    const auto idle = [](const Holder& each) { return is_large_and_idle(each) ? each.total() : 0; };
+    shed(Shed::connection, excess + margin_of(margin_), idle, rank_near_limit);
+  }
 }
 
 void Account::dump(std::ostream& out) const {

@@ -11,7 +11,7 @@ from cluster_member import await_same_hash, leader_of
 from member import WAIT_SECONDS, wait_for
 from member_case import main
 from snapshot_case import CTL, SnapshotCase
-from support.waiting import paused, wait_for
+from support.waiting import paused
 
 
 MOVED = "the data directory was moved"

@@ -75,10 +75,12 @@ void MemoryQueue::grant(Order& order, MayBegin may_begin) {
 }
 
 void MemoryQueue::serve() {
-  // A transfer that has passed counts until its connection holds less.
+  // A transfer that has passed counts until its connection holds less. Its response may be among
+  // those that become JSON, which are charged to no connection.
+  const std::size_t building = is_for_responses() ? account_.bytes(use_) : 0;
   passing_bytes_ = 0;
   for (auto& [key, bytes] : passing_) {
-    bytes = std::min(bytes, held_by(*key.first));
+    bytes = std::min(bytes, held_by(*key.first) + building);
     passing_bytes_ += bytes;
   }
   std::erase_if(passing_, [](const auto& each) { return each.second == 0; });

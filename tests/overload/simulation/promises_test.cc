@@ -183,7 +183,7 @@ TEST_CASE("stalled transfers are ended only for another client that waits") {
   for (const char* path : {"/", "/list"}) {
     for (const bool is_awaited : {false, true}) {
       World world{128};
-      const std::size_t bytes = path == std::string_view{"/"} ? 5 * kMB : 20 * kMB;
+      const std::size_t bytes = path == std::string_view{"/"} ? 5 * kMB : 28 * kMB;
       world.add({.path = path,
                  .bytes = bytes,
                  .streams = 2,
@@ -201,8 +201,8 @@ TEST_CASE("stalled transfers are ended only for another client that waits") {
 
 TEST_CASE("an unread stream is ended without its connection") {
   World world{128};
-  const Outcome& unread = world.add({.path = "/list", .bytes = 20 * kMB, .withholds_window = true});
-  world.add({.path = "/list", .bytes = 20 * kMB, .start = 1s});
+  const Outcome& unread = world.add({.path = "/list", .bytes = 28 * kMB, .withholds_window = true});
+  world.add({.path = "/list", .bytes = 28 * kMB, .start = 1s});
   world.run();
   CHECK(unread.cut == 1);
   CHECK(world.open_connections() == 4);

@@ -1,5 +1,6 @@
 #include "server/v2/key_watch.h"
 
+#include <chrono>
 #include <utility>
 
 #include "server/v2/respond.h"
@@ -61,11 +62,14 @@ bool KeyWatch::send(const v2store::Event& event) {
 
 // While memory is short, the next events of a client that is behind stay in the history.
 bool KeyWatch::must_rest() const {
-  return context_.response_budget.must_rest(exchange_->holder(), exchange_->unsent_bytes());
+  const http::ResponseBudget& budget = context_.response_budget;
+  return budget.free_bytes() < budget.bytes_max() / 2 && exchange_->unsent_bytes() > 0 &&
+         exchange_->holder().bytes(net::Use::output) > net::kSmallBytes;
 }
 
 void KeyWatch::rest() {
-  exchange_->timers().arm(timeout_, http::ResponseBudget::kRestTime, [this] {
+  constexpr std::chrono::milliseconds kRestTime{30};
+  exchange_->timers().arm(timeout_, kRestTime, [this] {
     const KeyWatchPtr self{this};
     must_rest() ? rest() : watch_->resume();
   });

@@ -26,6 +26,7 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
     if (holder.account().is_input_full()) return false;
     bytes_ += bytes;
     input_.set(holder, bytes_);
+    excused_.set(holder, bytes_);
     return true;
   }
 
@@ -46,11 +47,13 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
     unlink();
     timer_.disarm();
     input_.clear();
+    excused_.clear();
   }
 
   EarlyRequests& owner_;
   std::size_t bytes_ = 0;
   net::Charge input_{net::Use::input};
+  net::Charge excused_{net::Use::excused};
   net::Timer timer_;
 };
 

@@ -209,7 +209,8 @@ Result<std::unique_ptr<DiskLock>> PosixDisk::lock(const fs::path& path) {
   auto fd = open_descriptor(path, O_RDWR | O_CREAT);
   if (!fd) return fd.error();
   if (::flock(fd->get(), LOCK_EX | LOCK_NB) == 0) {
-    make_lock_nonempty(fd->get());
+    // A restore takes any other non-empty file among the backups for a possible snapshot.
+    if (path.filename() == "LOCK") make_lock_nonempty(fd->get());
     return std::unique_ptr<DiskLock>{std::make_unique<PosixLock>(std::move(*fd))};
   }
   if (errno != EWOULDBLOCK) return failure("locking", path, errno);

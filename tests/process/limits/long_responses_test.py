@@ -161,9 +161,10 @@ def with_member(program, flags, check, *arguments):
 
 def main():
     program = arguments().server
-    # The election timeout sets the request timeout. On a busy machine, writes wait for the backend.
+    # The election timeout sets the request timeout. On a busy machine, writes wait for the backend,
+    # and the first responses wait for the last write.
     flags = [f"--client-memory-bytes={MEMORY}", f"--max-request-bytes={2 * len(VALUE)}",
-             "--election-timeout=50000"]
+             "--election-timeout=50000", "--client-answer-timeout=10m"]
     passed = [with_member(program, flags, check_growth, case) for case in (
         gets, quorum_listings, refreshes, failed_comparisons, long_polls, streams,
         watches_of_v3, millions_of_parameters)]
